@@ -1,9 +1,8 @@
-//! The cost of single parts of the engine in nanoseconds: `cargo bench -p sim-core`, or with words
-//! of the names after `--`. The best of several rounds counts, because every disturbance makes a
-//! round slower.
+//! Microbenchmarks for the engine. Run them with `cargo bench -p sim-core`, optionally with name filters after `--`.
+//! Each reports its fastest round, because noise can only make a round slower.
 //!
-//! The parts are private, so each is measured by runs that differ only in it. The workloads for the
-//! comparison with other simulators are in the runner's example `peer`.
+//! The engine's components are private, so each is measured by comparing runs that differ only in that component. The
+//! workloads for comparisons with other simulators are in the runner's `peer` example.
 
 #![expect(clippy::print_stdout, clippy::float_arithmetic, reason = "a benchmark prints times")]
 
@@ -36,7 +35,7 @@ fn main() {
     }
 }
 
-/// A name, and a function that returns the nanoseconds for one operation.
+/// A benchmark's name, and a function that returns the time per operation in nanoseconds.
 type Bench = (&'static str, fn() -> f64);
 
 const BENCHES: &[Bench] = &[
@@ -67,15 +66,15 @@ const MS: Delay = Delay::Fixed(Duration::from_millis(1));
 /// The behaviour of a node.
 #[derive(Clone, Copy, Debug)]
 enum Busy {
-    /// The first node sends this many messages, and all messages are answered.
+    /// The first node sends this many messages, and every node echoes what it receives.
     Answers(u32),
-    /// Answers, and sets its timer again.
+    /// Echoes each message and resets a timer.
     PutsOff,
-    /// Answers, and makes random choices.
+    /// Echoes each message and makes three random choices.
     Chooses,
-    /// Sets its timer again when it fires.
+    /// Runs a periodic timer.
     Ticks,
-    /// Does the same, and broadcasts a message.
+    /// Broadcasts a message on a periodic timer.
     Spreads,
 }
 
@@ -126,7 +125,7 @@ impl Protocol for Node {
     }
 }
 
-/// `Busy::Answers(1)` as async code, or with a timeout `Busy::PutsOff`.
+/// The async equivalent of `Busy::Answers(1)`, or of `Busy::PutsOff` if the config enables the timeout.
 struct Echo;
 
 impl Program for Echo {
@@ -163,7 +162,7 @@ fn rough() -> LinkSettings {
     LinkSettings { latency: LATENCY, loss: chance, duplicate: chance, reorder: chance }
 }
 
-/// Nanoseconds for an event of a run.
+/// Returns the mean time per event, in nanoseconds.
 fn run(nodes: u32, busy: Busy, link: LinkSettings) -> f64 {
     run_as::<Node>(nodes, busy, link)
 }
@@ -175,7 +174,7 @@ fn run_as<P: Protocol>(nodes: u32, config: P::Config, link: LinkSettings) -> f64
     let cluster = Cluster::new(vec![config; nodes as usize]);
     let mut simulation = Simulation::<P>::new(Setup::new(1, world, cluster));
     let mut events = |count: u64| (0..count).filter(|_| simulation.next_event()).count();
-    // Fills the buffers, and lets the intended number of messages become pending.
+    // Warm up the buffers and let the queue reach its steady-state size.
     events(EVENTS);
     let (nanos, happened) = timed(|| events(EVENTS));
     nanos / happened.max(1) as f64

@@ -1,7 +1,7 @@
-//! Properties: invariants on every step, liveness goals, and judges of histories.
+//! Checkers for invariants, liveness properties and client histories.
 //!
-//! All of them stand outside the nodes. They are told which node moved, and keep summaries of their
-//! own. None iterates over all nodes after each step.
+//! Checkers run outside the nodes. The engine tells them which node took a step, and they maintain their own summary of
+//! the cluster, so they never need to scan all nodes after a step.
 
 pub mod consistency;
 pub mod linearizable;
@@ -28,7 +28,7 @@ use crate::values::hash::{Names, content};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::time::Time;
 
-/// One step of one process, as it is judged (rule 13).
+/// One step of one process, as seen by a checker (rule 13).
 ///
 /// ```
 /// use sim_core::check::Step;
@@ -53,17 +53,17 @@ pub struct Step<'a, P: Protocol> {
     pub node: NodeId,
     /// The number of earlier processes in this seat.
     pub incarnation: u32,
-    /// The process after the step. `None` if a crash cut the step short: then only its durable
-    /// writes and its messages ever existed.
+    /// The process after the step, or `None` if it crashed mid-step. In that case only its durable writes and the
+    /// messages it had already sent have any effect.
     pub state: Option<&'a P>,
     /// The effects that took place, in order.
     pub effects: &'a [Effect<P>],
 }
 
 impl<'a, P: Protocol> Step<'a, P> {
-    /// The records that the step certainly made durable: if a crash cut it short, those before its
-    /// last flush (rule 13). The disk may have kept more. Then the next process of the seat
-    /// recovers them, and its first step shows them.
+    /// Returns the records written in this step. If the process crashed mid-step, only those before the last flush are
+    /// returned, since only they are certainly durable (rule 13). Any others that survive are recovered on restart, and
+    /// become visible in the first step of the new process.
     ///
     /// ```
     /// # use sim_core::check::Step;
@@ -194,8 +194,7 @@ impl<P: Protocol> fmt::Debug for Upcoming<'_, P> {
     }
 }
 
-/// A property that must hold after every step. It observes all steps, and keeps the part of the
-/// past that it needs.
+/// A property that must hold after every step. An invariant observes all steps and keeps whatever state it needs.
 ///
 /// ```
 /// use sim_core::Simulation;
@@ -230,8 +229,8 @@ pub trait Invariant<P: Protocol> {
     /// If the property is violated.
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String>;
 
-    /// A request reaches a node: for the first time, or as a retry. The replies to it are effects of
-    /// later steps. An exhaustive search does not call this method.
+    /// Called when a request, or a retry of it, reaches a node. Replies appear among the effects of later steps. An
+    /// exhaustive search does not call this method.
     ///
     /// ```
     /// use std::collections::BTreeMap;
@@ -265,8 +264,8 @@ pub trait Invariant<P: Protocol> {
         let _ = (time, node, id, request);
     }
 
-    /// Whether the engine must call [`before_step`](Self::before_step), which slows a run down. The
-    /// engine asks once, when a run begins.
+    /// Whether the engine should call [`before_step`](Self::before_step), which slows the run down. Called once, at the
+    /// start of the run.
     fn observes_inputs(&self) -> bool {
         false
     }
@@ -278,18 +277,16 @@ pub trait Invariant<P: Protocol> {
         let _ = step;
     }
 
-    /// A node is Byzantine from now on. Its later steps are not observed, and it may send any
-    /// message.
+    /// Called when a node becomes Byzantine. Its later steps are not observed, and it may send any message.
     fn corrupted(&mut self, node: NodeId) {
         let _ = node;
     }
 }
 
-/// An invariant whose memory can be copied and hashed.
+/// An invariant whose state can be cloned and hashed.
 ///
-/// An exhaustive search returns to earlier states and continues differently from there. The
-/// memories of the invariants are part of the state, and return with it. There is nothing to
-/// implement: every invariant that is [`Clone`] and [`Hash`] qualifies.
+/// An exhaustive search tries several continuations from each state, so it has to save and restore the state of the
+/// invariants too. This trait is implemented automatically for every invariant that is [`Clone`] and [`Hash`].
 ///
 /// ```
 /// use sim_core::check::{Invariant, Remembers, Step};
@@ -315,13 +312,13 @@ pub trait Invariant<P: Protocol> {
 /// assert_eq!(after.copy().memory(), after.memory());
 /// ```
 pub trait Remembers<P: Protocol>: Invariant<P> {
-    /// A copy with the same memory.
+    /// Clones the invariant.
     fn copy(&self) -> Box<dyn Remembers<P>>;
 
-    /// A hash of its memory.
+    /// Hashes the invariant's state.
     fn memory(&self) -> u64;
 
-    /// A hash of the memory that it would have if the nodes had these names.
+    /// Hashes the invariant's state as if the nodes had been renamed according to `names`.
     fn memory_under(&self, names: &Names) -> u64;
 }
 
@@ -339,8 +336,7 @@ impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> Remembers<P> for I {
     }
 }
 
-/// A cache in the memory of an invariant. It follows from the rest of the memory, so it is not part
-/// of the hash.
+/// A cached value in an invariant. It is derived from the invariant's other fields, so it is left out of the hash.
 ///
 /// ```
 /// use sim_core::check::Shortcut;
@@ -380,7 +376,7 @@ impl<T> DerefMut for Shortcut<T> {
     }
 }
 
-/// A state that must be reached within a time after the last fault.
+/// A liveness property: a condition that must be met within a given time after the last fault.
 ///
 /// ```
 /// use sim_core::check::{Goal, Step};
@@ -427,22 +423,23 @@ pub trait Goal<P: Protocol> {
     /// Observes a step.
     fn observe(&mut self, step: &Step<'_, P>);
 
-    /// A process crashed. A step of a later incarnation shows that the node is back.
+    /// Called when a process crashes. A restart shows up as a step with a higher incarnation.
     fn crashed(&mut self, time: Time, node: NodeId) {
         let _ = (time, node);
     }
 
-    /// A node is Byzantine from now on. Its later steps are not observed, and the goal no longer
-    /// covers it.
+    /// Called when a node becomes Byzantine. Its later steps are not observed, and the property no longer applies to
+    /// it.
     fn corrupted(&mut self, time: Time, node: NodeId) {
         self.crashed(time, node);
     }
 
-    /// The time since which the state has held without a break; `None` while it does not. A time to come counts when it is
-    /// reached, if no step has changed the state by then.
+    /// Returns the time since which the condition has held continuously, or `None` if it does not hold. A future time
+    /// means that the condition will be met then, unless another step changes it first.
     fn met_since(&self) -> Option<Time>;
 
-    /// Whether the state, once reached, must last until the end of the run. The engine asks once, when a run begins.
+    /// Whether the condition, once met, must keep holding until the end of the run. Called once, at the start of the
+    /// run.
     ///
     /// ```
     /// use sim_core::check::{Goal, Step};
@@ -488,27 +485,27 @@ pub trait Goal<P: Protocol> {
         false
     }
 
-    /// Whether a request can undo the state, as a write undoes the convergence of replicas.
+    /// Whether a request can make the condition false again, in the way that a write makes converged replicas diverge.
     ///
-    /// If such a goal is not met in time, its deadline counts from the last request instead of the last fault. If the
-    /// run ends before that later deadline, the goal is reported as not checked rather than as violated.
+    /// If such a property is not met in time, its deadline is measured from the last request instead of the last fault.
+    /// If the run ends before that later deadline, the property is reported as not checked rather than as violated.
     fn is_undone_by_requests(&self) -> bool {
         false
     }
 
-    /// What the run lacks for the state to be reachable at all, such as a running node in a required role.
+    /// Explains why the condition cannot be met in this run, for example because no node with a required role is up.
     ///
-    /// The engine asks when the deadline has passed. If something is lacking, the goal is reported as not checked,
-    /// with this text as the reason, rather than as violated.
+    /// Called when the deadline has passed. If this returns a reason, the property is reported as not checked rather
+    /// than as violated.
     fn unmet_precondition(&self) -> Option<String> {
         None
     }
 
-    /// The missing part, in a few words.
+    /// Briefly describes why the condition is not yet met.
     fn waiting_for(&self) -> String;
 }
 
-/// Judges the history of a run that is over.
+/// Checks the client history of a finished run.
 ///
 /// ```
 /// use sim_core::check::{Judge, Judgement};
@@ -540,11 +537,11 @@ pub trait Goal<P: Protocol> {
 /// assert_eq!(NoLess.judge(&history), Judgement::Violated("c1#1 was told 3".into()));
 /// ```
 pub trait Judge<O, R> {
-    /// Judges the operations of one run.
+    /// Checks the operations of one run.
     fn judge(&mut self, history: &History<O, R>) -> Judgement;
 }
 
-/// The verdict of a judge.
+/// The result of checking a history.
 ///
 /// ```
 /// use sim_core::check::{Judgement, linearizable::Verdict};
@@ -564,23 +561,23 @@ pub enum Judgement {
     Holds,
     /// The property is violated, for this reason.
     Violated(String),
-    /// The verdict is unknown: the budget ran out.
+    /// The checker could not decide, for example because it exhausted its budget.
     Unknown(String),
 }
 
-/// Properties that the simulator itself judges in every run.
+/// The names of the properties and coverage points that are built into the simulator.
 pub mod builtin {
-    /// A handler panicked.
+    /// No handler panics.
     pub const NO_PANIC: &str = "no_panic";
-    /// The run exceeded a limit for events, at one instant or in total.
+    /// The run stays within its event limits, both per instant and in total.
     pub const NO_RUNAWAY: &str = "no_runaway";
-    /// A scripted operation did not have its expected outcome.
+    /// Every scripted operation has its expected outcome.
     pub const SCRIPT: &str = "script";
-    /// Every request is answered within a time, counted from the last fault if that is later.
+    /// Every request is answered within a time limit, measured from the request or the last fault, whichever is later.
     pub const REPLY: &str = "reply";
-    /// Every request is answered within a time, whatever faults there are.
+    /// Every request is answered within a time limit, regardless of faults.
     pub const ANSWERED_WITHIN: &str = "answered_within";
-    /// A coverage point: a request arrived while its client was busy, and has to wait for it.
+    /// A coverage point, reached when a request is queued because its client is busy.
     pub const CLIENT_BUSY: &str = "client_busy";
 
     /// The names of the *early warnings*: invariants that report the first wrong step, long before a

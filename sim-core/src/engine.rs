@@ -1,15 +1,14 @@
-//! The engine for one protocol, behind traits that name none of its types.
+//! A type-erased interface to the engine.
 //!
-//! Code that is generic over a protocol is compiled again for each of them. A tool for many
-//! protocols uses these traits instead, and is compiled once. The crate that defines a protocol
-//! compiles the engine for it, by calling [`of`].
+//! Generic code is compiled once per protocol. A tool that supports many protocols can use these traits instead, and is
+//! then compiled only once. The crate that defines a protocol instantiates the engine for it by calling [`of`].
 //!
 //! - An [`Engine`] lists the names that a scenario can use ([`Facts`]).
-//! - [`Terms`] read the values of a scenario that have the protocol's types (configs, tasks,
-//!   results), and keep them. Elsewhere they are [numbers](ConfigId).
-//! - A [`Simulator`] runs one [`Plan`] after another. A plain run costs a virtual call or two, none
-//!   for an event.
-//! - A [`Tracer`] judges what the nodes of another implementation logged.
+//! - A [`Terms`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
+//!   refers to them by [ID](ConfigId).
+//! - A [`Simulator`] runs one [`Plan`] after another. An untraced run costs a few virtual calls in total, and none per
+//!   event.
+//! - A [`Tracer`] checks the event logs of another implementation of the protocol.
 
 mod drawn;
 mod facts;
@@ -33,7 +32,7 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::subject::{ConfigOf, Subject, TaskOf, ToldOf};
 
-/// A subject that can be run from a file, on many threads.
+/// A subject that can be configured from a scenario file and run on multiple threads.
 ///
 /// ```
 /// use sim_core::engine::Runnable;
@@ -70,13 +69,13 @@ where
 /// assert_eq!(names, ["highest"]);
 /// ```
 pub trait Engine: Send + Sync {
-    /// The names that a scenario can use and a table can list.
+    /// Describes the protocol, including all names that a scenario can use.
     fn facts(&self) -> Facts;
-    /// Empty terms.
+    /// Creates an empty store for a scenario's protocol-specific values.
     fn terms(&self) -> Box<dyn Terms + Send + Sync>;
 }
 
-/// The engine for a subject, compiled by the crate that calls this.
+/// Returns the engine for a subject. The generic code is instantiated in the calling crate.
 ///
 /// ```
 /// use sim_core::engine;

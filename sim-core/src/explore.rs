@@ -1,16 +1,15 @@
-//! Exhaustive search: every run of a small cluster, instead of one for each seed.
+//! Exhaustive search (model checking) of all runs of a small cluster.
 //!
-//! A search visits all reachable states of a cluster, with the same handlers that a
-//! [`Simulation`](crate::Simulation) calls. There are no durations: a message in flight arrives at
-//! any time and in any order, or never, and a timer that is set may fire at once. Every random
-//! choice takes each of its values. A [`Budget`] bounds the number of timers that fire, of crashes
-//! (between two effects of a step, or between two steps) and of duplicated messages; without it the
-//! number of states would be infinite. Clients execute a script in its order, and never time out.
+//! The search visits every reachable state, using the same handlers as a [`Simulation`](crate::Simulation). Time is not
+//! modelled: messages in flight may arrive in any order or never, and a pending timer may fire at any point. Every
+//! outcome of each random choice is tried. To keep the state space finite, a [`Budget`] limits the number of timer
+//! firings, crashes (during or between steps) and duplicated messages. Clients execute their script in order and never
+//! time out.
 //!
-//! The [invariants](crate::check::Invariant) judge every step on every path, and their
-//! [memory](crate::check::Remembers) is part of the state. So is the history of the clients, if a
-//! scenario lists a property of it. The search is breadth first, so it finds a shortest path to a
-//! violation. It reports the path as a [`Counterexample`], which a simulation can replay.
+//! The [invariants](crate::check::Invariant) check every step on every path, so [their state](crate::check::Remembers)
+//! is part of the global state. The same goes for the client history, if the scenario checks it. The search is breadth
+//! first and therefore finds a shortest path to a violation. It reports the path as a [`Counterexample`], which a
+//! simulation can replay.
 //!
 //! ```
 //! use std::ops::ControlFlow;
@@ -28,15 +27,14 @@
 //! assert!(matches!(found.ending, Ending::Complete));
 //! ```
 //!
-//! If nodes are [interchangeable](Model::alike), only one of several states that differ in nothing
-//! but names is searched. It counts as [all of them](Found::stand_for).
+//! If nodes are [interchangeable](Model::alike), states that differ only in node names are searched only once, but are
+//! [all counted](Found::stand_for).
 //!
 //! # Assumptions
 //!
-//! Two states with the same 64-bit hash are taken for one. Among ten million states this hides one
-//! with a probability below one in three hundred thousand. No step may depend on a clock; each step
-//! is tested for that. A crash loses all records that were not synced. Of [files](crate::files), it
-//! leaves every possible remainder.
+//! States with the same 64-bit hash are treated as equal. With ten million states, the probability of a collision is
+//! below 1 in 300,000. Steps must not depend on a clock, and each step is tested for this. A crash loses all unsynced
+//! log records. With [files](crate::files), every possible state of the disk after a crash is explored.
 
 mod budget;
 mod clients;
@@ -63,8 +61,8 @@ use crate::contract::client::{Client, Scripted};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::values::id::NodeId;
 
-/// A protocol whose runs can be searched exhaustively: its states can be copied and compared. There
-/// is nothing to implement.
+/// A protocol that can be searched exhaustively. This is implemented automatically for any protocol whose state can be
+/// cloned, compared and hashed.
 ///
 /// ```
 /// use sim_core::explore::Explorable;
@@ -91,20 +89,20 @@ impl<P: Protocol + Clone + Eq + Hash> Explorable for P {}
 pub struct Model<P: Protocol, C: Client<P>> {
     /// The nodes and their configs.
     pub cluster: Cluster<P::Config>,
-    /// The requests. Clients beside different nodes send them at any time. Each client keeps this
-    /// order, and sends one at a time. Expected outcomes are not judged.
+    /// The requests. Each client sends its own in order and one at a time, but different clients interleave freely.
+    /// Expected outcomes are not checked.
     pub script: Vec<Scripted<C::Task, C::Told>>,
     /// The invariants, by name.
     pub invariants: Vec<(&'static str, Box<dyn Remembers<P>>)>,
     /// The bounds of the search.
     pub budget: Budget,
-    /// Whether two nodes are interchangeable: only one of several states that differ in nothing but
-    /// such names is searched. See [`Subject::alike`](crate::subject::Subject::alike).
+    /// Decides whether two nodes are interchangeable, for symmetry reduction. See
+    /// [`Subject::alike`](crate::subject::Subject::alike).
     pub alike: fn(&Cluster<P::Config>, NodeId, NodeId) -> bool,
 }
 
 impl<P: Protocol, C: Client<P>> Model<P, C> {
-    /// A cluster without requests, with an empty budget, in which no two nodes are interchangeable.
+    /// Creates a model with no requests, an empty budget and no interchangeable nodes.
     #[must_use]
     pub fn new(cluster: Cluster<P::Config>) -> Self {
         let (script, invariants) = (Vec::new(), Vec::new());
@@ -124,7 +122,7 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for Model<P, C> {
     }
 }
 
-/// A search that is ready to begin, without the protocol's types.
+/// A type-erased search that is ready to run.
 ///
 /// ```
 /// use std::ops::ControlFlow;
@@ -145,7 +143,7 @@ pub struct Exploration {
 }
 
 impl Exploration {
-    /// A search through the states of this model.
+    /// Prepares a search of the model's state space.
     #[must_use]
     pub fn of<P: Explorable, C: Client<P> + Clone + Hash>(model: Model<P, C>) -> Self
     where
@@ -156,7 +154,7 @@ impl Exploration {
         Self { search: Search::new(Box::new(Stepper::new(model, names)), ways), budget }
     }
 
-    /// Also checks properties of the history and, on request, the expectations of the script.
+    /// Also checks history properties and, if `checks_script` is set, the script's expected results.
     #[cfg(feature = "serde")]
     pub(crate) fn checking_clients<O: 'static, R: 'static>(
         mut self,
@@ -167,8 +165,8 @@ impl Exploration {
         self
     }
 
-    /// Searches until it finds a violation or has visited all states. Reports its progress to
-    /// `watch`, which may end it.
+    /// Searches until a violation is found or all states have been visited. `watch` receives progress reports, and can
+    /// stop the search.
     ///
     /// # Errors
     /// If the protocol does something that cannot be enumerated.
@@ -196,7 +194,7 @@ impl Exploration {
     }
 }
 
-/// The result of a search, with the properties that it says nothing about.
+/// The result of a search, together with the properties that it could not check.
 ///
 /// ```
 /// use sim_core::explore::{Ending, Explored};
@@ -208,10 +206,10 @@ impl Exploration {
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explored {
-    /// The states, and the reason why the search ended.
+    /// The search statistics, and the reason why the search ended.
     pub found: Found,
-    /// The properties that were not established even if none was violated, each with the reason.
-    /// For example, a property of the history says nothing if no request is ever answered.
+    /// The properties that could not be checked, each with the reason. For example, a history property is vacuous if no
+    /// request is ever answered.
     pub unchecked: Vec<(&'static str, String)>,
 }
 
@@ -232,14 +230,14 @@ impl fmt::Debug for Exploration {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
-    /// The largest number of steps on a path, counted from the state in which no node is up.
+    /// The maximum number of steps on a path, including the steps that start the nodes.
     pub depth: u32,
-    /// The memory for states, in bytes.
+    /// The maximum memory to use for states, in bytes.
     pub memory: u64,
 }
 
 impl Default for Limits {
-    /// No limit of depth, and four gigabytes.
+    /// Unlimited depth and 4 GiB of memory.
     fn default() -> Self {
         Self { depth: u32::MAX, memory: 4 << 30 }
     }
@@ -258,9 +256,9 @@ impl Default for Limits {
 pub struct Progress {
     /// The number of states found.
     pub states: u64,
-    /// The number of steps to the states that are being expanded.
+    /// The depth of the states that are currently being expanded.
     pub depth: u32,
-    /// The number of states found one step further.
+    /// The number of states found so far at the next depth.
     pub frontier: u64,
     /// The memory in use, in bytes.
     pub memory: u64,
@@ -280,19 +278,19 @@ pub struct Progress {
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Found {
-    /// The number of states searched, including the one in which no node is up.
+    /// The number of states searched, including the initial state in which all nodes are down.
     pub states: u64,
-    /// The number of states that these stand for. It is larger if nodes are interchangeable.
+    /// The number of states there would be without symmetry reduction.
     pub stand_for: u64,
-    /// The number of ways to name the nodes that make no difference.
+    /// The number of symmetric permutations of the nodes, including the identity.
     pub namings: usize,
-    /// The number of steps between the states.
+    /// The number of transitions between states.
     pub transitions: u64,
-    /// The number of steps to the last states.
+    /// The greatest depth reached.
     pub depth: u32,
     /// The coverage points that were reached.
     pub points: BTreeSet<&'static str>,
-    /// The largest memory in use, in bytes.
+    /// The peak memory use, in bytes.
     pub memory: u64,
     /// The reason why the search ended.
     pub ending: Ending,
@@ -310,18 +308,18 @@ pub struct Found {
 pub enum Ending {
     /// All states were searched.
     Complete,
-    /// An invariant is violated, and on no shorter path.
+    /// A property was violated. No shorter path leads to a violation.
     Violated(Box<Counterexample>),
-    /// The limit of depth was reached.
+    /// The depth limit was reached.
     TooDeep,
-    /// The limit of memory was reached.
+    /// The memory limit was reached.
     OutOfMemory,
     /// The caller ended the search.
     #[default]
     Stopped,
 }
 
-/// The reason why the runs of a protocol cannot be searched.
+/// The reason why a protocol cannot be searched exhaustively.
 ///
 /// ```
 /// use sim_core::NodeId;
@@ -332,14 +330,14 @@ pub enum Ending {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Unexplorable {
-    /// A step has different results at different times.
+    /// The result of a step depends on the clock.
     GoesByTime {
-        /// The node.
+        /// The node that took the step.
         node: NodeId,
     },
     /// A choice has too many alternatives.
     Chooses {
-        /// The node.
+        /// The node that made the choice.
         node: NodeId,
         /// The number of alternatives.
         of: u64,
@@ -389,11 +387,11 @@ pub trait Workers {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R>;
 }
 
-/// The first name of [`Workers`], which keeps working.
+/// The released name of [`Workers`].
 #[doc(no_inline)]
 pub use Workers as Crew;
 
-/// A single worker.
+/// Runs all work sequentially on the calling thread.
 ///
 /// ```
 /// use sim_core::explore::{Alone, Workers};

@@ -1,15 +1,19 @@
-//! A deterministic discrete-event simulator for distributed protocols: the engine.
+//! The engine of a deterministic discrete-event simulator for distributed protocols.
 //!
-//! One run is a pure function of (build, world, seed). A [`Protocol`] is a pure state machine. The
-//! [`Simulation`] owns time, randomness, network, disks, clocks, crashes, Byzantine nodes and
-//! clients, and calls the protocol's handlers.
+//! A run is a pure function of the build, the environment and the seed. A [`Protocol`] is a pure state machine. The
+//! [`Simulation`] owns time, randomness, the network, disks, clocks, crashes, Byzantine nodes and clients, and calls
+//! the protocol's handlers.
 //!
-//! A handler *records* its effects in a [`Context`]; the simulation applies them after the handler
-//! has returned. So a trace prints each effect under the event that caused it, a Byzantine node is
-//! a correct one whose effects are rewritten, a crash in the middle of a step applies only the
-//! first few effects, and a unit test calls one handler and compares [`Context::effects`].
+//! A *process* is one instance of the protocol, from its start until it crashes. It runs in a [`Seat`], the simulated
+//! machine whose disk and clocks outlive it. Each node has one seat, unless it is given a Byzantine twin. A *step* is
+//! one call to a handler, together with its effects.
 //!
-//! # A run
+//! A handler *records* its effects in a [`Context`], and the simulation applies them after the handler returns. This
+//! lets a trace print each effect under the event that caused it, an adversary rewrite the effects of a correct node,
+//! and a mid-step crash apply only the first few effects. A unit test can simply call a handler and inspect
+//! [`Context::effects`].
+//!
+//! # Example
 //!
 //! ```
 //! use sim_core::client::{Expected, OneReply, Scripted};
@@ -36,29 +40,28 @@
 //! assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(7));
 //! ```
 //!
-//! `Highest` is the protocol that [`Protocol`] shows in full. The other examples use it too. Unless
-//! an example builds its own `setup`, it runs three nodes for 100 ms. Each broadcasts its highest
-//! number every 10 ms, a message takes 1 ms, and a client sends 7 to `n0` at the start.
+//! The examples in this crate use the `Highest` protocol, whose source is shown under [`Protocol`]. Unless an example
+//! builds its own `setup`, it runs three nodes for 100 ms. Each broadcasts its highest number every 10 ms, a message
+//! takes 1 ms, and a client sends 7 to `n0` at the start.
 //!
 //! # The contract
 //!
-//! The code cites these rules by number ("rule 4"). `tests/contract` has a test for each.
+//! The code cites these rules by number ("rule 4"). `tests/engine/contract` has a test for each.
 //!
 //! 1. A handler runs alone and to completion, at one instant of simulated time: no blocking, no
 //!    re-entrancy, no threads.
-//! 2. Effects take place in the order in which they were recorded. A crash may fall between any two
-//!    of them.
+//! 2. Effects take place in the order in which they were recorded. A crash may happen between any two of them.
 //! 3. [`flush`](Context::flush), and so [`persist`](Context::persist), is a barrier: the effects
 //!    after it wait until all earlier writes are durable. Meanwhile the node is busy and its inputs
 //!    are queued. If the disk fails, the process crashes. [`write`](Context::write) and
 //!    [`sync`](Context::sync) do not wait: a crash may lose, tear or keep writes that are not yet
 //!    synced. The delay of a timer counts from the instant at which its effect takes place.
 //! 4. A crash drops the process (`drop`). Only the disk survives.
-//! 5. Timers have names. Setting a timer again replaces it, and a crash cancels all timers of the
-//!    process. Setting a timer takes the arrival number that breaks ties (rule 7). If the engine
-//!    queues the timer again for a later deadline, it keeps that number.
-//! 6. A process sees only its own clocks, which may be wrong. **Every random draw is keyed by its
-//!    purpose**, so removing one fault, message or draw changes no other. The keys:
+//! 5. Timers have names. Setting a timer again replaces it, and a crash cancels all timers of the process. A timer gets
+//!    its tie-breaking arrival number (rule 7) when it is set, and keeps it if the engine requeues the timer for a
+//!    later deadline.
+//! 6. A process sees only its own clocks, which may be wrong. **Every random draw is keyed by its purpose**, so
+//!    removing one fault, message or draw does not affect any other. The keys are:
 //!    * the fate of a message: sender, receiver, time of sending, and position among the messages
 //!      from that sender to that receiver at that instant;
 //!    * a choice of a node: seat, incarnation, ordinal;
@@ -70,10 +73,9 @@
 //!    * a client: client, operation.
 //!
 //!    A fault whose probability is zero draws nothing.
-//! 7. Events are totally ordered, by (time, arrival). No collection of unspecified order is
-//!    iterated anywhere. Events of one instant happen in order of arrival, unless the scenario asks
-//!    for an order drawn from the seed. That order is drawn for one arrival after another, so it is
-//!    exempt from rule 6.
+//! 7. Events are totally ordered by (time, arrival), and no collection with an unspecified order is ever iterated.
+//!    Simultaneous events run in arrival order, unless the scenario asks for a random order derived from the seed. That
+//!    order is drawn sequentially as events arrive, so it is exempt from rule 6.
 //! 8. Simulated quantities are integers: nanoseconds, parts per million. Distributions give the
 //!    same draws on every platform. Overflow checks are on in every profile.
 //! 9. The network may delay, drop, duplicate, reorder and cut messages, and may read a message's
@@ -81,25 +83,22 @@
 //!    delays. Only an [`Adversary`](adversary::Adversary) alters messages, and only those that its
 //!    own seat sends. Only [`Context::sign`] makes a [`Signed`](signed::Signed) value, in the name
 //!    of its node.
-//! 10. The simulator knows no protocol; protocols know no files, clocks, threads or YAML.
-//! 11. The same build, world and seed give the same fingerprint, whatever the thread count, profile
-//!     or platform.
+//! 10. The simulator does not depend on any protocol, and protocols do not use real files, clocks, threads or YAML.
+//! 11. The same build, environment and seed give the same fingerprint, regardless of thread count, profile or platform.
 //! 12. A step allocates nothing once the buffers are warm, unless the protocol does. After a caught
 //!     panic the simulation's buffers are discarded.
-//! 13. **A step is judged when its last effect has taken place.** A step that a crash cut short is
-//!     judged only by the effects that took place, and a flush that had not ended is not one of
-//!     them. (Otherwise a vote that is in memory and not yet on disk would violate "one vote per
-//!     term" in a correct Raft.)
+//! 13. **A step is checked once its last effect has taken place.** If a crash interrupts a step, checkers see only the
+//!     effects that took place, which excludes an unfinished flush. (Otherwise a vote that is in memory but not yet on
+//!     disk would violate "one vote per term" in a correct Raft.)
 //!
-//! # Deliberately absent
+//! # Out of scope
 //!
-//! Files, threads, wall clocks, logging and protocols: they belong to the crates above. The only
-//! text that this crate parses is quantities with units ([`units`]), because the configs of
-//! protocols contain them.
+//! File I/O, threads, wall clocks, logging and the protocols themselves belong in higher-level crates. The only text
+//! that this crate parses is quantities with [`units`], because protocol configs contain them.
 
 #![forbid(unsafe_code)]
 
-// The examples in the documentation name the crate as its users do.
+// Lets the example code, which is also included in the docs, import from `sim_core` as users do.
 #[cfg(feature = "testing")]
 extern crate self as sim_core;
 
@@ -121,7 +120,7 @@ mod observe;
 mod run;
 mod values;
 
-// Each module has one path, whatever folder it lies in.
+// The public paths are flat, and do not expose the folder structure.
 pub use contract::{choice, client, context, decide, files, process, protocol, signed};
 pub use environment::{adversary, fault, schedule, swarm, trap, world};
 pub use observe::{events, history, trace};

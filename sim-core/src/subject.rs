@@ -1,8 +1,7 @@
-//! A protocol with everything that a scenario can name: its clients, operations, properties and
-//! known flaws.
+//! Describes a protocol to the runner: its clients, operations, properties and known flaws.
 //!
-//! Messages, timers and flaws are declared once, as enums; [`Named`] and [`Flaws`] derive the lists from them. A
-//! property is declared by its checker: [`Described`](trait@Described).
+//! Messages, timers and flaws are declared once, as enums, and [`Named`] and [`Flaws`] derive their names. A property
+//! is declared by its checker, through [`Described`](trait@Described).
 
 mod fault_model;
 mod highlights;
@@ -142,24 +141,25 @@ use crate::values::id::NodeId;
 pub type ConfigOf<S> = <<S as Subject>::Protocol as Protocol>::Config;
 /// The task of a subject's client.
 pub type TaskOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Task;
-/// The operation as a subject's history records it.
+/// The type of the operations in a subject's history.
 pub type AskedOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
-/// The result as a subject's history records it.
+/// The type of the results in a subject's history.
 pub type ToldOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
-/// The operations of a subject's clients, as text.
+/// The [`Operations`] table for a subject's clients.
 pub type OperationsOf<S> = Operations<TaskOf<S>, AskedOf<S>, ToldOf<S>>;
 
-/// The exhaustive search of a subject.
+/// A function that prepares an exhaustive search of a subject.
 pub type ExploreOf<S> = fn(Model<<S as Subject>::Protocol, <S as Subject>::Client>) -> Exploration;
 
 /// An invariant of a subject.
 pub type InvariantOf<S> = Box<dyn Remembers<<S as Subject>::Protocol>>;
-/// A goal of a subject.
+/// A liveness property of a subject.
 pub type GoalOf<S> = Box<dyn Goal<<S as Subject>::Protocol>>;
-/// A judge of a subject's histories.
+/// A checker for a subject's histories.
 pub type JudgeOf<S> = Box<dyn Judge<AskedOf<S>, ToldOf<S>>>;
 
-/// A protocol with everything that a scenario can name. Most protocols can derive it.
+/// The system under test: a protocol, plus everything about it that a scenario can refer to. This trait can usually be
+/// derived.
 ///
 /// ```
 #[doc = include_str!("example/highest_number.rs")]
@@ -175,97 +175,96 @@ pub type JudgeOf<S> = Box<dyn Judge<AskedOf<S>, ToldOf<S>>>;
 pub trait Subject: 'static {
     /// The protocol.
     type Protocol: Protocol;
-    /// Its clients.
+    /// The client that sends requests to the protocol.
     type Client: Client<Self::Protocol>;
 
-    /// Its name in scenarios.
+    /// The protocol's name in scenarios.
     const NAME: &'static str;
-    /// Its promise, in a line.
+    /// A one-line summary of what the protocol guarantees.
     const PROMISE: &'static str;
-    /// The kinds of its messages, in the order of [`Protocol::kind`]: [`Message::NAMES`](Named).
+    /// The names of the message kinds, indexed by [`Protocol::kind`]. Usually [`Message::NAMES`](Named).
     const MESSAGES: &'static [&'static str] = &["message"];
-    /// The names of its timers as they print, without anything in brackets: [`Timer::NAMES`](Named). A
-    /// schedule may name only these; any, if the list is empty.
+    /// The `Debug` names of the timers, without any fields. Usually [`Timer::NAMES`](Named). A schedule may only refer
+    /// to these timers, unless the list is empty.
     const TIMERS: &'static [&'static str] = &[];
-    /// The values of [`Protocol::role`].
+    /// The possible values of [`Protocol::role`].
     const ROLES: &'static [&'static str] = &["node"];
-    /// The operations of its clients.
+    /// The operations that clients can request.
     const OPERATIONS: OperationsOf<Self> = Operations::NONE;
-    /// The coverage points of [`Context::reached`](crate::Context::reached).
+    /// The coverage points that the protocol passes to [`Context::reached`](crate::Context::reached).
     const POINTS: &'static [Point] = &[];
-    /// The sites of [`Context::buggify`](crate::Context::buggify), where the protocol can be made
-    /// to behave in an allowed but unusual way.
+    /// The [`Context::buggify`](crate::Context::buggify) sites, where the protocol can take a legal but unusual code
+    /// path.
     const SITES: &'static [Point] = &[];
-    /// The properties that can be judged.
+    /// The properties that can be checked.
     const PROPERTIES: &'static [Property<Self>];
-    /// The faults that it tolerates, and the settings and cluster sizes to test. `swarm: all` is
-    /// derived from this.
+    /// The faults that the protocol tolerates, and the settings and cluster sizes to test. `swarm: all` is derived from
+    /// this.
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY;
-    /// The quantities that a sweep can measure, besides its points and those of every protocol.
+    /// The quantities that a sweep can measure, in addition to coverage points and the built-in quantities.
     const QUANTITIES: &'static [Quantity<Self>] = &[];
-    /// Those of its quantities that are numbers, such as the hops of a lookup. Their
-    /// [gauges](Gauge) give a second, or a whole, for one.
+    /// The names of the quantities that are plain numbers, such as the hop count of a lookup. Their [gauges](Gauge)
+    /// encode 1 as one second or as 100%.
     const NUMBERS: &'static [&'static str] = &[];
-    /// Proven values of its points and quantities.
+    /// Theoretical values for the protocol's coverage points and quantities.
     const LAWS: &'static [Law<Self>] = &[];
     /// The forged messages that a Byzantine node can send. Equivocation sends the correct message
     /// to some nodes, and the first of these forgeries to others.
     const FORGERIES: &'static [Forgery<Self>] = &[];
     /// Adversarial schedulers, which use knowledge of the protocol to delay its messages.
     const SCHEDULERS: &'static [Scheduler<Self>] = &[];
-    /// Its known flaws, which a config can enable: [`Flaw::TABLE`](Flaws).
+    /// The known bugs that a config can switch on. Usually [`Flaw::TABLE`](Flaws).
     const FLAWS: &'static [Flaw] = &[];
-    /// The names of the flaws that a node finds in [`Cluster::mutant`] and not in its config. A protocol
-    /// whose config is public can add such flaws without a change of its types.
+    /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This lets a
+    /// protocol add flaws without changing a public config type.
     const MUTANTS: &'static [&'static str] = &[];
 
-    /// The kinds of requests whose replies no property judges, each with the reason. `sim zoo` names the others that none
-    /// judges.
+    /// The kinds of requests whose replies are deliberately not checked, each with the reason. `sim zoo` reports any
+    /// other kind whose replies no property checks.
     const UNJUDGED: &'static [Point] = &[];
 
-    /// The exhaustive search of its runs: [`Exploration::of`], for a protocol that is
-    /// [`Explorable`](crate::explore::Explorable) and whose client can be cloned and hashed too.
+    /// Enables exhaustive search. Set this to [`Exploration::of`] if the protocol is
+    /// [`Explorable`](crate::explore::Explorable) and its client can also be cloned and hashed.
     const EXPLORE: Option<ExploreOf<Self>> = None;
 
-    /// Judges the traces of other implementations by its invariants:
-    /// [`engine::tracer`](crate::engine::tracer), for a protocol that says what an event means.
+    /// Enables checking the traces of other implementations against the protocol's invariants. Set this to
+    /// [`engine::tracer`](crate::engine::tracer).
     #[cfg(feature = "serde")]
     const TRACER: Option<fn() -> Box<dyn Tracer>> = None;
 
-    /// Marks the fields of a process that matter, and its replicated log, for the HTML view of the
-    /// cluster. Without this, the view picks fields from the printed state. Sweeps never call it.
+    /// Selects the important fields of a process, and its replicated log, for the HTML cluster view. By default, the
+    /// view picks fields from the `Debug` output. Sweeps never call this.
     fn highlight(process: &Self::Protocol, highlights: &mut dyn Highlights) {
         let _ = (process, highlights);
     }
 
-    /// Whether two nodes of a cluster are interchangeable: if they swapped names from the
-    /// beginning, every run would be the same but for the names. [`EXPLORE`](Self::EXPLORE) then
-    /// searches only one of several states that differ in nothing but such names. By default no
-    /// nodes are interchangeable. The relation must be transitive.
+    /// Whether two nodes are interchangeable, meaning that swapping their names would change nothing else about any
+    /// run. [`EXPLORE`](Self::EXPLORE) uses this for symmetry reduction. By default no nodes are interchangeable. The
+    /// relation must be transitive.
     ///
-    /// An implementation guarantees that
+    /// An implementation must ensure that:
     /// - these nodes have equal configs;
-    /// - no handler, client or invariant compares their names or depends on their order, not even
-    ///   in the order of sending, because a crash may fall between two messages;
+    /// - no handler, client or invariant compares their names or depends on their order, not even for the order of
+    ///   sends, because a crash may happen between two messages;
     /// - names are stored as [`NodeId`] or [`NodeSet`](crate::id::NodeSet), not as indexes into a
     ///   table, and as keys only in an [`Unordered`](crate::hash::Unordered) collection.
     ///
-    /// A broken guarantee shows in the number of states: without this method, as many are found as
-    /// [`Found::stand_for`](crate::explore::Found::stand_for) counts with it.
+    /// To test this, search without symmetry reduction. The number of states should equal the
+    /// [`Found::stand_for`](crate::explore::Found::stand_for) of the reduced search.
     #[must_use]
     fn alike(cluster: &Cluster<ConfigOf<Self>>, one: NodeId, other: NodeId) -> bool {
         let _ = (cluster, one, other);
         false
     }
 
-    /// Reports the settings that the protocol does not use as they are written, and refuses a
-    /// cluster in which it cannot run. By default every config is accepted without a remark.
+    /// Validates the configuration: warns about settings that the protocol adjusts or ignores, and rejects clusters
+    /// that it cannot run in. By default, every config is accepted.
     fn review(review: &mut Review<'_, ConfigOf<Self>>) {
         let _ = review;
     }
 
-    /// The number of nodes that must be up and connected so that clients are answered. The runner
-    /// refuses a scenario that expects an answer with fewer nodes. Zero if it is not known.
+    /// The number of nodes that must be up and connected to serve requests, or zero if unknown. The runner rejects a
+    /// scenario that expects a reply with fewer nodes.
     #[must_use]
     fn quorum(cluster: &Cluster<ConfigOf<Self>>) -> usize {
         let _ = cluster;
@@ -312,11 +311,11 @@ pub trait Subject: 'static {
 /// assert!(matches!(HighestNumber::PROPERTIES[0].check, Check::Invariant(_)));
 /// ```
 pub struct Property<S: Subject + ?Sized> {
-    /// Its name in scenarios.
+    /// The property's name in scenarios.
     pub name: &'static str,
-    /// Its meaning, in a line.
+    /// A one-line description.
     pub about: &'static str,
-    /// The way in which it is judged.
+    /// How the property is checked.
     pub check: Check<S>,
 }
 
@@ -335,12 +334,12 @@ pub struct Property<S: Subject + ?Sized> {
 pub trait Described {
     /// The name of the property in scenarios.
     const NAME: &'static str;
-    /// Its meaning, in a line.
+    /// A one-line description of the property.
     const ABOUT: &'static str;
 }
 
 impl<S: Subject + ?Sized> Property<S> {
-    /// The property of an invariant, which starts as its default.
+    /// Declares an invariant that is checked by `I::default()`.
     #[must_use]
     pub const fn invariant<I>() -> Self
     where
@@ -349,19 +348,19 @@ impl<S: Subject + ?Sized> Property<S> {
         Self::always::<I>(I::NAME, I::ABOUT)
     }
 
-    /// The property of a goal, which starts as its default.
+    /// Declares a liveness property that is checked by `G::default()`.
     #[must_use]
     pub const fn goal<G: Described + Goal<S::Protocol> + Default + 'static>() -> Self {
         Self::eventually::<G>(G::NAME, G::ABOUT)
     }
 
-    /// The property of a checker that `check` makes, for example from the cluster.
+    /// Declares a property whose checker needs a custom constructor, for example to read the cluster's configuration.
     #[must_use]
     pub const fn of<D: Described>(check: Check<S>) -> Self {
         Self { name: D::NAME, about: D::ABOUT, check }
     }
 
-    /// A property that every step must keep. The invariant starts as its default.
+    /// Declares an invariant with an explicit name and description. It is checked by `I::default()`.
     #[must_use]
     pub const fn always<I: Invariant<S::Protocol> + Clone + Default + Hash + 'static>(
         name: &'static str,
@@ -370,8 +369,7 @@ impl<S: Subject + ?Sized> Property<S> {
         Self { name, about, check: Check::Invariant(|_| Box::new(I::default())) }
     }
 
-    /// A property that must be reached within a time after the last fault. The goal starts as its
-    /// default.
+    /// Declares a liveness property with an explicit name and description. It is checked by `G::default()`.
     #[must_use]
     pub const fn eventually<G: Goal<S::Protocol> + Default + 'static>(
         name: &'static str,
@@ -380,7 +378,7 @@ impl<S: Subject + ?Sized> Property<S> {
         Self { name, about, check: Check::Goal(|_| Box::new(G::default())) }
     }
 
-    /// A property of the history of the whole run.
+    /// Declares a property that is checked against the client history at the end of the run.
     ///
     /// ```
     /// use sim_core::check::{Judge, Judgement};
@@ -423,7 +421,7 @@ impl<S: Subject + ?Sized> Property<S> {
     }
 }
 
-/// The way in which a property is judged.
+/// The kind of a property, with a constructor for its checker.
 ///
 /// ```
 /// use sim_core::subject::{Check, Subject};
@@ -455,11 +453,11 @@ impl<S: Subject + ?Sized> Property<S> {
 /// assert_eq!(word(&everywhere.check), "eventually");
 /// ```
 pub enum Check<S: Subject + ?Sized> {
-    /// After every step: `always`.
+    /// Checked after every step. Scenarios list it under `always`.
     Invariant(fn(&Cluster<ConfigOf<S>>) -> InvariantOf<S>),
-    /// Within a time after the last fault: `eventually`.
+    /// Must be met within a given time after the last fault. Scenarios list it under `eventually`.
     Goal(fn(&Cluster<ConfigOf<S>>) -> GoalOf<S>),
-    /// On the history of the whole run: `always`.
+    /// Checked against the client history at the end of the run. Scenarios list it under `always`.
     History(fn() -> JudgeOf<S>),
 }
 
@@ -478,9 +476,9 @@ pub enum Check<S: Subject + ?Sized> {
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Point {
-    /// Its name.
+    /// The point's name in scenarios.
     pub name: &'static str,
-    /// The event that reaches it, in a line.
+    /// A one-line description of when the point is reached.
     pub about: &'static str,
 }
 
@@ -499,9 +497,9 @@ pub struct Point {
 /// assert_eq!((BOASTS.forge)(&mut cx, &7), Some(1_007));
 /// ```
 pub struct Forgery<S: Subject + ?Sized> {
-    /// Its name: `how: …`.
+    /// The name that scenarios use in `how: NAME`.
     pub name: &'static str,
-    /// The forged content, in a line.
+    /// A one-line description of the forged message.
     pub about: &'static str,
     /// Forges a message.
     pub forge: Forge<S::Protocol>,
@@ -521,15 +519,15 @@ pub struct Forgery<S: Subject + ?Sized> {
 /// assert_eq!(FIRST_COMES_LAST.name, "first_comes_last");
 /// ```
 pub struct Scheduler<S: Subject + ?Sized> {
-    /// Its name: `network: { scheduler: { NAME: 10ms } }`.
+    /// The name that scenarios use in `network: { scheduler: { NAME: 10ms } }`.
     pub name: &'static str,
-    /// Its strategy, in a line.
+    /// A one-line description of the scheduler's strategy.
     pub about: &'static str,
-    /// Whether it delays a message that is due.
+    /// Decides whether to delay a message that is about to be delivered.
     pub puts_off: PutsOff<S::Protocol>,
 }
 
-/// A known flaw of a subject, which a config can enable.
+/// A known bug that a config can switch on.
 ///
 /// ```
 /// use sim_core::subject::Flaw;
@@ -548,20 +546,18 @@ pub struct Scheduler<S: Subject + ?Sized> {
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Flaw {
-    /// Its name: `config: { flaw: … }`.
+    /// The name that scenarios use in `config: { flaw: NAME }`.
     pub name: &'static str,
-    /// The wrong behaviour, in a line.
+    /// A one-line description of the bug.
     pub about: &'static str,
-    /// The property that describes the harm. It is the first violation in most runs that have one.
+    /// The main property that the flaw violates. In most failing runs, this one fails first.
     pub breaks: &'static str,
-    /// Other properties that may be violated first. Any further violation is not caused by this
-    /// flaw.
+    /// Other properties that may fail first. A violation of any unlisted property is not attributed to this flaw.
     pub or_breaks: &'static [&'static str],
-    /// A coverage point, or a kind of message. It shows that a run without the flaw reached the
-    /// line that the flaw changes.
+    /// A coverage point or message kind that shows whether a correct run reached the code that the flaw changes.
     pub trigger: &'static str,
-    /// The scenario that provokes it.
+    /// A scenario that exposes the flaw.
     pub scenario: &'static str,
-    /// The swarm scenario that may find it too.
+    /// A swarm scenario that may also find the flaw.
     pub swarm: Option<&'static str>,
 }

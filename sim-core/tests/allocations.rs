@@ -28,7 +28,7 @@ unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         COUNT.set(COUNT.get() + 1);
         BYTES.set(BYTES.get() + layout.size() as u64);
-        // SAFETY: the caller promises what the system's allocator asks for.
+        // SAFETY: the caller upholds the contract of `GlobalAlloc::alloc`.
         unsafe { System.alloc(layout) }
     }
 
@@ -141,7 +141,7 @@ fn setup(nodes: u32, load: Load) -> Setup<Node, OneReply<Node>> {
     setup
 }
 
-/// Faults of each lasting kind, spread over five nodes, from the beginning to the end of the run.
+/// Returns a variety of faults, spread over five nodes, that last for the whole run.
 fn lasting_faults() -> Vec<Fault> {
     let all: Vec<Endpoint> = (0..5).map(|seat| Endpoint::Seat(Seat(seat))).collect();
     let of = |seat: u32| vec![Seat(seat)];
@@ -166,8 +166,8 @@ fn lasting_faults() -> Vec<Fault> {
     kinds.into_iter().map(|kind| Fault { at: Time::ZERO, until: None, kind }).collect()
 }
 
-/// The number of allocations of a run after its first `warm_after` events, and the number of events
-/// from there on. The simulation has run the same setup before.
+/// Runs a setup twice, and returns the number of allocations and events in the second run, skipping its first
+/// `warm_after` events.
 fn allocations_of_a_warm_run(nodes: u32, load: Load, warm_after: u32) -> (u64, u64) {
     allocations_of_warm(|| setup(nodes, load), warm_after)
 }
@@ -202,7 +202,7 @@ fn rule_12_warm_broadcasts_timers_choices_and_barriers_do_not_allocate() {
 
 #[test]
 fn rule_12_warm_clients_do_not_allocate() {
-    // The history too reuses the memory of the last run.
+    // The history also reuses its buffer from the previous run.
     let (allocations, events) = allocations_of_a_warm_run(3, Load::Serving, 1_000);
     assert!(events > 5_000, "{events} events");
     assert_eq!(allocations, 0, "in {events} events");

@@ -2,7 +2,7 @@
 
 use syn::{Attribute, Expr, ExprLit, Lit, Meta, MetaNameValue};
 
-/// The attributes of this name.
+/// Returns the attributes with the given name.
 pub(super) fn of_name<'a>(
     attributes: &'a [Attribute],
     name: &str,
@@ -10,7 +10,7 @@ pub(super) fn of_name<'a>(
     attributes.iter().filter(move |attribute| attribute.path().is_ident(name))
 }
 
-/// The first paragraph of the documentation, as a list has it: without a capital and a full stop.
+/// Returns the first paragraph of the doc comment, with its first letter in lower case and no final full stop.
 pub(super) fn first_paragraph(attributes: &[Attribute]) -> Option<String> {
     let lines = of_name(attributes, "doc").map_while(|attribute| match &attribute.meta {
         Meta::NameValue(MetaNameValue {
@@ -26,7 +26,7 @@ pub(super) fn first_paragraph(attributes: &[Attribute]) -> Option<String> {
     Some(first.to_lowercase().chain(letters).collect())
 }
 
-/// `CountsOldVotes` as `counts_old_votes`: the rule of serde's `rename_all`.
+/// Converts `CountsOldVotes` to `counts_old_votes`, in the same way as serde's `rename_all`.
 pub(super) fn snake_case(name: &str) -> String {
     let mut snake = String::new();
     for letter in name.chars() {

@@ -1,4 +1,4 @@
-//! The name and the meaning of a property, from the documentation of its checker.
+//! Derives a property's name and description from its checker's doc comment.
 
 use proc_macro2::TokenStream;
 use quote::quote;

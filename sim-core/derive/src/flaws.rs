@@ -1,4 +1,4 @@
-//! The table of the flaws that an enum declares.
+//! Derives a protocol's table of flaws from an enum.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -29,10 +29,10 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     Ok(quote! {
         #[automatically_derived]
         impl #ident {
-            /// The table of the flaws: what each does and breaks, and which scenario shows it.
+            /// Lists each flaw with its description, the properties it violates and a scenario that exposes it.
             #vis const TABLE: &'static [::sim_core::subject::Flaw] = &[#(#rows),*];
 
-            /// Its name in scenarios.
+            /// Returns the flaw's name in scenarios.
             #[must_use]
             #vis const fn name(&self) -> &'static str {
                 match self {
@@ -40,7 +40,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
                 }
             }
 
-            /// The flaw of this name, if there is one.
+            /// Looks up a flaw by name.
             #[must_use]
             #vis fn named(name: &str) -> ::core::option::Option<Self> {
                 match name {
@@ -52,7 +52,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     })
 }
 
-/// The name of a flaw and its row in the table. This swarm may find it, unless the flaw says otherwise.
+/// Returns a flaw's name and its row in the table. `swarm` is the enum's default, which the variant can override.
 fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStream)> {
     let missing = |what: &str| Error::new_spanned(&variant.ident, what);
     let mut name = snake_case(&variant.ident.to_string());
@@ -105,7 +105,7 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
     Ok((name, row))
 }
 
-/// The text that a key of an attribute has.
+/// Parses the string in `key = "…"`.
 fn text(key: &ParseNestedMeta<'_>) -> Result<String> {
     Ok(key.value()?.parse::<LitStr>()?.value())
 }

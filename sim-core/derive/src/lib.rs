@@ -1,5 +1,5 @@
-//! Derives what a scenario can name from the types that declare it: the kinds of messages, the timers, the properties
-//! and the flaws of a protocol. `sim_core::subject` exports these macros, with examples.
+//! Derive macros that expose a protocol's message kinds, timers, properties and flaws to scenarios. They are
+//! re-exported, with examples, by `sim_core::subject`.
 
 #![forbid(unsafe_code)]
 
@@ -14,11 +14,11 @@ use proc_macro::TokenStream;
 use syn::{DeriveInput, Error, Result, parse_macro_input};
 
 /// Derives the names of an enum's variants:
-/// - `NAMES`, all of them in the order of declaration, for `Subject::MESSAGES` or `Subject::TIMERS`;
-/// - `fn kind(&self)`, the index of a value's name, for `Protocol::kind`;
-/// - `fn name(&self)`, that name.
+/// - `NAMES`, the names in declaration order, for `Subject::MESSAGES` or `Subject::TIMERS`;
+/// - `fn kind(&self)`, the index of the variant, for `Protocol::kind`;
+/// - `fn name(&self)`, the name of the variant.
 ///
-/// A struct is the only kind of its messages.
+/// A struct is treated like an enum with a single variant.
 #[proc_macro_derive(Named)]
 pub fn named(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
@@ -27,24 +27,24 @@ pub fn named(input: TokenStream) -> TokenStream {
 
 /// Derives the table of a protocol's flaws from the enum that declares them:
 /// - `TABLE`, for `Subject::FLAWS`;
-/// - `fn name(&self)`, a flaw's name in scenarios: that of its variant in `snake_case`, as serde derives it too;
-/// - `fn named(name)`, the flaw of this name.
+/// - `fn name(&self)`, the flaw's name in scenarios, which is the variant's name in `snake_case`;
+/// - `fn named(name)`, which looks up a flaw by name.
 ///
-/// The first paragraph of a variant's documentation says what the flaw does. Beside it stand
-/// - `#[breaks(property, …)]`: the properties that it breaks, the first of them in most runs that have a violation;
+/// The first paragraph of a variant's documentation describes the flaw. Each variant also needs two attributes:
+/// - `#[breaks(property, …)]`: the properties that the flaw violates, starting with the one that usually fails first;
 /// - `#[flaw(trigger = "…", scenario = "…")]`: the coverage point or message which shows that a run reached the line
 ///   that the flaw changes, and the scenario that provokes the flaw.
 ///
-/// `#[flaw(swarm = "…")]` on the enum names the swarm that may find its flaws too; a single flaw can have another, or
-/// `no_swarm`. With `about` or `name`, a flaw has other words than its documentation, or another name than its variant.
+/// `#[flaw(swarm = "…")]` on the enum names a swarm scenario that may also find its flaws. A variant can name a
+/// different swarm, or opt out with `no_swarm`. The keys `about` and `name` override a flaw's description and name.
 #[proc_macro_derive(Flaws, attributes(breaks, flaw))]
 pub fn flaws(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
     tokens(flaws::derive(&input))
 }
 
-/// Derives the name and the meaning of a property from the first paragraph of its checker's documentation, which has the
-/// form ``/// `NAME`: what it promises.``
+/// Derives a property's name and description from the first paragraph of its checker's documentation, which must have
+/// the form ``/// `NAME`: what it guarantees.``
 #[proc_macro_derive(Described)]
 pub fn described(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);

@@ -1,4 +1,4 @@
-//! The names of the variants of an enum.
+//! Derives the names of an enum's variants.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -24,16 +24,16 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     Ok(quote! {
         #[automatically_derived]
         impl #of #ident #arguments #bounds {
-            /// The names of all kinds, in the order of their declaration.
+            /// The names of all variants, in declaration order.
             #vis const NAMES: &'static [&'static str] = &[#(#names),*];
 
-            /// The kind: the index of its name in [`NAMES`](Self::NAMES).
+            /// Returns the index of this variant in [`NAMES`](Self::NAMES).
             #[must_use]
             #vis const fn kind(&self) -> ::sim_core::protocol::Kind {
                 ::sim_core::protocol::Kind(#kind)
             }
 
-            /// The name of its kind.
+            /// Returns the name of this variant.
             #[must_use]
             #vis const fn name(&self) -> &'static str {
                 Self::NAMES[self.kind().0 as usize]

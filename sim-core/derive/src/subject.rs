@@ -1,4 +1,4 @@
-//! An implementation of `Subject` from the keys of `#[subject(…)]`.
+//! Derives `Subject` from the `#[subject(…)]` attribute.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +41,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     })
 }
 
-/// The keys that have been read so far.
+/// The options in `#[subject(…)]` that have been parsed so far.
 #[derive(Default)]
 struct Keys {
     seen: BTreeSet<String>,
@@ -50,7 +50,7 @@ struct Keys {
     workload: Option<Path>,
     guarantees: Vec<Ident>,
     properties: Vec<TokenStream>,
-    /// The constants that replace defaults of the trait.
+    /// Associated constants that override the trait's defaults.
     constants: Vec<TokenStream>,
 }
 
@@ -131,7 +131,7 @@ fn operations(value: &TokenStream) -> TokenStream {
     quote!(const OPERATIONS: ::sim_core::subject::OperationsOf<Self> = #value;)
 }
 
-/// The items of `key = [a, b]`.
+/// Parses the list in `key = [a, b]`.
 fn list<T>(key: &ParseNestedMeta<'_>, item: fn(ParseStream<'_>) -> Result<T>) -> Result<Vec<T>> {
     let items;
     let value = key.value()?;
@@ -139,7 +139,7 @@ fn list<T>(key: &ParseNestedMeta<'_>, item: fn(ParseStream<'_>) -> Result<T>) ->
     Ok(items.parse_terminated(item, Token![,])?.into_iter().collect())
 }
 
-/// The tokens up to the next comma outside brackets. Parsing them would need the feature `full` of syn.
+/// Collects the tokens up to the next top-level comma. Parsing them as an expression would need syn's `full` feature.
 fn expression(input: ParseStream<'_>) -> Result<TokenStream> {
     let mut tokens = TokenStream::new();
     while !input.is_empty() && !input.peek(Token![,]) {

@@ -1,4 +1,4 @@
-//! The coverage points and the roles that an enum declares.
+//! Derives coverage points and roles from enums.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -46,7 +46,7 @@ fn name_of(variant: &Variant) -> String {
     snake_case(&variant.ident.to_string())
 }
 
-/// An `impl` block with the table and `fn name`.
+/// Generates an `impl` block that contains `table` and a `name` method.
 fn with_names(input: &DeriveInput, variants: &[&Variant], table: &TokenStream) -> TokenStream {
     let DeriveInput { vis, ident, generics, .. } = input;
     let (of, arguments, bounds) = generics.split_for_impl();
@@ -57,7 +57,7 @@ fn with_names(input: &DeriveInput, variants: &[&Variant], table: &TokenStream) -
         impl #of #ident #arguments #bounds {
             #table
 
-            /// Its name in scenarios and traces.
+            /// Returns the name used in scenarios and traces.
             #[must_use]
             #vis const fn name(&self) -> &'static str {
                 match *self {

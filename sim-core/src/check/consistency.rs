@@ -1,20 +1,21 @@
-//! Consistency of transactions: which promises does a history keep, and which anomalies does it have?
+//! Checks a history of transactions against a consistency model, and names the anomalies that it finds.
 //!
-//! The checker takes long histories, of registers and of lists, and names the anomaly that it finds. Objects and values are
-//! numbers in [`Transactions`]; [`ListAppend`] numbers those of a run, and writes the counterexample. Steps, a file or two each:
+//! The checker handles long histories over registers and lists. [`Transactions`] represents objects and values as
+//! integers. [`ListAppend`] converts a simulated run to that form, and formats the counterexample. The check has these
+//! stages:
 //!
-//! * Which transaction wrote what each one read? `reads`. A read of a value that was undone, overwritten by the same
-//!   transaction or never written is an anomaly by itself (Adya 1999, G1a and G1b). Where several wrote the value, `choices`
-//!   tries one after another, and `states` looks for an order that needs no such choice.
-//! * Does a session see its own past? `sessions`.
-//! * Which transactions came before others? `dependencies`. Two writes to one object have an order. Reads of lists show
-//!   it, reads of registers only a part of it; `inference` adds the order that the promise implies (Biswas & Enea,
-//!   OOPSLA 2019), and `reach` knows which transactions come before which.
-//! * A cycle of these is an anomaly. `cycle` finds a short one, and names it by its dependencies.
-//! * Without a cycle, some order of all transactions may fit or none. `schedule` looks for one. This is the only step that
-//!   can take longer than a time that grows with the history, and that can leave the answer unknown.
-//! * Which transactions prove the anomaly? `witnesses` has those that tell of the cycle, and `proof` reduces them to a `part`
-//!   that violates the promise by itself. `anomalies` finds more than the first one.
+//! * `reads` matches each read to its writer. Reading a value that was aborted, overwritten by its own transaction or
+//!   never written is an anomaly in itself (Adya 1999, G1a and G1b). If several transactions wrote the value, `choices`
+//!   tries each in turn, and `states` searches for an order without fixing the writers.
+//! * `sessions` checks the session guarantees.
+//! * `dependencies` builds the dependency graph. List reads reveal the order of the writes to an object, but register
+//!   reads reveal only part of it. `inference` adds the edges that the model implies (Biswas & Enea, OOPSLA 2019),
+//!   using the reachability index in `reach`.
+//! * A cycle in the graph is an anomaly. `cycle` finds a short one and classifies it by its edges.
+//! * Even without a cycle, there may be no valid order of the transactions. `schedule` searches for one. This search
+//!   can take exponential time, so it may give up without a verdict.
+//! * `witnesses` collects the transactions that justify a cycle, and `proof` shrinks them to a sub-history (`part`)
+//!   that violates the model on its own. `anomalies` lists further anomalies after the first.
 
 mod anomalies;
 mod choices;
@@ -48,10 +49,10 @@ pub use self::graph::{Dependency, Kind};
 pub use self::list_append::{ListAppend, ReadingOf};
 use self::reads::{AMBIGUOUS, Reads, Versions};
 
-/// A promise of a database to its transactions, from the weakest on.
+/// A consistency model or isolation level. The variants are ordered roughly from weakest to strongest.
 ///
-/// A *session* is the sequence of transactions of one client. An operation on one object is a transaction, too: to those,
-/// [`Serializable`](Self::Serializable) with sessions is sequential consistency.
+/// A *session* is the sequence of transactions from one client. A single-object operation also counts as a transaction,
+/// and for those, [`Serializable`](Self::Serializable) with session order is sequential consistency.
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, Fate, Level, Transactions, Verdict};
@@ -74,25 +75,25 @@ pub enum Level {
     ReadYourWrites,
     /// A session reads the versions that it has read before, or newer ones.
     MonotonicReads,
-    /// The writes of a session take effect in its order.
+    /// A session's writes take effect in the order in which they were issued.
     MonotonicWrites,
     /// The writes of a session take effect after the writes that it has read.
     WritesFollowReads,
-    /// No transaction reads what was undone, half done or not yet written, and information does not flow in a circle: no G0,
-    /// G1a, G1b or G1c (Adya's PL-2).
+    /// No transaction reads aborted, intermediate or future writes, and information does not flow in a cycle. This
+    /// rules out G0, G1a, G1b and G1c (Adya's PL-2).
     ReadCommitted,
-    /// And of each other transaction, a transaction sees all or nothing.
+    /// Read committed, and each transaction sees either all or none of another transaction's writes.
     ReadAtomic,
-    /// And a transaction that sees another one sees all transactions that led to it.
+    /// Read atomic, and a transaction that sees another also sees everything that causally precedes it.
     Causal,
-    /// Transactions read a snapshot of what was committed when they started, and of two that overlap and write to one
-    /// object, one is undone.
+    /// Each transaction reads from a snapshot taken when it started. If two concurrent transactions write to the same
+    /// object, one of them aborts.
     Snapshot,
-    /// All is as if the transactions ran one after another.
+    /// The transactions appear to have run one after another.
     Serializable,
 }
 
-/// Which orders the promise includes besides.
+/// The order that a consistency model must respect, in addition to its [`Level`].
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, Fate, Keeps, Level, Transactions, Verdict};
@@ -107,12 +108,12 @@ pub enum Level {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum Keeps {
-    /// None.
+    /// No additional order.
     #[default]
     Nothing,
-    /// A transaction comes after those before it in its session.
+    /// Session order: a transaction is ordered after the earlier transactions in its session.
     Sessions,
-    /// A transaction comes after all that returned before it was invoked, and after those before it in its session.
+    /// Session order and real-time order: a transaction is also ordered after all that returned before it was invoked.
     Time,
 }
 
@@ -134,15 +135,15 @@ pub enum Keeps {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fate {
-    /// It took effect.
+    /// The transaction took effect.
     Committed,
-    /// It had no effect.
+    /// The transaction aborted and had no effect.
     Undone,
     /// The outcome is unknown. The transaction took effect if another one read what it wrote.
     Unknown,
 }
 
-/// An access of a transaction to an object.
+/// A read or write within a transaction.
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
@@ -158,30 +159,31 @@ pub enum Fate {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Access<'a> {
-    /// Reads a register; `None` if nothing is there.
+    /// Reads a register.
     Read {
-        /// Which.
+        /// The register that is read.
         object: u32,
-        /// The value that was there. One that nothing wrote is taken for that with which the register began.
+        /// The value that was read, or `None` if the register was empty. A value that was never written is assumed to
+        /// be the register's initial value.
         value: Option<u32>,
     },
     /// Reads a list.
     ReadList {
-        /// Which.
+        /// The list that is read.
         object: u32,
-        /// All its values.
+        /// The full contents of the list.
         values: &'a [u32],
     },
-    /// Puts a value into a register. No other access puts it there.
+    /// Writes a value to a register. The value should be unique for that register.
     Write {
-        /// Which.
+        /// The register that is written.
         object: u32,
         /// The value.
         value: u32,
     },
-    /// Puts a value behind those of a list. No other access puts it there.
+    /// Appends a value to a list. The value should be unique for that list.
     Append {
-        /// Which.
+        /// The list that is appended to.
         object: u32,
         /// The value.
         value: u32,
@@ -215,7 +217,7 @@ struct Transaction {
     session: u32,
     fate: Fate,
     invoked: u64,
-    /// The highest number if it never returned.
+    /// When the transaction returned, or `u64::MAX` if it never did.
     returned: u64,
 }
 
@@ -234,17 +236,18 @@ struct Transaction {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// It is as promised.
+    /// The history satisfies the model.
     Holds,
-    /// It is not.
+    /// The history violates the model.
     Violated(Finding),
-    /// The search was given up.
+    /// The search ran out of budget.
     Exhausted,
-    /// The accesses do not tell, for this reason.
+    /// The history does not contain enough information to decide, for the given reason.
     Unknown(String),
 }
 
-/// The transactions that prove an anomaly. Each is named by its place in the order in which they were added.
+/// An anomaly and the transactions that prove it. Transactions are identified by index, in the order in which they were
+/// added.
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, Anomaly, Fate, Finding, Level, Transactions, Verdict};
@@ -259,21 +262,21 @@ pub enum Verdict {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Finding {
-    /// Which anomaly.
+    /// The kind of anomaly.
     pub anomaly: Anomaly,
-    /// A cycle: each transaction depends on the one before. Empty if no dependency is needed to see the anomaly.
+    /// A cycle in which each transaction depends on the previous one. Empty if the anomaly does not involve a cycle.
     pub cycle: Vec<Dependency>,
-    /// All transactions concerned.
+    /// All transactions involved.
     pub among: Vec<u32>,
-    /// The object, if the anomaly is about one.
+    /// The object involved, if the anomaly concerns a single object.
     pub object: Option<u32>,
-    /// The value, if the anomaly is about one.
+    /// The value involved, if the anomaly concerns a single value.
     pub value: Option<u32>,
 }
 
 impl Transactions {
-    /// Adds a transaction, with the moments of its invocation and its return. The transactions of a session are added in
-    /// their order.
+    /// Adds a transaction. `open` is the interval from its invocation to its return. A session's transactions must be
+    /// added in order.
     pub fn add(&mut self, session: u32, fate: Fate, open: Range<u64>, accesses: &[Access<'_>]) {
         let place = u32::try_from(self.transactions.len()).expect("fewer than 2^32 transactions");
         let Range { start: invoked, end: returned } = open;
@@ -281,26 +284,27 @@ impl Transactions {
         self.reads.add(place, fate, accesses);
     }
 
-    /// How many there are.
+    /// Returns the number of transactions.
     #[must_use]
     pub fn len(&self) -> usize {
         self.transactions.len()
     }
 
-    /// Whether there is none.
+    /// Returns `true` if there are no transactions.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.transactions.is_empty()
     }
 
-    /// Judges the history. The budget bounds the search for an order, in steps of some nanoseconds.
+    /// Checks the history against `level`. `budget` limits the search for a valid order, in steps of a few nanoseconds
+    /// each.
     #[must_use]
     pub fn judge(&self, level: Level, budget: u64) -> Verdict {
         self.judge_keeping(level, Keeps::Nothing, budget)
     }
 
-    /// Says what an object held before all transactions; `None` if it was empty. Unless this is said, a value that was read
-    /// and never written counts as that.
+    /// Sets an object's initial value, with `None` for empty. By default, a value that is read but never written is
+    /// assumed to be the initial value.
     ///
     /// ```
     /// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
@@ -317,14 +321,14 @@ impl Transactions {
         self.reads.begins(object, value);
     }
 
-    /// Judges the history by a promise that includes sessions or time.
+    /// Like [`judge`](Self::judge), but can also require session order or real-time order.
     #[must_use]
     pub fn judge_keeping(&self, level: Level, keeps: Keeps, budget: u64) -> Verdict {
         self.judge_while(level, keeps, budget, &|| true)
     }
 
-    /// The same, but gives up soon after `goes_on` returns `false`. A caller can bound the search by time or memory, which
-    /// this crate does not know.
+    /// Like [`judge_keeping`](Self::judge_keeping), but gives up soon after `goes_on` returns `false`. This lets the
+    /// caller limit wall-clock time or memory, which this crate cannot measure.
     #[must_use]
     pub fn judge_while(
         &self,
@@ -339,7 +343,7 @@ impl Transactions {
         }
         let sources = self.reads.sources();
         let mut choices = Choices::new(&sources, &self.transactions);
-        // A wrong read for which there is no choice is an anomaly whatever is chosen for others.
+        // An invalid read with no alternative writer is an anomaly, however the ambiguous reads are resolved.
         let versions = match sources.versions(&choices) {
             Ok(versions) => versions,
             Err(verdict) => return verdict,
@@ -375,7 +379,7 @@ impl Transactions {
         Verdict::Unknown(AMBIGUOUS.to_owned())
     }
 
-    /// Judges the history, given the writer of everything that was read.
+    /// Checks the history once every read has been matched to a writer.
     fn judge_versions(
         &self,
         versions: &Versions,
@@ -398,7 +402,7 @@ impl Transactions {
         }
     }
 
-    /// Looks for an order of all transactions, or for a reason why there is none.
+    /// Searches for a valid order of all transactions, or for a proof that none exists.
     fn search(
         &self,
         versions: &Versions,
@@ -420,9 +424,9 @@ impl Transactions {
         if let Some(found) = cycle::lost_updates(versions).next() {
             return Verdict::Violated(found);
         }
-        // As long as more can be known, a search that is not soon over is not worth it.
+        // Keep searches short while inference can still add edges.
         let short = effort.at_most(8 * u64::from(edges.count));
-        // Most databases promise more, and of that an order is found sooner: time and sessions leave little to infer.
+        // Try stronger models first. Most databases satisfy them, and their extra edges make an order easier to find.
         let asked = (level, keeps);
         for level in [Level::Serializable, Level::Snapshot] {
             for keeps in [Keeps::Time, Keeps::Sessions, Keeps::Nothing] {
@@ -447,7 +451,7 @@ impl Transactions {
         match self.infer(versions, &mut edges, short) {
             Some(true) => Verdict::Holds,
             Some(false) => Verdict::Violated(cycle::find(&edges, versions)),
-            // Where few points leave a choice, all orders are soon tried. Only that tells that there is none.
+            // Only an exhaustive search can prove that no order exists, and it is fast if there are few choices.
             None => match schedule::search(versions, &edges, effort.at_most(few_choices)) {
                 Verdict::Exhausted if is_as_returned(&edges, effort) => Verdict::Holds,
                 Verdict::Exhausted => schedule::search(versions, &edges, effort),
@@ -456,8 +460,8 @@ impl Transactions {
         }
     }
 
-    /// Adds what follows from the edges, until an order is found or a cycle. Tells whether there is an order, if that is
-    /// known.
+    /// Adds inferred edges until a valid order or a cycle is found. Returns whether an order exists, or `None` if that
+    /// is still unknown.
     fn infer(&self, versions: &Versions, edges: &mut Edges, short: Effort<'_>) -> Option<bool> {
         loop {
             let found = inference::follows(versions, edges, short.unbounded());

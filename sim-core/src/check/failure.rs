@@ -7,8 +7,8 @@ pub(crate) struct NodeFailure(pub(crate) String);
 
 /// Ends the run with a violation of [`no_panic`](super::builtin::NO_PANIC) that has exactly this message.
 ///
-/// This is for a handler that hosts other code, such as a program. A `panic!` there would blame the handler and its
-/// source line for the mistake of that code.
+/// Use this in a handler that hosts other code, such as an external program. A `panic!` would attribute that code's
+/// failure to the handler and its source line.
 ///
 /// ```
 /// use sim_core::check::fail_node;

@@ -1,10 +1,9 @@
-//! Finds a small part of something that still fails, so that people see what matters.
+//! Shrinks a failing input to a minimal one, so that it is easier to understand.
 //!
-//! Both functions need a *monotone* predicate: if some items fail, they also fail with any further
-//! item. They test a few items first and then twice as many each time, so the cost depends on the
-//! result and not on the number of items.
+//! Both functions need a *monotone* predicate: adding items to a failing input must keep it failing. They use
+//! exponential search, so the cost depends mainly on the result rather than on the size of the input.
 
-/// The length of the shortest prefix that fails, at most `all`. `fails` is not called with `all`.
+/// Returns the length of the shortest failing prefix. The full length, `all`, is assumed to fail and is not tested.
 ///
 /// ```
 /// use sim_core::check::minimal::shortest;
@@ -32,13 +31,12 @@ pub fn shortest(all: usize, mut fails: impl FnMut(usize) -> bool) -> usize {
     wrong
 }
 
-/// A part of `items`, which fail, that also fails, and would not without any one of its items. Of
-/// several equivalent items it keeps the earliest. The order stays.
+/// Returns a minimal failing subsequence of `items`, which must itself fail. Removing any one item from the result
+/// makes it pass. If several items would do, the earliest is kept.
 ///
-/// The part is found from its last item: the shortest prefix that fails ends with an item that no
-/// later step can remove. With that item kept, the rest of the prefix has a shortest prefix again,
-/// and so on. For `k` items out of `n` this takes about `2 k log n` tests, where testing each item
-/// takes `n`.
+/// The result is built from back to front. The last item of the shortest failing prefix is essential, so it is kept,
+/// and the process repeats on the items before it. Finding `k` items among `n` takes about `2 k log n` tests, compared
+/// with `n` for removing one item at a time.
 ///
 /// ```
 /// use sim_core::check::minimal::part;

@@ -1,7 +1,7 @@
-//! The promises of the first releases, as thin conversions.
+//! Thin wrappers that keep the APIs of earlier releases working.
 
-/// The four isolation levels of the first releases, and their judge. Both convert to those of
-/// [`consistency`](super::consistency), which has more levels.
+/// The four isolation levels from earlier releases, and their checker. Both wrap [`consistency`](super::consistency),
+/// which supports more levels.
 pub mod isolation {
     use std::fmt;
 
@@ -10,25 +10,25 @@ pub mod isolation {
     use crate::check::{Judge, Judgement};
     use crate::observe::history::History;
 
-    /// The guarantee of a store to concurrent transactions.
+    /// A transaction isolation level.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum Level {
         /// [`consistency::Level::Snapshot`].
         Snapshot,
-        /// The same with [`Keeps::Time`].
+        /// Snapshot isolation with real-time order ([`Keeps::Time`]).
         StrongSnapshot,
         /// [`consistency::Level::Serializable`].
         Serializable,
-        /// The same with [`Keeps::Time`].
+        /// Serializability with real-time order ([`Keeps::Time`]).
         StrictSerializable,
     }
 
-    /// Judges histories of transactions, as [`ListAppend`] does.
+    /// Checks histories of transactions. This is a wrapper around [`ListAppend`].
     #[derive(Clone, Copy, Debug)]
     pub struct Isolation<O, R>(ListAppend<O, R>);
 
     impl<O, R> Isolation<O, R> {
-        /// A judge for this level. `reading` returns the reads and appends of an operation.
+        /// Creates a checker for the given level. `reading` extracts the reads and appends from an operation.
         #[must_use]
         pub const fn new(level: Level, reading: ReadingOf<O, R>) -> Self {
             let (level, keeps) = match level {

@@ -1,14 +1,14 @@
-//! Operations as a table, for explanations of violations: at most 80 columns, indentation included.
+//! Formats operations as a table for violation reports. The table fits in 80 columns, including indentation.
 
 use std::fmt;
 
 use crate::observe::history::Moment;
 use crate::values::id::RequestId;
 
-/// The largest width of the text, which is printed with an indentation of up to four.
+/// The maximum line width, which leaves room for four spaces of indentation.
 pub(super) const COLUMNS: usize = 76;
 
-/// An operation, in four columns.
+/// One operation, formatted as four cells.
 pub(super) struct Row {
     id: String,
     interval: String,
@@ -34,7 +34,7 @@ impl Row {
     }
 }
 
-/// The widths of the columns; the last one takes the rest.
+/// The widths of the first three columns. The last column takes the remaining space.
 pub(super) struct Columns {
     id: usize,
     interval: usize,
@@ -60,7 +60,7 @@ impl Columns {
     }
 }
 
-/// The text, cut off if it is too long.
+/// Truncates `text` to `width` characters, ending with an ellipsis if anything was removed.
 pub(super) fn fit(text: &str, width: usize) -> String {
     let mut short: String = text.chars().take(width).collect();
     if text.chars().nth(width).is_some() {

@@ -1,21 +1,22 @@
-//! The workloads of Jepsen and Maelstrom: what their checkers ask of a test.
+//! Checkers for the standard Jepsen and Maelstrom workloads.
 //!
-//! Linearizability and the promises to transactions need an order of all operations. These need none, so they are judged in
-//! a time that grows with the history, and a store can keep them that promises little more: that nothing is lost in the
-//! end, that a counter stays within its bounds, that money is neither made nor lost.
+//! Unlike linearizability and transaction isolation, these checks do not search for an order of all operations, so they
+//! scale to long histories. They also suit stores with weak guarantees, such as that no write is permanently lost, that
+//! a counter stays within bounds, or that money is conserved.
 //!
-//! * [`Elements`]: a set that grows, or messages that are broadcast.
-//! * [`Queue`]: what goes in comes out.
+//! * [`Elements`]: a grow-only set, or broadcast messages.
+//! * [`Queue`]: everything that is enqueued is eventually dequeued.
 //! * [`Log`]: messages in partitions with offsets, as in Apache Kafka.
 //! * [`Counter`]: additions, and reads of the sum.
 //! * [`Bank`]: transfers between accounts, and reads of all balances.
 //! * [`Forks`]: whether reads of several registers see the writes in one order.
-//! * [`Ids`]: identifiers that are unique, and [`Echoes`]: requests that are echoed.
+//! * [`Ids`]: unique ID generation.
+//! * [`Echoes`]: replies that repeat their requests.
 //!
-//! The checkers know neither a protocol nor a file. Values and objects are numbers, as in
-//! [`consistency`](super::consistency), and each operation is named by its place in the order in which they were added. The
-//! verdicts are those of `jepsen.checker` and `jepsen.tests` (<https://github.com/jepsen-io/jepsen>), but for what the
-//! checkers say otherwise.
+//! The checkers are independent of any protocol or file format. As in [`consistency`](super::consistency), values and
+//! objects are integers, and operations are identified by index, in the order in which they were added. The verdicts
+//! match `jepsen.checker` and `jepsen.tests` (<https://github.com/jepsen-io/jepsen>), unless a checker's documentation
+//! says otherwise.
 
 mod bank;
 mod counter;
@@ -51,11 +52,11 @@ pub use self::queue::Queue;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Report {
-    /// Anomalies that break the promise.
+    /// Anomalies that violate the guarantee.
     pub violations: Vec<Finding>,
-    /// Anomalies that the promise allows, and a user may want to know.
+    /// Anomalies that the guarantee allows, but that may still be of interest.
     pub notes: Vec<Finding>,
-    /// Why the operations tell nothing, if they do not.
+    /// The reason why the history is inconclusive, if it is.
     pub untested: Option<&'static str>,
 }
 
@@ -76,13 +77,13 @@ pub struct Report {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Finding {
-    /// Which anomaly.
+    /// The kind of anomaly.
     pub anomaly: Anomaly,
-    /// The operations that show it, by their places.
+    /// The indexes of the operations involved.
     pub among: Vec<u32>,
 }
 
-/// An anomaly, with the values that are wrong.
+/// An anomaly, with the values involved.
 ///
 /// ```
 /// use sim_core::check::workload::Anomaly;
@@ -94,82 +95,82 @@ pub struct Finding {
 pub enum Anomaly {
     /// A value that was acknowledged is gone.
     Lost {
-        /// Which.
+        /// The lost value.
         value: u32,
     },
-    /// A value that was put into a queue never came out.
+    /// A value was enqueued but never dequeued.
     LeftBehind {
-        /// Which.
+        /// The enqueued value.
         value: u32,
     },
-    /// One of the reads with which the test ended lacks a value.
+    /// A value is missing from a final read.
     MissingAtLast {
-        /// Which.
+        /// The missing value.
         value: u32,
     },
-    /// A value that no operation put there.
+    /// A value was returned that no operation added.
     Unexpected {
-        /// Which.
+        /// The unexpected value.
         value: u32,
     },
-    /// A value that is there more often than it was put there.
+    /// A value appears more often than it was added.
     Repeated {
-        /// Which.
+        /// The duplicated value.
         value: u32,
     },
     /// A read missed a value that had been acknowledged. A later read found it.
     Stale {
-        /// Which.
+        /// The value that was missed.
         value: u32,
     },
-    /// A value that no read could have found, because none began after it had been acknowledged.
+    /// A value could not be checked, because no read started after it was acknowledged.
     NeverRead {
-        /// Which.
+        /// The unchecked value.
         value: u32,
     },
-    /// A value was seen without one that had been acknowledged before it was written.
+    /// A read saw a value but missed another that was acknowledged before the first was written.
     OutOfOrder {
         /// The value that is missing.
         value: u32,
-        /// The later one.
+        /// The later value, which was seen.
         seen: u32,
     },
-    /// A counter has a value that no additions give.
+    /// A counter has a value that the additions cannot explain.
     OutOfBounds {
-        /// The value.
+        /// The value that was read.
         found: i64,
-        /// The least and the most that it could have.
+        /// The lowest possible value.
         least: i64,
-        /// The most.
+        /// The highest possible value.
         most: i64,
     },
     /// The balances do not add up to the expected total.
     WrongTotal {
-        /// The sum.
+        /// The sum of the balances that were read.
         found: i64,
         /// The total that was set, or else the sum in the first read.
         expected: i64,
     },
     /// An account is overdrawn.
     Negative {
-        /// Which.
+        /// The overdrawn account.
         account: u32,
-        /// Its balance.
+        /// The negative balance.
         balance: i64,
     },
     /// An account has no balance, or is missing from some reads although it holds money and no transfer involves it.
     WrongAccount {
-        /// Which.
+        /// The affected account.
         account: u32,
     },
     /// Two reads saw two writes in different orders.
     Fork {
         /// A register whose write the first read saw, and the second one did not.
         one: u32,
-        /// The other way round.
+        /// A register whose write the second read saw, and the first one did not.
         other: u32,
     },
-    /// Two messages have one offset.
+    /// Two messages have the same offset.
     SameOffset {
         /// The partition.
         key: u32,
@@ -184,37 +185,37 @@ pub enum Anomaly {
         key: u32,
         /// The message.
         value: u32,
-        /// Two of its offsets.
+        /// Two of the message's offsets.
         offsets: [u64; 2],
     },
-    /// A consumer skipped a message, or went back, in one operation or between two.
+    /// A consumer skipped messages or moved backwards, within a poll or between two polls.
     Polled {
         /// The partition.
         key: u32,
-        /// From which message on.
+        /// The message that was polled before the jump.
         from: u32,
-        /// To which.
+        /// The message that was polled after the jump.
         to: u32,
-        /// Whether it went back, and did not skip any.
+        /// Whether the consumer moved backwards rather than skipping ahead.
         is_back: bool,
     },
-    /// A producer's messages lie in another order than it sent them.
+    /// A producer's messages are stored in a different order than it sent them.
     SentBack {
         /// The partition.
         key: u32,
         /// The message that was sent first.
         from: u32,
-        /// The message that was sent then.
+        /// The message that was sent second, but has the lower offset.
         to: u32,
     },
-    /// A message was polled whose sending had failed.
+    /// A message was polled even though the send failed.
     Aborted {
         /// The partition.
         key: u32,
         /// The message.
         value: u32,
     },
-    /// A transaction polled what it had sent itself, before it had committed.
+    /// A transaction polled its own message before committing.
     Uncommitted {
         /// The partition.
         key: u32,
@@ -235,7 +236,7 @@ pub enum Anomaly {
         /// The message.
         value: u32,
     },
-    /// Messages were polled in a circle, or before they were sent.
+    /// Sends and polls form a dependency cycle, or a message was polled before it was sent.
     Circle,
     /// A reply does not repeat its request.
     WrongEcho {
@@ -247,7 +248,7 @@ pub enum Anomaly {
 }
 
 impl Anomaly {
-    /// A short name, which all anomalies of a kind share.
+    /// Returns a short name for this kind of anomaly.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -283,7 +284,7 @@ impl Finding {
         Self { anomaly, among: among.into_iter().collect() }
     }
 
-    /// A sentence that says why the operations show the anomaly. Values and operations are named by the caller.
+    /// Explains the anomaly in one sentence, using the callbacks to format values and operations.
     #[must_use]
     pub fn words(
         &self,

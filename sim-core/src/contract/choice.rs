@@ -1,4 +1,4 @@
-//! The random choices of a process: their source, and a record of their results.
+//! Generates and records the random choices of a process.
 
 use std::fmt;
 
@@ -8,7 +8,7 @@ use crate::values::id::Seat;
 use crate::values::rng::{Draw, Key};
 use crate::values::time::Duration;
 
-/// One choice of a handler.
+/// A random choice made by a handler.
 ///
 /// ```
 /// use sim_core::choice::Choice;
@@ -25,11 +25,11 @@ use crate::values::time::Duration;
 pub struct Choice {
     /// The number of alternatives.
     pub of: u64,
-    /// The chosen one, from zero.
+    /// The zero-based index of the chosen alternative.
     pub picked: u64,
 }
 
-/// The source of a process's choices, keyed by (seat, incarnation, ordinal). A seat keeps it
+/// The random stream behind a process's choices, keyed by (seat, incarnation, ordinal). It is stored with the seat
 /// between steps.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Stream {
@@ -37,7 +37,7 @@ pub(crate) struct Stream {
     ordinal: u64,
 }
 
-/// The choices of the process whose handler runs.
+/// The random choices of the currently running handler.
 #[derive(Clone, Debug)]
 pub(crate) struct Choices {
     stream: Stream,
@@ -45,14 +45,14 @@ pub(crate) struct Choices {
     made: Vec<Choice>,
 }
 
-/// The way in which choices come out.
+/// Determines the outcome of each choice.
 #[derive(Clone)]
 enum Source {
-    /// Random.
+    /// Choices are random.
     Drawn,
-    /// Random, but a decider may override each.
+    /// Choices are random, but a decider may override them.
     Decided { seat: Seat, decider: SharedDecider },
-    /// Fixed in advance; zero after the last one.
+    /// Choices follow `picks`, and are zero once it is exhausted.
     Scripted { picks: Vec<u64>, next: usize },
 }
 
@@ -61,7 +61,7 @@ impl Stream {
         Self { key, ordinal: 0 }
     }
 
-    /// Derives later choices from another key; the ordinal goes on.
+    /// Switches to a new key without resetting the ordinal.
     pub(crate) const fn draw_from(&mut self, key: Key) {
         self.key = key;
     }
@@ -83,19 +83,19 @@ impl Choices {
         self.source = Source::Scripted { picks, next: 0 };
     }
 
-    /// Takes later choices from this stream.
+    /// Uses `stream` for all subsequent choices.
     #[inline]
     pub(crate) const fn draw_from(&mut self, stream: Stream) {
         self.stream = stream;
     }
 
-    /// The stream, at its current position.
+    /// Returns the stream at its current position.
     #[inline]
     pub(crate) const fn stream(&self) -> Stream {
         self.stream
     }
 
-    /// Lets a decider override later choices, as those of this seat; `None` for no decider.
+    /// Sets or clears the decider that may override subsequent choices, which are attributed to `seat`.
     #[inline]
     pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: Seat) {
         match decider {
@@ -144,7 +144,7 @@ impl Choices {
         }
     }
 
-    /// To an explorer, a chance is a choice between two alternatives, whatever its probability.
+    /// Returns `true` with the given probability. An exhaustive search ignores the probability and tries both outcomes.
     pub(crate) fn chance(&mut self, chance: Chance) -> bool {
         let happens = match &mut self.source {
             Source::Drawn => self.stream.next().chance(chance),
@@ -158,8 +158,8 @@ impl Choices {
         happens
     }
 
-    /// Whether a site of `buggify` fires, in a quarter of its calls. `about` distinguishes this
-    /// call from all others of the process. To an explorer it is a choice like any other.
+    /// Decides whether a `buggify` site fires, which it does with probability 1/4. `about` uniquely identifies the call
+    /// within the process. An exhaustive search tries both outcomes.
     pub(crate) fn buggify(&mut self, about: u64) -> bool {
         let drawn = self.stream.key.about(about).draw().below(4) == 0;
         let fires = match &mut self.source {
@@ -184,14 +184,13 @@ impl Choices {
                 let drawn = self.stream.next().word();
                 decider.borrow_mut().entropy(*seat, drawn)
             }
-            // An explorer cannot try all values. It recognises this choice in the record by its
-            // bound.
+            // An exhaustive search cannot enumerate all values. It detects this case by the bound `u64::MAX`.
             Source::Scripted { .. } => self.below(u64::MAX),
         }
     }
 }
 
-/// Ignores a decision that is out of range.
+/// Lets the decider override a choice. An out-of-range override is ignored.
 fn decide(decider: &SharedDecider, seat: Seat, of: u64, drawn: u64) -> u64 {
     let decided = decider.borrow_mut().choice(seat, of, drawn);
     if decided < of { decided } else { drawn }

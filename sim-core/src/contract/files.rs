@@ -1,14 +1,14 @@
-//! A disk of files, for a protocol that is a storage engine: names, bytes at offsets, and explicit
+//! A file system interface for protocols that act as storage engines: named files, writes at offsets and explicit
 //! syncs.
 //!
-//! A protocol whose [`DISK`](crate::Protocol::DISK) is [`FILES`](crate::protocol::Medium::FILES)
-//! writes [`Call`]s, and finds [`Files`] when it restarts. The barriers are those of every
-//! protocol. A [`Sync`](Call::Sync) takes effect when the [`flush`](crate::Context::flush) or
-//! [`sync`](crate::Context::sync) after it has ended; without one it makes nothing durable.
+//! A protocol whose [`DISK`](crate::Protocol::DISK) is [`FILES`](crate::protocol::Medium::FILES) writes [`Call`]s as
+//! its records, and recovers [`Files`] when it restarts. It uses the same barriers as any other protocol: a
+//! [`Sync`](Call::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
+//! [`sync`](crate::Context::sync) has completed.
 //!
-//! The writes that survive a crash follow the behaviour of real file systems (Pillai et al. 2014,
-//! "All File Systems Are Not Created Equal"): of each [sector](SECTOR) a prefix of its writes,
-//! perhaps with the first part of the next one; of the changes to the directory any subset.
+//! Crashes are modelled on real file systems (Pillai et al. 2014, "All File Systems Are Not Created Equal"). Each
+//! [sector](SECTOR) keeps a prefix of its unsynced writes, possibly followed by a torn write. The directory keeps an
+//! arbitrary subset of its unsynced changes.
 
 mod contents;
 
@@ -21,8 +21,7 @@ use crate::contract::protocol::Recovered;
 /// The size of a sector in bytes. Writes to different sectors survive a crash independently.
 pub const SECTOR: usize = 512;
 
-/// A call to the file system. There are no file handles: a name means the file that has it at the
-/// moment.
+/// A file system call. There are no file handles, so a name refers to whichever file currently has that name.
 ///
 /// ```
 /// use sim_core::files::Call;
@@ -42,21 +41,21 @@ pub enum Call {
     /// Writes bytes at an offset. Creates the file if it does not exist; a gap is filled with
     /// zeros.
     Write {
-        /// The file.
+        /// The name of the file.
         file: String,
-        /// The offset.
+        /// The offset in bytes.
         at: usize,
-        /// The bytes.
+        /// The data to write.
         bytes: Vec<u8>,
     },
     /// Truncates a file, or extends it with zeros.
     Truncate {
-        /// The file.
+        /// The name of the file.
         file: String,
         /// The new length in bytes.
         length: usize,
     },
-    /// Renames a file, and replaces an existing file of the new name.
+    /// Renames a file, replacing any existing file with the new name.
     Rename {
         /// The old name.
         from: String,
@@ -65,15 +64,15 @@ pub enum Call {
     },
     /// Removes a file.
     Remove {
-        /// The file.
+        /// The name of the file.
         file: String,
     },
-    /// Makes the contents of a file durable, but not its name: `fsync`.
+    /// Makes a file's contents durable, but not its name, like `fsync` on the file.
     Sync {
-        /// The file.
+        /// The name of the file.
         file: String,
     },
-    /// Makes the names of all files durable, but not their contents: `fsync` of the directory.
+    /// Makes the names of all files durable, but not their contents, like `fsync` on the directory.
     SyncDirectory,
 }
 
@@ -101,12 +100,12 @@ impl Files {
         self.contents.get(name).map(Vec::as_slice)
     }
 
-    /// All files with their contents, in order of name.
+    /// Iterates over all files and their contents, sorted by name.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.contents.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()))
     }
 
-    /// Executes a call at once, and durably. For tests: it shows the files that a handler left.
+    /// Applies a call immediately. Tests can use this to inspect the files that a handler wrote.
     pub fn apply(&mut self, call: &Call) {
         match call {
             Call::Write { file, at, bytes } => {
@@ -136,7 +135,7 @@ impl From<Recovered<Call>> for Files {
     }
 }
 
-/// Writes bytes at an offset, and fills a gap with zeros.
+/// Writes bytes at an offset, filling any gap with zeros.
 fn put(contents: &mut Vec<u8>, at: usize, bytes: &[u8]) {
     let end = at + bytes.len();
     if contents.len() < end {
@@ -145,7 +144,7 @@ fn put(contents: &mut Vec<u8>, at: usize, bytes: &[u8]) {
     contents[at..end].copy_from_slice(bytes);
 }
 
-/// With `{:#?}`, all bytes.
+/// The alternate format, `{:#?}`, prints the data of a write instead of its length.
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

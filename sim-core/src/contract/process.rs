@@ -1,6 +1,6 @@
-//! Async code as a process: a [`Program`] is an `async fn`, and a [`Process`] runs it as a [`Protocol`].
+//! Nodes written as async code. A [`Program`] is an `async fn`, and [`Process`] adapts it to [`Protocol`].
 //!
-//! This echo server answers every number, and its client asks again until it has the answer:
+//! In this example, a server echoes every number, and a client retries until it receives the echo:
 //!
 //! ```
 //! use sim_core::process::{Node, Process, Program};
@@ -49,29 +49,29 @@
 //!
 //! # How it runs
 //!
-//! Every input of a process (its start, a message, a request, a timer, a sync that is over) is one step: it wakes the
-//! tasks that wait for it, and these run until each of them waits again. No simulated time passes meanwhile, and no
-//! other node runs. The effects of the step are those that the tasks recorded, so stories, shrinking, fingerprints,
-//! Byzantine nodes and crashes in the midst of a step work as for a protocol of handlers.
+//! Each input (startup, a message, a request, a timer or a completed sync) causes one step. The step wakes the tasks
+//! that were waiting for the input and runs them until all are blocked again. Meanwhile no simulated time passes and no
+//! other node runs. The tasks record ordinary effects, so traces, shrinking, fingerprints, Byzantine nodes and mid-step
+//! crashes all work as they do for a state machine.
 //!
 //! - Tasks run in the order in which they were woken. Nothing depends on threads or real time.
-//! - A crash drops the process at its `.await`, with every task (rule 4). The next one begins at the top of
-//!   [`run`](Program::run) and finds the durable records with [`Node::recover`].
-//! - Disk syncs do not block the node. After `node.write(record)` a reply is safe only behind
-//!   `node.sync().await`.
-//! - All sleeps share the timer [`Sleep`], which is set for the earliest.
-//! - When `run` returns, its spawned tasks go on. A node without tasks stays up and ignores its inputs.
+//! - A crash drops all tasks at their current `.await` (rule 4). The restarted process begins at the top of
+//!   [`run`](Program::run), and reads the durable records with [`Node::recover`].
+//! - Disk syncs do not block the node. After `node.write(record)`, it is only safe to reply once `node.sync().await`
+//!   has succeeded.
+//! - All sleeps share one timer, [`Sleep`], which is set to the earliest deadline.
+//! - Spawned tasks keep running after `run` returns. A node without tasks stays up and ignores its inputs.
 //!
 //! # Other crates
 //!
-//! Futures that need no runtime, thread or clock of their own work here: `join!`, `select_biased!`,
-//! `FuturesUnordered` and the channels of `futures`, or `tokio::sync`. `select!` of `futures` and of `tokio` tries its
-//! branches in an order that the seed does not decide, so a run may differ from its repetition; use `select_biased!`,
-//! or `biased;` in that of `tokio`, or [`race`].
+//! Any future that does not need its own runtime, thread or clock works here, including `tokio::sync` and the channels,
+//! `join!`, `select_biased!` and `FuturesUnordered` from `futures`. However, the `select!` macros in `futures` and
+//! `tokio` poll their branches in a random order that the seed does not control, which makes runs irreproducible. Use
+//! `select_biased!`, tokio's `biased;` option or [`race`] instead.
 //!
 //! # Limits
 //!
-//! A future can be neither copied nor compared, so a program cannot be [explored](crate::explore), which needs both.
+//! A program cannot be [explored](crate::explore) exhaustively, because futures cannot be cloned or compared.
 
 mod channel;
 #[doc(hidden)]
@@ -103,7 +103,7 @@ use crate::contract::context::Context;
 use crate::contract::protocol::{Cluster, DiskDone, Kind, Medium, Protocol, Recovered};
 use crate::values::id::{NodeId, RequestId};
 
-/// The program of a node, as async code. [`Process`] makes a [`Protocol`] of it.
+/// A node's behaviour, written as async code. Wrap it in a [`Process`] to get a [`Protocol`].
 ///
 /// ```
 /// use sim_core::process::{Node, Program};
@@ -147,32 +147,32 @@ use crate::values::id::{NodeId, RequestId};
 /// # assert_eq!(cx.effects(), ["=> c1#1 \"done\""]);
 /// ```
 pub trait Program: Sized + 'static {
-    /// One node's constants: role, timeouts, limits.
+    /// A node's configuration, such as its role, timeouts and limits.
     type Config: Clone + fmt::Debug;
-    /// The messages between nodes. Cloned once for each receiver.
+    /// A message between nodes. It is cloned once for each receiver.
     type Message: Clone + fmt::Debug + Hash;
-    /// The requests of clients; [`Never`](crate::protocol::Never) if there are none.
+    /// A client request, or [`Never`](crate::protocol::Never) if there are no clients.
     type Request: Clone + fmt::Debug + Hash;
-    /// The answers to clients.
+    /// A reply to a client.
     type Reply: Clone + fmt::Debug + Hash;
-    /// The records on disk; [`Never`](crate::protocol::Never) if it stores nothing.
+    /// A record on disk, or [`Never`](crate::protocol::Never) if the program stores nothing.
     type Record: Clone + fmt::Debug + Hash;
-    /// The part of its state that invariants, goals and stories see: the last value that it [published](Node::publish).
+    /// The state that the program [publishes](Node::publish) to checkers and traces.
     type State: Default + fmt::Debug;
 
-    /// The medium of its records: a log, unless they are calls to a file system.
+    /// How records are stored: in a log (the default) or as file system calls.
     const DISK: Medium<Self::Record> = Medium::LOG;
 
-    /// Runs from the start of the process to its crash. Write it as `async fn run(node: Node<Self>)`.
+    /// The entry point, called each time the process starts. Implement it as `async fn run(node: Node<Self>)`.
     fn run(node: Node<Self>) -> impl Future<Output = ()> + 'static;
 
-    /// The kind of a message, as [`Protocol::kind`].
+    /// Returns the kind of a message. See [`Protocol::kind`].
     fn kind(message: &Self::Message) -> Kind {
         let _ = message;
         Kind(0)
     }
 
-    /// The role of a process with this state, in a word (`"leader"`): for traces and for aiming faults.
+    /// Returns the role of a process in the given state, such as `"leader"`. Traces show it, and faults can target it.
     fn role(state: &Self::State) -> &'static str {
         let _ = state;
         "node"
@@ -204,7 +204,7 @@ pub struct Process<A: Program> {
     tasks: Tasks,
 }
 
-/// The one timer of a [`Process`]: it fires when the next sleep or timeout of a task is over.
+/// The only timer of a [`Process`]. It fires when the earliest sleep or timeout expires.
 ///
 /// ```
 /// use sim_core::process::{Process, Sleep};
@@ -237,13 +237,13 @@ pub struct Process<A: Program> {
 pub struct Sleep;
 
 impl<A: Program> Process<A> {
-    /// The state that the program published last.
+    /// Returns the most recently published state.
     #[must_use]
     pub fn state(&self) -> Ref<'_, A::State> {
         self.shared.state.borrow()
     }
 
-    /// One step: an input wakes tasks, and they run until each waits again.
+    /// Runs one step: delivers the input, then polls the woken tasks until all are blocked again.
     fn step(&mut self, cx: &mut Context<Self>, input: impl FnOnce(&Shared<A>)) {
         assert!(
             !self.tasks.have_strayed(),
@@ -313,7 +313,7 @@ impl<A: Program> Protocol for Process<A> {
     }
 }
 
-/// A crash drops every task where it waits (rule 4).
+/// A crash drops every task at its current `.await` (rule 4).
 impl<A: Program> Drop for Process<A> {
     fn drop(&mut self) {
         self.shared.end();

@@ -10,10 +10,10 @@ use crate::values::id::{NodeId, Peers, RequestId};
 /// One process of a distributed algorithm, as a pure state machine. Its inputs arrive through these
 /// methods, and its effects leave through the context. There is no other way in or out.
 ///
-/// A value lives from one crash to the next (rule 4). Handlers *record* effects in the order in
-/// which they are to happen, and the simulator applies them afterwards (rule 2).
+/// A value of this type lives until its node crashes (rule 4). Handlers *record* effects in order, and the simulator
+/// applies them afterwards (rule 2).
 ///
-/// The protocol of the other examples, `Highest`:
+/// This is `Highest`, the protocol used throughout this crate's examples:
 ///
 /// ```
 #[doc = include_str!("../example/highest.rs")]
@@ -26,36 +26,35 @@ use crate::values::id::{NodeId, Peers, RequestId};
 /// assert_eq!(cx.effects(), ["write 7", "flush", "-> * 7", "timer Tell in 10ms"]);
 /// ```
 pub trait Protocol: Sized + fmt::Debug + 'static {
-    /// The constants of one node: role, timeouts, limits.
+    /// A node's configuration, such as its role, timeouts and limits.
     type Config: Clone + fmt::Debug;
     /// A message between nodes. Cloned for each receiver, so a large payload belongs behind an
     /// [`Rc`](std::rc::Rc).
     type Message: Clone + fmt::Debug + Hash;
-    /// The names of its timers; [`Never`] if it has none.
+    /// Identifies a timer. Use [`Never`] if the protocol has no timers.
     type Timer: Copy + Ord + fmt::Debug + Hash;
-    /// A request of a client; [`Never`] if there are no clients.
+    /// A client request, or [`Never`] if there are no clients.
     type Request: Clone + fmt::Debug + Hash;
     /// The reply to a client.
     type Reply: Clone + fmt::Debug + Hash;
-    /// A record on its disk; [`Never`] if it stores nothing.
+    /// A record on disk, or [`Never`] if the protocol stores nothing.
     type Record: Clone + fmt::Debug + Hash;
 
-    /// The layout of its disk: a log of its records, unless the protocol says that its records are
-    /// calls to a file system.
+    /// How records are stored: in a log (the default) or as file system calls.
     const DISK: Medium<Self::Record> = Medium::LOG;
 
-    /// Whether its code was written for an operating system, as a service that opens files.
+    /// Whether this is a service, that is, code written for a real operating system and its files.
     ///
-    /// The disks of a service take time unless a scenario says otherwise
-    /// ([`DiskSettings::of_services`](crate::world::DiskSettings::of_services)), and each run may get
-    /// a [thread of its own](crate::process::on_own_thread).
+    /// By default, a service's disks have latency
+    /// ([`DiskSettings::of_services`](crate::world::DiskSettings::of_services)), and each run may get [its own
+    /// thread](crate::process::on_own_thread).
     const IS_SERVICE: bool = false;
 
-    /// The kinds of messages that wrap those of an embedded protocol, each with the names of the
-    /// wrapped kinds. A fault can be triggered by one of them, as in `message: Quorum.RequestVote`.
+    /// Lists each message kind that wraps an embedded protocol's messages, with the names of the inner kinds. These can
+    /// trigger faults, as in `message: Quorum.RequestVote`.
     const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] = &[];
 
-    /// A process without any volatile state.
+    /// Creates a process in its initial state.
     fn new(me: NodeId, cluster: &Cluster<Self::Config>) -> Self;
 
     /// The records that are already durable on a node's disk when it first starts, such as the files
@@ -71,26 +70,26 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
         let _ = found;
     }
 
-    /// The process starts: for the first time, or after a crash.
+    /// Called when the process starts, both initially and after a crash.
     fn on_start(&mut self, cx: &mut Context<Self>) {
         let _ = cx;
     }
 
-    /// A message arrived. `from` is the true sender: the network does not forge it (rule 9).
+    /// Handles a message. `from` is always the real sender, because the network cannot forge it (rule 9).
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Self::Message);
 
-    /// A timer fired, and is no longer set.
+    /// Handles a timer that has fired. The timer does not repeat unless it is set again.
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Self::Timer) {
         let _ = (cx, timer);
     }
 
-    /// A client sent a request. The process may answer at any later time, with [`Context::reply`]
-    /// or [`Context::redirect`].
+    /// Handles a client request. The process may answer at any later time, with [`Context::reply`] or
+    /// [`Context::redirect`].
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Self::Request) {
         let _ = (cx, id, request);
     }
 
-    /// A [`sync`](Context::sync) ended. For protocols that do not wait for their disk.
+    /// Called when a [`sync`](Context::sync) completes. Only needed by protocols that sync asynchronously.
     ///
     /// ```
     /// use sim_core::protocol::{DiskDone, Tag};
@@ -146,28 +145,28 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
         let _ = (cx, done);
     }
 
-    /// The kind of a message: an index into the names that the protocol's
-    /// [`Subject`](crate::subject::Subject) lists. Counters and traps use it, so they need no text.
+    /// Returns the kind of a message, as an index into the names listed by the protocol's
+    /// [`Subject`](crate::subject::Subject). Counters and traps use this to avoid comparing strings.
     fn kind(message: &Self::Message) -> Kind {
         let _ = message;
         Kind(0)
     }
 
-    /// The kind of the message that this one wraps, if any. The numbers of all names in
-    /// [`EMBEDDED_MESSAGES`](Self::EMBEDDED_MESSAGES) follow those of [`kind`](Self::kind), in order.
+    /// Returns the kind of the inner message, if `message` wraps one. The names in
+    /// [`EMBEDDED_MESSAGES`](Self::EMBEDDED_MESSAGES) are numbered consecutively, after the values of
+    /// [`kind`](Self::kind).
     fn embedded_kind(message: &Self::Message) -> Option<Kind> {
         let _ = message;
         None
     }
 
-    /// The current role of the process, in a word (`"leader"`): for traces, and for faults that
-    /// target a role.
+    /// Returns the current role of the process, such as `"leader"`. Traces show it, and faults can target it.
     fn role(&self) -> &'static str {
         "node"
     }
 }
 
-/// The empty type: for a protocol without timers, clients or a disk.
+/// An uninhabited type, for protocols that have no timers, clients or disk.
 ///
 /// ```
 /// use sim_core::protocol::Never;
@@ -179,8 +178,8 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Never {}
 
-/// The kind of a message, as an index into the names that the subject lists:
-/// [`Named`](crate::subject::Named) derives both.
+/// The kind of a message, as an index into the subject's list of message names. [`Named`](crate::subject::Named)
+/// derives both the index and the list.
 ///
 /// ```
 /// use sim_core::protocol::Kind;
@@ -197,7 +196,7 @@ pub enum Never {}
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Kind(pub u8);
 
-/// A name for a [`sync`](Context::sync), chosen by the protocol.
+/// An identifier for a [`sync`](Context::sync), chosen by the protocol.
 ///
 /// ```
 /// use sim_core::protocol::Tag;
@@ -226,14 +225,14 @@ pub struct Tag(pub u64);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DiskDone {
-    /// All writes before it are durable.
+    /// All writes issued before the sync are durable.
     Synced(Tag),
     /// The disk failed, and the writes that were not yet durable may be lost. A second sync does
     /// not bring them back (Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
     Failed(Tag),
 }
 
-/// The layout of a disk.
+/// How a disk stores records: as a log or as files.
 ///
 /// ```
 /// use sim_core::files::{Call, Files};
@@ -289,12 +288,12 @@ pub(crate) struct FileCodec<R: 'static> {
 }
 
 impl<R> Medium<R> {
-    /// Records in order of writing. A crash keeps a prefix of those that were not synced.
+    /// An append-only log of records. After a crash, a prefix of the unsynced records survives.
     pub const LOG: Self = Self { files: None };
 }
 
 impl Medium<Call> {
-    /// [Files](crate::files): each sector and each name is kept or lost independently.
+    /// A directory of [files](crate::files). In a crash, each sector and directory entry is kept or lost independently.
     pub const FILES: Self =
         Self { files: Some(FileCodec { call: |call| call, record: |call| call }) };
 }
@@ -316,7 +315,7 @@ pub struct Recovered<R> {
 }
 
 impl<R> Recovered<R> {
-    /// The contents of a disk.
+    /// Wraps the entries that were read from a disk.
     #[must_use]
     pub const fn new(found: Vec<Found<R>>) -> Self {
         Self { found }
@@ -332,7 +331,7 @@ impl<R> Recovered<R> {
         &self.found
     }
 
-    /// The readable records, for a protocol whose records are never torn or corrupt.
+    /// Iterates over the intact records, skipping any that are torn or corrupt.
     pub fn records(self) -> impl Iterator<Item = R> {
         self.found.into_iter().filter_map(|found| match found {
             Found::Record(record) => Some(record),
@@ -350,7 +349,7 @@ impl<R> IntoIterator for Recovered<R> {
     }
 }
 
-/// One entry found on a disk.
+/// An entry read from disk during recovery.
 ///
 /// ```
 /// use sim_core::protocol::{Found, Recovered};
@@ -375,7 +374,7 @@ pub enum Found<R> {
     Corrupt,
 }
 
-/// The nodes of a cluster, and their constants.
+/// The nodes of a cluster and their configurations.
 ///
 /// ```
 /// use sim_core::{Cluster, NodeId};
@@ -388,9 +387,9 @@ pub enum Found<R> {
 #[derive(Clone, Debug)]
 pub struct Cluster<C> {
     configs: Vec<C>,
-    /// The mutant of each node; empty if no node has one.
+    /// The flaw that is enabled on each node, or an empty vector if no node has one.
     mutants: Vec<Option<&'static str>>,
-    /// The region of each node; nodes beyond the end are in none.
+    /// The region of each node. Nodes past the end of the vector have no region.
     regions: Vec<Option<u16>>,
 }
 
@@ -398,15 +397,15 @@ impl<C> Cluster<C> {
     /// A cluster with one node for each config.
     ///
     /// # Panics
-    /// If there are none.
+    ///
+    /// If `configs` is empty.
     #[must_use]
     pub fn new(configs: Vec<C>) -> Self {
         assert!(!configs.is_empty(), "a cluster must have at least one node");
         Self { configs, mutants: Vec::new(), regions: Vec::new() }
     }
 
-    /// The same cluster, with a flaw of [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) in
-    /// one node.
+    /// Enables a flaw from [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) on one node.
     ///
     /// ```
     /// use sim_core::{Cluster, NodeId};
@@ -425,15 +424,15 @@ impl<C> Cluster<C> {
         self
     }
 
-    /// The flaw of [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) that a node has. It
-    /// survives an upgrade.
+    /// Returns the flaw from [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) that is enabled on a node, if any.
+    /// It stays enabled across upgrades.
     #[must_use]
     pub fn mutant(&self, node: NodeId) -> Option<&'static str> {
         self.mutants.get(node.index()).copied().flatten()
     }
 
-    /// The same cluster, with its nodes in these regions, as
-    /// [`NetworkSettings::regions`](crate::world::NetworkSettings::regions) has them.
+    /// Assigns the nodes to regions, in the same format as
+    /// [`NetworkSettings::regions`](crate::world::NetworkSettings::regions).
     ///
     /// ```
     /// use sim_core::{Cluster, NodeId};
@@ -454,19 +453,19 @@ impl<C> Cluster<C> {
         self.regions.get(node.index()).copied().flatten()
     }
 
-    /// The number of nodes, up or not.
+    /// Returns the number of nodes, including those that are down.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.configs.len()
     }
 
-    /// Always false; present because [`len`](Self::len) is.
+    /// Always returns `false`, because a cluster has at least one node.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.configs.is_empty()
     }
 
-    /// A node's constants.
+    /// Returns a node's configuration.
     ///
     /// # Panics
     /// If there is no such node.
@@ -485,18 +484,18 @@ impl<C> Cluster<C> {
         &self.regions
     }
 
-    /// Replaces a node's constants from now on.
+    /// Replaces a node's configuration.
     pub(crate) fn upgrade(&mut self, node: NodeId, config: C) {
         self.configs[node.index()] = config;
     }
 
-    /// All nodes but one.
+    /// Returns all nodes except `me`.
     #[must_use]
     pub fn peers(&self, me: NodeId) -> Peers {
         Peers::new(me, self.size())
     }
 
-    /// The number of nodes, as identities count them.
+    /// Returns the number of nodes as a `u32`, the type used for node IDs.
     #[must_use]
     pub fn size(&self) -> u32 {
         u32::try_from(self.configs.len()).expect("fewer than 2³² nodes")

@@ -5,8 +5,8 @@ use std::ops::Deref;
 
 use crate::values::id::NodeId;
 
-/// A value that one node signed. Only [`Context::sign`](crate::Context::sign) makes one, in the
-/// name of the node that runs. Any node may forward a copy.
+/// A value signed by a node. It can only be created by [`Context::sign`](crate::Context::sign), which signs as the
+/// running node. Any node may forward a copy.
 ///
 /// ```
 /// use sim_core::signed::Signed;

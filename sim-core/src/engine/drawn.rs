@@ -32,12 +32,12 @@ impl Drawn {
         Self { kind, id, scope, random: draw.key() }
     }
 
-    /// The line of a script that repeats the request.
+    /// Formats a script line that reproduces the request.
     pub(super) fn line(&self, request: &dyn Debug) -> String {
         format!("{request:?}{MARK}{self}]")
     }
 
-    /// Generates the request of a line again; `None` if the line is an ordinary one.
+    /// Regenerates the request from a script line. Returns `None` if the line has no `[drawn …]` suffix.
     pub(super) fn repeat<Task: Debug, Asked, Told>(
         line: &str,
         operations: &Operations<Task, Asked, Told>,

@@ -1,4 +1,4 @@
-//! A description of a protocol that needs no run.
+//! Static metadata about a protocol.
 
 use std::any::Any;
 
@@ -6,7 +6,7 @@ use super::Tracer;
 use crate::contract::protocol::Protocol;
 use crate::subject::{Check, FaultModel, Flaw, Gauge, Highlights, Point, Subject};
 
-/// A description of a protocol: all names that a scenario can use and a table can list.
+/// Static metadata about a protocol, including all names that a scenario can use.
 ///
 /// ```
 /// use sim_core::engine::Facts;
@@ -18,50 +18,50 @@ use crate::subject::{Check, FaultModel, Flaw, Gauge, Highlights, Point, Subject}
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub struct Facts {
-    /// Its name in scenarios.
+    /// The protocol's name in scenarios.
     pub name: &'static str,
-    /// Its promise, in a line.
+    /// A one-line summary of what the protocol guarantees.
     pub promise: &'static str,
-    /// The kinds of its messages.
+    /// The names of the message kinds.
     pub messages: &'static [&'static str],
     /// The names of the messages of embedded protocols, such as `Quorum.RequestVote`: see
     /// [`Protocol::embedded_kind`].
     pub embedded_messages: Vec<String>,
-    /// The names of its timers; empty if it does not declare them.
+    /// The names of the timers, or an empty slice if the protocol does not declare them.
     pub timers: &'static [&'static str],
-    /// The roles of its processes.
+    /// The roles that a process can have.
     pub roles: &'static [&'static str],
     /// The operations that clients can request.
     pub operations: &'static [&'static str],
-    /// The number of operations, from the first, that clients use in a scenario without a mix.
+    /// How many of `operations`, counted from the start, clients use when the scenario has no `mix`.
     pub usual_operations: usize,
-    /// Its coverage points.
+    /// The protocol's coverage points.
     pub points: &'static [Point],
-    /// The sites of [`buggify`](crate::Context::buggify).
+    /// The protocol's [`buggify`](crate::Context::buggify) sites.
     pub sites: &'static [Point],
     /// Whether all runs of a small cluster can be searched exhaustively.
     pub is_explorable: bool,
-    /// The conditions under which it keeps its guarantees.
+    /// The conditions under which the protocol keeps its guarantees.
     pub fault_model: FaultModel,
-    /// Its flaws.
+    /// The known bugs that can be switched on.
     pub flaws: &'static [Flaw],
-    /// The kinds of requests whose replies no property can judge, each with the reason.
+    /// The kinds of requests whose replies no property can check, each with the reason.
     pub unjudged: &'static [Point],
-    /// Its properties.
+    /// The properties that can be checked.
     pub properties: Vec<PropertyFacts>,
-    /// Its own quantities.
+    /// The protocol-specific quantities that can be measured.
     pub quantities: Vec<QuantityFacts>,
-    /// Its forged messages: name, and a line about each.
+    /// The name and description of each way to forge a message.
     pub forgeries: Vec<[&'static str; 2]>,
-    /// Its adversarial schedulers: name, and a line about each.
+    /// The name and description of each adversarial scheduler.
     pub schedulers: Vec<[&'static str; 2]>,
-    /// Judges the traces of other implementations, if it can.
+    /// Creates a checker for the traces of other implementations, if the protocol supports that.
     pub tracer: Option<fn() -> Box<dyn Tracer>>,
     /// Calls [`Subject::highlight`] on the state of a process.
     pub highlight: fn(&dyn Any, &mut dyn Highlights),
 }
 
-/// A property that a protocol can be judged by.
+/// Metadata about one of a protocol's properties.
 ///
 /// ```
 /// use sim_core::engine::{Facts, Tense};
@@ -73,15 +73,15 @@ pub struct Facts {
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct PropertyFacts {
-    /// Its name in scenarios.
+    /// The property's name in scenarios.
     pub name: &'static str,
-    /// Its meaning, in a line.
+    /// A one-line description.
     pub about: &'static str,
-    /// When it is judged.
+    /// When the property is checked.
     pub tense: Tense,
 }
 
-/// When a property is judged.
+/// The kind of a property, which determines when it is checked.
 ///
 /// ```
 /// use sim_core::engine::Tense;
@@ -94,11 +94,11 @@ pub struct PropertyFacts {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Tense {
-    /// After every step: an invariant.
+    /// An invariant, checked after every step.
     EachStep,
-    /// Within a time after the last fault: a liveness goal.
+    /// A liveness property, checked at a deadline after the last fault.
     Eventually,
-    /// When the run is over, from the history of its clients.
+    /// A property of the client history, checked at the end of the run.
     History,
 }
 
@@ -113,13 +113,14 @@ pub enum Tense {
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct QuantityFacts {
-    /// Its name in scenarios.
+    /// The quantity's name in scenarios.
     pub name: &'static str,
-    /// Its meaning, in a line.
+    /// A one-line description.
     pub about: &'static str,
-    /// Its unit.
+    /// Whether the quantity is a ratio or a set of durations.
     pub unit: Unit,
-    /// Whether it is a number, of which a second or a whole is one: see [`Subject::NUMBERS`].
+    /// Whether the quantity is really a plain number, with 1 encoded as one second or as 100%. See
+    /// [`Subject::NUMBERS`].
     pub is_number: bool,
 }
 
@@ -136,14 +137,14 @@ pub struct QuantityFacts {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unit {
-    /// A share of something else.
+    /// A ratio.
     Share,
-    /// Lengths of time.
+    /// A set of durations.
     Lengths,
 }
 
 impl Facts {
-    /// The facts of a subject.
+    /// Collects the metadata of a subject.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
         let mut properties = Vec::new();

@@ -1,4 +1,4 @@
-//! The parts of a run, with the protocol's own values as numbers.
+//! A type-erased description of a run, which refers to protocol-specific values by ID.
 
 use std::fmt::{self, Debug};
 use std::rc::Rc;
@@ -11,7 +11,7 @@ use crate::run::sim::Reseed;
 use crate::values::id::RequestId;
 use crate::values::time::Duration;
 
-/// A config that [`Terms`](super::Terms) have read.
+/// Identifies a config in a [`Terms`](super::Terms).
 ///
 /// ```
 /// use sim_core::engine;
@@ -24,7 +24,7 @@ use crate::values::time::Duration;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ConfigId(pub(super) usize);
 
-/// A client's task that [`Terms`](super::Terms) have read.
+/// Identifies a client task in a [`Terms`](super::Terms).
 ///
 /// ```
 /// use sim_core::engine;
@@ -36,7 +36,7 @@ pub struct ConfigId(pub(super) usize);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TaskId(pub(super) usize);
 
-/// The result of an operation that [`Terms`](super::Terms) have read.
+/// Identifies an expected result in a [`Terms`](super::Terms).
 ///
 /// ```
 /// use sim_core::engine;
@@ -48,7 +48,7 @@ pub struct TaskId(pub(super) usize);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ResultId(pub(super) usize);
 
-/// One run, in which numbers of [`Terms`](super::Terms) stand for the protocol's own values.
+/// Describes one run. Protocol-specific values are given as IDs into a [`Terms`](super::Terms).
 ///
 /// ```
 /// use sim_core::engine::{self, Plan};
@@ -66,21 +66,21 @@ pub struct ResultId(pub(super) usize);
 /// ```
 #[non_exhaustive]
 pub struct Plan {
-    /// The seed.
+    /// The seed from which all randomness is derived.
     pub seed: u64,
-    /// The world.
+    /// The environment, including the fault schedule.
     pub world: World,
-    /// The limits of links and nodes.
+    /// The capacity limits of links and nodes.
     pub traffic: Traffic,
     /// The config of each node.
     pub cluster: Cluster<ConfigId>,
-    /// The configs that nodes are upgraded to, as the faults number them.
+    /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
     pub upgrades: Vec<ConfigId>,
-    /// The tasks of the world's clients.
+    /// Where the workload clients get their tasks from.
     pub load: Load,
-    /// Is called with each task of these that a client gets.
+    /// Called whenever a client is given a task from `load`.
     pub on_task: Option<OnTask>,
-    /// Is called with each randomly generated task, before [`on_task`](Self::on_task).
+    /// Called with each randomly generated task, before [`on_task`](Self::on_task).
     pub on_draw: Option<OnDraw>,
     /// Whether a request that arrives while its client is busy begins when the client is free
     /// ([`begin_when_free`](crate::Simulation::begin_when_free)).
@@ -89,18 +89,18 @@ pub struct Plan {
     pub swaps_a_reply: bool,
     /// Tasks at fixed times, and their expected results.
     pub script: Vec<Scripted<TaskId, ResultId>>,
-    /// The properties to judge. Those of histories are judged by
-    /// [`judge`](super::Simulator::judge), after the run.
+    /// The properties to check. History properties are checked separately after the run, by calling
+    /// [`judge`](super::Simulator::judge).
     pub demands: Vec<Demand>,
-    /// The longest time from a request, or from the last fault if that is later, to its reply.
+    /// The time limit for a reply, measured from the request or the last fault, whichever is later.
     pub reply_within: Option<Duration>,
-    /// Can override random draws.
+    /// A hook that can override random decisions.
     pub decider: Option<SharedDecider>,
-    /// Changes of the seed during the run.
+    /// The points at which the run switches to a different seed.
     pub reseeds: Vec<Reseed>,
 }
 
-/// The tasks of the world's clients.
+/// Where the workload clients get their tasks from.
 ///
 /// ```
 /// use sim_core::engine::{self, Load};
@@ -115,13 +115,13 @@ pub struct Plan {
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub enum Load {
-    /// Drawn by the weights of the world's mix.
+    /// Tasks are generated randomly, weighted by the clients' operation mix.
     Drawn,
-    /// These tasks, for each client.
+    /// Each client has a fixed list of tasks.
     Listed(Rc<[Vec<TaskId>]>),
 }
 
-/// Is called with a task, and the name of its future operation.
+/// A callback that receives each task, together with the ID that its request will have.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -138,7 +138,8 @@ pub enum Load {
 /// ```
 pub type OnTask = Rc<dyn Fn(RequestId, &dyn Debug)>;
 
-/// Receives a line of a script that generates a random task again, whether or not the protocol can parse that task.
+/// A callback that receives a script line for each random task. The line reproduces the task even if the protocol has
+/// no parser for it.
 ///
 /// ```
 /// use sim_core::engine::OnDraw;
@@ -148,7 +149,7 @@ pub type OnTask = Rc<dyn Fn(RequestId, &dyn Debug)>;
 /// ```
 pub type OnDraw = Rc<dyn Fn(String)>;
 
-/// A property to judge.
+/// A property to check in a run.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -159,14 +160,14 @@ pub type OnDraw = Rc<dyn Fn(String)>;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Demand {
-    /// The property.
+    /// The name of the property.
     pub property: &'static str,
-    /// The deadline after the last fault, for a liveness goal.
+    /// For a liveness property, the time allowed after the last fault.
     pub within: Option<Duration>,
 }
 
 impl Plan {
-    /// A run of this world in which only the built-in properties are judged.
+    /// Creates a plan that checks only the built-in properties.
     #[must_use]
     pub fn new(seed: u64, world: World, cluster: Cluster<ConfigId>) -> Self {
         Self {

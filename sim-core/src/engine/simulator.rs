@@ -1,4 +1,4 @@
-//! Runs of one protocol without its types, one after another in the same buffers.
+//! A type-erased simulation that reuses its buffers from one run to the next.
 
 use std::fmt::Debug;
 use std::rc::Rc;
@@ -19,8 +19,7 @@ use crate::values::id::{RequestId, Seat};
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Runs plans of one protocol, one after another in the same buffers: a [`Simulation`] without the
-/// protocol's types.
+/// A type-erased [`Simulation`]. It runs plans for one protocol in sequence, reusing its buffers.
 ///
 /// ```
 /// use sim_core::engine::{self, Plan};
@@ -38,63 +37,64 @@ use crate::values::time::{Duration, Time};
 /// assert_eq!((run.now(), run.role(Seat(2))), (run.world().end, Some("node")));
 /// ```
 pub trait Simulator {
-    /// Whether it runs services: see [`Protocol::IS_SERVICE`].
+    /// Whether the protocol is a service. See [`Protocol::IS_SERVICE`].
     fn is_service(&self) -> bool {
         false
     }
-    /// Starts a run, in place of the last one.
+    /// Starts a new run, discarding the previous one.
     fn begin(&mut self, plan: Plan);
-    /// Shows the current run to a follower.
+    /// Attaches an observer to the current run.
     fn follow(&mut self, follower: Box<dyn Follower>);
     /// Runs to the end, or to the first violation.
     fn run(&mut self);
-    /// Does a part of [`run`](Self::run), of at most this many events; says whether more is left to
-    /// do. A simulator that cannot stop in between does all of it.
+    /// Processes at most `events` events, and returns `true` if the run is not yet finished. A simulator that cannot be
+    /// interrupted [runs](Self::run) to the end instead.
     fn run_some(&mut self, events: u64) -> bool {
         let _ = events;
         self.run();
         false
     }
 
-    /// The world of the run.
+    /// Returns the environment of the run.
     fn world(&self) -> &World;
     /// The time of the last event, or the end of the run once it has been reached.
     fn now(&self) -> Time;
     /// The first violation, if there is one. It ends the run.
     fn violation(&self) -> Option<&Violation>;
-    /// A violation that was found in the history of the whole run, dated at the end of the run.
+    /// Builds a violation of a history property, timestamped with the end of the run.
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
-    /// The liveness goals that were judged: those whose deadline lies within the run.
+    /// Returns the liveness properties that were checked, which are those whose deadline fell within the run.
     fn judged_goals(&self) -> Vec<&'static str>;
-    /// A liveness goal that was not met in a run that lacks one of its preconditions, with the reason.
+    /// Returns a liveness property that could not be checked because a precondition was not met, and the reason.
     fn unchecked_goal(&self) -> Option<(&'static str, String)> {
         None
     }
-    /// The hash over all events.
+    /// Returns a hash of all events so far.
     fn fingerprint(&self) -> u64;
     /// Counters of events, messages and faults.
     fn counters(&self) -> &Counters;
-    /// When each coverage point was first reached, in the order of the points of [`Counters`].
+    /// Returns the time at which each coverage point was first reached, in the same order as in [`Counters`].
     fn first_reached(&self) -> &[Time];
     /// The status of a seat.
     fn status(&self, seat: Seat) -> Status;
     /// The role of the process in a seat, if there is one.
     fn role(&self, seat: Seat) -> Option<&'static str>;
 
-    /// Calls `show` with each operation of the clients, in order of invocation.
+    /// Calls `show` with each client operation, in invocation order.
     fn operations(&self, show: &mut dyn FnMut(&Operation<'_>));
-    /// When the requests arrived that still wait for their client, which is busy.
+    /// Returns the arrival times of the requests that are still queued at busy clients.
     fn waiting(&self) -> Vec<Time> {
         Vec::new()
     }
-    /// The kind of the request whose reply was swapped, if the plan says so and there was another reply.
+    /// Returns the kind of request whose reply was swapped, if the plan asked for a swap and a different reply was
+    /// available.
     fn swapped(&self) -> Option<&str> {
         None
     }
-    /// An operation in a neutral form, for checkers and tools that know no protocol.
+    /// Returns the operation at index `place` in a protocol-independent form, for generic checkers and tools.
     fn reading(&self, place: usize) -> Option<Reading>;
-    /// Judges the history of the run by a property of histories. A judge that panics is replaced by
-    /// a new one for the next run.
+    /// Checks the run's history against the named property. If the checker panics, a new one is created for the next
+    /// run.
     ///
     /// # Panics
     /// If the protocol has no such property.
@@ -122,18 +122,17 @@ pub trait Simulator {
 #[non_exhaustive]
 #[derive(Debug)]
 pub struct Operation<'a> {
-    /// Its name.
+    /// The request ID.
     pub id: RequestId,
-    /// The operation, as it prints itself.
+    /// The operation that the client invoked.
     pub asked: &'a dyn Debug,
-    /// When its request arrived: before the invocation if its client was busy.
+    /// When the request arrived. This is earlier than `invoked` if the client was busy.
     pub arrived: Time,
-    /// When it was invoked.
+    /// When the operation was invoked.
     pub invoked: Moment,
-    /// When its client got the result or gave up; `None` if it was still waiting at the end of the
-    /// run.
+    /// When the client got the result or gave up, or `None` if it was still waiting at the end of the run.
     pub ended: Option<Moment>,
-    /// Its result.
+    /// The outcome that the client observed.
     pub outcome: Outcome<&'a dyn Debug>,
 }
 
@@ -147,13 +146,13 @@ pub struct Operation<'a> {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Amount {
-    /// A share: the part, and the whole.
+    /// A ratio, as numerator and denominator.
     Share(u64, u64),
     /// Any number of durations.
     Lengths(Vec<Duration>),
 }
 
-/// The simulator of a subject.
+/// The implementation of [`Simulator`] for the subject `S`.
 pub(super) struct SimulatorOf<'a, S: Subject> {
     terms: &'a TermsOf<S>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
@@ -360,7 +359,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
 
     fn judge(&mut self, property: &str) -> Judgement {
         let place = self.judges.iter().position(|(name, _)| *name == property);
-        // Removed while it judges, so that a panic drops it.
+        // Take the checker out of the cache while it runs, so that it is dropped if it panics.
         let (name, mut judge) = match place {
             Some(place) => self.judges.swap_remove(place),
             None => new_judge::<S>(property).expect("the protocol has this property"),
@@ -402,7 +401,7 @@ impl Mix {
         Self { weights: weights.to_vec(), sum }
     }
 
-    /// Draws an operation, as an index.
+    /// Picks the index of an operation at random, according to the weights.
     fn draw(&self, draw: &mut Draw) -> usize {
         let mut ticket = draw.below(self.sum);
         let operation = self.weights.iter().position(|&weight| {

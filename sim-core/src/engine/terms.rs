@@ -1,4 +1,4 @@
-//! The values of a scenario that have the protocol's types.
+//! Parses and stores a scenario's protocol-specific values.
 
 use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
@@ -14,8 +14,8 @@ use crate::explore::{Budget, Exploration, Model};
 use crate::subject::{Check, ConfigOf, NodeByName, Remark, Review, Subject, TaskOf, ToldOf};
 use crate::values::id::NodeId;
 
-/// The values of a scenario that have the protocol's types: read once, kept here, and referred to
-/// by numbers.
+/// Parses and stores a scenario's protocol-specific values (configs, tasks and results), so that type-erased code can
+/// refer to them by ID.
 ///
 /// ```
 /// use sim_core::engine;
@@ -30,33 +30,36 @@ pub trait Terms {
     fn is_service(&self) -> bool {
         false
     }
-    /// The default config of a node.
+    /// Stores the default config and returns its ID.
     fn usual_config(&mut self) -> ConfigId;
-    /// Reads a config.
+    /// Deserializes and stores a config.
     ///
     /// # Errors
-    /// If the text is not a config.
+    ///
+    /// If the input is not a valid config.
     fn config(
         &mut self,
         written: &mut dyn Deserializer<'_>,
     ) -> Result<ConfigId, erased_serde::Error>;
-    /// The flaw of this name, if it is one of [`Subject::MUTANTS`] and so no part of a config.
+    /// Looks up a flaw in [`Subject::MUTANTS`], the flaws that are not enabled through the config.
     fn mutant(&self, flaw: &str) -> Option<&'static str>;
-    /// Gives such a flaw to the nodes that have this config.
+    /// Enables a flaw from [`Subject::MUTANTS`] on all nodes that use `config`.
     fn mutate(&mut self, config: ConfigId, mutant: &'static str);
-    /// Reads a client's task.
+    /// Parses and stores a client task.
     ///
     /// # Errors
-    /// The correct notation, if the text is wrong.
+    ///
+    /// If the text is invalid. The message describes the expected syntax.
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String>;
-    /// Reads the result of an operation.
+    /// Parses and stores the expected result of an operation.
     ///
     /// # Errors
-    /// The correct notation, if the text is wrong.
+    ///
+    /// If the text is invalid. The message describes the expected syntax.
     fn result(&mut self, text: &str) -> Result<ResultId, String>;
-    /// The task of a text in normal form, if the text is a task.
+    /// Parses a task and prints it in canonical form. Returns `None` if the text is invalid.
     fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String>;
-    /// The protocol's remarks about the config of a cluster: see [`Subject::review`].
+    /// Returns the protocol's warnings and errors about a cluster's configuration. See [`Subject::review`].
     fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<Remark> {
         let _ = cluster;
         Vec::new()
@@ -66,7 +69,7 @@ pub trait Terms {
     fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::liars`].
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize;
-    /// The proven value of a point or a quantity in this world, and its source.
+    /// Returns the theoretical value of a coverage point or quantity in this environment, with a citation.
     fn law(
         &self,
         of: &str,
@@ -82,11 +85,11 @@ pub trait Terms {
         properties: &[&'static str],
         budget: &Budget,
     ) -> Option<Exploration>;
-    /// A simulator for plans that refer to these values.
+    /// Creates a simulator for plans that refer to the values in this store.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
 
-/// The values of a subject.
+/// The implementation of [`Terms`] for the subject `S`.
 ///
 /// ```
 /// use sim_core::engine::{Terms, TermsOf};
@@ -99,7 +102,7 @@ pub trait Terms {
 /// ```
 pub struct TermsOf<S: Subject> {
     configs: Vec<ConfigOf<S>>,
-    /// The configs whose nodes have a flaw that is not part of the config.
+    /// The flaws from [`Subject::MUTANTS`] that are enabled, each with the config that it applies to.
     mutants: Vec<(ConfigId, &'static str)>,
     tasks: Vec<TaskOf<S>>,
     results: Vec<ToldOf<S>>,
@@ -122,28 +125,31 @@ impl<S: Subject> std::fmt::Debug for TermsOf<S> {
 }
 
 impl<S: Subject> TermsOf<S> {
-    /// A config that was read.
+    /// Looks up a config by ID.
     ///
     /// # Panics
-    /// If the number belongs to other terms.
+    ///
+    /// If the ID is not in this store.
     #[must_use]
     pub fn config_of(&self, config: ConfigId) -> &ConfigOf<S> {
         &self.configs[config.0]
     }
 
-    /// A task that was read.
+    /// Looks up a task by ID.
     ///
     /// # Panics
-    /// If the number belongs to other terms.
+    ///
+    /// If the ID is not in this store.
     #[must_use]
     pub fn task_of(&self, task: TaskId) -> &TaskOf<S> {
         &self.tasks[task.0]
     }
 
-    /// A line of a script, with its values.
+    /// Resolves the IDs in a script line to their values.
     ///
     /// # Panics
-    /// If a number belongs to other terms.
+    ///
+    /// If an ID is not in this store.
     #[must_use]
     pub fn scripted(&self, line: &Scripted<TaskId, ResultId>) -> Scripted<TaskOf<S>, ToldOf<S>> {
         let expect = line.expect.as_ref().map(|expected| match expected {
@@ -234,7 +240,7 @@ where
         world: &World,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
-        // The last law of this name counts, even if it does not apply here.
+        // The last entry with this name wins, even if it does not apply to this run.
         let law = S::LAWS.iter().rfind(|law| law.of == of)?;
         Some(((law.says)(world, &self.cluster(cluster))?, law.source))
     }
@@ -269,7 +275,7 @@ where
     }
 }
 
-/// Keeps a value, and returns its number.
+/// Stores a value and returns its ID.
 fn keep<T, N>(kept: &mut Vec<T>, value: T, number: fn(usize) -> N) -> N {
     kept.push(value);
     number(kept.len() - 1)

@@ -1,8 +1,7 @@
-//! Traces of other implementations: the events that their nodes logged, judged by the invariants of
-//! a protocol.
+//! Checks the event logs of other implementations against a protocol's invariants.
 //!
-//! Each event changes what is known of its node, as a state of this protocol. The invariants see
-//! that state after each event, as they see a process after each step of a run.
+//! Each logged event updates a reconstructed state of its node. The invariants observe that state after every event,
+//! just as they observe a process after every simulated step.
 
 use std::any::Any;
 
@@ -19,7 +18,7 @@ use crate::subject::{Check, ConfigOf, InvariantOf, Subject};
 use crate::values::id::{NodeId, Seat};
 use crate::values::time::Time;
 
-/// The nodes that a trace tells of, each as a state of the protocol.
+/// Reconstructs the state of each node from the events in a trace.
 ///
 /// ```
 /// use std::collections::BTreeMap;
@@ -66,18 +65,19 @@ use crate::values::time::Time;
 /// # Ok::<(), String>(())
 /// ```
 pub trait TracedNodes<P: Protocol>: Default + 'static {
-    /// An event of a node, as it is written in a trace.
+    /// An event that a node logs.
     type Event: Serialize + DeserializeOwned;
 
-    /// The invariants that such events decide, each with the name of an event without which it is
-    /// not tested.
+    /// The invariants that can be checked from these events. Each is paired with the name of an event that the trace
+    /// must contain for the check to be meaningful.
     const JUDGES: &'static [[&'static str; 2]];
 
-    /// Applies an event of a node. Returns the node after it, and how often it has restarted.
-    /// `named` finds the nodes that an event names.
+    /// Applies an event to a node, and returns the node's new state and its number of restarts. `named` resolves the
+    /// node names that appear in the event.
     ///
     /// # Errors
-    /// If the event cannot follow those before it.
+    ///
+    /// If the event is inconsistent with the earlier events.
     fn apply(
         &mut self,
         node: NodeId,
@@ -85,7 +85,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
         named: &mut dyn FnMut(&str) -> NodeId,
     ) -> Result<(&P, u32), String>;
 
-    /// The events that lead a node from its last state to this one.
+    /// Returns the events that take a node from its previous state to `state`.
     fn tell(
         &mut self,
         node: NodeId,
@@ -95,7 +95,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
     ) -> Vec<Self::Event>;
 }
 
-/// A tracer for a subject: the value of [`Subject::TRACER`].
+/// Creates a tracer for a subject. Use this as the value of [`Subject::TRACER`].
 ///
 /// ```
 /// # use std::collections::BTreeMap;
@@ -142,7 +142,8 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 /// ```
 ///
 /// # Panics
-/// If [`TracedNodes::JUDGES`] names what is no invariant of the subject.
+///
+/// If a name in [`TracedNodes::JUDGES`] is not an invariant of the subject.
 #[must_use]
 pub fn tracer<S: Runnable, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
     let cluster = Cluster::new(vec![ConfigOf::<S>::default()]);
@@ -159,7 +160,7 @@ pub fn tracer<S: Runnable, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
 
 struct TracerOf<S: Subject, T> {
     nodes: T,
-    /// Those that are not violated yet.
+    /// The invariants that have not been violated so far.
     invariants: Vec<(&'static str, InvariantOf<S>)>,
 }
 

@@ -1,10 +1,9 @@
 //! Byzantine nodes: how an adversary replaces the effects of a correct process, and the attacks
 //! that work on every protocol.
 //!
-//! A Byzantine node runs the correct process, so it always has plausible messages to send, and
-//! rewrites the effects of each step. Its random draws come from a stream of its own: corrupting a
-//! node changes no other draw (rule 6). A node that was ever Byzantine is ignored by all
-//! properties, because they are guarantees to correct nodes.
+//! A Byzantine node runs the correct process, which gives it plausible messages to send, and rewrites the effects of
+//! each step. It has its own random stream, so corrupting a node does not affect any other random decision (rule 6).
+//! Properties only make guarantees about correct nodes, so they ignore a node once it has become Byzantine.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -16,12 +15,10 @@ use crate::values::chance::Chance;
 use crate::values::id::{NodeId, NodeSet, Peers};
 use crate::values::time::Duration;
 
-/// Replaces the effects of a correct process in a corrupted seat.
+/// Makes a node Byzantine by rewriting the effects of its otherwise correct process.
 ///
-/// It sees the effects that the process recorded, and may change, drop, repeat or add some; it may
-/// hold effects back and send them in a later step. It has a memory and a stream of choices of its
-/// own, so corrupting a node changes no draw of a correct one. It cannot sign as another node (rule
-/// 9).
+/// An adversary may change, drop, repeat or add effects, or hold them back until a later step. It has its own state and
+/// random stream, so it does not affect the random choices of correct nodes. It cannot sign as another node (rule 9).
 ///
 /// ```
 /// use sim_core::adversary::Adversary;
@@ -52,14 +49,14 @@ pub trait Adversary<P: Protocol> {
     /// Rewrites the effects of one step, through [`Context::effects_mut`].
     fn rewrite(&mut self, cx: &mut Context<P>);
 
-    /// Sees a message before the process does.
+    /// Observes an incoming message before the process handles it.
     fn hears(&mut self, from: NodeId, message: &P::Message) {
         let _ = (from, message);
     }
 }
 
-/// Forges a message in place of the one that a correct process would send; `None` to send the
-/// correct one. It may sign, as its own node.
+/// Forges a replacement for an outgoing message, or returns `None` to send the original. The function may sign values,
+/// but only as its own node.
 pub type Forge<P> =
     fn(&mut Context<P>, &<P as Protocol>::Message) -> Option<<P as Protocol>::Message>;
 
@@ -83,9 +80,9 @@ pub type Forge<P> =
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Lie {
-    /// The behaviour.
+    /// How the node misbehaves.
     pub how: How,
-    /// The nodes that see it; all if `None`. Twins and amnesia always affect all nodes.
+    /// The nodes to attack, or `None` for all of them. Twins and amnesia always affect all nodes.
     pub towards: Option<NodeSet>,
 }
 
@@ -101,23 +98,22 @@ pub struct Lie {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum How {
-    /// It sends nothing.
+    /// The node sends nothing.
     Mute,
-    /// All its messages arrive later by this length.
+    /// The node delays all its messages by this duration.
     Late(Duration),
-    /// It also resends old messages.
+    /// The node resends old messages along with new ones.
     Replay,
-    /// It sends conflicting messages to different nodes: a [`Forge`] of the protocol if there is
-    /// one, otherwise an old message of its own.
+    /// The node sends conflicting messages to different peers. It uses the protocol's [`Forge`] function if there is
+    /// one, and its own old messages otherwise.
     Equivocate,
-    /// It sends other nodes' messages as its own.
+    /// The node sends other nodes' messages as its own.
     Parrot,
-    /// A second process runs under its identity, and both behave correctly (Bano et al. 2021).
+    /// Two processes run with the node's identity, and each behaves correctly (Bano et al. 2021).
     Twins,
-    /// It crashes and restarts with an empty disk, and loses its disk at each restart during the
-    /// fault.
+    /// The node crashes and restarts with an empty disk. The disk is wiped again on every restart during the fault.
     Amnesia,
-    /// It sends a forged message of the protocol, by this name.
+    /// The node forges messages, using the protocol's forgery with this name.
     Forge(&'static str),
 }
 
@@ -141,7 +137,7 @@ impl How {
         }
     }
 
-    /// A description of the behaviour, in a line. Forgeries are described by their protocol.
+    /// Returns a one-line description. Each protocol describes its own forgeries in more detail.
     #[must_use]
     pub const fn about(self) -> &'static str {
         match self {
@@ -156,13 +152,13 @@ impl How {
         }
     }
 
-    /// Whether it does no more harm than a lossy or slow link.
+    /// Whether the behaviour is no worse than a lossy or slow link.
     #[must_use]
     pub const fn is_omission(self) -> bool {
         matches!(self, Self::Mute | Self::Late(_))
     }
 
-    /// A number that identifies the behaviour, for keys.
+    /// Returns a number that identifies the behaviour when deriving random streams.
     pub(crate) const fn word(self) -> u64 {
         match self {
             Self::Mute => 1,
@@ -177,25 +173,24 @@ impl How {
     }
 }
 
-/// An adversary for every protocol. It knows nothing of the protocol but a forgery, if there is
-/// one.
+/// An adversary that works with any protocol. Its only protocol-specific part is an optional forgery function.
 pub(crate) struct GenericAdversary<P: Protocol> {
     lie: Lie,
     forge: Option<Forge<P>>,
-    /// Recent messages that it sent or received.
+    /// Recently sent or received messages.
     remembered: VecDeque<P::Message>,
     /// The correct effects of the step that is being rewritten.
     honest: Vec<Effect<P>>,
 }
 
-/// The number of messages that it remembers.
+/// The number of recent messages that the adversary keeps.
 const MEMORY: usize = 32;
 
-/// How often it attacks where it has a choice.
+/// The probability of attacking at each opportunity.
 const HALF: Chance = Chance::from_percent(50);
 
 impl Lie {
-    /// The receivers of a message that are attacked, and the others.
+    /// Splits the receivers of a message into those to attack and the rest.
     fn divide(&self, to: &Destination, peers: Peers, choices: &mut Choices) -> (NodeSet, NodeSet) {
         let receivers: NodeSet = match to {
             Destination::One(node) => [*node].into_iter().collect(),
@@ -229,7 +224,7 @@ impl<P: Protocol> GenericAdversary<P> {
         self.remembered.push_back(message.clone());
     }
 
-    /// A remembered message that fits the step.
+    /// Picks a random recent message that satisfies `fits`.
     fn recall(
         &self,
         cx: &mut Context<P>,
@@ -243,7 +238,7 @@ impl<P: Protocol> GenericAdversary<P> {
         self.remembered.iter().filter(|message| fits(message)).nth(picked).cloned()
     }
 
-    /// The message that the targets get instead.
+    /// Returns the message to send to the targets instead of `message`, if any.
     fn forged(&self, cx: &mut Context<P>, message: &P::Message) -> Option<P::Message> {
         match self.lie.how {
             How::Forge(_) => self.forge.and_then(|forge| forge(cx, message)),
@@ -262,7 +257,7 @@ impl<P: Protocol> GenericAdversary<P> {
         }
     }
 
-    /// The receivers of a message that it attacks.
+    /// Sends a message, applying the attack to the targeted receivers.
     fn send(&mut self, cx: &mut Context<P>, to: Destination, message: P::Message) {
         let (targets, others) = self.lie.divide(&to, cx.peers(), cx.choices_mut());
         if self.lie.how == How::Replay {

@@ -1,4 +1,4 @@
-//! Faults: what fails, and when.
+//! The faults that can be injected into a run.
 
 use crate::environment::adversary::{How, Lie};
 use crate::environment::network::LinkSettings;
@@ -29,16 +29,16 @@ pub use self::ailment::Ailment;
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fault {
-    /// When it begins.
+    /// When the fault begins.
     pub at: Time,
-    /// When it ends: links heal, crashed processes restart, paused ones resume. `None` if it lasts
-    /// for ever, or has no duration.
+    /// When the fault ends, at which point links heal, crashed processes restart and paused ones resume. `None` if the
+    /// fault is permanent or instantaneous.
     pub until: Option<Time>,
     /// The kind of fault.
     pub kind: FaultKind,
 }
 
-/// The kinds of faults, and of repairs.
+/// A fault, or the repair of one.
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
@@ -56,10 +56,9 @@ pub struct Fault {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FaultKind {
-    /// No message passes between two of these groups. An endpoint in no group still reaches all
-    /// others.
+    /// Blocks all messages between different groups. An endpoint that is not in any group can still reach everyone.
     Partition {
-        /// The groups.
+        /// The sides of the partition.
         groups: Vec<Vec<Endpoint>>,
     },
     /// No message passes in one direction; the other direction stays open.
@@ -76,7 +75,7 @@ pub enum FaultKind {
         /// The receivers.
         to: Vec<Endpoint>,
     },
-    /// Links get other settings.
+    /// Overrides the settings of some links.
     Link {
         /// The senders.
         from: Vec<Endpoint>,
@@ -85,92 +84,91 @@ pub enum FaultKind {
         /// The new settings.
         link: LinkSettings,
     },
-    /// Processes crash and lose their volatile state (rule 4). They restart at the end.
+    /// Processes crash and lose their volatile state (rule 4). They restart when the fault ends.
     Crash {
-        /// The processes.
+        /// The processes to crash.
         seats: Vec<Seat>,
-        /// The crash falls not at once, but in the middle of the next step that has effects.
+        /// Whether to crash in the middle of the next step that has effects, rather than immediately.
         mid_step: bool,
     },
     /// Crashed processes restart.
     Restart {
-        /// The processes.
+        /// The processes to restart.
         seats: Vec<Seat>,
     },
-    /// A process stops as in a crash. At the end, or at once if there is none, the node restarts
-    /// with a new config, which it keeps: another version, or other settings.
+    /// Crashes a process and restarts it with a new config, such as a new version or different settings. The restart
+    /// happens when the fault ends, or immediately if it has no end. The new config is permanent.
     ///
-    /// This enum cannot grow, so a [kill](Self::kill) is stored in this variant too.
+    /// Adding a variant would be a breaking change, so this one also encodes a [kill](Self::kill).
     Upgrade {
-        /// The process.
+        /// The process to upgrade.
         seat: Seat,
         /// The new config, as an index into the upgrades of [`Setup`](crate::Setup).
         to: u32,
     },
-    /// Processes pause, and their inputs are queued. They resume at the end.
+    /// Processes pause, and their inputs are queued. They resume when the fault ends.
     Pause {
-        /// The processes.
+        /// The processes to pause.
         seats: Vec<Seat>,
     },
     /// Paused processes resume.
     Resume {
-        /// The processes.
+        /// The processes to resume.
         seats: Vec<Seat>,
     },
-    /// Nodes that were not yet up start.
+    /// Starts nodes that have not run before.
     Start {
-        /// The nodes.
+        /// The nodes to start.
         seats: Vec<Seat>,
     },
-    /// Nodes leave the cluster for ever.
+    /// Nodes leave the cluster permanently.
     Leave {
-        /// The nodes.
+        /// The nodes that leave.
         seats: Vec<Seat>,
     },
     /// Wall clocks jump.
     Jump {
-        /// The nodes whose clocks they are.
+        /// The affected nodes.
         seats: Vec<Seat>,
-        /// The length of the jump in nanoseconds; negative for backwards.
+        /// The size of the jump in nanoseconds. A negative value jumps backwards.
         by_nanos: i64,
     },
-    /// Clocks stop, and go on from the same reading at the end. Timers follow them.
+    /// Clocks freeze, along with the timers that depend on them. They continue from the same reading when the fault
+    /// ends.
     ClockStops {
-        /// The nodes whose clocks they are.
+        /// The affected nodes.
         seats: Vec<Seat>,
     },
-    /// Disks have a fault. Processes that crashed because a disk failed restart when it works
-    /// again.
+    /// A disk fault. A process that crashes because its disk failed restarts once the disk works again.
     Disk {
-        /// The nodes whose disks they are.
+        /// The affected nodes.
         seats: Vec<Seat>,
-        /// The fault.
+        /// The kind of disk fault.
         ails: Ailment,
     },
-    /// The protocol sometimes behaves in an allowed but unusual way: see
-    /// [`Context::buggify`](crate::Context::buggify).
+    /// Enables a legal but unusual code path in the protocol. See [`Context::buggify`](crate::Context::buggify).
     Buggify {
-        /// The site in the protocol, from the list of the subject.
+        /// The name of the site, as declared by the subject.
         site: &'static str,
     },
-    /// Nodes are Byzantine until the end. Properties ignore them from then on, even after the end.
+    /// Nodes are Byzantine until the fault ends. Properties ignore them for the rest of the run.
     Corrupt {
-        /// The nodes, by the first of their seats.
+        /// The affected nodes, each identified by its first seat.
         seats: Vec<Seat>,
-        /// Their behaviour, and its targets.
+        /// How the nodes misbehave, and towards whom.
         lie: Lie,
     },
-    /// All partitions, cuts, clogs and changed links end.
+    /// Ends all partitions, cuts, clogs and link overrides.
     Heal,
 }
 
-/// The `to` of an upgrade that is a kill. No setup has this many upgrades.
+/// The sentinel value of `Upgrade::to` that marks a kill. No setup has this many upgrades.
 const KILL: u32 = u32::MAX;
 
 impl FaultKind {
-    /// Kills a process, which restarts at the end. Unlike in a crash, its machine keeps running: the
-    /// next process finds all writes to [files](crate::files), but a later crash can still lose those
-    /// that were not synced. The records of a log become durable. It counts as a [`Family::Crash`].
+    /// Kills a process, which restarts when the fault ends. Unlike in a crash, the machine keeps running: the new
+    /// process sees all writes to [files](crate::files), although a later crash can still lose those that were not
+    /// synced. Log records become durable. A kill is counted under [`Family::Crash`].
     ///
     /// ```
     /// use sim_core::Seat;
@@ -184,7 +182,7 @@ impl FaultKind {
         Self::Upgrade { seat, to: KILL }
     }
 
-    /// Whether it is a [kill](Self::kill).
+    /// Whether this fault is a [kill](Self::kill).
     #[must_use]
     pub const fn is_kill(&self) -> bool {
         matches!(self, Self::Upgrade { to: KILL, .. })
@@ -196,7 +194,7 @@ impl FaultKind {
         if self.is_kill() { "kill" } else { self.family().name() }
     }
 
-    /// The family that counters count it in.
+    /// Returns the category under which this fault is counted.
     #[must_use]
     pub const fn family(&self) -> Family {
         match self {
@@ -228,7 +226,7 @@ impl FaultKind {
         }
     }
 
-    /// Whether this kind of fault can have an end.
+    /// Whether this kind of fault has a duration, rather than being instantaneous.
     ///
     /// ```
     /// # use sim_core::{Seat, fault::FaultKind};
@@ -265,14 +263,14 @@ impl FaultKind {
         }
     }
 
-    /// The nodes that the fault strikes; none if it strikes the network or a site.
+    /// Returns the affected nodes, or an empty slice if the fault targets the network or a `buggify` site.
     #[must_use]
     pub fn seats(&self) -> &[Seat] {
         if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
-    /// Replaces each seat among the targets by any number of others. An upgrade keeps its seat,
-    /// and a kill takes the first of the others if there are any.
+    /// Replaces each targeted seat with the seats that `by` returns for it. An upgrade keeps its seat, and a kill uses
+    /// only the first replacement, if there is one.
     pub fn replace_seats(&mut self, by: &mut dyn FnMut(Seat) -> Vec<Seat>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
@@ -308,7 +306,7 @@ impl FaultKind {
     }
 }
 
-/// The targets of a fault, whatever it does to them.
+/// The part of the system that a fault affects.
 ///
 /// ```
 /// use sim_core::Seat;
@@ -319,7 +317,7 @@ impl FaultKind {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Targets<'a> {
-    /// The links between these sides.
+    /// The links between the sides of a partition.
     Sides(&'a [Vec<Endpoint>]),
     /// The links in one direction.
     Link {
@@ -328,15 +326,15 @@ pub enum Targets<'a> {
         /// The receivers.
         to: &'a [Endpoint],
     },
-    /// Nodes: their processes, clocks or disks.
+    /// The processes, clocks or disks of these nodes.
     Nodes(&'a [Seat]),
-    /// A site in the protocol.
+    /// A `buggify` site in the protocol.
     Site(&'static str),
     /// The whole network.
     All,
 }
 
-/// The effect of a beginning fault on the availability of its nodes. Its end has the opposite one.
+/// How the start of a fault changes the availability of its nodes. The end of the fault has the opposite effect.
 ///
 /// ```
 /// use sim_core::fault::{Family, Outage};
@@ -345,13 +343,13 @@ pub enum Targets<'a> {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outage {
-    /// Their processes stop taking steps.
+    /// The processes stop running.
     Begins,
-    /// Their processes take steps again.
+    /// The processes start running again.
     Ends,
 }
 
-/// The kinds of fault, as counters distinguish them.
+/// The categories under which faults are counted.
 ///
 /// ```
 /// use sim_core::fault::{Family, FaultKind};
@@ -367,9 +365,9 @@ pub enum Family {
     Partition,
     /// A one-way cut.
     Cut,
-    /// A clog.
+    /// A link that holds back its messages.
     Clog,
-    /// A changed link.
+    /// A change to a link's settings.
     Link,
     /// A crash.
     Crash,
@@ -379,13 +377,13 @@ pub enum Family {
     Upgrade,
     /// A pause.
     Pause,
-    /// A resumption.
+    /// A paused process resuming.
     Resume,
-    /// A late start of a node.
+    /// A node starting late.
     Start,
-    /// A node that leaves.
+    /// A node leaving the cluster.
     Leave,
-    /// A jump of a clock.
+    /// A clock jump.
     Jump,
     /// A stopped clock.
     ClockStops,
@@ -399,7 +397,7 @@ pub enum Family {
     DiskRots,
     /// A disk that lost all data.
     DiskForgets,
-    /// An armed site of `buggify`.
+    /// An enabled `buggify` site.
     Buggify,
     /// A Byzantine node.
     Corrupt,
@@ -448,20 +446,20 @@ impl Family {
         self.row().0
     }
 
-    /// Whether such a fault can have an end. The others happen at an instant.
+    /// Whether faults in this family have a duration, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(self) -> bool {
         matches!(self.row().1, Length::Lasts)
     }
 
-    /// Whether a scenario can let such a fault wait for a [trigger](crate::trap::Trigger).
+    /// Whether a scenario can start faults in this family from a [trigger](crate::trap::Trigger).
     #[must_use]
     pub const fn may_wait(self) -> bool {
         matches!(self.row().2, Onset::Any)
     }
 
-    /// The effect of such a fault on the availability of nodes that are members before and after it. A
-    /// failing disk is no outage: it stops only a process that writes.
+    /// Returns how this family affects the availability of existing cluster members. A failing disk does not count as
+    /// an outage, because it only stops a process that writes.
     #[must_use]
     pub const fn outage(self) -> Option<Outage> {
         self.row().3
@@ -500,13 +498,13 @@ impl Family {
     }
 }
 
-/// Whether a fault goes on for a while.
+/// Whether a fault has a duration or is instantaneous.
 enum Length {
     Lasts,
     Instant,
 }
 
-/// Whether a fault begins only at a fixed time, or at a trigger too.
+/// Whether a fault must start at a fixed time, or can also be started by a trigger.
 enum Onset {
     Timed,
     Any,

@@ -1,4 +1,4 @@
-//! The environment of a run: its network, disks and clocks, and the faults that strike them.
+//! The environment of a run: its network, disks and clocks, and the faults that affect them.
 
 pub mod adversary;
 pub mod fault;

@@ -1,9 +1,8 @@
-//! Schedules: single decisions of a run that are fixed in advance.
+//! Schedules, which override individual random decisions in a run.
 //!
-//! Each decision is anchored to an event that can be counted in the run
-//! (`A -> B AppendEntries #3`). All other decisions are drawn as usual, and rule 6 keeps the two
-//! independent. A decision is *idle* if its anchor never occurs, or has nothing to decide when it
-//! does; [`Schedule::taken`] reports this.
+//! Each override applies to the nth occurrence of some event, such as `A -> B AppendEntries #3`. All other decisions
+//! stay random, and are unaffected (rule 6). An override goes unused if its event never occurs or leaves nothing to
+//! decide, which [`Schedule::taken`] reports.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -16,7 +15,7 @@ use crate::values::id::{ClientId, Seat};
 use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
-/// One fixed decision. Occurrences are counted in the run, from one.
+/// An override for one random decision. Occurrences are counted from 1, over the whole run.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -38,49 +37,50 @@ use crate::values::time::Duration;
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Chosen {
-    /// The fate of a message, request or reply.
+    /// Decides whether and when a message, request or reply arrives.
     Message {
         /// The sender, the receiver and the kind of content.
         sent: Sent,
-        /// The occurrence.
+        /// Which of the matching messages to override.
         nth: u64,
-        /// Its fate.
+        /// What happens to the message.
         fate: ChosenFate,
     },
-    /// The length of a timer.
+    /// Sets the duration of a timer.
     Timer {
         /// The seat of the process.
         seat: Seat,
-        /// Its name, as it is printed.
+        /// The timer, as printed by `Debug`.
         timer: String,
-        /// The occurrence of setting it.
+        /// The override applies the nth time that the timer is set.
         nth: u64,
-        /// Its length, by the node's clock.
+        /// The duration, as measured by the node's clock.
         is: Duration,
     },
-    /// A choice of a process.
+    /// Sets the outcome of a process's random choice.
     Choice {
         /// The seat of the process.
         seat: Seat,
-        /// The occurrence among its choices.
+        /// Which of the process's choices to override.
         nth: u64,
-        /// The chosen alternative, from zero; of a chance, 1 means that it happens.
+        /// The zero-based index of the chosen alternative. For a yes-or-no choice, 1 means yes.
         is: u64,
     },
-    /// The latency of an fsync.
+    /// Sets the latency of an fsync.
     Sync {
-        /// The seat of the disk.
+        /// The seat that owns the disk.
         seat: Seat,
-        /// The occurrence among its syncs and flushes.
+        /// Which of the disk's syncs and flushes to override.
         nth: u64,
         /// The latency.
         is: Duration,
     },
-    /// The writes that survive a crash, or a failed sync.
+    /// Decides which writes survive a crash or a failed sync.
     Left {
-        /// The seat of the disk.
+        /// The seat that owns the disk.
         seat: Seat,
-        /// The occurrence of a possible loss. Each place of a file counts separately.
+        /// Which possible loss of data to override. Each part of a file that can be lost independently counts
+        /// separately.
         nth: u64,
         /// The writes that survive.
         is: Left,
@@ -91,23 +91,23 @@ pub enum Chosen {
         seat: Seat,
         /// The kind of step.
         step: StepName,
-        /// The occurrence of such a step.
+        /// Which step of this kind to interrupt.
         nth: u64,
-        /// The place in the step, and the time until the restart.
+        /// Where in the step the process crashes, and how long it stays down.
         crash: MidStepCrash,
     },
-    /// The arrival of a client's task from the workload.
+    /// Sets when a workload client's next task arrives.
     Gap {
         /// The client.
         client: ClientId,
-        /// The occurrence among its tasks.
+        /// Which of the client's tasks to override.
         nth: u64,
         /// The time since the previous task arrived or, in a closed loop, was completed.
         is: Duration,
     },
 }
 
-/// The fate of a message, request or reply. A cut link stays cut.
+/// What a schedule does with a message, request or reply. It cannot deliver anything over a cut link.
 ///
 /// ```
 /// use sim_core::decide::{Parcel, Sent};
@@ -130,19 +130,19 @@ pub enum Chosen {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ChosenFate {
-    /// It is lost.
+    /// The message is lost.
     Lost,
-    /// It arrives.
+    /// The message is delivered.
     Arrives {
-        /// The latency; `None` for the drawn one.
+        /// The latency, or `None` to keep the random one.
         after: Option<Duration>,
-        /// The latency of a duplicate; `None` for the drawn one. If the original was drawn to be
-        /// lost, only the duplicate arrives.
+        /// The latency of a duplicate, or `None` to leave duplication to chance. If the original happens to be lost,
+        /// only the duplicate arrives.
         copy: Option<Duration>,
     },
 }
 
-/// The name of a step: the kind of input of its handler.
+/// Identifies a step by the kind of input that caused it.
 ///
 /// ```
 /// use sim_core::protocol::Kind;
@@ -165,7 +165,7 @@ pub enum StepName {
     Start,
     /// A message of this kind.
     Message(Kind),
-    /// A timer that prints like this.
+    /// A timer with this `Debug` output.
     Timer(String),
     /// A request.
     Request,
@@ -173,7 +173,7 @@ pub enum StepName {
     Disk,
 }
 
-/// The fixed decisions of a run, and its progress through them.
+/// A set of decision overrides, and a record of which have been applied.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -209,11 +209,11 @@ pub struct Schedule {
     fixes_task_delays: bool,
 }
 
-/// The decisions for occurrences that are counted together.
+/// The overrides for one kind of event, and a count of how often it has occurred.
 #[derive(Clone, Debug)]
 struct Lane<T> {
     seen: u64,
-    /// For each occurrence, the number of the decision and its value.
+    /// Maps an occurrence to the index and value of its override.
     chosen: SmallMap<u64, (usize, T)>,
 }
 
@@ -224,20 +224,20 @@ impl<T> Default for Lane<T> {
 }
 
 impl<T: Copy> Lane<T> {
-    /// Counts an occurrence, and returns the decision for it.
+    /// Counts an occurrence and returns its override, if any.
     fn next(&mut self) -> Option<(usize, T)> {
         self.seen += 1;
         self.chosen.get(&self.seen).copied()
     }
 }
 
-/// Adds a decision, with its number, for the nth occurrence in a lane.
+/// Registers an override, given as (index, value), for the nth occurrence of an event.
 fn choose<K: Ord, T>(lanes: &mut SmallMap<K, Lane<T>>, lane: K, nth: u64, chosen: (usize, T)) {
     lanes.get_or_default(lane).chosen.insert(nth, chosen);
 }
 
 impl Schedule {
-    /// A schedule of these decisions. If two concern the same occurrence, the later one counts.
+    /// Creates a schedule. If two decisions apply to the same occurrence, the later one wins.
     #[must_use]
     pub fn new(decisions: &[Chosen]) -> Self {
         let mut schedule = Self { taken: vec![false; decisions.len()], ..Self::default() };
@@ -278,8 +278,8 @@ impl Schedule {
         self.fixes_task_delays = true;
     }
 
-    /// For each decision, in order, whether it was applied. It was not if its anchor never
-    /// occurred, or had nothing to decide.
+    /// Returns whether each decision was applied, in the order given to [`new`](Self::new). A decision goes unused if
+    /// its event never occurs or leaves nothing to decide.
     #[must_use]
     pub fn taken(&self) -> &[bool] {
         &self.taken

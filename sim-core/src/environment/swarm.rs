@@ -1,8 +1,8 @@
-//! Swarm testing: each seed first draws which kinds of faults exist in its run, and then how severe
-//! they are (Groce et al. 2012, "Swarm Testing").
+//! Swarm testing: each seed first selects which kinds of faults are enabled, and then how severe they are (Groce et al.
+//! 2012, "Swarm Testing").
 //!
-//! The fault schedule is drawn before the run, from streams of its own. So it can be printed, kept
-//! and shrunk, and nothing in the run changes it.
+//! The fault schedule is generated before the run, from separate random streams. It therefore does not depend on what
+//! happens in the run, and can be printed, saved and shrunk.
 
 mod byzantine;
 mod clogs;
@@ -31,10 +31,10 @@ use crate::values::time::{Duration, Time};
 /// A range from which one value is drawn for each run. Both ends are included.
 pub type Span<T> = (T, T);
 
-/// Adds the faults of one feature to a world.
+/// A function that adds one kind of fault to the environment.
 type DrawFaults = fn(&Swarm, &mut World, &mut Draw);
 
-/// The faults that a seed may draw, and their bounds.
+/// The kinds of faults that may be generated for a seed, and their bounds.
 ///
 /// ```
 /// use sim_core::chance::Chance;
@@ -71,11 +71,11 @@ type DrawFaults = fn(&Swarm, &mut World, &mut Draw);
 /// ```
 #[derive(Clone, Debug)]
 pub struct Swarm {
-    /// The probability that a kind of fault exists in a run, for each independently.
+    /// The probability with which each kind of fault is independently enabled in a run.
     pub keep_each: Chance,
-    /// The possible sizes of the cluster, each equally likely; empty for that of the scenario.
+    /// The cluster sizes to choose from uniformly. If empty, the scenario's size is used.
     pub node_count: Vec<u32>,
-    /// The longest latency. The shortest is the lower end of this range.
+    /// The range from which a run's maximum latency is chosen. The minimum latency is the lower end of this range.
     pub latency: Option<Span<Duration>>,
     /// The probability that a message is lost.
     pub loss: Option<Span<Chance>>,
@@ -85,17 +85,17 @@ pub struct Swarm {
     pub reorder: Option<Span<Chance>>,
     /// The latency of an fsync.
     pub fsync: Option<Span<Duration>>,
-    /// The largest error of wall clocks.
+    /// The maximum wall clock skew.
     pub skew: Option<Span<Duration>>,
-    /// The largest drift of clocks, in parts per million.
+    /// The maximum clock drift, in parts per million.
     pub drift_ppm: Option<Span<u32>>,
-    /// Partitions.
+    /// Network partitions.
     pub partition: Option<Partitions>,
     /// Crashes, each followed by a restart.
     pub crash: Option<Outages>,
-    /// Pauses.
+    /// Process pauses.
     pub pause: Option<Outages>,
-    /// Clogs.
+    /// Links that temporarily hold back their messages.
     pub clog: Option<Clogs>,
     /// Clocks that stop.
     pub clock_stops: Option<Outages>,
@@ -103,31 +103,30 @@ pub struct Swarm {
     pub disks: Disks,
     /// Byzantine nodes.
     pub corrupt: Option<Liars>,
-    /// Priorities of messages.
+    /// Random message priorities, which produce unusual delivery orders.
     pub priorities: Option<Priorities>,
-    /// Faults that the protocol triggers.
+    /// Faults that are triggered by protocol events.
     pub traps: Option<Traps>,
-    /// The pause of clients between a reply and the next request, in a closed loop.
+    /// How long a closed-loop client waits between a reply and its next request.
     pub think: Option<Span<Duration>>,
-    /// The possible numbers of keys, each equally likely; empty for that of the scenario.
+    /// The key counts to choose from uniformly. If empty, the scenario's count is used.
     pub keys: Vec<u32>,
-    /// Whether clients use only some of their operations. Each is kept with the probability
-    /// `keep_each`; if none is, all are.
+    /// Whether clients use a random subset of their operations. Each is kept with probability `keep_each`. If the
+    /// subset turns out empty, all operations are used.
     pub some_operations: bool,
-    /// Sites of `buggify`, each armed in a quarter of the runs.
+    /// The `buggify` sites. Each is enabled in a quarter of the runs.
     pub sites: Vec<&'static str>,
-    /// The share of runs in which, from the end of the faults on, only a majority of the nodes
-    /// works, and no other node ever recovers.
+    /// The fraction of runs in which only a bare majority of the nodes works after the fault phase. The other nodes
+    /// fail permanently.
     pub remains: Chance,
-    /// The share of runs in which more nodes may fail than the protocol tolerates. Only safety is
-    /// judged in them.
+    /// The fraction of runs in which more nodes may fail than the protocol tolerates. These runs only check safety.
     pub excess: Chance,
     /// The time by which all faults have ended.
     pub chaos: Time,
 }
 
-/// The features that a run may have, each drawn independently. The number of a feature is part of
-/// the key of its draws.
+/// The features that are independently enabled for each run. A feature's discriminant selects its random stream, so the
+/// order of the variants must not change.
 #[derive(Clone, Copy)]
 enum Feature {
     NodeCount,
@@ -164,7 +163,7 @@ enum Feature {
 }
 
 impl Swarm {
-    /// A swarm that draws nothing.
+    /// Returns a swarm with everything disabled.
     #[must_use]
     pub const fn calm() -> Self {
         Self {
@@ -196,7 +195,7 @@ impl Swarm {
         }
     }
 
-    /// The families of the faults that a seed may draw.
+    /// Returns the families of faults that this swarm can generate.
     ///
     /// ```
     /// use sim_core::fault::Family;
@@ -229,10 +228,11 @@ impl Swarm {
         may_come.into_iter().filter(|(_, may)| *may).map(|(family, _)| family).collect()
     }
 
-    /// The world of one seed: that of the scenario, with the faults that this seed drew.
+    /// Generates the environment for one seed by adding random faults to `base`.
     ///
     /// # Panics
-    /// If a range is reversed, or partitions have no shape.
+    ///
+    /// If a range is reversed, or the list of partition shapes is empty.
     #[must_use]
     pub fn draw(&self, base: &World, keys: &Keys) -> World {
         let mut world = base.clone();
@@ -279,7 +279,7 @@ impl Swarm {
         world
     }
 
-    /// Draws the severity of network, disk and clock faults; returns the default settings of links.
+    /// Chooses the severity of network, disk and clock faults, and returns the resulting link settings.
     fn draw_strengths(&self, world: &mut World, key: Key) -> LinkSettings {
         let mut link = world.network.link;
         if let Some(longest) = self.strength(Feature::Latency, self.latency, key, Draw::between) {
@@ -331,7 +331,7 @@ impl Swarm {
         }
     }
 
-    /// Arms each site in a quarter of the runs, until the faults end.
+    /// Enables each `buggify` site with probability 1/4, for the whole fault phase.
     fn draw_sites(&self, world: &mut World, key: Key) {
         for &site in &self.sites {
             if key.about(content(site)).draw().below(4) == 0 {
@@ -341,7 +341,7 @@ impl Swarm {
         }
     }
 
-    /// A bad network is a fault like others, and ends with them.
+    /// Applies the degraded link settings as a fault, so that they end with the fault phase.
     fn draw_network(&self, world: &mut World, link: LinkSettings) {
         let seats = (0..world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
@@ -350,7 +350,7 @@ impl Swarm {
         world.faults.push(Fault { at: Time::ZERO, until: Some(self.chaos), kind });
     }
 
-    /// The severity of a feature, if it exists in this run.
+    /// Chooses the severity of a feature, or returns `None` if it is disabled in this run.
     fn strength<T: Copy>(
         &self,
         feature: Feature,
@@ -363,19 +363,19 @@ impl Swarm {
         draw.chance(self.keep_each).then(|| between(&mut draw, from, to))
     }
 
-    /// The draws of a family of faults, if this run keeps it.
+    /// Returns the random stream for a feature, or `None` if it is disabled in this run.
     fn keeps(&self, feature: Feature, keys: &Keys) -> Option<Draw> {
         let kept = keys.swarm.about(feature as u64).draw().chance(self.keep_each);
         kept.then(|| keys.nemesis.about(feature as u64).draw())
     }
 }
 
-/// Whether a run has a feature that only a share of the runs has.
+/// Decides whether to enable a feature that has its own probability.
 fn happens(feature: Feature, share: Chance, key: Key) -> bool {
     !share.is_never() && key.about(feature as u64).draw().chance(share)
 }
 
-/// The nodes in random order, each equally likely (Fisher & Yates).
+/// Returns the nodes in a uniformly random order (Fisher–Yates shuffle).
 fn shuffled(nodes: u32, draw: &mut Draw) -> Vec<Seat> {
     let mut order: Vec<Seat> = (0..nodes).map(Seat).collect();
     for last in (1..nodes).rev() {

@@ -1,4 +1,4 @@
-//! The world of a run as plain data: everything but the protocol and the seed.
+//! The environment of a run as plain data: everything except the protocol and the seed.
 
 use crate::environment::clock::Clock;
 use crate::environment::fault::Fault;
@@ -7,14 +7,14 @@ use crate::values::id::{NodeId, Seat};
 use crate::values::rng::Keys;
 use crate::values::time::Time;
 
-// The settings of each part are defined beside that part.
+// Each settings type is defined next to the component that it configures.
 pub use crate::contract::client::{ClientSettings, Pace};
 pub use crate::environment::clock::{ClockError, ClockSettings};
 pub use crate::environment::disk::DiskSettings;
 pub use crate::environment::network::{LinkSettings, NetworkSettings, Regions, Traffic};
 pub use crate::values::id::Endpoint;
 
-/// Everything about a run but the protocol and the seed. A swarm draws a new world for each seed.
+/// The environment of a run: everything except the protocol and the seed. A swarm generates a new one for each seed.
 ///
 /// ```
 /// use sim_core::world::World;
@@ -28,44 +28,43 @@ pub use crate::values::id::Endpoint;
 /// ```
 #[derive(Clone, Debug)]
 pub struct World {
-    /// The number of nodes, up or not. Node `n` has seat `n`.
+    /// The number of nodes, including those that are down. Node `n` has seat `n`.
     pub nodes: u32,
-    /// Nodes with a second seat: two processes with one identity. These seats follow those of the
-    /// nodes, in this order.
+    /// Nodes that run as two processes with one identity. The extra seats are numbered after the regular ones, in this
+    /// order.
     pub twins: Vec<NodeId>,
     /// Nodes that are not up until a [`Start`](crate::fault::FaultKind::Start).
     pub late: Vec<NodeId>,
-    /// The network.
+    /// The network settings.
     pub network: NetworkSettings,
-    /// The disks.
+    /// The disk settings.
     pub disk: DiskSettings,
-    /// The clock errors.
+    /// The skew and drift of the clocks.
     pub clocks: ClockSettings,
-    /// The clients, apart from a script.
+    /// The workload clients. Scripted requests are configured separately.
     pub clients: ClientSettings,
     /// The fault schedule.
     pub faults: Vec<Fault>,
-    /// Faults that the protocol triggers.
+    /// Faults that are triggered by protocol events.
     pub traps: Vec<Trap>,
-    /// The nodes that goals are about; all if empty. Others may be broken for good.
+    /// The nodes that liveness properties apply to, or all nodes if empty. The others may fail permanently.
     pub core: Vec<NodeId>,
-    /// Whether more nodes fail than the protocol tolerates: then only safety is judged.
+    /// Whether to check only safety, because more nodes may fail than the protocol tolerates.
     pub safety_only: bool,
-    /// The end of the interval in which a swarm may place faults, whether it does or not.
+    /// The end of the fault phase, the period in which a swarm may inject faults.
     pub chaos: Time,
     /// The end of the run.
     pub end: Time,
-    /// Coverage points that end the run early, with the instant at which one of them is reached.
+    /// Coverage points that end the run early. The run stops at the simulated time at which any of them is reached.
     pub until: Vec<&'static str>,
-    /// Whether events of one instant happen in an order drawn from the seed, not in order of
-    /// arrival (rule 7).
+    /// Whether simultaneous events run in a random order derived from the seed, rather than in arrival order (rule 7).
     pub seeded_ties: bool,
-    /// Limits for runs that would not end by themselves.
+    /// Limits that stop a runaway simulation.
     pub limits: Limits,
 }
 
 impl World {
-    /// A world without faults, latency or clients.
+    /// Creates an environment with no faults, latency or clients.
     #[must_use]
     pub fn calm(nodes: u32, end: Time) -> Self {
         Self {
@@ -88,7 +87,7 @@ impl World {
         }
     }
 
-    /// A fault of the schedule, by its number.
+    /// Returns the scheduled fault at the given index.
     pub(crate) fn fault(&self, number: u32) -> Fault {
         self.faults[number as usize].clone()
     }
@@ -96,13 +95,14 @@ impl World {
     /// The number of seats: one for each node, and one more for each twin.
     ///
     /// # Panics
-    /// Beyond 2³² seats.
+    ///
+    /// If the number of seats does not fit in a `u32`.
     #[must_use]
     pub fn seats(&self) -> u32 {
         self.nodes + u32::try_from(self.twins.len()).expect("fewer than 2³² twins")
     }
 
-    /// The node whose identity a seat has.
+    /// Returns the node that a seat runs as.
     ///
     /// # Panics
     /// If there is no such seat.
@@ -128,7 +128,7 @@ impl World {
         std::iter::once(Seat(node.0)).chain(twins.map(|(seat, _)| Seat(seat)))
     }
 
-    /// Adds a second seat for each node to which a fault gives a twin, if it has none yet.
+    /// Adds a second seat for each node that has a twins fault, unless it already has one.
     ///
     /// ```
     /// use sim_core::adversary::{How, Lie};
@@ -152,7 +152,7 @@ impl World {
         }
     }
 
-    /// The clock error of a seat, in the run with these keys.
+    /// Returns the skew and drift of a seat's clock in the run with the given random keys.
     ///
     /// ```
     /// use sim_core::rng::Keys;
@@ -189,20 +189,20 @@ impl World {
     #[must_use]
     pub fn last_fault(&self) -> Time {
         let turns = self.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten();
-        // The faults of a trap end a nanosecond before it does.
+        // A trap's faults end one nanosecond before the trap expires.
         let over = |trap: &Trap| Time::from_nanos(trap.until.as_nanos().saturating_sub(1));
         let traps = self.traps.iter().map(|trap| over(trap).min(self.end));
         turns.filter(|&at| at <= self.end).chain(traps).max().unwrap_or(Time::ZERO)
     }
 
-    /// The instant from which there are no faults any more: liveness deadlines count from it.
+    /// Returns the time after which there are no more faults. Liveness deadlines are measured from it.
     #[must_use]
     pub fn calm_from(&self) -> Time {
         self.last_fault().max(self.chaos)
     }
 }
 
-/// Limits for runs that would not end by themselves.
+/// Limits that stop a runaway simulation.
 ///
 /// ```
 /// use sim_core::check::builtin;
@@ -218,9 +218,9 @@ impl World {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
-    /// The largest number of events in a run.
+    /// The maximum number of events in a run.
     pub events: u64,
-    /// The largest number of events at one instant.
+    /// The maximum number of events at the same simulated time.
     pub events_at_one_instant: u32,
 }
 

@@ -1,8 +1,7 @@
 use sim_core::protocol::{Cluster, Recovered};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 
-/// A number that only grows. Each node keeps the highest number it has received, on its disk too,
-/// and broadcasts it at intervals.
+/// Gossips a maximum. Each node persists the highest number it has received, and broadcasts it periodically.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Highest {
     /// The highest number so far.
@@ -10,7 +9,7 @@ pub struct Highest {
     every: Duration,
 }
 
-/// The name of its only timer.
+/// The timer for the periodic broadcast.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Tell;
 

@@ -2,7 +2,7 @@ use sim_core::client::OneReply;
 use sim_core::example::Highest;
 use sim_core::subject::{Operations, OperationsOf, Property, Subject};
 
-/// [`Highest`] as scenarios see it: its clients offer numbers.
+/// Exposes [`Highest`] to scenarios, with one client operation that offers a number.
 pub struct HighestNumber;
 
 impl Subject for HighestNumber {

@@ -1,7 +1,7 @@
 //! Bounds that keep the number of states finite.
 
-/// The bounds of a search, which keep the number of states finite. Lost and delayed messages need
-/// none: they stay in flight.
+/// Bounds that keep the state space finite. Message loss and delay need no bound, because such messages simply stay in
+/// flight.
 ///
 /// ```
 /// use sim_core::explore::Budget;
@@ -13,16 +13,16 @@
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Budget {
-    /// The number of crashes, in the middle of a step or between two. Each process restarts.
+    /// The maximum number of crashes, during or between steps. Crashed processes always restart.
     pub crashes: u8,
     /// The number of messages that the network may duplicate.
     pub copies: u8,
-    /// How often timers may fire, by their names as they print, without anything in brackets.
-    /// Timers without an entry never fire.
+    /// How many times each timer may fire. Timers are identified by their `Debug` name without any fields. Timers that
+    /// are not listed never fire.
     pub timers: Vec<(String, u8)>,
 }
 
-/// The rest of a budget has seven bits for each item. The eighth bit detects an overdraft.
+/// The remaining budget is packed into a `u64` with one byte per counter. The top bit of each byte detects underflow.
 const GUARDS: u64 = 0x8080_8080_8080_8080;
 
 const fn one(thing: usize) -> u64 {
@@ -30,12 +30,12 @@ const fn one(thing: usize) -> u64 {
 }
 
 impl Budget {
-    /// The largest number in a budget.
+    /// The maximum value of each bound.
     pub const MOST: u8 = 127;
-    /// The largest number of timers in a budget.
+    /// The maximum number of timers in a budget.
     pub const MOST_TIMERS: usize = 6;
 
-    /// The whole budget, as one number.
+    /// Packs the full budget into a `u64`.
     pub(super) fn whole(&self) -> u64 {
         let timers = self.timers.iter().map(|(_, times)| *times);
         let things = [self.crashes, self.copies].into_iter().chain(timers);
@@ -57,7 +57,7 @@ impl Budget {
     /// The cost of a duplicated message.
     pub(super) const COPY: u64 = one(1);
 
-    /// The cost of firing the timer that prints like this, if it is allowed.
+    /// Returns the cost of firing the timer with this `Debug` output, or `None` if it may not fire.
     pub(super) fn timer(&self, printed: &str) -> Option<u64> {
         let is_it = |name: &str| {
             let rest = printed.strip_prefix(name);
@@ -68,7 +68,7 @@ impl Budget {
     }
 }
 
-/// The rest of a budget after a cost, if it was sufficient.
+/// Subtracts `cost` from a packed budget. Returns `None` if any counter would go negative.
 #[inline]
 pub(super) const fn spend(left: u64, cost: u64) -> Option<u64> {
     let left = (left | GUARDS) - cost;

@@ -1,6 +1,6 @@
 //! Checks what the clients observe on each path: properties of the history, and the expected results of the script.
 //!
-//! The history so far is part of the state, like the memory of an invariant. It is checked whenever an operation
+//! The history so far is part of the global state, just like an invariant's state. It is checked whenever an operation
 //! completes, because a run can end at any moment.
 
 use std::fmt::Debug;
@@ -11,7 +11,7 @@ use crate::observe::history::{History, Outcome};
 use crate::values::id::{ClientId, RequestId};
 use crate::values::time::Time;
 
-/// Checkers of histories, by the name of their property.
+/// History checkers, each with the name of its property.
 pub(super) type Judges<O, R> = Vec<(&'static str, Box<dyn Judge<O, R>>)>;
 
 /// A violated property, and the explanation.
@@ -20,7 +20,7 @@ pub(super) type Violation = (&'static str, String);
 /// Something that a client does in a step.
 #[derive(Clone, Hash)]
 pub(super) enum ClientEvent<O, R> {
-    /// It begins the line of the script with this index.
+    /// The client starts the script line with this index.
     Begin(usize),
     Invoke(RequestId, O),
     Complete(ClientId, Outcome<R>),
@@ -41,7 +41,7 @@ pub(super) struct Observed<O, R> {
     history: Vec<ClientEvent<O, R>>,
     /// The progress of each line of the script, if its expectations are checked.
     lines: Vec<Progress>,
-    /// Whether a line began ahead of one that the script starts earlier.
+    /// Whether a line started before another line that has an earlier time in the script.
     is_reordered: bool,
 }
 
@@ -52,21 +52,21 @@ enum Progress {
     Done,
 }
 
-/// The checks, and what they have covered so far.
+/// The checks on client results, and a record of what they have covered so far.
 pub(super) struct ClientChecks<O, R> {
     script: Vec<Line<R>>,
     judges: Judges<O, R>,
     checks_script: bool,
     /// For each checker, the reason why it could not decide a history.
     undecided: Vec<Option<String>>,
-    /// Whether some path has a reply.
+    /// Whether a request was answered on any path.
     has_reply: bool,
     /// For each line of the script, whether its expectation was compared with a result on some path.
     compared: Vec<bool>,
 }
 
 impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
-    /// No checks yet, for this script.
+    /// Creates an instance with all checks disabled.
     pub(super) fn new(script: Vec<Line<R>>) -> Self {
         let compared = vec![false; script.len()];
         let (judges, undecided) = (Vec::new(), Vec::new());
@@ -107,9 +107,9 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         Ok(())
     }
 
-    /// The search starts requests in any order, but an expectation may rely on the order that the script gives them.
-    /// So it only applies on paths that a simulation could take too: there, a line only begins ahead of an earlier one
-    /// while the client of that one is still busy.
+    /// Compares a result with the script's expectation. The search starts requests in any order, but an expectation may
+    /// rely on the script's order. It is therefore only checked on paths that a simulation could also take, where a
+    /// line overtakes an earlier line only if that line's client is still busy.
     fn follow_script(
         &mut self,
         observed: &mut Observed<O, R>,
@@ -145,7 +145,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         Ok(())
     }
 
-    /// Checks a history that no path had before.
+    /// Checks a history that has not been seen before.
     pub(super) fn judge(&mut self, observed: &Observed<O, R>) -> Result<(), Violation> {
         let mut history = History::default();
         let mut has_result = false;
@@ -173,7 +173,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         Ok(())
     }
 
-    /// The properties that the paths so far do not establish, each with the reason.
+    /// Returns the properties that the search has not been able to check, each with the reason.
     pub(super) fn unchecked(&self) -> Vec<(&'static str, String)> {
         let mut unchecked = Vec::new();
         for ((property, _), undecided) in self.judges.iter().zip(&self.undecided) {
@@ -206,7 +206,7 @@ impl<O: Clone, R: Clone> Observed<O, R> {
 }
 
 impl<O, R> ClientEvent<O, R> {
-    /// For an event of the history: whether it is an invocation, and its client.
+    /// Returns (is an invocation, client), or `None` if the event is not part of the history.
     const fn sort_key(&self) -> Option<(bool, ClientId)> {
         match self {
             Self::Begin(_) => None,

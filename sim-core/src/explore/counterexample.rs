@@ -1,5 +1,4 @@
-//! Converts a path of the search into the inputs of a simulation: the times of requests, crashes,
-//! and all decisions that differ from the default.
+//! Converts a path found by the search into inputs for a simulation: request times, crashes and decision overrides.
 
 use std::hash::Hash;
 
@@ -16,10 +15,10 @@ use crate::values::id::{NodeId, Seat};
 use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
-/// The shortest path to a violation, as inputs of a simulation.
+/// A shortest path to a violation, expressed as inputs for a simulation.
 ///
-/// In a world in which each message takes [`BEAT`](Self::BEAT), disks take no time and nothing is
-/// random, the run with these decisions, crashes and requests violates the same property.
+/// These decisions, crashes and requests reproduce the violation in an environment where every message takes
+/// [`BEAT`](Self::BEAT), disks have no latency and nothing is random.
 ///
 /// ```
 /// use sim_core::explore::Counterexample;
@@ -50,13 +49,13 @@ use crate::values::time::{Duration, Time};
 pub struct Counterexample {
     /// The violated property.
     pub property: &'static str,
-    /// The explanation.
+    /// An explanation of the violation.
     pub message: String,
     /// The decisions that differ from the default.
     pub decisions: Vec<Chosen>,
     /// Crashes between two steps.
     pub crashes: Vec<Fault>,
-    /// The time of each line of the script that begins, by its index.
+    /// The index and start time of each script line that is executed.
     pub asked: Vec<(usize, Time)>,
     /// The end of the run.
     pub end: Time,
@@ -96,7 +95,7 @@ struct Parcel {
     nth: u64,
     at: Time,
     arrives: Option<Time>,
-    /// Whether it was duplicated, and when the duplicate arrives.
+    /// `Some` if the message was duplicated. The inner value is the duplicate's arrival time.
     copy: Option<Option<Time>>,
 }
 
@@ -108,11 +107,11 @@ struct Timer {
     at: Time,
     shortest: Duration,
     fires: bool,
-    /// When it fires, or no longer matters.
+    /// When the timer fired, or was cancelled or replaced.
     over: Option<Time>,
 }
 
-/// A sync that was begun.
+/// A disk sync that was started.
 struct Sync {
     node: NodeId,
     nth: u64,
@@ -127,7 +126,7 @@ fn next<K: Ord>(counts: &mut SmallMap<K, u64>, key: K) -> u64 {
 }
 
 impl CounterexampleBuilder {
-    /// Adds the step of a node.
+    /// Appends one step to the path.
     pub(super) fn add<P: Explorable, C: Client<P> + Clone + Hash>(
         &mut self,
         node: NodeId,
@@ -258,7 +257,7 @@ impl CounterexampleBuilder {
         }
     }
 
-    /// The timer of this name, if it is set.
+    /// Finds the node's pending timer with the given name.
     fn timer(&mut self, node: NodeId, timer: &str) -> Option<&mut Timer> {
         let is_it = |it: &&mut Timer| it.node == node && it.timer == timer && it.over.is_none();
         self.timers.iter_mut().find(is_it)
@@ -271,19 +270,19 @@ impl CounterexampleBuilder {
         }
     }
 
-    /// A process crashed, with its timers and syncs.
+    /// Cancels the timers and syncs of a crashed process.
     fn silence(&mut self, node: NodeId) {
         let now = self.now;
         for timer in self.timers.iter_mut().filter(|timer| timer.node == node) {
             timer.over.get_or_insert(now);
         }
-        // Its syncs had not ended: the writes that they covered were not durable.
+        // Pending syncs must complete after the crash, so that their writes are not durable.
         for sync in self.syncs.iter_mut().filter(|sync| sync.node == node) {
             sync.over.get_or_insert(now + BEAT);
         }
     }
 
-    /// Ends the path.
+    /// Finishes the path and builds the counterexample.
     pub(super) fn close(self, property: &'static str, message: String) -> Counterexample {
         let end = self.now + BEAT;
         let mut decisions = self.told;
@@ -300,7 +299,7 @@ impl CounterexampleBuilder {
 }
 
 impl Parcel {
-    /// Its fate, unless it arrives after one beat, which is the default.
+    /// Returns the override for this message, or `None` if the default latency of one `BEAT` is right.
     fn decision(&self, end: Time) -> Option<Chosen> {
         let after = |arrives: Time| Some(arrives.since(self.at));
         let fate = match (self.arrives, self.copy.flatten()) {
@@ -316,7 +315,7 @@ impl Parcel {
 }
 
 impl Timer {
-    /// Its length, unless it cannot fire within the run anyway.
+    /// Returns the override for this timer, or `None` if it should not fire and cannot do so anyway.
     fn decision(&self, end: Time) -> Option<Chosen> {
         let over = self.over.unwrap_or(end);
         if !self.fires && self.at.saturating_add(self.shortest) > over {

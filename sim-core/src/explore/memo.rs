@@ -1,24 +1,23 @@
-//! A table of the known steps of single nodes, in plain numbers.
+//! A cache of single-node steps, in which all values are interned as integers.
 //!
-//! In all runs of a cluster, each node has few different local states, which recur. So one thread,
-//! which holds the protocol's values, calls each handler once for each local state and input, and
-//! the search looks up the outcome. The table contains plain numbers, which any number of threads
-//! can read.
+//! Each node has relatively few distinct local states, which recur in many global states. One thread, which owns the
+//! protocol's values, therefore calls each handler once per local state and input, and the search looks up the result.
+//! Because the cache holds only integers, any number of threads can read it.
 
 use std::ops::Range;
 
 use super::table::Table;
 
-/// A question that must be answered before a search can go on.
+/// A missing cache entry that must be computed before the search can continue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Question {
-    /// The outcomes for a node with this local state that receives this message, or acts by itself.
+    /// The outcomes when a node in state `local` receives `envelope`, or takes a step without a message.
     Moves { local: u32, envelope: u32 },
-    /// The verdict of an invariant with this memory on a handler call.
+    /// The result when an invariant in state `memory` observes a handler call.
     Judgement { memory: u32, call: u32 },
 }
 
-/// In place of a message: the node acts by itself.
+/// The placeholder envelope ID for a step that does not receive a message.
 pub(super) const ITSELF: u32 = u32::MAX;
 
 /// One outcome of a step.
@@ -28,24 +27,24 @@ pub(super) struct Outcome {
     pub(super) local: u32,
     pub(super) sent: Range<u32>,
     pub(super) calls: Range<u32>,
-    /// Its cost, taken from the [budget](super::Budget).
+    /// The amount that the step deducts from the [budget](super::Budget).
     pub(super) spends: u64,
     /// The violation, if a handler panicked.
     pub(super) broken: Option<u32>,
-    /// Whether it may reach new coverage points.
+    /// Whether the step may reach coverage points that have not been recorded yet.
     pub(super) has_news: bool,
 }
 
 /// The verdict of an invariant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Judged {
-    /// It holds, with this memory from now on.
+    /// The invariant holds. Contains the ID of its new state.
     Holds(u32),
-    /// It is violated: the number of the violation.
+    /// The invariant is violated. Contains the index of the violation.
     Broken(u32),
 }
 
-/// The terms of each value in the hashes of a state, by its number.
+/// Each interned value's contribution to the hashes of a global state, indexed by ID.
 #[derive(Default)]
 pub(super) struct Parts {
     pub(super) memories: Vec<Box<[u64]>>,
@@ -54,10 +53,10 @@ pub(super) struct Parts {
     pub(super) under_way: Vec<Box<[u64]>>,
 }
 
-/// This bit distinguishes violations from memories.
+/// Distinguishes a violation index from the ID of an invariant's state.
 const BROKEN: u32 = 1 << 31;
 
-/// The known steps.
+/// The cached outcomes of steps and invariant checks.
 #[derive(Default)]
 pub(super) struct StepMemo {
     /// For each local state, whether the node is down.
@@ -65,7 +64,7 @@ pub(super) struct StepMemo {
     /// For each message, its receiver, and whether the network may duplicate it.
     pub(super) envelopes: Vec<(u32, bool)>,
     pub(super) outcomes: Vec<Outcome>,
-    /// The terms of each value in the [hashes](super::symmetry::Hashes) of a state.
+    /// Each value's contribution to the [hashes](super::symmetry::Hashes) of a global state.
     pub(super) parts: Parts,
     sent: Vec<u32>,
     calls: Vec<u32>,
@@ -75,7 +74,7 @@ pub(super) struct StepMemo {
 }
 
 impl StepMemo {
-    /// Its size in bytes.
+    /// Returns the memory used, in bytes.
     pub(super) fn size(&self) -> usize {
         let Parts { memories, locals, under_way } = &self.parts;
         let parts = memories.iter().chain(locals).chain(under_way);
@@ -86,7 +85,7 @@ impl StepMemo {
         parts + numbers + outcomes + answers + self.moves.size() + self.judgements.size()
     }
 
-    /// The outcomes, as numbers, if they are known.
+    /// Returns the indexes of a step's outcomes, if they are cached.
     #[inline]
     pub(super) fn moves(&self, local: u32, envelope: u32) -> Option<Range<u32>> {
         let answer = self.moves.get(pair(local, envelope))?;
@@ -100,13 +99,13 @@ impl StepMemo {
         Some(if is_broken { Judged::Broken(judged ^ BROKEN) } else { Judged::Holds(judged) })
     }
 
-    /// The messages that were sent.
+    /// Returns the IDs of the messages sent in this outcome.
     #[inline]
     pub(super) fn sent(&self, outcome: &Outcome) -> &[u32] {
         &self.sent[outcome.sent.start as usize..outcome.sent.end as usize]
     }
 
-    /// The handler calls, for the invariants.
+    /// Returns the IDs of the handler calls that the invariants must observe.
     #[inline]
     pub(super) fn calls(&self, outcome: &Outcome) -> &[u32] {
         &self.calls[outcome.calls.start as usize..outcome.calls.end as usize]
@@ -118,7 +117,7 @@ impl StepMemo {
         self.outcomes.push(Outcome { sent, calls, ..outcome });
     }
 
-    /// Takes all outcomes since the last answer as the answer for this step.
+    /// Caches all outcomes that were added since the previous call as the outcomes of this step.
     pub(super) fn answer_moves(&mut self, local: u32, envelope: u32) {
         let from = self.answers.last().map_or(0, |last| last.end);
         let answer = number(self.answers.len());
@@ -151,7 +150,7 @@ fn append(all: &mut Vec<u32>, more: &[u32]) -> Range<u32> {
     from..number(all.len())
 }
 
-/// A count as a number below 2³¹, the form that all threads share.
+/// Converts an index to an ID, which must be below 2³¹.
 pub(super) fn number(count: usize) -> u32 {
     u32::try_from(count).ok().filter(|count| count & BROKEN == 0).expect("fewer than 2³¹")
 }

@@ -1,5 +1,5 @@
-//! The local state of a node: its process, disk and timers, and the client beside it. A step is a
-//! pure function of it, and affects other nodes only through messages.
+//! A node's local state: its process, disk, timers and colocated client. A step is a pure function of this state, and
+//! affects other nodes only through messages.
 
 use std::collections::VecDeque;
 use std::hash::Hash;
@@ -22,31 +22,30 @@ use crate::values::time::{Duration, Time};
 #[derive(Clone, Hash)]
 pub(super) struct NodeState<P: Protocol, C> {
     pub(super) me: NodeId,
-    /// The number of earlier processes.
+    /// The number of times that the node has crashed.
     incarnation: u32,
     pub(super) process: Option<P>,
-    /// Whether the process ended itself. Then it stays down, because nothing restarts it.
+    /// Whether the process halted itself, in which case it is never restarted.
     has_halted: bool,
     disk: Disk<P>,
-    // A sorted list: a tree would be compiled for each protocol, which takes as long as the rest of
-    // this type.
+    // A sorted vector. A `BTreeSet` would be instantiated for each protocol, doubling this type's compile time.
     pub(super) timers: Vec<P::Timer>,
-    /// Unfinished syncs: the last write that each covers, and its name.
+    /// Pending syncs, as (last write covered, tag).
     pub(super) syncs: Vec<(u64, Tag)>,
     pub(super) client: Option<ClientState<C>>,
 }
 
-/// The client beside a node.
+/// The state of a node's colocated client.
 #[derive(Clone, Hash)]
 pub(super) struct ClientState<C> {
     me: ClientId,
     machine: C,
     pub(super) is_busy: bool,
-    /// The number of lines of the script that it has begun.
+    /// The number of script lines that the client has started.
     pub(super) begun: usize,
 }
 
-/// A message, request or reply in flight, from a node or the client beside it.
+/// A message, request or reply in flight.
 #[derive(Clone, Hash)]
 pub(super) struct Envelope<P: Protocol> {
     pub(super) from: Endpoint,
@@ -64,7 +63,7 @@ pub(super) enum Payload<P: Protocol> {
 /// The input of a step.
 #[derive(Clone)]
 pub(super) enum Input<P: Protocol, C: Client<P>> {
-    /// The node is down, and starts.
+    /// The node starts or restarts.
     Start,
     /// The node crashes between two steps.
     Crash,
@@ -74,22 +73,21 @@ pub(super) enum Input<P: Protocol, C: Client<P>> {
     Timer(P::Timer),
     /// The sync at this index has ended.
     Synced(usize),
-    /// The client beside the node begins its next operation, the line of the script with this
-    /// index.
+    /// The node's client starts its next operation, which is the script line with this index.
     Ask(usize, C::Task),
 }
 
-/// The decisions of the environment in a step.
+/// The nondeterministic decisions that determine the outcome of a step.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub(super) struct Environment {
-    /// The results of random choices; zero after the last one.
+    /// The outcomes of the random choices. Any further choices return zero.
     pub(super) picks: Vec<u64>,
-    /// The number of effects of the first handler after which the process crashes.
+    /// If set, the process crashes after this many effects of the first handler.
     pub(super) cut: Option<usize>,
-    /// For each place of the files, the remainder that a crash leaves; nothing survives after the
-    /// last one.
+    /// Selects which writes survive a crash, for each unsynced part of the files. Parts without an entry lose all their
+    /// unsynced writes.
     pub(super) left: Vec<u64>,
-    /// The reading of all clocks: no step may depend on it.
+    /// The time shown by all clocks. The outcome of a step must not depend on it.
     pub(super) clock: Time,
 }
 
@@ -99,14 +97,14 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     pub(super) sent: Vec<Envelope<P>>,
     /// The handler calls, in order.
     pub(super) calls: Vec<HandlerCall<P>>,
-    /// What the client beside the node did, in order.
+    /// What the node's client did, in order.
     pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
     pub(super) choices: Vec<Choice>,
-    /// For each place of the files that a crash may have damaged, the remainder.
+    /// The writes that survived a crash, for each unsynced part of the files.
     pub(super) left: Vec<Remains>,
 }
 
-/// The remainder of one place after a crash, and its number among the possible ones.
+/// The writes to one part of a file that survive a crash, and the choice that selected them.
 #[derive(Clone, Copy)]
 pub(super) struct Remains {
     pub(super) left: Left,
@@ -124,20 +122,20 @@ impl Remains {
     }
 }
 
-/// One handler call, as it is judged (rule 13).
+/// One handler call, as seen by the invariants (rule 13).
 pub(super) struct HandlerCall<P: Protocol> {
     pub(super) node: NodeId,
     pub(super) incarnation: u32,
     pub(super) state: Option<P>,
     /// The effects that took place.
     pub(super) effects: Vec<Effect<P>>,
-    /// The reason for the call, for the counterexample.
+    /// The input that caused the call, used to build a counterexample.
     pub(super) step: StepName,
-    /// For each use of the disk, whether it was a sync, which does not wait.
+    /// For each fsync, `true` if it was an asynchronous sync and `false` if it was a blocking flush.
     pub(super) fsyncs: Vec<bool>,
 }
 
-/// A call to a handler of the node, or of the client beside it.
+/// A pending call to a handler of the node or of its client.
 enum Call<P: Protocol, C: Client<P>> {
     Start,
     Message(NodeId, P::Message),
@@ -149,7 +147,7 @@ enum Call<P: Protocol, C: Client<P>> {
 }
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
-    /// A node that was never up, and the client beside it, if there is one.
+    /// Creates a node that has not started yet, with an optional colocated client.
     pub(super) fn new(me: NodeId, nodes: u32, client: Option<ClientId>) -> Self {
         let client = client.map(|client| {
             let machine = C::new(&setup(client, me, nodes));
@@ -159,7 +157,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         Self { me, incarnation: 0, process: None, has_halted: false, disk, timers, syncs, client }
     }
 
-    /// Whether the next step of the node is its start.
+    /// Whether the node is down and waiting to start.
     pub(super) const fn starts(&self) -> bool {
         self.process.is_none() && !self.has_halted
     }
@@ -192,7 +190,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         result
     }
 
-    /// The process crashes. Of a log, synced records survive; of files, the given remainder.
+    /// Crashes the process. A log keeps only its synced records. For files, `ways` selects which unsynced writes
+    /// survive.
     fn crash(&mut self, ways: &[u64]) -> Vec<Remains> {
         self.process = None;
         self.incarnation += 1;
@@ -217,7 +216,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
 /// A step in progress.
 struct Execution<'a, P: Protocol, C: Client<P>> {
     cluster: &'a Cluster<P::Config>,
-    /// The client beside each node.
+    /// The colocated client of each node, if any.
     clients: &'a [Option<ClientId>],
     result: StepResult<P, C>,
     cx: Context<P>,
@@ -290,7 +289,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
             }
             local.process = Some(process);
         }
-        // The process may have crashed in this step: then the request is lost.
+        // If the process crashed earlier in this step, the request is lost.
         let Some(process) = &mut local.process else { return };
         let cx = &mut self.cx;
         cx.load(local.me, (self.clock, self.clock));
@@ -321,7 +320,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         self.apply(step);
     }
 
-    /// Applies the effects of a handler, up to a crash.
+    /// Applies a handler's effects, stopping early if the process crashes.
     fn apply(&mut self, step: StepName) {
         let halts = self.cx.truncate_at_halt();
         let mut effects = std::mem::take(self.cx.effects_mut());
@@ -383,7 +382,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         }
     }
 
-    /// Answers a client. The one beside this node gets the answer at once.
+    /// Answers a client. A colocated client receives the answer immediately.
     fn tell(&mut self, id: RequestId, answer: Answer<P::Reply>) {
         let me = self.result.local.me;
         let to = host(id.client, self.clients);
@@ -394,7 +393,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         self.result.sent.push(Envelope { from, to, payload });
     }
 
-    /// Calls the client beside the node. It never times out.
+    /// Runs a handler of the node's client. Its timers are ignored, so it never times out.
     fn drive_client(&mut self, act: impl FnOnce(&mut ClientState<C>, &mut ClientContext<P, C>)) {
         let me = self.result.local.me;
         let Some(client) = &mut self.result.local.client else { return };
@@ -425,7 +424,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
 }
 
 impl<P: Protocol> Envelope<P> {
-    /// The kind of content, as schedules name it.
+    /// Returns the kind of payload, in the form that schedules use.
     pub(super) fn parcel(&self) -> Parcel {
         match &self.payload {
             Payload::Message(message) => Parcel::Message(P::kind(message)),
@@ -434,12 +433,12 @@ impl<P: Protocol> Envelope<P> {
         }
     }
 
-    /// Whether the network may duplicate it: clients use connections.
+    /// Whether the network may duplicate this. Client traffic uses connections, so it is never duplicated.
     pub(super) const fn is_copied(&self) -> bool {
         matches!(self.payload, Payload::Message(_))
     }
 
-    /// The receiver: the node, or the client beside it.
+    /// Returns the receiver, which is either a node or its client.
     pub(super) const fn receiver(&self) -> Endpoint {
         match &self.payload {
             Payload::Answer(id, _) => Endpoint::Client(id.client),
@@ -461,13 +460,13 @@ fn cancel<T: Ord>(timers: &mut Vec<T>, timer: T) {
     }
 }
 
-/// The settings of a client. Its timeouts do not matter, because there are no durations.
+/// Returns a client's settings. The timeouts are arbitrary, because the search does not model time.
 fn setup(me: ClientId, beside: NodeId, nodes: u32) -> ClientSetup {
     let patience = Duration::from_secs(1);
     ClientSetup { me, nodes, beside: Some(beside), timeout: patience, retry: patience }
 }
 
-/// The node beside which a client sits.
+/// Returns the node that a client is colocated with.
 fn host(client: ClientId, clients: &[Option<ClientId>]) -> NodeId {
     let beside = (0..).zip(clients).find(|(_, other)| **other == Some(client));
     NodeId(beside.expect("every client sits beside a node").0)

@@ -1,13 +1,12 @@
-//! The search: breadth first, so the first violation found has a shortest path.
+//! Breadth-first search of the state space, so that the first violation found has a shortest path.
 //!
-//! A global state is a few numbers: the rest of the budget, the memory of each invariant, the local
-//! state of each node, and the messages in flight. Its hash is a sum with one term for each of
-//! them. So a step only updates the hash, and a state is written down only if it is new.
+//! A global state is a short list of integers: the remaining budget, and the IDs of each invariant's state, each node's
+//! local state and the messages in flight. Its hash is a sum with one term for each. A step can therefore update the
+//! hash incrementally, and a state is only constructed if it is new.
 //!
-//! The states of one depth are expanded in rounds of fixed size. In a round, threads look up the
-//! possible steps of each state, and note the steps that are not known yet. These are then computed
-//! in order, and the states that need them are expanded again. So the result does not depend on the
-//! number of threads.
+//! The states at each depth are expanded in fixed-size rounds. In a round, the threads look up each state's steps in
+//! the cache and collect the misses. The missing entries are then computed in sorted order, and the affected states are
+//! expanded again. This makes the result independent of the number of threads.
 
 use std::ops::{ControlFlow, Range};
 
@@ -22,36 +21,37 @@ use super::{Ending, Explored, Found, Limits, Progress, Unexplorable, Workers};
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Move {
-    /// The message in flight that it receives.
+    /// The in-flight message that is received, or `NOTHING`.
     taken: u32,
     /// The outcome of the step.
     pub(super) outcome: u32,
     /// The node that takes the step.
     node: u16,
-    /// Whether the message is duplicated, and stays in flight once more.
+    /// Whether a duplicate of the message stays in flight.
     pub(super) is_copied: bool,
 }
 
-/// In place of a message: the step receives none.
+/// The placeholder for a step that does not receive a message.
 const NOTHING: u32 = u32::MAX;
 
 impl Move {
-    /// Whether the message is the duplicate of another.
+    /// Whether the received message is a duplicate.
     pub(super) const fn takes_twin(&self) -> bool {
         self.taken != NOTHING && self.taken & TWIN != 0
     }
 }
 
-/// Marks the duplicate of a message in flight. There is at most one.
+/// The bit that marks an in-flight message as a duplicate. A message is duplicated at most once.
 const TWIN: u32 = 1;
 
-/// The place of the budget in a state. Memories, local states and sorted messages in flight follow.
+/// The position of the budget in a state. It is followed by the invariants, the nodes and the sorted in-flight
+/// messages.
 const BUDGET: Range<usize> = 0..2;
 
-/// The place of all messages in flight: their order does not count.
+/// The position used to hash every in-flight message, so that their order does not matter.
 const UNDER_WAY: usize = usize::MAX;
 
-/// The term of a number in the hash of a state.
+/// Returns the hash contribution of the value `number` at position `place` in a state.
 #[inline]
 const fn weight(place: usize, number: u32) -> u64 {
     mix((place as u64).wrapping_add(2) << 32 | number as u64)
@@ -61,9 +61,9 @@ fn weight_of_budget(left: u64) -> u64 {
     weight(0, left as u32).wrapping_add(weight(1, (left >> 32) as u32))
 }
 
-/// States in the order in which they were found.
+/// A batch of states, in the order in which they were found.
 struct Chunk {
-    /// The number of the first state.
+    /// The ID of the first state.
     first: u32,
     words: Vec<u32>,
     ends: Vec<u32>,
@@ -76,7 +76,7 @@ impl Chunk {
     }
 }
 
-/// States in a chunk, and chunks in a round, whatever the number of threads.
+/// The number of states per chunk and of chunks per round. Neither depends on the number of threads.
 const STATES: usize = 1 << 10;
 const CHUNKS: usize = 64;
 
@@ -86,7 +86,7 @@ struct Candidate {
     hash: u64,
     parent: u32,
     step: Move,
-    /// The number of states that it stands for.
+    /// The number of symmetric states that this state represents.
     stands_for: u32,
 }
 
@@ -95,20 +95,20 @@ struct Candidate {
 struct Expansion {
     fresh: Vec<Candidate>,
     asked: Vec<Question>,
-    /// States that must be expanded again when the questions are answered.
+    /// States that must be expanded again once the missing cache entries have been computed.
     again: Vec<usize>,
-    /// The first violation: the step, and its number.
+    /// The first step that caused a violation, and the index of that violation.
     broken: Option<(Candidate, u32)>,
     /// Outcomes that may reach new coverage points.
     news: Vec<u32>,
     transitions: u64,
-    /// The memories of the invariants after the step under consideration.
+    /// Scratch space for the states of the invariants after the current step.
     memories: Vec<u32>,
-    /// The hashes of the state after that step.
+    /// Scratch space for the hashes of the global state after the current step.
     hashes: Hashes,
 }
 
-/// The data that all threads read.
+/// The read-only data that is shared between threads.
 struct View<'a> {
     memo: &'a StepMemo,
     visited: &'a [Shard],
@@ -118,17 +118,17 @@ struct View<'a> {
     never_started: u32,
 }
 
-/// A state that is being expanded.
+/// Computes the successors of one state.
 struct Expander<'a> {
     view: &'a View<'a>,
     state: &'a [u32],
     number: u32,
     hash: u64,
-    /// Its hashes under all renamings, without the budget; empty if there is only one naming.
+    /// The state's hash under each renaming, excluding the budget. Empty if there is no symmetry.
     hashes: Hashes,
     left: u64,
     expansion: &'a mut Expansion,
-    /// Whether a question is still open.
+    /// Whether a cache miss left the expansion incomplete.
     is_open: bool,
 }
 
@@ -181,7 +181,7 @@ impl View<'_> {
         expansion
     }
 
-    /// Writes down the state after a step.
+    /// Appends to `words` the state that results from applying `step` to `state`.
     fn write(&self, state: &[u32], step: Move, words: &mut Vec<u32>) {
         let outcome = &self.memo.outcomes[step.outcome as usize];
         let cost = outcome.spends + if step.is_copied { Budget::COPY } else { 0 };
@@ -212,9 +212,8 @@ fn left(state: &[u32]) -> u64 {
 }
 
 impl Expander<'_> {
-    /// A node that is down starts before anything else happens. This loses no run: an event before
-    /// the start could as well come after it, and a message that would not have reached the node
-    /// may as well be delayed.
+    /// Tries every possible step. If a node is down, only its start is tried. This loses no runs: any other event could
+    /// equally happen after the start, and a message that the node would have missed can simply stay in flight.
     fn expand(&mut self) {
         let nodes = &self.state[self.view.nodes.clone()];
         if let Some(down) = nodes.iter().position(|&local| self.view.memo.is_down[local as usize]) {
@@ -251,7 +250,7 @@ impl Expander<'_> {
         }
     }
 
-    /// Considers a step, and the state after it.
+    /// Checks a step against the budget and the invariants, and records the resulting state.
     fn consider(&mut self, local: u32, step: Move) {
         let memo = self.view.memo;
         let outcome = &memo.outcomes[step.outcome as usize];
@@ -292,7 +291,7 @@ impl Expander<'_> {
         }
     }
 
-    /// Shows a step to the invariants; returns the change of the hash, if all of them hold.
+    /// Runs the invariants on a step. If all of them hold, returns the resulting change to the hash.
     fn judge(&mut self, outcome: &Outcome, step: Move) -> Option<u64> {
         let calls = self.view.memo.calls(outcome);
         if calls.is_empty() {
@@ -356,7 +355,7 @@ impl Expander<'_> {
         is_its || self.state[last] != self.view.never_started
     }
 
-    /// The least hash of the state after a step under all renamings.
+    /// Returns the minimum hash, over all renamings, of the state after `step`.
     fn least_hash(&mut self, left: u64, step: Move) -> u64 {
         let (memo, parts) = (self.view.memo, &self.view.memo.parts);
         let outcome = &memo.outcomes[step.outcome as usize];
@@ -391,19 +390,19 @@ pub(super) struct Search {
     pub(super) steps: Box<dyn Steps>,
     memo: StepMemo,
     visited: Vec<Shard>,
-    /// The predecessor of each state, and the step from there.
+    /// For each state, its predecessor and the step that led to it.
     log: Vec<(u32, Move)>,
     memories: Range<usize>,
     nodes: Range<usize>,
     /// The local state of the last node before its first start.
     never_started: u32,
     found: Found,
-    /// The memory that the rounds so far needed besides their states, at most, in bytes.
+    /// The peak temporary memory that any round has used for candidate states, in bytes.
     candidates: usize,
 }
 
 impl Search {
-    /// A search with these steps, and this number of renamings.
+    /// Creates a search. `namings` is the number of symmetric permutations of the nodes.
     pub(super) fn new(steps: Box<dyn Steps>, namings: usize) -> Self {
         let visited = (0..SHARDS).map(|_| Shard::new()).collect();
         let (memo, log) = (StepMemo::default(), Vec::new());
@@ -441,7 +440,7 @@ impl Search {
                 if watch(&progress).is_break() {
                     return Ok(self.end(Ending::Stopped));
                 }
-                // The next round may need as much more as this one did.
+                // Assume that memory use will grow as much in the next round as in this one.
                 if progress.memory.saturating_add(more) > limits.memory {
                     return Ok(self.end(Ending::OutOfMemory));
                 }
@@ -452,7 +451,7 @@ impl Search {
         Ok(self.end(Ending::Complete))
     }
 
-    /// The state in which all nodes are down.
+    /// Creates the initial state, in which all nodes are down.
     fn begin(&mut self, budget: &Budget) -> Chunk {
         let (memories, locals) = self.steps.begin(&mut self.memo);
         self.memories = BUDGET.end..BUDGET.end + memories.len();
@@ -474,7 +473,7 @@ impl Search {
         View { memo, visited, memories, nodes, namings, never_started }
     }
 
-    /// Finds all successors of the states of a round; returns a violation, if there is one.
+    /// Finds the successors of all states in a round. Returns the first violation, if any.
     fn round(
         &mut self,
         frontier: &[Chunk],
@@ -500,7 +499,7 @@ impl Search {
         Ok(None)
     }
 
-    /// Answers the questions, in an order that does not depend on the threads.
+    /// Computes the missing cache entries, in an order that does not depend on the threads.
     fn learn(&mut self, expansions: &mut [Expansion]) -> Result<(), Unexplorable> {
         let mut asked: Vec<Question> =
             expansions.iter_mut().flat_map(|it| std::mem::take(&mut it.asked)).collect();
@@ -520,7 +519,7 @@ impl Search {
         Ok(())
     }
 
-    /// Writes down the new states.
+    /// Marks the new states as visited and adds them to the next frontier.
     fn keep(
         &mut self,
         frontier: &[Chunk],
@@ -537,7 +536,7 @@ impl Search {
             });
         let fresh: usize = expansions.iter().map(|it| it.fresh.capacity()).sum();
         let new = new.concat();
-        // The new ones are there twice while they are put together.
+        // The new candidates are briefly stored twice, during `concat`.
         let candidates = (fresh + 2 * new.len()) * size_of::<Candidate>();
         self.candidates = self.candidates.max(candidates);
         self.found.stand_for += new.iter().map(|it| u64::from(it.stands_for)).sum::<u64>();
@@ -564,7 +563,7 @@ impl Search {
         }));
     }
 
-    /// The steps from the first state to this one.
+    /// Returns the path from the initial state to `last`.
     fn route(&self, last: Candidate) -> Vec<Move> {
         let mut route = vec![last.step];
         let mut state = last.parent;

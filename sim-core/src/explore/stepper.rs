@@ -1,5 +1,4 @@
-//! Executes the steps of single nodes. The only part of an exploration that holds values of the
-//! protocol.
+//! Executes the steps of individual nodes. This is the only part of the search that holds protocol-specific values.
 
 use std::any::Any;
 use std::hash::Hash;
@@ -23,32 +22,32 @@ use crate::values::hash::{Names, content};
 use crate::values::id::{ClientId, NodeId, Seat};
 use crate::values::time::{Duration, Time};
 
-/// The steps of a protocol, without its types.
+/// The type-erased interface to a [`Stepper`].
 pub(super) trait Steps {
-    /// Also checks what the clients observe. `judges` are [`Judges`](super::clients::Judges) of
-    /// the client's types.
+    /// Enables checks on client results. `judges` must be a [`Judges`](super::clients::Judges) with the client's
+    /// operation and result types.
     fn check_clients(&mut self, judges: Box<dyn Any>, checks_script: bool);
 
-    /// The properties that the steps so far do not establish, each with the reason.
+    /// Returns the properties that the search has not been able to check, each with the reason.
     fn unchecked(&self) -> Vec<(&'static str, String)>;
 
-    /// The initial memory of every invariant, and the initial local state of every node.
+    /// Returns the IDs of the initial states of the invariants and of the nodes.
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>);
 
-    /// Answers a question, and adds the answer to the memo.
+    /// Computes a missing entry and adds it to the cache.
     fn answer(&mut self, question: Question, memo: &mut StepMemo) -> Result<(), Unexplorable>;
 
     /// The coverage points that a handler reached.
     fn points(&self, call: u32) -> Vec<&'static str>;
 
-    /// Describes a path, step by step.
+    /// Re-executes a path, passing each step to `builder`.
     fn replay(&self, route: &[Move], builder: &mut CounterexampleBuilder);
 
     /// The violated property, and the explanation.
     fn violation(&self, violation: u32) -> (&'static str, String);
 }
 
-/// Distinct values, numbered.
+/// Assigns a sequential ID to each distinct value.
 struct Numbered<T> {
     numbers: Table,
     values: Vec<T>,
@@ -59,7 +58,7 @@ impl<T> Numbered<T> {
         Self { numbers: Table::default(), values: Vec::new() }
     }
 
-    /// The number of the value with this hash; a new one if it is unknown.
+    /// Returns the ID of the value with this hash, inserting the value if it is new.
     fn number(&mut self, hash: u64, value: impl FnOnce() -> T) -> u32 {
         self.numbers.get(hash).unwrap_or_else(|| {
             let new = number(self.values.len());
@@ -74,20 +73,20 @@ impl<T> Numbered<T> {
     }
 }
 
-/// The origin of an outcome.
+/// The inputs that produced an outcome, kept so that the step can be replayed.
 struct Source<P: Protocol, C: Client<P>> {
     local: u32,
     input: Input<P, C>,
     environment: Environment,
 }
 
-/// What a checker remembers of a path.
+/// The state of a checker on one path.
 enum Memory<P: Protocol, C: Client<P>> {
     Invariant(&'static str, Box<dyn Remembers<P>>),
     Clients(Observed<C::Asked, C::Told>),
 }
 
-/// A part of a step that is shown to the checkers.
+/// A part of a step that the checkers observe.
 enum Shown<P: Protocol, C: Client<P>> {
     Handler(HandlerCall<P>),
     Clients(Vec<ClientEvent<C::Asked, C::Told>>),
@@ -96,8 +95,7 @@ enum Shown<P: Protocol, C: Client<P>> {
 /// Executes the steps of single nodes.
 pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     cluster: Cluster<P::Config>,
-    /// For each node, the lines of the script for the client beside it, with their indexes in the
-    /// script.
+    /// For each node, the script lines of its client, with their indexes in the full script.
     scripts: Vec<Vec<(usize, C::Task)>>,
     clients: Vec<Option<ClientId>>,
     /// All renamings of the nodes.
@@ -105,7 +103,7 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     budget: Budget,
     locals: Numbered<NodeState<P, C>>,
     envelopes: Numbered<Envelope<P>>,
-    /// Every memory that a checker may have.
+    /// All distinct checker states seen so far.
     memories: Numbered<Memory<P, C>>,
     calls: Vec<Shown<P, C>>,
     client_checks: ClientChecks<C::Asked, C::Told>,
@@ -115,7 +113,7 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     fresh: Vec<(&'static str, Box<dyn Remembers<P>>)>,
 }
 
-/// A choice with more alternatives cannot be enumerated.
+/// The maximum number of alternatives that the search enumerates for one choice.
 const MOST_CHOICES: u64 = 1_000;
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
@@ -125,7 +123,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         for (place, Scripted { through, task, .. }) in model.script.iter().enumerate() {
             scripts[through.index()].push((place, task.clone()));
         }
-        // Numbered as in a simulation.
+        // Assign client IDs in the same way as a simulation does.
         let mut ids = (0..).map(ClientId);
         let clients = scripts.iter().map(|script| match script.is_empty() {
             true => None,
@@ -179,7 +177,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         self.envelopes.number(hash, || envelope)
     }
 
-    /// The inputs that a node can get without a message, with their costs.
+    /// Returns the node's possible inputs other than messages, with their costs.
     fn inputs(&self, local: &NodeState<P, C>) -> Vec<(Input<P, C>, u64)> {
         if local.process.is_none() {
             return if local.starts() { vec![(Input::Start, 0)] } else { Vec::new() };
@@ -231,7 +229,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
     }
 
-    /// Adds the outcomes of a step: one for each remainder that a crash may leave on disk.
+    /// Adds one outcome for each state in which the step, if it crashes, could leave the disk.
     fn add_all(
         &mut self,
         local: u32,
@@ -252,7 +250,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
     }
 
-    /// Executes a step. A panic of a handler becomes a message.
+    /// Executes a step. If a handler panics, the inner result holds the panic message.
     fn execute(
         &self,
         number: u32,
@@ -274,8 +272,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         if let Some(choice) = result.choices.iter().find(|choice| choice.of > MOST_CHOICES) {
             return Err(Unexplorable::Chooses { node: local.me, of: choice.of });
         }
-        // There are no durations here. A step that depends on the clock is detected by running it
-        // at a later time.
+        // The search does not model time. Detect a dependency on the clock by repeating the step at a later time.
         let later = Time::ZERO + Duration::from_secs(1_000_000);
         let again = execute(&Environment { clock: later, ..environment.clone() });
         let is_same = again.is_ok_and(|again| {
@@ -454,14 +451,13 @@ fn without_panic(
     })
 }
 
-/// The terms of a value in the hashes of a state, given its own hash under each renaming. Empty if
-/// there is only one naming.
+/// Returns a value's contribution to a state's hash under each renaming. Empty if there is no symmetry.
 fn terms(names: &[Names], hash: &dyn Fn(&Names) -> u64) -> Box<[u64]> {
     let names = if names.len() > 1 { names } else { &[] };
     names.iter().map(|names| mix(hash(names))).collect()
 }
 
-/// The next combination of choices, unless all were tried.
+/// Returns the next combination of choices, or `None` if all have been tried.
 fn next(choices: &[Choice]) -> Option<Vec<u64>> {
     let last = choices.iter().rposition(|choice| choice.picked + 1 < choice.of)?;
     let mut picks: Vec<u64> = choices[..=last].iter().map(|choice| choice.picked).collect();
@@ -469,9 +465,9 @@ fn next(choices: &[Choice]) -> Option<Vec<u64>> {
     Some(picks)
 }
 
-/// The places at which a mid-step crash makes a difference: after an effect that left the node or
-/// became durable, if more follow. With files also just before a flush, where a crash leaves the
-/// most possible remainders.
+/// Returns the positions at which a mid-step crash is worth exploring: after any non-final effect that sends something
+/// or makes data durable. With files, this also includes the position just before a flush, where the most unsynced
+/// writes are at risk.
 fn cuts<P: Protocol>(effects: &[Effect<P>]) -> Vec<usize> {
     let matters = |effect: &Effect<P>| {
         matches!(

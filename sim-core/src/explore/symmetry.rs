@@ -1,9 +1,8 @@
-//! Interchangeable nodes: symmetry reduction.
+//! Symmetry reduction for interchangeable nodes.
 //!
-//! If a state leads to another, then the same holds with the names of interchangeable nodes swapped
-//! (Ip & Dill 1996). So the search continues only from the first of several states that differ in
-//! nothing but such names. It recognises the others by the least of the hashes that a state has
-//! under all renamings. The stored states and the reported steps keep their original names.
+//! Swapping the names of interchangeable nodes preserves all transitions (Ip & Dill 1996). Of several states that
+//! differ only in those names, the search therefore expands only the first. It recognises the others because they have
+//! the same minimum hash over all renamings. Stored states and reported steps keep their original names.
 
 use std::hash::Hash;
 
@@ -13,10 +12,10 @@ use crate::contract::protocol::Protocol;
 use crate::values::hash::Names;
 use crate::values::id::NodeId;
 
-/// Only the first nodes are interchangeable, up to this number: six nodes have 720 namings.
+/// The maximum number of nodes to permute. Six nodes already have 720 permutations.
 const MOST: u32 = 6;
 
-/// All renamings that change neither the nodes nor the script. The first one is the identity.
+/// Returns all permutations of interchangeable nodes that leave the script unchanged. The first is the identity.
 pub(super) fn renamings<P: Protocol, C: Client<P>>(model: &Model<P, C>) -> Vec<Names>
 where
     C::Task: Hash,
@@ -38,7 +37,7 @@ where
     permutations(nodes, &can_be, &is_asked_the_same)
 }
 
-/// The renamings that give each node a name that it `can_be`, and that are kept.
+/// Returns the permutations that map every node to one allowed by `can_be`, filtered by `is_kept`.
 fn permutations(
     nodes: u32,
     can_be: &dyn Fn(NodeId, NodeId) -> bool,
@@ -55,8 +54,7 @@ fn permutations(
     begun.into_iter().map(Names::new).filter(is_kept).collect()
 }
 
-/// The hashes of a state, one for each renaming, as sums like those of the search. Empty if there
-/// is only one naming: then the search needs only its own hash.
+/// A state's additive hash under each renaming. Empty if there is no symmetry, in which case the plain hash is enough.
 #[derive(Clone, Default)]
 pub(super) struct Hashes(Vec<u64>);
 
@@ -73,13 +71,13 @@ impl Hashes {
         self.0.clone_from(&other.0);
     }
 
-    /// Adds the terms of a part of the state.
+    /// Adds the contribution of one component of the state.
     #[inline]
     pub(super) fn add(&mut self, part: &[u64]) {
         self.0.iter_mut().zip(part).for_each(|(hash, part)| *hash = hash.wrapping_add(*part));
     }
 
-    /// Removes the terms of a part of the state.
+    /// Subtracts the contribution of one component of the state.
     #[inline]
     pub(super) fn remove(&mut self, part: &[u64]) {
         self.0.iter_mut().zip(part).for_each(|(hash, part)| *hash = hash.wrapping_sub(*part));
@@ -90,7 +88,7 @@ impl Hashes {
         self.0.iter().copied().min().unwrap_or_default()
     }
 
-    /// The number of such states.
+    /// Returns the number of distinct states that renaming produces.
     pub(super) fn count_different(&mut self) -> u32 {
         self.0.sort_unstable();
         self.0.dedup();

@@ -1,11 +1,11 @@
-//! Flat hash tables for the lookups of a search. They are never iterated.
+//! Open-addressing hash tables for the search. They are never iterated, so their order cannot affect the result.
 
 /// Marks an empty slot. No stored key or hash has this value.
 const EMPTY: u64 = 0;
 
-/// A map from numbers to smaller numbers.
+/// A hash map from `u64` to `u32`.
 pub(super) struct Table {
-    /// Stored key and value. A stored key is one higher than the key, so that it is never zero.
+    /// (key + 1, value) pairs. The offset keeps zero free to mark an empty slot.
     slots: Vec<(u64, u32)>,
     len: usize,
 }
@@ -43,7 +43,7 @@ impl Table {
         self.put(key.wrapping_add(1), value);
     }
 
-    /// Its size in bytes.
+    /// Returns the memory used, in bytes.
     pub(super) const fn size(&self) -> usize {
         self.slots.len() * size_of::<(u64, u32)>()
     }
@@ -58,10 +58,10 @@ impl Table {
     }
 }
 
-/// The number of parts of a set: as many threads can insert at once.
+/// The number of shards in the visited set, which is also how many threads can insert at once.
 pub(super) const SHARDS: usize = 16;
 
-/// One part of a set of hashes.
+/// One shard of a set of hashes.
 pub(super) struct Shard {
     slots: Vec<u64>,
     len: usize,
@@ -72,7 +72,7 @@ impl Shard {
         Self { slots: vec![EMPTY; 1 << 10], len: 0 }
     }
 
-    /// The part to which a hash belongs.
+    /// Returns the index of the shard that a hash belongs to.
     #[inline]
     pub(super) const fn of(hash: u64) -> usize {
         (hash >> 60) as usize
@@ -92,7 +92,7 @@ impl Shard {
         }
     }
 
-    /// Inserts a hash; says whether it is new.
+    /// Inserts a hash, and returns `true` if it was new.
     pub(super) fn insert(&mut self, hash: u64) -> bool {
         if self.contains(hash) {
             return false;
@@ -116,21 +116,20 @@ impl Shard {
         self.slots[place] = hash;
     }
 
-    /// Whether it must grow for so many more hashes: it is at most three quarters full.
+    /// Whether adding `more` hashes would exceed the maximum load factor of 3/4.
     const fn is_full_with(&self, more: usize) -> bool {
         (self.len + more) * 4 > self.slots.len() * 3
     }
 
-    /// Its size in bytes. A part that grows soon counts as if it were growing: then the old slots
-    /// are there beside twice as many new ones.
+    /// Returns the memory needed in the near future, in bytes. A shard that is about to grow counts three times,
+    /// because the old table and the doubled one briefly coexist.
     pub(super) const fn size_soon(&self) -> usize {
         let grows_soon = self.is_full_with(self.slots.len() / 16);
         self.slots.len() * size_of::<u64>() * if grows_soon { 3 } else { 1 }
     }
 }
 
-/// Spreads a number over all bits, one to one (Steele, Lea & Flood 2014, the finaliser of
-/// `SplitMix64`).
+/// A bijective bit mixer: the `SplitMix64` finaliser (Steele, Lea & Flood 2014).
 #[inline]
 pub(super) const fn mix(number: u64) -> u64 {
     let number = (number ^ (number >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);

@@ -1,10 +1,9 @@
-//! The events of a run without the protocol's types, for tools that serve every protocol.
+//! Type-erased events, for tools that work with any protocol.
 //!
-//! A [`Follower`] is compiled once for all protocols, and sees each value behind a trait object: it
-//! can be printed, and messages can be compared by kind and content hash. Nothing is formatted
-//! unless the follower prints it. The price is a virtual call for each event, and only a run with a
-//! follower pays it. Code that needs the protocol's own types implements a
-//! [`Trace`](crate::trace::Trace), which sees the same events in the same order.
+//! A [`Follower`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed, and
+//! messages can be compared by kind and content hash. Nothing is formatted unless the observer prints it. This costs
+//! one virtual call per event, but only in runs that have an observer. Code that needs the protocol's own types should
+//! implement [`Trace`](crate::trace::Trace), which sees the same events in the same order.
 
 mod follower;
 mod untyped;
@@ -27,7 +26,7 @@ pub use follower::Follower;
 pub use untyped::Untyped;
 pub use values::{Message, Payload, Process, Records, State};
 
-/// An event of a run.
+/// An event in a run.
 ///
 /// ```
 /// use sim_core::Seat;
@@ -39,12 +38,11 @@ pub use values::{Message, Payload, Process, Records, State};
 #[non_exhaustive]
 #[derive(Debug)]
 pub enum Event<'a> {
-    /// A handler was called. Its effects follow, up to the next event of this kind in the same
-    /// seat.
+    /// A handler was called. All effects from this seat belong to that call, until the seat's next `Input` event.
     Input {
         /// The seat of the process.
         seat: Seat,
-        /// The argument of the handler.
+        /// The handler's input.
         input: Input<'a>,
         /// The process, before the step.
         process: Process<'a>,
@@ -56,14 +54,14 @@ pub enum Event<'a> {
         /// The effect.
         effect: Effect<'a>,
     },
-    /// The fate of the message or answer that was just sent.
+    /// The network decided what happens to the message or reply that was just sent.
     Fate {
-        /// Its receiver.
+        /// The receiver.
         to: Endpoint,
-        /// Lost, cut off, or in flight.
+        /// Whether and when the message will arrive.
         fate: Fate,
     },
-    /// A flush is over: the effects after it follow.
+    /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
         /// The seat of the process.
         seat: Seat,
@@ -77,9 +75,9 @@ pub enum Event<'a> {
     },
     /// A message was not delivered when it was due.
     Undelivered {
-        /// Its receiver.
+        /// The receiver.
         to: Endpoint,
-        /// Its sender.
+        /// The sender.
         from: Endpoint,
         /// The reason.
         why: Undelivered,
@@ -94,7 +92,7 @@ pub enum Event<'a> {
         /// The fault.
         fault: &'a Fault,
     },
-    /// A process sprang a trap, which causes a fault.
+    /// A process triggered a trap, which injects a fault.
     Sprung {
         /// The seat of the process.
         seat: Seat,
@@ -109,37 +107,37 @@ pub enum Event<'a> {
         seat: Seat,
         /// The effects that the process recorded.
         honest: &'a [Effect<'a>],
-        /// The effects that take their place, and happen next.
+        /// The effects that are applied instead.
         forged: &'a [Effect<'a>],
     },
     /// A process crashed.
     Crashed {
-        /// Its seat.
+        /// The seat of the process.
         seat: Seat,
-        /// If a step was cut short: the number of effects that took place, and of all its effects.
+        /// For a mid-step crash, the number of effects that were applied and the total number in the step.
         cut: Option<(usize, usize)>,
     },
     /// A crash, or a sync that failed, lost writes that were not yet durable.
     DiskLost {
-        /// The seat whose disk it is.
+        /// The seat that owns the disk.
         seat: Seat,
-        /// The lost or torn writes, as they print themselves.
+        /// The lost or torn writes, formatted as text.
         writes: &'a [String],
     },
     /// A client's operation begins.
     Invoked {
-        /// Its name.
+        /// The request ID.
         id: RequestId,
         /// The operation.
         asked: &'a dyn Debug,
     },
     /// A client sends a request.
     Asked {
-        /// The operation that it belongs to.
+        /// The operation that the request belongs to.
         id: RequestId,
-        /// The request: the operation itself, unless that takes several requests.
+        /// The request. This is the operation itself, unless the operation needs several requests.
         request: &'a dyn Debug,
-        /// Its receiver.
+        /// The receiver.
         to: NodeId,
     },
     /// A client gets an answer.
@@ -148,18 +146,18 @@ pub enum Event<'a> {
         client: ClientId,
         /// The node that answers.
         from: NodeId,
-        /// The request.
+        /// The request ID.
         id: RequestId,
         /// The answer.
         answer: Answer<&'a dyn Debug>,
     },
-    /// A client's operation is over.
+    /// A client's operation completed.
     Completed {
-        /// Its name.
+        /// The request ID.
         id: RequestId,
         /// The operation.
         asked: &'a dyn Debug,
-        /// Its result.
+        /// The outcome that the client observed.
         outcome: Outcome<&'a dyn Debug>,
     },
     /// A property is violated.
@@ -169,7 +167,7 @@ pub enum Event<'a> {
     },
 }
 
-/// The argument of a handler.
+/// The input to a handler.
 ///
 /// ```
 /// use sim_core::events::Input;
@@ -182,37 +180,37 @@ pub enum Event<'a> {
 pub enum Input<'a> {
     /// The process starts.
     Start {
-        /// The contents of its disk, after a crash.
+        /// The records recovered from disk, if this is a restart.
         found: Option<&'a dyn Records>,
     },
     /// A message.
     Message {
-        /// Its sender.
+        /// The sender.
         from: Seat,
         /// The message.
         message: Message<'a>,
     },
     /// A timer fired.
     Timer {
-        /// Its name.
+        /// The timer that fired.
         timer: &'a dyn Debug,
     },
-    /// A request of a client.
+    /// A client request.
     Request {
-        /// Its name.
+        /// The request ID.
         id: RequestId,
         /// The request.
         request: &'a dyn Debug,
     },
-    /// A sync is over.
+    /// A sync completed.
     Disk {
-        /// Its result.
+        /// The result of the sync.
         done: DiskDone,
     },
 }
 
-/// An effect that a handler recorded. Each variant stands for the
-/// [`context::Effect`](crate::context::Effect) of the same name, and prints like it.
+/// An effect that a handler recorded. Each variant mirrors the [`context::Effect`](crate::context::Effect) of the same
+/// name, and has the same `Debug` output.
 ///
 /// ```
 /// use sim_core::events::Effect;
@@ -223,21 +221,21 @@ pub enum Input<'a> {
 pub enum Effect<'a> {
     /// A message is sent.
     Send {
-        /// Its receivers.
+        /// The receivers.
         to: &'a Destination,
         /// The message.
         message: Message<'a>,
     },
     /// A timer is set.
     SetTimer {
-        /// Its name.
+        /// The timer to set.
         timer: &'a dyn Debug,
         /// The time until it fires.
         delay: Delay,
     },
     /// A timer is cancelled.
     CancelTimer {
-        /// Its name.
+        /// The timer to cancel.
         timer: &'a dyn Debug,
     },
     /// A record is written.
@@ -245,38 +243,38 @@ pub enum Effect<'a> {
         /// The record.
         record: &'a dyn Debug,
     },
-    /// Records replace all earlier ones.
+    /// The contents of the disk are replaced with these records.
     Checkpoint {
         /// The records.
         records: &'a dyn Records,
     },
     /// A sync begins.
     Sync {
-        /// Its name.
+        /// The tag that identifies the sync.
         tag: Tag,
     },
     /// A barrier: the effects after it wait until all earlier writes are durable.
     Flush,
     /// A client is answered.
     Reply {
-        /// Its request.
+        /// The request that is answered.
         request: RequestId,
         /// The answer.
         reply: &'a dyn Debug,
     },
     /// A client is redirected.
     Redirect {
-        /// Its request.
+        /// The request that is redirected.
         request: RequestId,
         /// The node to ask instead, if it is known.
         to: Option<NodeId>,
     },
     /// A coverage point is reached.
     Reached {
-        /// Its name.
+        /// The name of the coverage point.
         point: &'static str,
     },
-    /// The process ends itself.
+    /// The process terminates itself.
     Halt,
 }
 

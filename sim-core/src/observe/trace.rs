@@ -1,7 +1,6 @@
-//! The trace of a run: all its events in order, with the protocol's types. Nothing is built without
-//! a listener.
+//! The events of a run, with the protocol's own types. Events are only constructed if a listener is attached.
 //!
-//! A tool that serves every protocol follows the [`events`](crate::events) instead.
+//! Tools that work with any protocol should use the type-erased [`events`](crate::events) instead.
 
 use std::cell::RefCell;
 use std::panic::Location;
@@ -18,7 +17,7 @@ use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
 use crate::values::time::Time;
 
-/// Follows a run.
+/// Observes the events in a run, with the protocol's own types.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -53,12 +52,12 @@ use crate::values::time::Time;
 /// ]);
 /// ```
 pub trait Trace<P: Protocol, C: Client<P>> {
-    /// An event occurred.
+    /// Called for each event.
     fn happened(&mut self, time: Time, what: &Happening<'_, P, C>);
 
-    /// The lines of code that cause what happens next at this place, in that order: each effect of a node's step, also
-    /// those after a flush; and where a client invokes, asks and completes. If a Byzantine node deviates in this step,
-    /// the lines are those of its honest process.
+    /// Reports the source locations responsible for the next events at `place`, in order. For a node, there is one for
+    /// each effect of the step, including those after a flush. For a client, there is one for each invocation, request
+    /// and completion. For a Byzantine node, the locations refer to the original effects, before they were rewritten.
     ///
     /// ```
     /// use std::cell::RefCell;
@@ -92,7 +91,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
         let _ = (place, lines);
     }
 
-    /// An event of the queue has been processed; `fingerprint` covers the run so far.
+    /// Called after each entry in the event queue has been processed. `fingerprint` covers the run so far.
     ///
     /// ```
     /// use std::cell::RefCell;
@@ -132,7 +131,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     }
 }
 
-/// The run keeps one reference, and the tool that reads afterwards the other.
+/// Lets the caller keep a reference to the trace and inspect it after the run.
 impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
     fn happened(&mut self, time: Time, what: &Happening<'_, P, C>) {
         self.borrow_mut().happened(time, what);
@@ -147,7 +146,7 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
     }
 }
 
-/// An event of a run.
+/// An event in a run.
 ///
 /// ```
 /// use sim_core::client::Client;
@@ -172,8 +171,7 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 /// assert_eq!(whose(&crash), Some(Seat(1)));
 /// ```
 pub enum Happening<'a, P: Protocol, C: Client<P>> {
-    /// A handler was called. Its effects follow, up to the next event of this kind in the same
-    /// seat.
+    /// A handler was called. All effects from this seat belong to that call, until the seat's next `Input` event.
     Input {
         /// The seat of the process.
         seat: Seat,
@@ -189,14 +187,14 @@ pub enum Happening<'a, P: Protocol, C: Client<P>> {
         /// The effect.
         effect: &'a Effect<P>,
     },
-    /// The fate of the message or reply that was just sent.
+    /// The network decided what happens to the message or reply that was just sent.
     Fate {
         /// The receiver.
         to: Endpoint,
-        /// The fate.
+        /// Whether and when the message will arrive.
         fate: Fate,
     },
-    /// A flush is over: the effects after it follow.
+    /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
         /// The seat of the process.
         seat: Seat,
@@ -227,7 +225,7 @@ pub enum Happening<'a, P: Protocol, C: Client<P>> {
         /// The fault.
         fault: &'a Fault,
     },
-    /// A node sprang a trap, which causes a fault.
+    /// A process triggered a trap, which injects a fault.
     Sprung {
         /// The seat of the process.
         seat: Seat,
@@ -242,35 +240,35 @@ pub enum Happening<'a, P: Protocol, C: Client<P>> {
         seat: Seat,
         /// The effects that the process recorded.
         honest: &'a [Effect<P>],
-        /// The effects that replace them, and take place next.
+        /// The effects that are applied instead.
         lied: &'a [Effect<P>],
     },
     /// A process crashed.
     Crashed {
         /// The seat of the process.
         seat: Seat,
-        /// If a step was cut short: the number of effects that took place, and of all its effects.
+        /// For a mid-step crash, the number of effects that were applied and the total number in the step.
         cut: Option<(usize, usize)>,
     },
     /// A crash or a failed sync lost writes that were not yet durable.
     DiskLost {
-        /// The seat of the disk.
+        /// The seat that owns the disk.
         seat: Seat,
-        /// The lost or torn writes as text: records, or calls to a file system.
+        /// The lost or torn writes (records or file system calls), formatted as text.
         writes: &'a [String],
     },
     /// A client's operation begins.
     Invoked {
-        /// Its name.
+        /// The request ID.
         id: RequestId,
         /// The operation.
         asked: &'a C::Asked,
     },
     /// A client sends a request.
     Asked {
-        /// The operation that it belongs to.
+        /// The operation that the request belongs to.
         id: RequestId,
-        /// The request: the operation itself, unless that takes several requests.
+        /// The request. This is the operation itself, unless the operation needs several requests.
         request: &'a P::Request,
         /// The receiver.
         to: NodeId,
@@ -279,20 +277,20 @@ pub enum Happening<'a, P: Protocol, C: Client<P>> {
     Answered {
         /// The client.
         client: ClientId,
-        /// The node.
+        /// The node that answered.
         from: NodeId,
-        /// The request.
+        /// The request ID.
         id: RequestId,
         /// The answer.
         answer: &'a Answer<P::Reply>,
     },
-    /// A client's operation is over.
+    /// A client's operation completed.
     Completed {
-        /// Its name.
+        /// The request ID.
         id: RequestId,
         /// The operation.
         asked: &'a C::Asked,
-        /// Its outcome.
+        /// The outcome that the client observed.
         outcome: &'a Outcome<C::Told>,
     },
     /// A property is violated.
@@ -302,7 +300,7 @@ pub enum Happening<'a, P: Protocol, C: Client<P>> {
     },
 }
 
-/// The input of a handler.
+/// The input to a handler.
 ///
 /// ```
 /// use sim_core::trace::Cause;
@@ -325,7 +323,7 @@ pub enum Happening<'a, P: Protocol, C: Client<P>> {
 pub enum Cause<'a, P: Protocol> {
     /// The process starts.
     Start {
-        /// The contents of its disk, if there was an earlier process.
+        /// The records recovered from disk, if this is a restart.
         found: Option<&'a Recovered<P::Record>>,
     },
     /// A message.
@@ -337,19 +335,19 @@ pub enum Cause<'a, P: Protocol> {
     },
     /// A timer.
     Timer {
-        /// Its name.
+        /// The timer that fired.
         timer: P::Timer,
     },
     /// A request.
     Request {
-        /// Its name.
+        /// The request ID.
         id: RequestId,
         /// The request.
         request: &'a P::Request,
     },
-    /// A sync has ended.
+    /// A sync completed.
     Disk {
-        /// Its result.
+        /// The result of the sync.
         done: DiskDone,
     },
 }

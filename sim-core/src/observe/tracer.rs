@@ -15,15 +15,16 @@ use crate::values::id::NodeId;
 /// assert!(facts.tracer.is_none(), "this protocol does not say what an event means");
 /// ```
 pub trait Tracer {
-    /// The invariants that traces decide: see
+    /// Returns the invariants that can be checked from a trace. See
     /// [`TracedNodes::JUDGES`](crate::engine::TracedNodes::JUDGES).
     fn judges(&self) -> &'static [[&'static str; 2]];
 
-    /// Reads an event of a node. Returns the invariants that it violates, each with an explanation.
-    /// Each is judged up to its first violation.
+    /// Reads one of a node's events and returns the invariants that it violates, each with an explanation. An invariant
+    /// is no longer checked after its first violation.
     ///
     /// # Errors
-    /// If it is no event, or cannot follow those before it.
+    ///
+    /// If the event is malformed, or inconsistent with the earlier events.
     fn read(
         &mut self,
         node: NodeId,
@@ -31,7 +32,7 @@ pub trait Tracer {
         named: &mut dyn FnMut(&str) -> NodeId,
     ) -> Result<Vec<(&'static str, String)>, String>;
 
-    /// Writes the events that lead a node from its last state to this one.
+    /// Writes the events that take a node from its previous state to `process`.
     fn write(
         &mut self,
         node: NodeId,

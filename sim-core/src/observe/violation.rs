@@ -23,9 +23,9 @@ pub struct Violation {
     pub property: &'static str,
     /// The simulated time.
     pub time: Time,
-    /// The number of the event at which it was detected.
+    /// The number of the event at which the violation was detected.
     pub event: u64,
-    /// The seat whose step violated it, if a step did.
+    /// The seat whose step caused the violation, if any.
     pub seat: Option<Seat>,
     /// An explanation.
     pub message: String,

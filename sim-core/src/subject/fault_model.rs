@@ -73,7 +73,7 @@ pub enum Hazard {
     ClockSkew,
     /// Clocks run up to 200 ppm fast or slow.
     ClockDrift,
-    /// Clocks stand still for a while.
+    /// Clocks freeze temporarily.
     StoppedClocks,
     /// Syncs are slow.
     SlowDisks,
@@ -84,7 +84,7 @@ pub enum Hazard {
     /// Clients stop sending requests before the faults end, so no later request helps the cluster
     /// to recover.
     SilentClients,
-    /// As many nodes are Byzantine as [`Subject::liars`](super::Subject::liars) allows.
+    /// Nodes are Byzantine, up to the limit given by [`Subject::liars`](super::Subject::liars).
     Byzantine,
 }
 
@@ -102,8 +102,8 @@ pub enum Deaths {
     None,
     /// Fewer than half of the nodes.
     Minority,
-    /// One of the nodes that follow this many, provided that another of those remains. The first
-    /// nodes have special roles, such as that of a coordinator.
+    /// One node other than the first `n`, provided that it is not the only such node. The first `n` nodes have special
+    /// roles, such as coordinator.
     OneAfter(u32),
 }
 
@@ -143,7 +143,7 @@ impl FaultModel {
         Self { hazards: self.hazards & !bits(hazards), ..self }
     }
 
-    /// The numbers of nodes to test. By default these are the scenario's number and the next two.
+    /// Sets the cluster sizes to test. The default is the scenario's size and the next two larger sizes.
     #[must_use]
     pub const fn cluster_sizes(self, sizes: &'static [u32]) -> Self {
         Self { sizes, ..self }
@@ -155,15 +155,14 @@ impl FaultModel {
         Self { deaths, ..self }
     }
 
-    /// Keys of the protocol's config whose defaults do not suit a test, each with the value to use
-    /// instead, written as in a scenario.
+    /// Overrides config defaults that are unsuitable for testing. Each entry is a key and a value in scenario syntax.
     #[must_use]
     pub const fn configured(self, config: &'static [(&'static str, &'static str)]) -> Self {
         Self { config, ..self }
     }
 
-    /// Keys of the protocol's config, each with the values to test besides its usual one. The
-    /// guarantees must hold for every combination.
+    /// Lists config keys with values to test in addition to the default. The guarantees must hold for every
+    /// combination.
     #[must_use]
     pub const fn varies(
         self,
@@ -172,8 +171,8 @@ impl FaultModel {
         Self { settings, ..self }
     }
 
-    /// Operations that may rightly stay unanswered, or that can keep the cluster from settling, such
-    /// as a watch or a membership change. By default every operation must be answered.
+    /// Lists operations that may legitimately go unanswered or keep the cluster from settling, such as a watch or a
+    /// membership change. By default every operation must be answered.
     #[must_use]
     pub const fn may_not_answer(self, operations: &'static [&'static str]) -> Self {
         Self { unanswered: operations, ..self }
@@ -185,33 +184,34 @@ impl FaultModel {
         Self { unguaranteed: properties, ..self }
     }
 
-    /// The longest usual latency of a message: 100 ms by default. It sets the timescale of a test,
-    /// because the lengths of runs, faults and timeouts are multiples of it.
+    /// Sets the maximum normal message latency, which defaults to 100 ms. This determines the timescale of a test,
+    /// because the durations of runs, faults and timeouts are multiples of it.
     ///
     /// # Panics
-    /// If it is shorter than a microsecond.
+    ///
+    /// If `latency` is less than a microsecond.
     #[must_use]
     pub const fn latency_up_to(self, latency: Duration) -> Self {
         assert!(latency.as_nanos() >= 1_000, "the latency must be at least a microsecond");
         Self { latency, ..self }
     }
 
-    /// The time after the last fault from which on requests must be answered again. By default it is
-    /// 50 latencies, or the time of [`answers_within`](Self::answers_within) if that is longer.
+    /// Sets how soon after the last fault the cluster must answer requests again. The default is 50 times the latency,
+    /// or [`answers_within`](Self::answers_within) if that is longer.
     #[must_use]
     pub const fn recovers_within(self, time: Duration) -> Self {
         Self { recovery: Some(time), ..self }
     }
 
-    /// The longest time that a healthy cluster takes to answer a request: 20 latencies by default.
-    /// Clients give up after it.
+    /// Sets the maximum time that a healthy cluster takes to answer a request, after which clients give up. The default
+    /// is 20 times the latency.
     #[must_use]
     pub const fn answers_within(self, time: Duration) -> Self {
         Self { timeout: Some(time), ..self }
     }
 
-    /// The time that a node needs from its start until it answers requests: none by default. Faults
-    /// begin after this time, and are rare enough that a restarted node often gets as long.
+    /// Sets how long a node takes to start up, which defaults to zero. Faults only begin after this time, and are
+    /// spaced so that a restarted node often has time to finish starting.
     #[must_use]
     pub const fn starts_within(self, time: Duration) -> Self {
         Self { startup: time, ..self }

@@ -1,4 +1,4 @@
-//! The operations of clients, and their notation in scenarios and histories.
+//! Client operations, and their syntax in scenarios and histories.
 
 use crate::observe::history::Reading;
 use crate::values::id::{NodeId, RequestId};
@@ -7,7 +7,8 @@ use crate::values::rng::Draw;
 /// Finds a node by its name.
 pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 
-/// The operations of clients, as text. Protocols that replicate the same state machine share one.
+/// Describes how to generate and parse client operations. Protocols that replicate the same state machine share this
+/// table.
 ///
 /// ```
 /// use sim_core::subject::Operations;
@@ -29,17 +30,17 @@ pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 pub struct Operations<Task, Asked, Told> {
     /// The names of the operations, for the `mix` of a scenario.
     pub names: &'static [&'static str],
-    /// The number of operations, the last ones, that are for administrators. Clients use the others
-    /// in a scenario without a `mix`.
+    /// How many operations at the end of `names` are administrative. Clients do not use these unless the scenario has a
+    /// `mix`.
     pub orders: usize,
-    /// Draws an operation of a kind, given as an index into the names.
+    /// Generates a random operation of the given kind, which is an index into `names`.
     pub draw: fn(usize, Scope, RequestId, &mut Draw) -> Task,
-    /// Parses an operation of a script. The error is the correct notation.
+    /// Parses an operation in a script. The error message describes the expected syntax.
     pub parse: fn(&str, NodeByName<'_>) -> Result<Task, String>,
-    /// Parses the expected result in a script. The error is the correct notation.
+    /// Parses an expected result in a script. The error message describes the expected syntax.
     pub parse_told: fn(&str) -> Result<Told, String>,
-    /// An operation in a neutral form, for checkers that know no protocol, with its result if there
-    /// is one. `None` if it only has its printed form.
+    /// Converts an operation and its result, if any, to a protocol-independent form for generic checkers. Returns
+    /// `None` if there is no such form.
     pub reading: fn(RequestId, &Asked, Option<&Told>) -> Option<Reading>,
 }
 
@@ -56,14 +57,14 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
         reading: |_, _, _| None,
     };
 
-    /// The number of operations, from the first, that clients use in a scenario without a `mix`.
+    /// Returns the number of non-administrative operations, which clients use when the scenario has no `mix`.
     #[must_use]
     pub const fn usual(&self) -> usize {
         self.names.len() - self.orders
     }
 }
 
-/// The bounds of a random operation.
+/// The ranges of keys and nodes that a random operation may use.
 ///
 /// ```
 /// use sim_core::rng::Key;
@@ -78,6 +79,6 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
 pub struct Scope {
     /// The number of keys.
     pub keys: u32,
-    /// The number of nodes, up or not.
+    /// The number of nodes, including those that are down.
     pub nodes: u32,
 }

@@ -1,4 +1,4 @@
-//! Quantities that a sweep measures, and their proven values.
+//! Quantities that a sweep measures, and their theoretical values.
 
 use super::{ConfigOf, Subject};
 use crate::contract::protocol::Cluster;
@@ -31,15 +31,15 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 /// assert_eq!(share(&run), (3, 3));
 /// ```
 pub struct Quantity<S: Subject + ?Sized> {
-    /// Its name in scenarios.
+    /// The quantity's name in scenarios.
     pub name: &'static str,
-    /// Its meaning, in a line.
+    /// A one-line description.
     pub about: &'static str,
-    /// Its value in a run that is over.
+    /// Measures the quantity in a finished run.
     pub gauge: Gauge<S>,
 }
 
-/// The value of a quantity in a run that is over.
+/// A function that measures a quantity in a finished run.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -57,13 +57,13 @@ pub struct Quantity<S: Subject + ?Sized> {
 /// assert_eq!(figures(&lasted), "a mean and percentiles");
 /// ```
 pub enum Gauge<S: Subject + ?Sized> {
-    /// A share: the part, and the whole. A sweep adds up both over all runs.
+    /// A ratio, as numerator and denominator. A sweep sums each of them over all runs.
     Share(fn(&RunOf<S>) -> (u64, u64)),
     /// Any number of durations.
     Lengths(fn(&RunOf<S>) -> Vec<Duration>),
 }
 
-/// The proven value of a coverage point or a quantity, which a long sweep should approach.
+/// The theoretical value of a coverage point or quantity, to which a long sweep should converge.
 ///
 /// ```
 /// use sim_core::subject::Law;
@@ -82,9 +82,9 @@ pub enum Gauge<S: Subject + ?Sized> {
 pub struct Law<S: Subject + ?Sized> {
     /// The name of the point or the quantity.
     pub of: &'static str,
-    /// The proof: authors and place.
+    /// A citation for the proof.
     pub source: &'static str,
-    /// The share of runs that reach the point, the share, or the mean duration in seconds. `None`
-    /// where the proof does not apply.
+    /// Computes the expected value: the fraction of runs that reach the point, the ratio, or the mean duration in
+    /// seconds. Returns `None` if the proof does not apply.
     pub says: fn(&World, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }

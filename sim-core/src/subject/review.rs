@@ -1,15 +1,15 @@
-//! What a protocol has to say about its config: see [`Subject::review`](super::Subject::review).
+//! Protocol-specific validation of a cluster's configuration. See [`Subject::review`](super::Subject::review).
 
 use std::fmt::Display;
 
 use crate::contract::protocol::Cluster;
 use crate::values::id::NodeId;
 
-/// The findings of a protocol about the config of a cluster. The runner points to the line of the scenario that each
-/// one concerns, and repeats it in the verdict.
+/// Collects a protocol's warnings and errors about a cluster's configuration. The runner shows each one at the relevant
+/// line of the scenario, and repeats it in the verdict.
 ///
-/// A remark about a key is only shown if the scenario sets that key, so a protocol need not tell its defaults from the
-/// user's values.
+/// A remark about a key is only shown if the scenario sets that key, so a protocol does not need to distinguish
+/// defaults from user-supplied values.
 ///
 /// ```
 /// use sim_core::Cluster;
@@ -45,9 +45,9 @@ pub struct Review<'a, C> {
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Remark {
-    /// The node whose config it concerns.
+    /// The node whose config has the problem.
     pub node: NodeId,
-    /// What was found.
+    /// The kind of problem.
     pub finding: Finding,
     /// The reason, as a sentence without a capital letter or a full stop.
     pub reason: String,
@@ -64,11 +64,11 @@ pub struct Remark {
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Finding {
-    /// The node uses another value than the one that is written.
+    /// The node uses a different value from the configured one.
     Replaced {
         /// The key under `config`.
         key: &'static str,
-        /// The value that is used, as a scenario would write it.
+        /// The effective value, in scenario syntax.
         used: String,
     },
     /// The setting has no effect on the node.
@@ -83,22 +83,22 @@ pub enum Finding {
     },
     /// The node has no region although others have one.
     NoRegion,
-    /// The cluster is too small for the protocol to run. The scenario is refused.
+    /// The cluster is too small for the protocol to run. The scenario is rejected.
     TooFewNodes {
-        /// The smallest number of nodes.
+        /// The minimum number of nodes.
         least: u32,
     },
-    /// The node cannot start with this setting. The scenario is refused.
+    /// The node cannot start with this setting. The scenario is rejected.
     Unusable {
         /// The key under `config`.
         key: &'static str,
-        /// What the user can do about it.
+        /// A suggested fix.
         fix: String,
     },
 }
 
 impl<'a, C> Review<'a, C> {
-    /// A review without remarks.
+    /// Creates an empty review.
     #[must_use]
     pub const fn new(cluster: &'a Cluster<C>) -> Self {
         Self { cluster, remarks: Vec::new() }
@@ -115,7 +115,8 @@ impl<'a, C> Review<'a, C> {
         self.remarks.push(Remark { node, finding, reason: reason.into() });
     }
 
-    /// Reports the nodes that use another value than the written one. `values` returns both, the written one first.
+    /// Reports the nodes whose effective value differs from the configured one. `values` returns (configured,
+    /// effective).
     pub fn replaced<V: PartialEq + Display>(
         &mut self,
         key: &'static str,
@@ -175,7 +176,7 @@ impl<'a, C> Review<'a, C> {
         }
     }
 
-    /// Refuses a cluster with fewer nodes than this.
+    /// Rejects a cluster with fewer than `least` nodes.
     pub fn needs_nodes(&mut self, least: u32, reason: &str) {
         if self.cluster.size() < least {
             self.remark(NodeId(0), Finding::TooFewNodes { least }, reason);

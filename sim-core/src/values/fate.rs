@@ -2,7 +2,7 @@
 
 use crate::values::time::Duration;
 
-/// The fate of a message.
+/// Whether and when a message is delivered.
 ///
 /// ```
 /// use sim_core::{Duration, Fate};
@@ -22,9 +22,9 @@ use crate::values::time::Duration;
 pub enum Fate {
     /// The link is cut.
     Cut,
-    /// It is lost.
+    /// The message is dropped.
     Lost,
-    /// It arrives.
+    /// The message is delivered.
     Arrives {
         /// The latency.
         after: Duration,

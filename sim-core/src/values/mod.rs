@@ -1,4 +1,4 @@
-//! The values of all other parts: time, names, quantities, randomness.
+//! Basic types used throughout the crate: time, IDs, quantities and randomness.
 
 pub mod chance;
 pub mod hash;

@@ -1,8 +1,8 @@
-//! How an operation of a client ends.
+//! The outcome of a client operation.
 
 use std::fmt;
 
-/// The outcome of an operation, as its client knows it.
+/// The outcome of an operation, from the client's point of view.
 ///
 /// ```
 /// use sim_core::history::Outcome;
@@ -18,15 +18,14 @@ use std::fmt;
 pub enum Outcome<R> {
     /// The client got this result.
     Ok(R),
-    /// It certainly had no effect and never will.
+    /// The operation definitely did not take effect, and never will.
     Refused,
-    /// The operation may take effect at any time from its invocation on, or never. A timeout means
-    /// this, not that nothing happened.
+    /// The operation may take effect at any time after its invocation, or never. This is the outcome of a timeout.
     Unknown,
 }
 
 impl<R: fmt::Debug> Outcome<R> {
-    /// The same, with the result behind a trait object.
+    /// Borrows the result as a trait object.
     pub(crate) fn untyped(&self) -> Outcome<&dyn fmt::Debug> {
         match self {
             Self::Ok(result) => Outcome::Ok(result),

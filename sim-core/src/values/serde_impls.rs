@@ -1,5 +1,5 @@
-//! Deserializes quantities from texts with units. A number without a unit is an error, which shows
-//! the correct notation.
+//! Deserializes quantities from strings with units. A bare number is rejected with an error that shows the correct
+//! syntax.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -11,7 +11,7 @@ use crate::values::chance::{Chance, Delay};
 use crate::values::time::Duration;
 use crate::values::units::{Bandwidth, Between, DelayShape, Drift, Ppm, Rate, Shift, UnitError};
 
-/// Deserializes each type from its text, and names the notation that it expects.
+/// Implements `Deserialize` through `FromStr`, given a description of the expected syntax.
 macro_rules! written {
     ($($of:ty: $expecting:literal,)*) => {$(
         impl<'de> Deserialize<'de> for $of {
@@ -41,8 +41,8 @@ impl<'de> Deserialize<'de> for Delay {
     }
 }
 
-/// Parses texts with [`FromStr`]. Numbers are parsed as text too, so that the error names the
-/// missing unit.
+/// A visitor that parses strings with [`FromStr`]. Numbers are converted to strings first, so that the error mentions
+/// the missing unit.
 struct Written<T> {
     expecting: &'static str,
     of: PhantomData<T>,

@@ -1,4 +1,4 @@
-//! Quantities with units, as scenarios write them: `50ms`, `2%`, `1ms..10ms`, `50/s`, `-500ms`.
+//! Parses the quantities used in scenarios, such as `50ms`, `2%`, `1ms..10ms`, `50/s` and `-500ms`.
 //!
 //! Every quantity has a unit. Numbers are exact: a value finer than a nanosecond or a part per
 //! million is an error, and never rounded.
@@ -15,7 +15,7 @@ pub use self::bandwidth::Bandwidth;
 pub(crate) use self::lengths::DelayShape;
 use crate::values::time::Duration;
 
-/// An invalid quantity. It prints the error, a semicolon, and the correct notation.
+/// An error from parsing a quantity. It is displayed as the problem and a suggested fix, separated by a semicolon.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -26,9 +26,9 @@ use crate::values::time::Duration;
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct UnitError {
-    /// The error.
+    /// A description of the problem.
     pub wrong: String,
-    /// The correct notation. Parts in backticks may stand in place of the text.
+    /// A suggested fix. Any parts in backticks are valid replacements for the input.
     pub right: String,
 }
 
@@ -60,18 +60,19 @@ impl std::error::Error for UnitError {}
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rate {
-    /// The number of events; not zero.
+    /// The number of events per period. Must not be zero.
     pub times: u64,
-    /// The time in which they happen.
+    /// The length of the period.
     pub per: Duration,
 }
 
 impl Rate {
-    /// The mean interval at each of `sources` that have this rate together. `None` if it is shorter
-    /// than a nanosecond or longer than [`Duration::MAX`].
+    /// Returns the mean interval between events at each source, when the rate is split evenly among `sources`. Returns
+    /// `None` if it is shorter than a nanosecond or longer than [`Duration::MAX`].
     ///
     /// # Panics
-    /// If `times` is zero, which no parsed rate has.
+    ///
+    /// If `times` is zero. Parsing never produces such a rate.
     #[must_use]
     pub fn gap(self, sources: u32) -> Option<Duration> {
         let nanos = u128::from(self.per.as_nanos()) * u128::from(sources) / u128::from(self.times);
@@ -80,7 +81,7 @@ impl Rate {
     }
 }
 
-/// A range that includes both ends: `1ms..10ms`. A single value is both ends.
+/// An inclusive range, such as `1ms..10ms`. A single value is parsed as a range with equal bounds.
 ///
 /// ```
 /// use sim_core::units::Between;
@@ -99,7 +100,7 @@ pub struct Between<T> {
     pub to: T,
 }
 
-/// A clock drift without a sign, in parts per million.
+/// The magnitude of a clock drift, in parts per million.
 ///
 /// ```
 /// use sim_core::units::Ppm;
@@ -116,7 +117,7 @@ impl fmt::Display for Ppm {
     }
 }
 
-/// A jump of a clock, forwards or backwards, in nanoseconds: `+2s`, `-500ms`.
+/// A signed clock jump in nanoseconds, written as `+2s` or `-500ms`.
 ///
 /// ```
 /// use sim_core::units::Shift;
@@ -222,7 +223,7 @@ enum NumberError {
     TooLarge,
 }
 
-/// The exact product of a decimal number and a scale.
+/// Parses a decimal number and multiplies it by `scale`, without rounding.
 fn scaled(number: &str, scale: u64) -> Result<u64, NumberError> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let well_formed = |digits: &str| {
@@ -252,7 +253,7 @@ fn scaled(number: &str, scale: u64) -> Result<u64, NumberError> {
     u64::try_from(value).map_err(|_| NumberError::TooLarge)
 }
 
-/// Splits a text into its number and the rest.
+/// Splits a string into its leading number and the rest.
 fn split(text: &str) -> (&str, &str) {
     let number = |c: char| c.is_ascii_digit() || c == '_' || c == '.';
     text.split_at(text.find(|c| !number(c)).unwrap_or(text.len()))

@@ -7,8 +7,8 @@ use sim_core::fault::{Family, FaultKind};
 use sim_core::world::World;
 use sim_core::{Context, NodeId, Seat, Simulation};
 
-/// Every ten milliseconds a node persists a record and broadcasts its next number, with its own
-/// name in front: 1003 is the third of n1. It stores the numbers that it receives.
+/// Every 10 ms, persists a record and broadcasts a counter prefixed with the node's ID, so 1003 is n1's third message.
+/// Also stores every number received.
 fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => cx.set_timer(1, ms(10)),
@@ -30,7 +30,7 @@ fn corrupt(how: How, towards: Option<&[u32]>) -> FaultKind {
     FaultKind::Corrupt { seats: vec![Seat(1)], lie: Lie { how, towards } }
 }
 
-/// A world in which n1 is Byzantine from 25 to 65 milliseconds.
+/// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
 fn byzantine_world(how: How, towards: Option<&[u32]>) -> World {
     with_fault(world(3, ms(1), 100), 25, 65, corrupt(how, towards))
 }
@@ -140,12 +140,12 @@ fn a_node_with_amnesia_restarts_with_an_empty_disk() {
     let (run, log) = simulate(test_setup(1, &world, counts));
     assert_eq!(log.when("s1! restarts"), [25_000, 46_000]);
     assert_eq!(received(&run, 0)[..4], [1_001, 1_002, 1_001, 1_001], "twice from the beginning");
-    // After the end of the fault a crash keeps the disk: the node finds its records again.
+    // Once the fault has ended, the disk survives crashes again.
     let (run, _) = simulate(test_setup(1, &with_fault(world, 85, 86, crash(1)), counts));
     assert_eq!(run.process(Seat(1)).unwrap().found.len(), 3);
 }
 
-/// Records the nodes that are reported as Byzantine, and fails if it observes a later step of them.
+/// Records which nodes are reported as Byzantine, and fails if it is shown any of their later steps.
 #[derive(Default)]
 struct NoByzantineSteps(Vec<NodeId>, std::rc::Rc<std::cell::RefCell<Vec<NodeId>>>);
 
@@ -179,7 +179,7 @@ fn steps_of_byzantine_nodes_are_not_judged_and_invariants_are_told_once() {
 
 #[test]
 fn byzantine_behaviour_changes_no_draw_of_other_nodes_and_faults() {
-    /// Broadcasts the numbers that it draws.
+    /// Broadcasts random numbers.
     fn draws(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         if let Input::Start | Input::Timer(_) = input {
             let drawn = cx.choose(1_000_000);
@@ -196,7 +196,7 @@ fn byzantine_behaviour_changes_no_draw_of_other_nodes_and_faults() {
         assert_eq!(calm.timed(seat), one.timed(seat));
         assert_eq!(calm.timed(seat), two.timed(seat));
     }
-    // The replayed messages are the same, except towards n2, to which the second fault mutes n1.
+    // The second fault only mutes n1 towards n2, so n0 receives the same replayed messages.
     let to_n0 = |log: &EventLog| log.timed("s0 <- s1");
     assert_eq!(to_n0(&one), to_n0(&two));
     assert!(to_n0(&one).len() > to_n0(&calm).len());

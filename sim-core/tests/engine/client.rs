@@ -1,5 +1,4 @@
-//! Clients: when they send requests, how they retry without an answer, and the property that
-//! requests are answered in time.
+//! Tests for client pacing and retries, and for the deadlines on replies and liveness properties.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -68,12 +67,12 @@ const CLOSED: Pace = Pace::Closed { think: Delay::Fixed(Duration::from_millis(10
 fn in_an_open_loop_operations_arrive_at_the_configured_rate_whatever_the_answers() {
     let pace = Pace::Open { every: ms(20) };
     let (run, _) = simulate(with_clients(world(1, us(10), 100_000), 4, pace, answers));
-    // 4 clients · 100 s / 20 ms = 20,000 ± 141 (one sigma); five sigmas either way.
+    // Expect 4 clients · 100 s / 20 ms = 20,000 with σ = 141, and allow 5σ.
     let count = run.history().operations().len();
     assert!((19_293..20_707).contains(&count), "{count} operations");
     let arrivals: Vec<Time> = operations(&run).iter().map(|one| one.invoked.time).collect();
     let long = arrivals.windows(2).filter(|pair| pair[1].since(pair[0]) > ms(5)).count();
-    // Of gaps of 5 ms on average e⁻¹ are longer: 7,358 ± 68 of 20,000 (one sigma).
+    // A fraction e⁻¹ of the gaps exceed the 5 ms mean, so expect 7,358 of 20,000 with σ = 68.
     assert!((6_750..7_970).contains(&long), "{long} long gaps");
 }
 
@@ -82,7 +81,7 @@ fn in_a_closed_loop_the_next_operation_follows_the_last_answer() {
     let (run, _) = simulate(with_clients(world(1, ms(1), 1_000), 1, CLOSED, answers));
     let times: Vec<u64> =
         operations(&run).iter().map(|one| one.invoked.time.as_nanos() / 1_000_000).collect();
-    // Ten milliseconds of think time, and a round trip of two.
+    // Each cycle is 10 ms of think time plus a 2 ms round trip.
     let expected: Vec<u64> = (0..83).map(|number| 10 + 12 * number).collect();
     assert_eq!(times, expected);
 }
@@ -151,7 +150,7 @@ fn an_answer_to_a_finished_operation_is_ignored() {
         sim_core::world::LinkSettings { latency: late, ..world.network.link },
     );
     let (run, log) = simulate(with_clients(world, 1, CLOSED, answers));
-    // n0's answers arrive after those of n1, to which the client turns after a quarter of a second.
+    // The client retries at n1 after 250 ms, so n1's reply arrives before n0's.
     assert_eq!(log.when("c1#1 ends 2"), [262_000]);
     assert_eq!(log.starting("c1#1 <- ").len(), 2);
     assert!(
@@ -256,7 +255,7 @@ fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
     let script = || vec![request(10, 0, 1), request(10, 1, 2)];
     let (_, log) = scripted(&apart, answers, script());
     assert_eq!(log.when("c1#1 ends 2"), [10_000], "no network between them");
-    // If n0 does not answer, its client turns to the other nodes, from which it is cut off like n0.
+    // When n0 does not answer, its client tries the other nodes, but it is on n0's side of the partition.
     let (run, log) = scripted(
         &apart,
         |me, cx, input| {
@@ -292,7 +291,7 @@ fn one_client_sends_all_scripted_requests_of_its_node() {
     assert_eq!(ids, ["c2#1", "c1#1", "c2#2"]);
 }
 
-/// All nodes are down from 100 to 500 ms, or without an end if `for_ever`.
+/// Runs with all nodes down from 100 ms to 500 ms, or permanently if `for_ever` is set.
 fn outage(for_ever: bool, within: u64) -> TestSimulation {
     let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
     let mut world = world(3, ms(1), 4_000);
@@ -433,7 +432,7 @@ fn under_a_fault_that_stays_a_goal_must_hold_at_the_end_too() {
     assert_eq!(judged(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
     assert_eq!(judged(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
     assert_eq!(judged(&cut, Some(300), 500, 2_000), None, "the cut ended");
-    // The run ends before a second window of this length would.
+    // The run is too short to fit a second full window.
     assert_eq!(judged(&cut, None, 1_000, 2_000), lost("900ms"));
     assert_eq!(judged(&cut, None, 1_300, 1_700), lost("750ms"));
     let never =
@@ -511,7 +510,7 @@ fn retries_make_up_for_lost_requests_and_answers() {
         .iter()
         .filter(|one| one.ended.is_some() && one.outcome == Outcome::Unknown)
         .count();
-    // An attempt fails with 1 − 0.8² = 36 %, four in a row with 1.7 %.
+    // An attempt fails with probability 1 − 0.8² = 36%, so four in a row fail with probability 1.7%.
     assert!(operations.len() > 150, "{}", operations.len());
     assert!(unknown * 100 <= operations.len() * 5, "{unknown} of {}", operations.len());
     assert!(

@@ -1,4 +1,4 @@
-//! Clocks with drift, with an offset and with jumps, and stopped clocks.
+//! Tests for clock drift, skew, jumps and stops.
 
 use crate::common::*;
 use sim_core::fault::FaultKind;
@@ -40,7 +40,7 @@ fn a_clock_without_error_shows_the_time() {
 #[test]
 fn timers_fire_early_on_a_fast_clock_and_late_on_a_slow_one() {
     let fast = readings(&with_clock(100_000, 0));
-    // It shows 100 ms when 90.909 ms have passed; each timer is rounded up to whole nanoseconds.
+    // The clock shows 100 ms after 90.909 ms. Each timer is rounded up to a whole nanosecond.
     assert_eq!(fast[1], (90_909, 100_000, 100_000));
     assert_eq!((fast[10].0, fast.len()), (909_090, 12));
     let slow = readings(&with_clock(-100_000, 0));
@@ -143,7 +143,7 @@ fn skews_and_drifts_are_drawn_for_each_seat_and_stay_constant() {
         "{drawn:?}"
     );
     let ahead = drawn.iter().filter(|(skew, _)| *skew > 0).count();
-    // 25 ± 3.5 (one sigma); four either way.
+    // Expect 25 with σ = 3.5, and allow 4σ.
     assert!((11..=39).contains(&ahead), "{ahead} of 50 are ahead");
     assert_eq!(drawn, errors(1));
     assert_ne!(drawn, errors(2));

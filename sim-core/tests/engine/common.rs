@@ -1,5 +1,4 @@
-//! Shared by the tests of the engine: a node whose behaviour is a function in the test, a log of
-//! its run, and worlds to run it in.
+//! Helpers for the engine tests: a node driven by a single function, an event log, and environment builders.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -27,11 +26,11 @@ pub(crate) enum Input {
 /// The behaviour of a node: one function for all inputs.
 pub(crate) type Handler = fn(&mut TestNode, &mut Context<TestNode>, Input);
 
-/// A node whose behaviour its test defines in one function.
+/// A node that passes every input to a handler supplied by the test.
 pub(crate) struct TestNode {
     pub(crate) me: NodeId,
     handler: Handler,
-    /// The records on its disk when it started.
+    /// The records that were recovered from disk at startup.
     pub(crate) found: Vec<Found<u64>>,
     /// Volatile memory, for whatever the test stores there.
     pub(crate) memory: Vec<u64>,
@@ -88,12 +87,12 @@ pub(crate) fn test_setup(seed: u64, world: &World, handler: Handler) -> TestSetu
     Setup::new(seed, world.clone(), Cluster::new(vec![handler; world.nodes as usize]))
 }
 
-/// The log of a run from beginning to end.
+/// Runs a simulation to completion and returns its log.
 pub(crate) fn log_of(seed: u64, world: &World, handler: Handler) -> EventLog {
     simulate(test_setup(seed, world, handler)).1
 }
 
-/// A run of any setup from beginning to end, with its log.
+/// Runs a setup to completion and returns the simulation and its log.
 pub(crate) fn simulate(setup: TestSetup) -> (TestSimulation, EventLog) {
     let mut simulation = Simulation::new(setup);
     let log = EventLog::default();
@@ -106,7 +105,7 @@ pub(crate) fn simulate(setup: TestSetup) -> (TestSimulation, EventLog) {
 #[derive(Clone, Default)]
 pub(crate) struct EventLog {
     lines: Rc<RefCell<Vec<(Time, String)>>>,
-    /// After each event: its number, its time and the fingerprint.
+    /// The number and time of each event, and the fingerprint after it.
     pub(crate) events: Rc<RefCell<Vec<(u64, Time, u64)>>>,
 }
 
@@ -115,7 +114,7 @@ impl EventLog {
         self.lines.borrow().clone()
     }
 
-    /// The lines with this beginning, in order.
+    /// Returns the lines that start with the given prefix, in order.
     pub(crate) fn starting(&self, with: &str) -> Vec<String> {
         let lines = self.lines.borrow();
         lines.iter().filter(|line| line.1.starts_with(with)).map(|line| line.1.clone()).collect()
@@ -136,7 +135,7 @@ impl EventLog {
         !self.when_nanos(what).is_empty()
     }
 
-    /// The lines with this beginning, each with its time in nanoseconds.
+    /// Returns the lines that start with the given prefix, each with its time in nanoseconds.
     pub(crate) fn timed(&self, with: &str) -> Vec<(u64, String)> {
         let lines = self.lines.borrow();
         let found = lines.iter().filter(|line| line.1.starts_with(with));
@@ -160,7 +159,8 @@ impl<P: Protocol, C: Client<P>> Trace<P, C> for EventLog {
     }
 }
 
-/// `s1 <- s0 7` is a message, `s1: …` an effect, `s1! …` a change of the process or its disk.
+/// Formats an event. `s1 <- s0 7` is a message, `s1: …` is an effect, and `s1! …` is a change to the process or its
+/// disk.
 fn describe<P: Protocol, C: Client<P>>(what: &Happening<'_, P, C>) -> String {
     let named = |endpoint: &Endpoint| match endpoint {
         Endpoint::Seat(Seat(seat)) => format!("s{seat}"),
@@ -204,7 +204,7 @@ fn describe<P: Protocol, C: Client<P>>(what: &Happening<'_, P, C>) -> String {
     }
 }
 
-/// An invariant that a test writes as a closure.
+/// Wraps a closure as an invariant.
 pub(crate) struct InvariantFn<F>(pub(crate) F);
 
 impl<P: Protocol, F: FnMut(&Step<'_, P>) -> Result<(), String>> Invariant<P> for InvariantFn<F> {
@@ -213,7 +213,7 @@ impl<P: Protocol, F: FnMut(&Step<'_, P>) -> Result<(), String>> Invariant<P> for
     }
 }
 
-/// The goal that a node has this value in its memory.
+/// A liveness property that is met when a node has the given value in memory.
 pub(crate) struct Remembered {
     pub(crate) what: u64,
     pub(crate) since: Option<Time>,
@@ -255,7 +255,7 @@ pub(crate) const fn at(millis: u64) -> Time {
     Time::from_nanos(millis * 1_000_000)
 }
 
-/// A world without faults, in which each message takes `latency`, until a time in milliseconds.
+/// Returns a fault-free environment with a fixed latency that ends after `until` milliseconds.
 pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> World {
     let mut world = World::calm(nodes, at(until));
     world.network.link.latency = latency.into();
@@ -267,13 +267,13 @@ pub(crate) fn with_link(mut world: World, link: LinkSettings) -> World {
     world
 }
 
-/// Adds a fault from one time to another, in milliseconds.
+/// Adds a temporary fault. The times are in milliseconds.
 pub(crate) fn with_fault(mut world: World, from: u64, until: u64, kind: FaultKind) -> World {
     world.faults.push(Fault { at: at(from), until: Some(at(until)), kind });
     world
 }
 
-/// Adds a fault without an end, at a time in milliseconds.
+/// Adds a permanent fault that starts at `from` milliseconds.
 pub(crate) fn with_lasting(mut world: World, from: u64, kind: FaultKind) -> World {
     world.faults.push(Fault { at: at(from), until: None, kind });
     world
@@ -295,7 +295,7 @@ pub(crate) fn seats(seats: &[u32]) -> Vec<Endpoint> {
     seats.iter().map(|&seat| Endpoint::Seat(Seat(seat))).collect()
 }
 
-/// A request of the client that is co-located with a node, without an expected outcome.
+/// Builds a scripted request from a node's colocated client, with no expected outcome.
 pub(crate) fn request(millis: u64, through: u32, task: u64) -> Scripted<u64, u64> {
     Scripted { at: at(millis), through: NodeId(through), task, expect: None }
 }

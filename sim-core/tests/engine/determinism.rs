@@ -1,5 +1,5 @@
-//! Rule 11 over many worlds: a run is a pure function of build, world and seed, and leaves no trace
-//! in the simulation that it ran in.
+//! Tests rule 11 in many random environments: a run is a pure function of the build, environment and seed, and does not
+//! affect later runs of the same `Simulation`.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -63,11 +63,11 @@ fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 thread_local! {
-    /// When n1 broadcasts, once, a message that the other run lacks.
+    /// The time at which n1 broadcasts one extra message, to make two runs diverge.
     static DIVERGES_AT: Cell<Option<sim_core::Time>> = const { Cell::new(None) };
 }
 
-/// The world that is drawn from a seed.
+/// Generates a random environment from a seed.
 fn drawn(seed: u64) -> World {
     let span = |from, to| Some((ms(from), ms(to)));
     let ppm = |most| Some((Chance::NEVER, Chance::from_percent(most)));
@@ -159,7 +159,7 @@ fn drawn_setup(seed: u64) -> TestSetup {
     setup
 }
 
-/// A run without a trace.
+/// Runs a seed without tracing.
 fn run(seed: u64) -> TestSimulation {
     let mut run = Simulation::new(drawn_setup(seed));
     run.run();
@@ -205,8 +205,7 @@ fn the_worlds_of_these_tests_contain_every_kind_of_event() {
 fn a_reused_simulation_runs_like_a_new_one() {
     let mut served: TestSimulation = Simulation::new(drawn_setup(1_000));
     for seed in 0..60 {
-        // Some of the earlier runs are left at their beginning or in the middle; some end with a
-        // panic.
+        // Abandon the previous run at various points, and sometimes end it with a panic.
         let left_after = [0, 5, 0, 300, 100][seed as usize % 5];
         served.restart(drawn_setup(seed + 500));
         (0..left_after).for_each(|_| assert!(served.next_event()));
@@ -223,7 +222,7 @@ fn a_reused_simulation_runs_like_a_new_one() {
     }
 }
 
-/// A run whose random choices come from other seeds from the given times on, with its log.
+/// Runs a seed, switching to other seeds at the given times.
 fn reseeded(seed: u64, reseeds: &[Reseed]) -> (TestSimulation, EventLog) {
     simulate(TestSetup { reseeds: reseeds.to_vec(), ..drawn_setup(seed) })
 }
@@ -236,7 +235,7 @@ fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
         assert_eq!(own.fingerprint(), straight.fingerprint(), "seed {seed}: reseeded with itself");
         let (other, otherwise) = reseeded(seed, &[Reseed { at: at(400), seed: seed + 1_000 }]);
         assert_ne!(other.fingerprint(), straight.fingerprint(), "seed {seed}");
-        // The planned faults only: traps add others in the course of a run.
+        // Compare only the scheduled faults, since traps add more during the run.
         let planned = drawn(seed).faults.len();
         let worlds = [&other, &straight].map(|run| {
             let mut world = run.world().clone();

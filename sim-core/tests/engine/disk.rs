@@ -13,8 +13,7 @@ fn disk(fsync: impl Into<Delay>) -> World {
     world
 }
 
-/// Saves the number of each timer: 1 and 2 without waiting, 3 in a checkpoint that replaces all
-/// records, 4 behind a barrier.
+/// Writes a record on each timer. Timers 1 and 2 sync asynchronously, timer 3 writes a checkpoint, and timer 4 flushes.
 fn saves(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start if me.found.is_empty() => {
@@ -33,7 +32,7 @@ fn saves(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// The records that a restarted process finds after a crash at a time in milliseconds.
+/// Returns the records that are recovered after a crash at `at` milliseconds.
 fn found_after_a_crash(seed: u64, at: u64) -> Vec<u64> {
     let world = with_fault(disk(ms(5)), at, at + 1, crash(0));
     let (run, _) = simulate(test_setup(seed, &world, saves));
@@ -92,7 +91,7 @@ fn each_fsync_draws_its_own_duration() {
     assert!(lengths.len() > 400);
     assert!(lengths.iter().all(|length| (1_000_000..=3_000_000).contains(length)));
     let mean = lengths.iter().sum::<u64>() / lengths.len() as u64;
-    // 2 ms ± 26 µs (one sigma, of about 500).
+    // The mean of about 500 samples is 2 ms with σ = 26 µs.
     assert!((1_870_000..2_130_000).contains(&mean), "{mean} ns");
 }
 
@@ -105,7 +104,7 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
         run.process(Seat(0)).unwrap().found == [Found::Torn]
     };
     let torn = (0..1_000).filter(torn).count();
-    // 300 ± 14.5 (one sigma); five sigmas either way.
+    // Expect 300 with σ = 14.5, and allow 5σ.
     assert!((227..=373).contains(&torn), "{torn} of 1,000");
 }
 

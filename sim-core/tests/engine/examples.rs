@@ -3,13 +3,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The beginnings of declarations that need an example. Aliases need none, and methods are covered
-/// by the example of their type.
+/// The prefixes of declarations that need an example. Aliases are exempt, and methods are covered by their type's
+/// example.
 const DECLARED: [&str; 5] = ["pub struct ", "pub enum ", "pub trait ", "pub fn ", "pub const fn "];
 
-/// The declarations in a source file, each with whether it has an example. A `pub` in the first
-/// column is part of the crate's interface (the lint `unreachable_pub` ensures it); an item and its
-/// documentation form one paragraph.
+/// Yields each public declaration in a source file, and whether it has an example. An unindented `pub` is always public
+/// API, thanks to the `unreachable_pub` lint. An item and its docs have no blank line between them.
 fn declarations(source: &str) -> impl Iterator<Item = (&str, bool)> {
     source.split("\n\n").filter_map(|paragraph| {
         let declares = |line: &&str| DECLARED.iter().any(|begins| line.starts_with(begins));
@@ -18,7 +17,7 @@ fn declarations(source: &str) -> impl Iterator<Item = (&str, bool)> {
     })
 }
 
-/// Collects the sources of a folder, except modules named `example`, which the examples use.
+/// Recursively reads the source files in a folder, skipping the `example` module that the examples share.
 fn read(folder: &Path, sources: &mut Vec<(PathBuf, String)>) {
     for entry in fs::read_dir(folder).expect("the sources of the crate can be read") {
         let path = entry.expect("an entry of the sources").path();

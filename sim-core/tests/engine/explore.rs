@@ -1,5 +1,5 @@
-//! Exhaustive exploration of small clusters: the numbers of states are those of a count by hand,
-//! and each violation that is found occurs in a simulation too.
+//! Tests for exhaustive search. State counts must match those worked out in the comments, and every counterexample must
+//! replay in a simulation.
 
 use std::cell::RefCell;
 use std::ops::ControlFlow;
@@ -24,11 +24,11 @@ use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Setup, S
 enum Plan {
     /// n0 broadcasts a message.
     Broadcast,
-    /// Each node makes a choice of two, and then one of three.
+    /// Each node makes a two-way choice and then a three-way choice.
     Choose,
     /// A node persists each request, broadcasts it, and then replies.
     Write,
-    /// The same, but it broadcasts first.
+    /// Like `Write`, but broadcasts before persisting.
     SendFirst,
     /// A node writes each request, and replies when the write is durable.
     Sync,
@@ -123,7 +123,7 @@ fn model(plan: Plan, nodes: usize) -> Model<Node, OneReply<Node>> {
     Model::new(Cluster::new(vec![plan; nodes]))
 }
 
-/// The same, with one request to each of the listed nodes.
+/// Like `model`, but with one request to each node in `through`.
 fn asking(plan: Plan, nodes: usize, through: &[u32]) -> Model<Node, OneReply<Node>> {
     let mut model = model(plan, nodes);
     let line = |(task, &node): (u32, &u32)| Scripted {
@@ -153,8 +153,8 @@ fn complete(model: Model<Node, OneReply<Node>>) -> (u64, u64) {
 
 #[test]
 fn messages_in_flight_arrive_in_any_order() {
-    // While the nodes start, none to three of the four are up: four states. Then each of three
-    // messages has arrived or not: eight states, with one step for every message in flight.
+    // Startup has four states, with zero to three nodes up. After that, each of three messages has either arrived or
+    // not, which gives eight states with one transition per message in flight.
     assert_eq!(complete(model(Plan::Broadcast, 4)), (4 + 8, 4 + 12));
 }
 
@@ -162,8 +162,8 @@ fn messages_in_flight_arrive_in_any_order() {
 fn a_copy_arrives_later_or_never() {
     let mut model = model(Plan::Broadcast, 2);
     model.budget.copies = 1;
-    // Two states before both are up. Then the message is in flight; has arrived; has arrived, with
-    // a copy in flight; has arrived twice.
+    // Startup has two states. After that, the message is in flight, delivered, delivered with a duplicate in flight, or
+    // delivered twice.
     assert_eq!(complete(model), (2 + 4, 2 + 3));
 }
 
@@ -171,13 +171,13 @@ fn a_copy_arrives_later_or_never() {
 fn a_timer_fires_as_often_as_its_budget_allows() {
     let mut model = model(Plan::Write, 1);
     model.budget.timers = vec![("Again".into(), 1)];
-    // Down, up with the timer set, and up after it has fired.
+    // The three states are: down, up with the timer set, and up after it has fired.
     assert_eq!(complete(model), (3, 2));
 }
 
 #[test]
 fn every_outcome_of_every_choice_is_explored() {
-    // Down, and every pair of a choice of two and one of three.
+    // One state before startup, and 2 × 3 combinations of choices.
     assert_eq!(complete(model(Plan::Choose, 1)), (1 + 6, 6));
 }
 
@@ -185,10 +185,9 @@ fn every_outcome_of_every_choice_is_explored() {
 fn a_process_crashes_between_any_two_effects() {
     let mut crashing = asking(Plan::Write, 1, &[0]);
     crashing.budget.crashes = 1;
-    // Without a crash: down, up, and after the request. With a crash before the request: three
-    // more of the same kind. With a crash after the record is durable and before the reply: down and
-    // up, and the client waits for ever. With a crash after the reply: down, and then the same state
-    // as with a request after the crash.
+    // There are three states without a crash (down, up, request handled), and three more with a crash before the
+    // request. A crash between the flush and the reply adds two (down and up, with the client waiting forever). A crash
+    // after the reply adds one (down), since restarting leads to a state that was already counted.
     let (states, _) = complete(crashing);
     assert_eq!(states, 3 + 3 + 2 + 1);
 }

@@ -1,4 +1,4 @@
-//! Faults of processes: crashes, pauses, departures, late starts; and runs that would never end.
+//! Tests for crashes, pauses, upgrades, departures, late starts and runaway detection.
 
 use crate::common::*;
 use sim_core::check::builtin;

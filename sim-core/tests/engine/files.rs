@@ -1,4 +1,4 @@
-//! A disk of files in a run: its content after a crash, failing disks, and exhaustive exploration.
+//! Tests for file-based disks: crash recovery, disk faults and exhaustive search.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -69,7 +69,7 @@ fn ms(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
 }
 
-/// The content of the file after a crash at a time in milliseconds; a sync takes five.
+/// Returns the file's contents after a crash at `at` milliseconds. A sync takes 5 ms.
 fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> Option<Vec<u8>> {
     let mut world = World::calm(1, ms(100));
     world.disk.fsync = Duration::from_millis(5).into();
@@ -92,8 +92,7 @@ fn all_found(syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> BTree
 
 #[test]
 fn a_crash_keeps_any_part_of_the_unsynced_writes() {
-    // The bytes of each sector add up to 14, to 7 if the write was torn, or to 0; or there is no
-    // file.
+    // Each sector's bytes sum to 14 if kept, 7 if torn and 0 if lost. The file itself may also be missing.
     let any = [None, Some(0), Some(7), Some(14), Some(21), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 4, &[]), any, "the sync is not over");
     assert_eq!(all_found(&[], 50, &[]), any, "neither the file nor the directory was synced");

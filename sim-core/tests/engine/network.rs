@@ -1,4 +1,4 @@
-//! The network alone: which messages arrive, and when, under each fault.
+//! Tests for the network: which messages arrive, and when, under each fault.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// n0 sends ten thousand messages to n1, one a microsecond.
+/// n0 sends 10,000 messages to n1, one per microsecond.
 fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start | Input::Timer(_) if cx.me() == NodeId(0) && me.memory.len() < 10_000 => {
@@ -33,14 +33,14 @@ fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// The numbers that n1 received of ten thousand, in order, and the counters of the run.
+/// Runs `streams`, and returns the numbers that n1 received, in order, and the run's counters.
 fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::counters::Counters) {
     let world = with_link(world(2, Duration::ZERO, 1_000), link);
     let (run, _) = simulate(test_setup(1, &world, streams));
     (run.process(Seat(1)).unwrap().memory.clone(), run.counters().clone())
 }
 
-/// How long each of the messages of that stream took, in nanoseconds.
+/// Runs `streams`, and returns each message's latency in nanoseconds.
 fn latencies(latency: Delay) -> Vec<u64> {
     let world = with_link(
         world(2, Duration::ZERO, 1_000),
@@ -52,8 +52,7 @@ fn latencies(latency: Delay) -> Vec<u64> {
     arrived.iter().map(|(time, line)| time - (number(line) - 1) * 1_000).collect()
 }
 
-/// The links of a world, as (sender, receiver), on which a message arrives between two times in
-/// milliseconds.
+/// Returns the (sender, receiver) pairs for which a message arrives between `from` and `to` milliseconds.
 fn links(world: &World, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
     let log = log_of(1, world, beats);
     let mut seen = BTreeSet::new();
@@ -86,15 +85,16 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
     assert!(lasting(ms(3).into()).iter().all(|&nanos| nanos == longest), "fixed");
     let uniform = lasting(Delay::Uniform { from: us(500), to: ms(3) });
     assert!(uniform[0] >= shortest && uniform[9_999] <= longest);
-    // The ends are 2.5 ms apart: the least and the greatest of 10,000 lie within a 250th of them.
+    // With 10,000 samples over a 2.5 ms range, the extremes should be within 10 µs of the bounds.
     assert!(uniform[0] < shortest + 10_000 && uniform[9_999] > longest - 10_000);
     let exponential = lasting(Delay::Exponential { mean: us(500), max: ms(3) });
     assert_eq!(exponential[9_999], longest, "limited to the maximum");
     let mean = exponential.iter().sum::<u64>() / 10_000;
-    // Capped at six means: 500 µs·(1 − e⁻⁶) = 498.8 µs ± 5 µs (one sigma); five either way.
+    // With the cap at six times the mean, expect 500 µs · (1 − e⁻⁶) = 498.8 µs with σ = 5 µs, and allow 5σ.
     assert!((473_800..523_800).contains(&mean), "a mean of {mean} ns");
     let log_normal = lasting(Delay::LogNormal { median: us(500), p99: ms(2), max: ms(3) });
-    // The median of 10,000: 500 µs ± 3.7 µs (σ = ln 4 / 2.326; 1.253·σ/100 of it); five either way.
+    // The sample median is 500 µs with a standard error of 3.7 µs (a fraction 1.253·σ/100, where σ = ln 4 / 2.326).
+    // Allow five standard errors.
     assert!((481_000..519_000).contains(&log_normal[5_000]), "{} ns", log_normal[5_000]);
     assert!(log_normal[9_999] <= longest);
 }
@@ -103,7 +103,7 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
 fn the_share_of_messages_lost_is_what_the_link_says() {
     let (received, counted) =
         stream(LinkSettings { loss: Chance::from_percent(20), ..LinkSettings::default() });
-    // 8,000 ± 40 (one sigma); five sigmas either way.
+    // Expect 8,000 with σ = 40, and allow 5σ.
     assert!((7_800..8_200).contains(&received.len()), "{} of 10,000", received.len());
     assert_eq!(counted.lost as usize + received.len(), 10_000);
     assert!(received.is_sorted());
@@ -130,7 +130,7 @@ fn a_reordered_message_takes_ten_times_as_long_and_others_overtake_it() {
     let calm: Vec<u64> =
         stream(LinkSettings { latency: ms(1).into(), ..LinkSettings::default() }).0;
     assert!(calm.is_sorted(), "without reordering they arrive in order");
-    // Only delayed messages arrive behind their place: about 1,000 ± 30 (one sigma).
+    // Only delayed messages arrive later than their position in the stream. Expect 1,000 with σ = 30.
     let ahead =
         received.iter().enumerate().filter(|(place, number)| **number < *place as u64).count();
     assert!((850..1_150).contains(&ahead), "{ahead} of 10,000 were overtaken");

@@ -1,4 +1,4 @@
-//! Requests of an open load that arrive while their client is busy.
+//! Tests for open-loop requests that arrive while their client is busy.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// A client that keeps its requests to itself, as one with a transaction does.
+/// A client whose requests must queue rather than go to an extra client, as with a transactional client.
 struct Patient;
 
 impl Client<TestNode> for Patient {
@@ -76,7 +76,7 @@ fn arrivals<C: Client<TestNode>>(run: &Simulation<TestNode, C>) -> Vec<Time> {
 fn a_request_is_sent_when_it_arrives_by_a_further_client() {
     let run = ran(busy::<OneReply<TestNode>>());
     let operations = run.history().operations();
-    // 10 s / 10 ms = 1,000 ± 32 (one sigma); five sigmas either way.
+    // Expect 10 s / 10 ms = 1,000 with σ = 32, and allow 5σ.
     assert!((842..1_158).contains(&operations.len()), "{} requests", operations.len());
     let took = operations.iter().filter_map(|one| Some(one.ended?.time.since(one.invoked.time)));
     assert!(took.into_iter().all(|took| took == ms(100)), "each takes a round trip");

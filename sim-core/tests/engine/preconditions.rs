@@ -1,11 +1,11 @@
-//! A run that lacks a precondition of a property is no evidence against it.
+//! A property whose precondition is not met must be reported as not checked, rather than as violated.
 
 use sim_core::check::{Goal, Step};
 use sim_core::{Context, Time};
 
 use crate::common::*;
 
-/// Each request is pending for as many milliseconds as its value says.
+/// Keeps each request pending for the number of milliseconds given by its value.
 fn works(node: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Request(id, millis) => {
@@ -18,7 +18,7 @@ fn works(node: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// The goal that no request is pending.
+/// A liveness property that is met when no request is pending.
 #[derive(Default)]
 struct Idle {
     since: Option<Time>,
@@ -53,7 +53,7 @@ impl Goal<TestNode> for Idle {
     }
 }
 
-/// The result of a run of 1000 ms with one request, in which the goal has 100 ms.
+/// Runs for 1000 ms with one request and a 100 ms liveness deadline, and describes the result.
 fn result(goal: Idle, sent_at: u64, takes: u64) -> String {
     let mut setup = test_setup(0, &world(1, ms(1), 1_000), works);
     setup.script.push(request(sent_at, 0, takes));

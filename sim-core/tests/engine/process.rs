@@ -1,4 +1,4 @@
-//! Async programs on the engine: determinism, crashes, waits that are dropped, time, and what is reported.
+//! Tests for async programs: determinism, crashes, cancellation, timers and error reports.
 
 use std::cell::{Cell, RefCell};
 use std::fmt;
@@ -66,7 +66,7 @@ fn finished(setup: Setup<Process<TestProgram>, OneReply<Process<TestProgram>>>) 
     (run, log)
 }
 
-/// A run without a violation.
+/// Runs a program and asserts that there is no violation.
 fn play(seed: u64, world: World, act: fn(Node<TestProgram>) -> Running) -> (Run, EventLog) {
     let (run, log) = finished(setup(seed, world, act));
     assert_eq!(run.violation(), None, "{log:?}");
@@ -77,7 +77,7 @@ fn state(run: &Run, seat: u32) -> Vec<u64> {
     run.process(Seat(seat)).expect("it is up").state().clone()
 }
 
-/// Does a bit of everything.
+/// Exercises most of the `Node` API.
 fn everything(node: Node<TestProgram>) -> Running {
     Box::pin(async move {
         node.publish(node.recover().records().collect());
@@ -147,11 +147,11 @@ fn a_run_of_one_seed_is_the_same_twice() {
 }
 
 thread_local! {
-    /// How many values live that only a running program keeps.
+    /// The number of live `Guard`s.
     static ALIVE: Cell<i64> = const { Cell::new(0) };
 }
 
-/// A value that a program holds across its awaits, and that says good-bye.
+/// A value that is held across awaits, and that tries to send a message and spawn a task when dropped.
 struct Guard(Node<TestProgram>);
 
 impl Guard {
@@ -170,7 +170,7 @@ impl Drop for Guard {
     }
 }
 
-/// Writes 1, 2, 3, …, and publishes those of which it knows that they are durable.
+/// Writes 1, 2, 3, …, and publishes each number once it is durable.
 fn durable_log(node: Node<TestProgram>) -> Running {
     Box::pin(async move {
         let _guard = Guard::new(&node);
@@ -209,7 +209,7 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
             durable.clone_from(&process.state());
             assert!(run.next_event());
         }
-        // Both nodes write in step.
+        // The two nodes write in lockstep.
         in_a_sync += u64::from(run.counters().syncs > durable.len() as u64 * 2);
         assert_eq!(ALIVE.get(), 2, "the tasks of the other node");
         while run.process(Seat(0)).is_none() {
@@ -238,7 +238,7 @@ fn a_receive_that_is_dropped_takes_no_message_with_it() {
                 }
                 return;
             }
-            // Three tasks want the messages, and each gives up again and again.
+            // Three tasks compete for the messages, and each repeatedly cancels its receive.
             let wanting = |patience: u64| {
                 let node = node.clone();
                 async move {

@@ -1,4 +1,4 @@
-//! Single decisions: a schedule sets them, a decider sees them, and neither changes any other draw.
+//! Tests that schedules and deciders can override individual decisions without affecting any others.
 
 use std::cell::RefCell;
 use std::rc::Rc;

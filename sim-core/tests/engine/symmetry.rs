@@ -1,5 +1,5 @@
-//! Symmetry: states that differ only in the names of interchangeable nodes are explored once, and
-//! counted as the number of states that they stand for.
+//! Tests for symmetry reduction. States that differ only in the names of interchangeable nodes are explored once, but
+//! all of them are counted.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -16,7 +16,7 @@ use sim_core::{Cluster, Context, NodeId, Protocol};
 enum Notes {
     Set(NodeSet),
     Table(Unordered<BTreeMap<NodeId, u32>>),
-    /// One place a node, which the engine cannot know.
+    /// A vector indexed by node, which the engine cannot permute.
     Places(Vec<bool>),
 }
 
@@ -75,11 +75,11 @@ fn search(notes: Notes, alike: Alike) -> Found {
     found
 }
 
-/// While the nodes start, none to three of the four are up: four states. Then each of the three
-/// others has not yet received the message, has answered, or its answer has arrived.
+/// Startup has four states, with zero to three nodes up. After that, each of n0's three peers is in one of three
+/// phases: message in flight, reply in flight, or reply delivered.
 const ALL: u64 = 4 + 27;
 
-/// The same, where only the number of nodes in each of the three phases counts.
+/// The number of states with symmetry reduction, where only the number of nodes in each phase matters.
 const DIFFERENT: u64 = 4 + 10;
 
 #[test]

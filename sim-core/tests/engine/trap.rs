@@ -1,5 +1,4 @@
-//! Traps: they spring when the protocol reaches their trigger, as often as they may, and cause
-//! ordinary faults.
+//! Tests for traps, which inject ordinary faults when the protocol reaches a trigger.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -196,7 +195,7 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
 
 #[test]
 fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
-    /// Records the draws of the trap, and replaces them by one constant.
+    /// Records the trap's random keys, and replaces them with a constant.
     struct FixedDraw(Vec<Key>);
 
     impl Decider for FixedDraw {

@@ -1,10 +1,10 @@
-//! Histories written by hand, good and bad.
+//! Small example histories, both valid and invalid.
 
 use super::*;
 
 const SNAPSHOTS: [Level; 2] = [Level::Snapshot, Level::StrongSnapshot];
 
-/// The levels that allow a history. The reference agrees.
+/// Returns the levels that allow a history, and asserts that the reference checker agrees.
 fn allowed(text: &str) -> Vec<Level> {
     let transactions = parse(text);
     let holds = |level: &Level| judged(*level, &transactions) == Judgement::Holds;
@@ -14,7 +14,7 @@ fn allowed(text: &str) -> Vec<Level> {
     levels
 }
 
-/// The reasons for which a level does not allow a history.
+/// Returns the checker's explanation of why a history violates `level`.
 fn reasons(level: Level, text: &str) -> Vec<String> {
     let judgement = judged(level, &parse(text));
     let Judgement::Violated(why) = judgement else { panic!("{text}: {judgement:?}") };
@@ -77,8 +77,7 @@ fn write_skew_between_transactions_that_append_to_one_list_is_an_anomaly() {
     assert_eq!(allowed(skewed), []);
     let reasons = reasons(Level::Snapshot, skewed);
     assert_eq!(reasons[2], "c1#1 and c2#1 appended to z, so they must not be concurrent");
-    // A read of z that shows one of the appends fixes their order, and so the dependency that is
-    // broken.
+    // Reading one of the appends to z fixes their order, which turns the conflict into a dependency cycle.
     assert_eq!(allowed(&format!("{skewed} | r z [1]")), []);
 }
 

@@ -1,4 +1,4 @@
-//! Small random histories by the thousand, judged by the checker and by the reference.
+//! Compares the checker with the reference checker on thousands of small random histories.
 
 use sim_core::rng::{Draw, Key};
 
@@ -6,8 +6,7 @@ use super::*;
 
 const LISTS: [char; 3] = ['x', 'y', 'z'];
 
-/// The shape of a random history: the numbers of transactions and lists, and the most operations of
-/// a transaction.
+/// The size of a random history. `operations` is the maximum per transaction.
 #[derive(Clone, Copy)]
 struct Shape {
     transactions: usize,
@@ -15,10 +14,9 @@ struct Shape {
     operations: usize,
 }
 
-/// Random transactions as a faulty store may answer them. A transaction reads from a snapshot, or
-/// sometimes from the current lists; the appends of a committed transaction are sometimes lost, and
-/// those of an aborted one sometimes kept. `garble` adds impossible reads. No transaction reads all
-/// lists at the end.
+/// Generates a history from a simulated buggy store. Transactions usually read from a snapshot, but sometimes from the
+/// current state. Committed appends are sometimes lost, and aborted ones sometimes kept. `garble` adds impossible
+/// reads. There is no final read of all lists.
 fn random_transactions(draw: &mut Draw, shape: Shape) -> Vec<Transaction> {
     let mut below = |bound: usize| draw.below(bound as u64) as usize;
     let many = shape.transactions;
@@ -75,8 +73,7 @@ fn random_transactions(draw: &mut Draw, shape: Shape) -> Vec<Transaction> {
     transactions
 }
 
-/// Changes one read in every third history as no store does by accident: it loses its last value,
-/// is reversed, or gets an extra value.
+/// With probability 1/3, corrupts one read by dropping its last value, reversing it or inserting an extra value.
 fn garble(transactions: &mut [Transaction], below: &mut impl FnMut(usize) -> usize) {
     if below(3) > 0 {
         return;

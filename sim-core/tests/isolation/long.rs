@@ -1,8 +1,8 @@
-//! Long histories: the verdict is known, and the counterexample is as small as in a short one.
+//! Long histories must still get a definite verdict and a minimal counterexample.
 
 use super::*;
 
-/// Transactions in groups of ten concurrent ones. Each appends to the list of its group.
+/// Generates groups of ten concurrent transactions, each of which appends to its group's list.
 fn appends(length: u64) -> Vec<Transaction> {
     let transaction = |position: u64| {
         let (list, from) = (list(position), 20 * (position / 10) + position % 10);
@@ -26,7 +26,7 @@ fn assert_two_are_shown(level: Level, transactions: &[Transaction]) {
 fn a_lost_update_is_found_wherever_it_is() {
     for level in [Level::StrongSnapshot, Level::StrictSerializable] {
         for stale in [105, 5_005, 9_905] {
-            // All read their list first, and the stale one misses the last append.
+            // Every transaction reads its list first, and the stale one misses the latest append.
             let mut transactions = appends(10_000);
             for (position, transaction) in (0..).zip(&mut transactions) {
                 let seen = position / 10 * 10..position - u64::from(position == stale);
@@ -41,7 +41,7 @@ fn a_lost_update_is_found_wherever_it_is() {
 fn appends_that_no_read_shows_do_not_exhaust_the_search() {
     let mut transactions = appends(10_000);
     LEVELS.iter().for_each(|level| assert_eq!(judged(*level, &transactions), Judgement::Holds));
-    // Two transactions of one group append to a list each, and miss the append of the other.
+    // Make two concurrent transactions append to different lists and miss each other's append.
     for (position, missed, list) in [(5_003, 'x', 'y'), (5_007, 'y', 'x')] {
         let skewed = [Operation::Read(missed, Vec::new()), Operation::Append(list, 1)];
         transactions[position].operations.extend(skewed);

@@ -1,9 +1,9 @@
-//! The checker of transactions, by the four released isolation levels: against histories written by
-//! hand, and against the definitions of the levels.
+//! Tests the transaction checker at the four released isolation levels, using example histories and a reference
+//! checker.
 //!
-//! The reference (`reference.rs`) tries all orders of starts and commits, and follows the
-//! definitions word by word, without dependencies or cycles. It can be verified by reading, and is
-//! too slow for more than five transactions.
+//! The reference checker (`reference.rs`) follows the definitions literally, trying all orders of starts and commits
+//! instead of building a dependency graph. It is simple enough to verify by inspection, but too slow for more than five
+//! transactions.
 
 mod by_hand;
 mod by_the_thousand;
@@ -20,7 +20,7 @@ use text::*;
 const LEVELS: [Level; 4] =
     [Level::Snapshot, Level::StrongSnapshot, Level::Serializable, Level::StrictSerializable];
 
-/// The verdict of the checker on some transactions.
+/// Runs the checker under test.
 fn judged(level: Level, transactions: &[Transaction]) -> Judgement {
     Isolation::new(level, reading).judge(&history(transactions))
 }

@@ -1,19 +1,18 @@
-//! The reference: every order of starts and commits, by definition.
+//! A brute-force reference checker that tries every order of starts and commits.
 //!
-//! *Snapshot isolation* (Berenson et al., SIGMOD 1995, §4.2): a transaction reads from a snapshot
-//! of all that had been committed when it started, and its own writes. It commits only if no other
-//! transaction that committed since it started wrote to an object that it writes: the first
-//! committer wins. The start of a transaction is not visible from outside; its snapshot may be
-//! older than the request of its client.
+//! *Snapshot isolation* (Berenson et al., SIGMOD 1995, §4.2): a transaction sees its own writes and a snapshot of
+//! everything committed before it started. It commits only if no concurrent transaction has committed a write to an
+//! object that it also writes (first committer wins). The start is not externally visible, so the snapshot may predate
+//! the client's request.
 //!
-//! *Strong snapshot isolation* (Daudjee & Salem, VLDB 2006) adds that a transaction requested after
-//! the answer to another one starts after that one committed.
+//! *Strong snapshot isolation* (Daudjee & Salem, VLDB 2006) also requires that a transaction's snapshot includes every
+//! transaction that returned before it was invoked.
 //!
-//! *Serializable* (Papadimitriou, JACM 1979) is the same with one transaction after another: each
-//! starts after the previous one has committed. *Strict serializability* adds the order in time.
+//! *Serializability* (Papadimitriou, JACM 1979) requires each transaction to start after the previous one has
+//! committed. *Strict serializability* adds real-time order.
 //!
-//! A refused or declined transaction never commits, and its reads are not judged. One of unknown
-//! outcome commits at some time after its invocation, or never.
+//! A refused or declined transaction never commits, and its reads are not checked. A transaction with an unknown
+//! outcome may commit at any time after its invocation, or never.
 
 use super::*;
 
@@ -34,7 +33,7 @@ struct World<'a> {
 #[derive(Clone, Copy, PartialEq)]
 enum Phase {
     Waiting,
-    /// Started after this number of others had committed.
+    /// Running. Holds the number of transactions that had committed when this one started.
     Started(usize),
     Committed,
 }

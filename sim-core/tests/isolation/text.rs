@@ -1,4 +1,4 @@
-//! Histories as text, and in the form that the checker reads.
+//! Parses histories from a compact notation, and converts them for the checker.
 
 use std::fmt;
 
@@ -17,26 +17,25 @@ pub(crate) enum Operation {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) enum End {
     Committed,
-    /// Refused, as its client knows.
+    /// The client was told that the transaction did not run.
     Refused,
     /// Aborted because of the values that it read.
     Declined,
     Unknown,
 }
 
-/// A transaction of a client of its own.
+/// A transaction. Each one is issued by a different client.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Transaction {
     pub(crate) operations: Vec<Operation>,
     pub(crate) end: End,
-    /// The times of its request and of its answer.
+    /// The invocation and return times.
     pub(crate) from: u64,
     pub(crate) to: u64,
 }
 
-/// Transactions between `|`, such as `r x [1 2], append x 3`. One that begins with `1..2` has that
-/// interval, and all others are at the same time. One that ends with `refused`, `declined` or
-/// `unknown` has that outcome.
+/// Parses `|`-separated transactions, such as `r x [1 2], append x 3`. A prefix such as `1..2` sets the interval; by
+/// default all transactions are concurrent. A suffix of `refused`, `declined` or `unknown` sets the outcome.
 pub(crate) fn parse(text: &str) -> Vec<Transaction> {
     text.split('|').map(transaction).collect()
 }
@@ -84,14 +83,13 @@ fn number(text: &str) -> u64 {
 /// A request. The results in its reads are ignored.
 pub(crate) type Asked = Vec<Operation>;
 
-/// An answer: the lists that were read, unless the transaction was declined.
+/// A reply: the lists that were read, or `None` if the transaction was declined.
 pub(crate) type Told = Option<Vec<Vec<u64>>>;
 
 pub(crate) fn history(transactions: &[Transaction]) -> History<Asked, Told> {
     let mut events = Vec::new();
     for (client, transaction) in (0..).map(ClientId).zip(transactions) {
-        // At one instant requests come before answers, so that transactions that touch are
-        // concurrent.
+        // Invocations sort before simultaneous returns, so intervals that touch count as concurrent.
         events.push((transaction.from, false, client));
         events.push((transaction.to, true, client));
     }
@@ -141,7 +139,7 @@ pub(crate) fn reading(_: RequestId, asked: &Asked, told: Option<&Told>) -> Optio
     })
 }
 
-/// In the format of [`parse`].
+/// Uses the notation that [`parse`] accepts.
 impl fmt::Display for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}..{}", self.from, self.to)?;

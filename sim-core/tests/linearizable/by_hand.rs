@@ -1,4 +1,4 @@
-//! Histories written by hand, good and bad.
+//! Small example histories, both valid and invalid.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Small random histories by the thousand, judged by both checkers.
+//! Compares the checker with the reference checker on thousands of small random histories.
 
 use super::*;
 
@@ -24,9 +24,9 @@ struct Shape {
     operations: u64,
     clients: u64,
     keys: u64,
-    /// Whether no two writes write the same value.
+    /// Whether every write uses a unique value.
     unique: bool,
-    /// One result in this many is invented; `None`: none is.
+    /// If set, one in this many results is fabricated.
     wrong_results: Option<u64>,
     /// One operation in this many is refused or has an unknown outcome.
     failures: u64,
@@ -39,7 +39,7 @@ enum ClientState {
     Waiting { asked: Ask, told: Option<Told> },
 }
 
-/// A history of clients that share one map, whose operations take effect at one instant each.
+/// Generates a history of concurrent clients using a shared map with atomic operations.
 fn random<M>(random: &mut Random, shape: Shape) -> History<Ask, Told>
 where
     M: Model<Operation = Ask, Result = Told>,
@@ -113,8 +113,8 @@ fn ask(random: &mut Random, shape: Shape, serial: u64) -> Ask {
     }
 }
 
-/// An invented result of an operation that has no effect: "done" for a write; for a read an older
-/// value, that of another key, or one that was never there.
+/// Fabricates a result without applying the operation. A write is acknowledged, and a read returns an arbitrary value
+/// that may be stale, belong to another key or never have been stored.
 fn make_up(random: &mut Random, asked: Ask, written: &[u64]) -> Told {
     match asked {
         Ask::Put(..) | Ask::Delete(_) => Told::Done,

@@ -1,8 +1,7 @@
-//! The linearizability checker against histories written by hand, and against the definition.
+//! Tests the linearizability checker, using example histories and a reference checker.
 //!
-//! The reference (`reference.rs`) tries all orders, and follows the definition word by word,
-//! without keys, caches or pruning. It can be verified by reading, and is too slow for more than
-//! ten operations.
+//! The reference checker (`reference.rs`) follows the definition literally, trying all orders without partitioning,
+//! caching or pruning. It is simple enough to verify by inspection, but too slow for more than ten operations.
 
 mod by_hand;
 mod by_the_thousand;

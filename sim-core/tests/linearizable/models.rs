@@ -55,7 +55,7 @@ impl Model for Registers {
     }
 }
 
-/// The same without the optional hints to the checker.
+/// Like `Registers`, but without the optional hints to the checker.
 pub(crate) struct Unhinted;
 
 impl Model for Unhinted {

@@ -1,13 +1,13 @@
-//! The reference: it tries every order, directly from the definition.
+//! A brute-force reference checker that tries every order.
 
 use super::*;
 
 pub(crate) struct Item<'a, M: Model> {
     asked: &'a M::Operation,
-    /// The result that it returned, if that is known.
+    /// The operation's result, if known.
     told: Option<&'a M::Result>,
     invoked: u64,
-    /// The latest moment at which it took effect, if it returned.
+    /// When the operation returned, which is the latest point at which it can have taken effect.
     returned: Option<u64>,
 }
 
@@ -19,8 +19,8 @@ impl<M: Model> Clone for Item<'_, M> {
 
 pub(crate) type Keys<M> = BTreeMap<<M as Model>::Key, <M as Model>::State>;
 
-/// Whether the model and the intervals allow some order of all operations that returned and any
-/// that did not. This is the definition.
+/// The definition of linearizability: whether all completed operations, plus any subset of the pending ones, can be
+/// ordered consistently with the model and with real time.
 pub(crate) fn orderable<M: Model>(rest: &mut Vec<Item<'_, M>>, states: &Keys<M>) -> bool {
     if rest.iter().all(|item| item.returned.is_none()) {
         return true;

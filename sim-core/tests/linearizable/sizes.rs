@@ -1,4 +1,4 @@
-//! Budgets and sizes.
+//! Tests for the search budget, and for histories with many unknown outcomes.
 
 use super::*;
 

@@ -1,9 +1,9 @@
-//! Histories as text.
+//! Parses histories from a compact notation.
 
 use super::*;
 
-/// One operation a line: `1..4 c2 cas x 1 2 yes`. The numbers order the moments, in milliseconds.
-/// Outcomes are `ok`, a value, `nil`, `yes`, `no`, `refused`, and `?`, which needs no end.
+/// Parses one operation per line, such as `1..4 c2 cas x 1 2 yes`. The interval is in milliseconds. The outcome is
+/// `ok`, a value, `nil`, `yes`, `no`, `refused` or `?` (unknown, for which the end time is optional).
 pub(crate) fn history(text: &str) -> History<Ask, Told> {
     let mut events = Vec::new();
     let lines = text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
@@ -79,7 +79,7 @@ pub(crate) fn good(text: &str) {
     assert_eq!(check::<Unhinted>(&history), Verdict::Linearizable);
 }
 
-/// `expected` are the operations of the window.
+/// Asserts that a history is not linearizable. `expected` lists the IDs of the conflicting operations.
 pub(crate) fn bad(text: &str, expected: &str) -> Counterexample {
     let history = history(text);
     assert!(!linearizable::<Registers>(&history), "the reference disagrees with the test");

@@ -1,4 +1,4 @@
-//! All anomalies of a history, and not only the first that proves a violation.
+//! Lists all anomalies in a history, rather than stopping at the first.
 
 use super::choices::Choices;
 use super::effort::Effort;
@@ -6,8 +6,9 @@ use super::reads::Versions;
 use super::{Finding, Keeps, Level, Transactions, Verdict, cycle, dependencies, inference, proof};
 
 impl Transactions {
-    /// All anomalies that the promise rules out: each wrong read, and of each kind of cycle a short one wherever transactions
-    /// depend on each other in circles. The budget and `goes_on` are those of [`judge_while`](Self::judge_while).
+    /// Returns all anomalies that the model forbids: every invalid read, and one short cycle of each kind from each
+    /// strongly connected component of the dependency graph. See [`judge_while`](Self::judge_while) for `budget` and
+    /// `goes_on`.
     ///
     /// ```
     /// use sim_core::check::consistency::{Access, Fate, Keeps, Level, Transactions};
@@ -51,7 +52,8 @@ impl Transactions {
         found
     }
 
-    /// The shortest cycle of the known dependencies, whatever their kinds, if the promise rules out all of them.
+    /// Returns the shortest dependency cycle of any kind. Returns `None` below snapshot isolation, where some cycles
+    /// are allowed.
     pub(super) fn shortest_cycle(
         &self,
         level: Level,
@@ -66,7 +68,8 @@ impl Transactions {
         Some(proof::reduced(self, &versions, found, Effort::new(budget, &|| true), (level, keeps)))
     }
 
-    /// The cycles of the dependencies that are known or follow, or else what the search for an order finds.
+    /// Returns the cycles among the known and inferred dependencies. If there are none, falls back on searching for an
+    /// order.
     fn cycles(
         &self,
         versions: &Versions,

@@ -1,18 +1,18 @@
-//! Reads of a value that several transactions wrote, or that was there at first and was written as well.
+//! Resolves ambiguous reads, whose value was written more than once or is also the initial value.
 //!
-//! Such a read may have seen any of them. A history is as promised if it is with one choice for each of these reads. The
-//! likeliest comes first: what was written last when the read returned.
+//! Such a read may have observed any of those writes. The history is valid if it is valid under some assignment of
+//! writers to reads. The most likely writer is tried first: the last one to be invoked before the read returned.
 
 use super::Transaction;
 use super::reads::Sources;
 
-/// A choice for each such read.
+/// The currently assumed writer for each ambiguous read.
 pub(super) struct Choices(Vec<Choice>);
 
 struct Choice {
-    /// The place of the read among all.
+    /// The index of the read.
     read: usize,
-    /// The writers that it may have seen; `None` for what was there at first.
+    /// The candidate writers. `None` stands for the initial value.
     sources: Vec<Option<u32>>,
     chosen: usize,
 }
@@ -22,7 +22,7 @@ impl Choices {
         let mut choices = Vec::new();
         for (place, read) in sources.reads() {
             let is_initial = sources.may_be_initial(read);
-            // As a rule a value has one writer, and was not there before.
+            // In the common case, the value has a single source.
             if sources.is_written_once(place) && !is_initial || !sources.is_written(place) {
                 continue;
             }
@@ -47,12 +47,12 @@ impl Choices {
         self.0.is_empty()
     }
 
-    /// The reads by their places, each with the writer chosen.
+    /// Yields the index of each ambiguous read and its assumed writer.
     pub(super) fn iter(&self) -> impl Iterator<Item = (usize, Option<u32>)> {
         self.0.iter().map(|choice| (choice.read, choice.sources[choice.chosen]))
     }
 
-    /// Goes on to the next combination; `false` if all have been tried.
+    /// Moves to the next combination. Returns `false` if all have been tried.
     pub(super) fn advance(&mut self) -> bool {
         for choice in &mut self.0 {
             choice.chosen += 1;

@@ -1,7 +1,6 @@
-//! An anomaly of a run as text: its transactions in a table, and the reasons in sentences.
+//! Formats an anomaly as a table of transactions followed by an explanation.
 //!
-//! The runner reads the name of the anomaly from these sentences, also in failures that earlier
-//! releases kept.
+//! The runner parses these sentences to name the anomaly, including in failures saved by earlier releases.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -47,8 +46,8 @@ impl<'a> Counterexample<'a> {
         format!("{text}because\n  {}\n", because.join("\n  "))
     }
 
-    /// A transaction of the cycle that read its own later append, with the list. The cycle leads
-    /// through the appends behind that one, and the read alone is the plainer proof.
+    /// Finds a transaction in the cycle that read its own later append, and returns it with the list. That read alone
+    /// is a simpler proof than the cycle that it causes.
     fn future_read(&self) -> Option<(u32, &'a Value)> {
         self.found.cycle.iter().find_map(|&Dependency { from, .. }| {
             Some((from, self.appends(from).find(|(list, _)| self.sees(from, from, list))?.0))
@@ -110,8 +109,8 @@ impl<'a> Counterexample<'a> {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
             }
-            // If no read shows the order of two appends, the first appender read the list without the second
-            // append. Of two transactions, that says it all.
+            // With no other witness, the order is known because the first appender's own read lacks the second append.
+            // For a cycle of two transactions, the next arm says this more directly.
             (Kind::Overwrote, None) if self.found.cycle.len() > 2 => {
                 format!("{from} appended to {list} before {to} did, as its own read shows")
             }
@@ -125,8 +124,8 @@ impl<'a> Counterexample<'a> {
         }
     }
 
-    /// The reasons of transactions that allow no order although their dependencies have no cycle:
-    /// those dependencies, and the lists to which several of them appended.
+    /// Explains why there is no valid order even though the dependencies are acyclic, by listing the dependencies and
+    /// the write-write conflicts.
     fn conflict(&self) -> Vec<String> {
         let among = &self.found.among;
         let mut reasons = Vec::new();
@@ -147,7 +146,7 @@ impl<'a> Counterexample<'a> {
         reasons
     }
 
-    /// The closest dependency of a transaction on an earlier one, as a sentence.
+    /// Describes the most direct dependency of `later` on `earlier`, if there is one.
     fn dependency(&self, earlier: u32, later: u32) -> Option<String> {
         let (one, other) = (self.record(earlier), self.record(later));
         let is_kept = self.keeps == Keeps::Time
@@ -168,7 +167,7 @@ impl<'a> Counterexample<'a> {
         &self.records[place as usize]
     }
 
-    /// The lists and values that a transaction appends.
+    /// Yields a transaction's appends as (list, value) pairs.
     fn appends(&self, place: u32) -> impl Iterator<Item = (&'a Value, &'a Value)> + use<'a> {
         self.record(place).accesses.iter().flatten().filter_map(|access| match access {
             Access::Append { object, value } => Some((object, value)),
@@ -176,8 +175,8 @@ impl<'a> Counterexample<'a> {
         })
     }
 
-    /// Whether the committed state that a transaction read of a list lacks an append of the writer;
-    /// `None` if it did not read the list.
+    /// Whether `reader`'s view of the list, excluding its own appends, lacks an append by `writer`. Returns `None` if
+    /// it did not read the list.
     fn misses(&self, reader: u32, writer: u32, list: &Value) -> Option<bool> {
         let reader = Some(self.record(reader)).filter(|it| it.fate == Fate::Committed)?;
         let mut own = 0;

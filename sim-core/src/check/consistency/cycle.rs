@@ -1,4 +1,4 @@
-//! A short cycle of dependencies, and its name.
+//! Finds short cycles in the dependency graph and classifies them.
 
 use std::fmt;
 
@@ -6,9 +6,9 @@ use super::graph::{Dependency, Edge, Edges, Graph, Kind, NONE, Point};
 use super::reads::Versions;
 use super::{Finding, witnesses};
 
-/// An anomaly of a history, from a wrong read of one transaction to a cycle of many.
+/// An anomaly in a history: either an invalid read or a dependency cycle.
 ///
-/// The names are those of Berenson et al. (1995), Adya (1999) and Kingsbury & Alvaro (2020).
+/// The names follow Berenson et al. (1995), Adya (1999) and Kingsbury & Alvaro (2020).
 ///
 /// ```
 /// use sim_core::check::consistency::{Access, Anomaly, Fate, Level, Transactions, Verdict};
@@ -27,39 +27,39 @@ use super::{Finding, witnesses};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Anomaly {
-    /// A transaction does not read what it has written.
+    /// A transaction does not see its own earlier write.
     Internal,
-    /// A transaction reads an object twice, and finds another value.
+    /// A transaction reads an object twice and gets different values.
     NonRepeatableRead,
-    /// A transaction reads what no transaction wrote.
+    /// A transaction reads a value that was never written.
     GarbageRead,
-    /// A transaction reads what it writes later.
+    /// A transaction reads its own later write.
     FutureRead,
-    /// A transaction reads what was undone (G1a).
+    /// A transaction reads a write from an aborted transaction (G1a).
     AbortedRead,
-    /// A transaction reads what its writer overwrote itself (G1b).
+    /// A transaction reads a value that its writer later overwrote in the same transaction (G1b).
     IntermediateRead,
-    /// A transaction reads what another one appended, but not once, in one piece and in its order.
+    /// A transaction sees another transaction's appends duplicated, interleaved or reordered.
     TornAppends,
     /// Two transactions read a list in different orders.
     IncompatibleOrder,
-    /// Transactions overwrite each other in a circle (G0).
+    /// A cycle of write-write dependencies (G0).
     DirtyWrite,
-    /// Information flows in a circle (G1c).
+    /// A cycle of write-read and write-write dependencies (G1c).
     CircularInformationFlow,
-    /// A transaction misses what had happened before it.
+    /// A transaction misses a write that completed before it started.
     StaleRead,
     /// Two transactions change the same version of an object, so that one change is lost.
     LostUpdate,
-    /// A transaction sees one part of another one, or of what led to that, and misses another part (G-single).
+    /// A transaction sees only part of another transaction, or of its causal past (G-single).
     ReadSkew,
-    /// Two transactions each miss what the other one writes, to different objects.
+    /// Two transactions write to different objects, and each misses the other's write.
     WriteSkew,
     /// Two transactions see two others in different orders.
     LongFork,
-    /// A cycle in which several transactions miss others, never two in a row (G-nonadjacent).
+    /// A cycle with several anti-dependencies, no two of them adjacent (G-nonadjacent).
     NonAdjacentMisses,
-    /// A cycle in which several transactions miss others (G2-item).
+    /// A cycle with several anti-dependencies (G2-item).
     AntiDependencyCycle,
     /// Transactions see the writes to an object in different orders.
     ConflictingOrders,
@@ -68,7 +68,7 @@ pub enum Anomaly {
 }
 
 impl Anomaly {
-    /// Its short name, where the literature has one.
+    /// Returns the anomaly's code in the literature, such as `G1a`, if it has one.
     #[must_use]
     pub const fn code(self) -> Option<&'static str> {
         Some(match self {
@@ -114,12 +114,12 @@ impl Finding {
         Self { anomaly, cycle: Vec::new(), among: among.to_vec(), object: Some(object), value }
     }
 
-    /// Transactions that fit in no order, although their dependencies have no cycle.
+    /// Reports transactions that have no valid order, although their dependencies are acyclic.
     pub(super) const fn of_no_order(among: Vec<u32>) -> Self {
         Self { anomaly: Anomaly::NoOrder, cycle: Vec::new(), among, object: None, value: None }
     }
 
-    /// A cycle, with the transactions in it and those that tell the order of its writes.
+    /// Reports a cycle, including the transactions whose reads establish the order of its writes.
     fn of_cycle(mut cycle: Vec<Dependency>) -> Self {
         let first = (0..cycle.len()).min_by_key(|&place| cycle[place].from).unwrap_or(0);
         cycle.rotate_left(first);
@@ -132,8 +132,8 @@ impl Finding {
     }
 }
 
-/// Pairs of transactions that read one version of a register, and both overwrote it. Each of them missed the write of the
-/// other one, in whichever order they came.
+/// Finds pairs of transactions that read the same version of a register and then both wrote to it. Whichever came
+/// first, each missed the other's write.
 pub(super) fn lost_updates(versions: &Versions) -> impl Iterator<Item = Finding> {
     versions.objects.iter().filter(|object| !object.is_list).flat_map(|object| {
         let has_written = |reader: u32| object.writers.binary_search(&reader).is_ok();
@@ -158,20 +158,20 @@ pub(super) fn lost_updates(versions: &Versions) -> impl Iterator<Item = Finding>
     })
 }
 
-/// The gravest of the shortest cycles, with all transactions that tell of it. There is one.
+/// Returns a shortest cycle of the most severe kind, with its witnesses. The graph must have a cycle.
 pub(super) fn find(edges: &Edges, versions: &Versions) -> Finding {
     let (found, cycle) = gravest(edges, versions);
     Finding { among: witnesses::of(edges, versions, &cycle), ..found }
 }
 
-/// The same for the shortest cycle, however grave it is; `None` if there is none.
+/// Returns a shortest cycle of any kind, with its witnesses, or `None` if the graph is acyclic.
 pub(super) fn of_any_kind(edges: &Edges, versions: &Versions) -> Option<Finding> {
     let cycle = shortest(edges, &edges.graph(|_| true))?;
     let found = Finding::of_cycle(dependencies(edges, versions, &cycle));
     Some(Finding { among: witnesses::of(edges, versions, &cycle), ..found })
 }
 
-/// The gravest of the shortest cycles with its edges.
+/// Returns a shortest cycle of the most severe kind, and the indexes of its edges.
 pub(super) fn gravest(edges: &Edges, versions: &Versions) -> (Finding, Vec<u32>) {
     let mut cycles =
         KINDS.iter().filter_map(|counts| shortest(edges, &edges.graph(|edge| counts(edge.kind))));
@@ -179,7 +179,7 @@ pub(super) fn gravest(edges: &Edges, versions: &Versions) -> (Finding, Vec<u32>)
     (Finding::of_cycle(dependencies(edges, versions, &cycle)), cycle)
 }
 
-/// Of each kind a short cycle for each set of transactions that all depend on each other.
+/// Returns one short cycle of each kind from each strongly connected component.
 pub(super) fn all(edges: &Edges, versions: &Versions) -> Vec<Finding> {
     let mut found: Vec<Finding> = Vec::new();
     for counts in KINDS {
@@ -205,11 +205,11 @@ pub(super) fn all(edges: &Edges, versions: &Versions) -> Vec<Finding> {
     found
 }
 
-/// How many cycles of a kind are told at most.
+/// The maximum number of cycles to report for each kind.
 pub(super) const MOST: usize = 100;
 
-/// Which edges make a cycle, the gravest first: those of overwrites alone, of the flow of information, of all that lies in
-/// the past, and all.
+/// The edge filter for each kind of cycle, most severe first: write-write only, then also write-read, then everything
+/// except anti-dependencies, then all edges.
 const KINDS: [fn(Option<Kind>) -> bool; 4] = [
     |kind| matches!(kind, None | Some(Kind::Overwrote)),
     |kind| matches!(kind, None | Some(Kind::Overwrote | Kind::Read)),
@@ -217,7 +217,7 @@ const KINDS: [fn(Option<Kind>) -> bool; 4] = [
     |_| true,
 ];
 
-/// Which points can be reached from a point.
+/// Marks the vertices that are reachable from `begin`.
 fn reached(all: &Edges, graph: &Graph, begin: Point) -> Vec<bool> {
     let mut reached = vec![false; all.count as usize];
     let mut open = vec![begin];
@@ -229,7 +229,7 @@ fn reached(all: &Edges, graph: &Graph, begin: Point) -> Vec<bool> {
     reached
 }
 
-/// The edges of the shortest cycle that a bounded search finds; `None` if there is no cycle.
+/// Returns the edges of the shortest cycle that a bounded search finds, or `None` if the graph is acyclic.
 fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     let mut is_open = vec![true; all.count as usize];
     for point in graph.order(all) {
@@ -241,7 +241,7 @@ fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     }
     let mut best: Option<Vec<u32>> = None;
     let mut steps = 0;
-    // By which edge each point was reached, in which walk, and how far it is.
+    // For each vertex: the last search that reached it, the edge that it used, and the distance.
     let mut came = vec![(0, NONE, 0_u32); all.count as usize];
     let mut queue: Vec<Point> = Vec::new();
     for (walk, &begin) in (1_u32..).zip(&open) {
@@ -288,13 +288,13 @@ fn way_back(all: &Edges, came: &[(u32, u32, u32)], begin: Point) -> Vec<u32> {
     }
 }
 
-/// How many edges are looked at for a shorter cycle: some tenths of a second.
+/// The number of edges to visit while looking for a shorter cycle. This takes a fraction of a second.
 const EFFORT: u64 = 20_000_000;
 
-/// The same from transaction to transaction, without relays.
+/// Converts a cycle of edges into dependencies between transactions, skipping relay vertices.
 fn dependencies(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<Dependency> {
     let edges: Vec<Edge> = cycle.iter().map(|&edge| all.edges[edge as usize]).collect();
-    // It begins at a transaction.
+    // Start at a transaction rather than a relay vertex.
     let first = edges.iter().position(|edge| all.transaction(edge.from).is_some()).unwrap_or(0);
     let mut found: Vec<Dependency> = Vec::new();
     for edge in edges[first..].iter().chain(&edges[..first]) {
@@ -310,7 +310,7 @@ fn dependencies(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<Dependen
     found
 }
 
-/// The anomaly of a cycle, by the kinds of its dependencies.
+/// Classifies a cycle by the kinds of its dependencies.
 fn name(cycle: &[Dependency]) -> Anomaly {
     let is_miss = |dependency: &Dependency| dependency.kind == Kind::Missed;
     let misses = cycle.iter().filter(|dependency| is_miss(dependency)).count();

@@ -1,10 +1,10 @@
-//! The dependencies that reads, sessions and time tell directly.
+//! Builds the dependencies that follow directly from reads, session order and real-time order.
 
 use super::graph::{Edges, Kind, NONE, Points};
 use super::reads::{Object, Versions};
 use super::{Fate, Keeps, Level, Transaction};
 
-/// All that is known before anything is inferred from the promise.
+/// Builds the graph of directly observed dependencies, before any inference.
 pub(super) fn known(
     transactions: &[Transaction],
     versions: &Versions,
@@ -47,7 +47,7 @@ pub(super) fn known(
     edges
 }
 
-/// The order of writes that the reads of a list show, and which writes each read missed, if that matters.
+/// Adds the write order that a list's reads reveal and, if `with_misses` is set, the anti-dependencies.
 fn add_list(edges: &mut Edges, place: u32, object: &Object, with_misses: bool) {
     let points = edges.points;
     let Object { writers, ordered, is_list, reads, .. } = object;
@@ -73,7 +73,8 @@ fn add_list(edges: &mut Edges, place: u32, object: &Object, with_misses: bool) {
         let found = places.binary_search_by_key(&writer, |(other, _)| *other).ok()?;
         chain.get(places[found].1 as usize + 1)
     };
-    // A transaction that read all of this and wrote as well did so next: it would have missed any write between.
+    // A transaction that read the latest observed version and also appended must be the next writer, since it would
+    // have missed any write in between.
     let reads_last = |writer: &Option<u32>| *writer == chain.last().copied();
     let mut changes = reads
         .iter()
@@ -110,7 +111,8 @@ fn add_list(edges: &mut Edges, place: u32, object: &Object, with_misses: bool) {
     }
 }
 
-/// Each transaction comes after the last one of its session that returned. One of unknown outcome may take effect later.
+/// Orders each transaction after the last committed transaction in its session. Those with an unknown outcome are
+/// skipped, because they may take effect later.
 pub(super) fn add_sessions(edges: &mut Edges, transactions: &[Transaction], versions: &Versions) {
     let points = edges.points;
     for (before, transaction) in in_sessions(transactions, versions) {
@@ -120,7 +122,7 @@ pub(super) fn add_sessions(edges: &mut Edges, transactions: &[Transaction], vers
     }
 }
 
-/// The transactions that took effect, each with the last one before it in its session that had returned.
+/// Returns (previous committed transaction in the session, transaction) for each transaction that took effect.
 pub(super) fn in_sessions(
     transactions: &[Transaction],
     versions: &Versions,
@@ -140,13 +142,13 @@ pub(super) fn in_sessions(
     pairs
 }
 
-/// Each transaction comes after all that had returned when it was invoked.
+/// Orders each transaction after all transactions that returned before it was invoked.
 fn add_time(edges: &mut Edges, transactions: &[Transaction], versions: &Versions) {
     let points = edges.points;
     let mut moments = Vec::with_capacity(2 * transactions.len());
     for (place, transaction) in (0..).zip(transactions) {
         if versions.happened[place as usize] {
-            // Events at the same moment have no order: then invocations come first.
+            // Invocations sort before simultaneous returns, so that such transactions count as concurrent.
             moments.push((transaction.invoked, false, place));
             if transaction.fate == Fate::Committed {
                 moments.push((transaction.returned, true, place));
@@ -164,7 +166,7 @@ fn add_time(edges: &mut Edges, transactions: &[Transaction], versions: &Versions
             }
             continue;
         }
-        // Returns without an invocation between them share a relay.
+        // Consecutive returns with no invocation in between share a relay vertex.
         let relay = match latest {
             Some(relay) if !is_used => relay,
             before => {

@@ -1,10 +1,10 @@
-//! How long the search for an order may take.
+//! Limits the work that the search for a valid order may do.
 
-/// A number of steps of some nanoseconds each, and a caller who may end the search before.
+/// A budget of steps, each taking a few nanoseconds, and a callback that can cancel the search early.
 #[derive(Clone, Copy)]
 pub(super) struct Effort<'a> {
     left: u64,
-    /// Steps since the caller was asked last.
+    /// The number of steps since `goes_on` was last called.
     since: u64,
     goes_on: &'a dyn Fn() -> bool,
 }
@@ -14,17 +14,17 @@ impl<'a> Effort<'a> {
         Self { left: steps, since: 0, goes_on }
     }
 
-    /// The same for a part of the search.
+    /// Returns a copy that is limited to `steps`.
     pub(super) fn at_most(self, steps: u64) -> Self {
         Self { left: self.left.min(steps), ..self }
     }
 
-    /// The same for work that grows only with the history: the steps do not bound it.
+    /// Returns a copy without a step limit, for polynomial-time work. The caller can still cancel it.
     pub(super) fn unbounded(self) -> Self {
         Self { left: u64::MAX, ..self }
     }
 
-    /// Takes steps; `None` if there are not so many left.
+    /// Deducts `steps`. Returns `None` if the budget is exhausted or the search was cancelled.
     pub(super) fn spend(&mut self, steps: u64) -> Option<()> {
         self.left = self.left.checked_sub(steps)?;
         self.since += steps;
@@ -36,5 +36,5 @@ impl<'a> Effort<'a> {
     }
 }
 
-/// After how many steps the caller is asked again: some milliseconds.
+/// The number of steps between checks for cancellation, which amounts to a few milliseconds.
 const ASKED: u64 = 1 << 18;

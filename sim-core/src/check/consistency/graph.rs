@@ -1,8 +1,7 @@
-//! Dependencies between transactions, as a graph of points.
+//! The dependency graph of a history.
 //!
-//! A transaction is one point, at which it reads and writes; or two where it reads a snapshot: it starts, and then it
-//! commits. Besides there are *relays*, which stand for many edges at once: from each point that leads to a relay, to each
-//! point that the relay leads to.
+//! Each transaction is one vertex, or two (start and commit) under snapshot isolation. There are also *relay* vertices,
+//! which keep the graph small: a relay stands for an edge from each of its predecessors to each of its successors.
 
 use super::table::Table;
 
@@ -24,15 +23,15 @@ use super::table::Table;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
 pub enum Kind {
-    /// It wrote to the object after the other one (ww).
+    /// The later transaction wrote to the object after the earlier one did (ww).
     Overwrote,
-    /// It read what the other one wrote (wr).
+    /// The later transaction read the earlier one's write (wr).
     Read,
-    /// It wrote to the object after the other one had read it (rw).
+    /// The later transaction overwrote the version that the earlier one read (rw).
     Missed,
-    /// It came after the other one in one session.
+    /// The later transaction follows the earlier one in the same session.
     Session,
-    /// It was invoked after the other one had returned.
+    /// The later transaction was invoked after the earlier one returned.
     Time,
 }
 
@@ -57,34 +56,34 @@ pub enum Kind {
 pub struct Dependency {
     /// The earlier transaction.
     pub from: u32,
-    /// The later one.
+    /// The later transaction.
     pub to: u32,
-    /// How it depends on it.
+    /// The kind of dependency.
     pub kind: Kind,
-    /// The object that says so.
+    /// The object that causes the dependency, if any.
     pub object: Option<u32>,
-    /// If no read tells the order of two writes directly: the transaction that read the later one, and comes after the
-    /// earlier one.
+    /// For an inferred write order, the transaction that justifies it by reading `to`'s write while being ordered after
+    /// `from`.
     pub since: Option<u32>,
 }
 
-/// A start, a commit or both; or a relay.
+/// The index of a vertex, which is a whole transaction, its start, its commit or a relay.
 pub(super) type Point = u32;
 
-/// The points of transactions.
+/// Maps between transactions and their vertices.
 #[derive(Clone, Copy)]
 pub(super) struct Points {
-    /// Whether a transaction has two.
+    /// Whether each transaction has separate start and commit vertices.
     pub(super) are_two: bool,
 }
 
 impl Points {
-    /// Where a transaction reads.
+    /// Returns the vertex at which a transaction reads.
     pub(super) const fn start(self, transaction: u32) -> Point {
         if self.are_two { 2 * transaction } else { transaction }
     }
 
-    /// Where it writes.
+    /// Returns the vertex at which a transaction writes.
     pub(super) const fn commit(self, transaction: u32) -> Point {
         if self.are_two { 2 * transaction + 1 } else { transaction }
     }
@@ -94,27 +93,27 @@ impl Points {
     }
 }
 
-/// That a point is earlier than another one.
+/// A constraint that `from` is ordered before `to`.
 #[derive(Clone, Copy)]
 pub(super) struct Edge {
     pub(super) from: Point,
     pub(super) to: Point,
-    /// `None` between the points of one transaction.
+    /// `None` for the edge from a transaction's start to its commit.
     pub(super) kind: Option<Kind>,
-    /// The place of the object, if one says so.
+    /// The index of the object that causes the dependency, or `NONE`.
     pub(super) object: u32,
-    /// The transaction because of which the order of two writes is known, if no read tells it.
+    /// The transaction whose read justifies an inferred write order, or `NONE`.
     pub(super) since: u32,
 }
 
-/// No object, or no transaction.
+/// The sentinel for a missing object or transaction.
 pub(super) const NONE: u32 = u32::MAX;
 
-/// All edges.
+/// The dependency graph as a list of edges.
 pub(super) struct Edges {
     pub(super) points: Points,
     pub(super) transactions: u32,
-    /// How many points there are, with relays.
+    /// The number of vertices, including relays.
     pub(super) count: u32,
     pub(super) edges: Vec<Edge>,
 }
@@ -125,7 +124,7 @@ impl Edges {
         self.count - 1
     }
 
-    /// The transaction of a point, unless it is a relay.
+    /// Returns the transaction that a vertex belongs to, or `None` for a relay.
     pub(super) fn transaction(&self, point: Point) -> Option<u32> {
         Some(self.points.transaction(point)).filter(|&transaction| transaction < self.transactions)
     }
@@ -134,17 +133,16 @@ impl Edges {
         self.edges.push(Edge { from, to, kind: Some(kind), object, since: NONE });
     }
 
-    /// Whether no order agrees with all of them.
     pub(super) fn has_cycle(&self) -> bool {
         self.graph(|_| true).order(self).len() < self.count as usize
     }
 
-    /// The edges that a question is about, by the points at which they begin.
+    /// Builds adjacency lists from the edges that satisfy `counts`.
     pub(super) fn graph(&self, counts: impl Fn(&Edge) -> bool + Copy) -> Graph {
         self.sorted(counts, |edge| (edge.from, edge.to))
     }
 
-    /// The same by the points at which they end.
+    /// Like [`graph`](Self::graph), but with the edges reversed.
     pub(super) fn graph_back(&self, counts: impl Fn(&Edge) -> bool + Copy) -> Graph {
         self.sorted(counts, |edge| (edge.to, edge.from))
     }
@@ -163,7 +161,7 @@ impl Edges {
     }
 }
 
-/// The edges of each point: their places, and the points at their other ends.
+/// Adjacency lists of (edge index, neighbour) pairs.
 pub(super) struct Graph(Table<(u32, Point)>);
 
 impl Graph {
@@ -171,7 +169,7 @@ impl Graph {
         self.0.of(point)
     }
 
-    /// The points in an order that agrees with all edges. If there is none, those that come before every cycle.
+    /// Sorts the vertices topologically. Vertices that are on a cycle, or reachable from one, are left out.
     pub(super) fn order(&self, all: &Edges) -> Vec<Point> {
         let mut missing = vec![0_u32; all.count as usize];
         for point in 0..all.count {

@@ -1,12 +1,13 @@
-//! The order of writes that no read tells directly, but that the promise implies.
+//! Infers write orders that no read reveals directly, but that the consistency model implies.
 //!
-//! Let a transaction `t` read an object from the writer `w`, and let `u` be another writer of it. If `u` came before `t` in a
-//! way that the promise makes visible, then `u` came before `w`: else `t` would have read what `u` wrote. Biswas & Enea
-//! (OOPSLA 2019) state the promises like this, and below serializability the visible past does not depend on the order that
-//! is looked for: then a history is as promised if and only if all of this has no cycle.
+//! Suppose transaction `t` reads an object from writer `w`, and `u` also writes that object. If the model makes `u`
+//! visible to `t`, then `u` must precede `w`, or else `t` would have read `u`'s write. Biswas & Enea (OOPSLA 2019)
+//! define the models in this way. For the weaker models, visibility does not depend on the order being searched for, so
+//! a history is valid if and only if these edges are acyclic.
 //!
-//! Snapshots and serializability make visible all that comes before. So each order that is found can imply others, and
-//! `u` after `w` implies that `t` missed `u`. That is repeated until nothing new follows.
+//! Under snapshot isolation and serializability, all earlier transactions are visible. Each new edge can therefore
+//! imply others, and if `u` follows `w`, then `t` has an anti-dependency on `u`. Inference is repeated until it reaches
+//! a fixed point.
 
 use super::effort::Effort;
 use super::graph::{Edge, Edges, Kind, NONE, Point};
@@ -15,8 +16,8 @@ use super::reads::{Object, Versions};
 use super::table::Table;
 use super::{Fate, Level, Transaction};
 
-/// Adds what a promise below snapshots implies. Tells with the edges whether they are all that does; an error if there is a
-/// cycle.
+/// Adds the edges implied by a model weaker than snapshot isolation. Returns the edges and whether inference was
+/// complete, or `Err` if they contain a cycle.
 pub(super) fn infer(
     transactions: &[Transaction],
     versions: &Versions,
@@ -25,7 +26,7 @@ pub(super) fn infer(
     effort: Effort<'_>,
 ) -> Result<(Edges, bool), Edges> {
     match level {
-        // Writes may take effect in another order than that of a session, but nothing is read before it is written.
+        // Writes may take effect out of session order, but nothing can be read before it is written.
         Level::ReadCommitted => {
             let is_late = |edge: &Edge| edge.kind != Some(Kind::Overwrote);
             if edges.graph(is_late).order(&edges).len() < edges.count as usize {
@@ -62,7 +63,7 @@ pub(super) fn infer(
     Ok((edges, true))
 }
 
-/// Whether the reads of lists tell everything that matters.
+/// Whether list reads already determine every relevant write order, so that no search is needed.
 pub(super) fn is_told(versions: &Versions, level: Level) -> bool {
     versions.objects.iter().all(|object: &Object| {
         let unread = object.writers.len() - object.ordered;
@@ -70,8 +71,8 @@ pub(super) fn is_told(versions: &Versions, level: Level) -> bool {
     })
 }
 
-/// The edges that the order so far implies under snapshot isolation or serializability. `None` if it takes too much
-/// memory to tell.
+/// Returns the new edges that the graph implies under snapshot isolation or serializability, or `None` if computing
+/// them would need too much memory.
 pub(super) fn follows(versions: &Versions, edges: &Edges, effort: Effort<'_>) -> Option<Vec<Edge>> {
     let graph = edges.graph(|_| true);
     let order = graph.order(edges);
@@ -79,15 +80,15 @@ pub(super) fn follows(versions: &Versions, edges: &Edges, effort: Effort<'_>) ->
     Some(implied(versions, edges, &reach, true))
 }
 
-/// The edges that each read implies, given which writers come before it.
+/// Returns the edges implied by each read, given which writers precede it.
 fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool) -> Vec<Edge> {
     let points = edges.points;
     let mut found = Vec::new();
-    // The writers of an object, chain by chain, and where each chain ends.
+    // The current object's writers, sorted by chain, and the end index of each chain.
     let mut writers: Vec<(u32, u32, u32)> = Vec::new();
     let mut ends: Vec<usize> = Vec::new();
     for (place, object) in (0..).zip(&versions.objects) {
-        // Reads show the order of all appends to this list. Only an append that no read shows can be anywhere.
+        // Reads reveal the order of all appends to this list, so there is nothing to infer.
         if object.is_list && object.writers.len() == object.ordered && with_misses {
             continue;
         }
@@ -116,7 +117,7 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
             let mut begins = 0;
             for &end in &ends {
                 let chain = &writers[std::mem::replace(&mut begins, end)..end];
-                // The last writer of the chain that comes before the read.
+                // Find the last writer in the chain that precedes the read.
                 let number = chain[0].0 as usize;
                 let before = seen_by_reader[number];
                 let mut seen = chain.partition_point(|&(_, place, _)| place < before);
@@ -126,9 +127,9 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
                 if let Some(&(_, place, seen)) = seen.checked_sub(1).map(|last| &chain[last]) {
                     match source {
                         Some(source) if source == seen => {}
-                        // As a rule it is known that the source came later.
+                        // Usually the source is already known to follow this writer.
                         _ if seen_by_source.is_some_and(|before| before[number] > place) => {}
-                        // It missed a write that it should have seen.
+                        // The reader missed a write that it should have seen.
                         Some(source)
                             if reach.is_before(points.commit(source), points.commit(seen)) =>
                         {
@@ -146,7 +147,7 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
                 if !with_misses {
                     continue;
                 }
-                // The first writer of the chain that comes after what was read.
+                // Find the first writer in the chain that follows the version that was read.
                 let is_later = |writer: u32| {
                     source.is_none_or(|source| {
                         reach.is_before(points.commit(source), points.commit(writer))
@@ -166,10 +167,11 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
     found
 }
 
-/// The edges that reads imply if a transaction sees only those that it reads from, and those before it in its session.
+/// Returns the edges implied by read atomic, where a transaction sees only those it reads from and its predecessors in
+/// the session.
 fn seen_directly(transactions: &[Transaction], versions: &Versions, edges: &Edges) -> Vec<Edge> {
     let objects = || (0..).zip(&versions.objects);
-    // The reads of each transaction, with the writers of their values, and its writes. Both are in the order of the objects.
+    // Index the reads (with their writers) and the writes by transaction. Both are sorted by object.
     let reads = objects().flat_map(|(place, object)| {
         object.reads.iter().map(move |&(reader, source)| (reader, (place, source)))
     });
@@ -204,7 +206,7 @@ fn seen_directly(transactions: &[Transaction], versions: &Versions, edges: &Edge
             }
         }
     }
-    // The last writer of each object in the session whose turn it is, and which session that was.
+    // For each object, the most recently visited (session, writer).
     let mut last = vec![(NONE, NONE); versions.objects.len()];
     let count = transactions.iter().map(|transaction| transaction.session as usize + 1).max();
     let happened = (0..).zip(transactions).filter(|(place, _)| versions.happened[*place as usize]);

@@ -1,4 +1,4 @@
-//! The history of a run as [`Transactions`]: lists and their values get numbers.
+//! Converts a run's history into [`Transactions`] by interning its lists and values.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,17 +10,16 @@ use crate::check::{Judge, Judgement};
 use crate::observe::history::{self, History, Operation, Outcome, Reading, Value};
 use crate::values::id::RequestId;
 
-/// Returns an operation in a neutral form, as
-/// [`Operations::reading`](crate::subject::Operations::reading) does.
+/// Converts an operation to a protocol-independent form, like
+/// [`Operations::reading`](crate::subject::Operations::reading).
 pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 
-/// Judges the runs of a protocol whose transactions read lists and append to them.
+/// Checks histories whose transactions read lists and append to them.
 ///
-/// A read of a list shows the order of the appends to it, and so which transactions the reader saw
-/// and which it missed (Kingsbury & Alvaro, "Elle", VLDB 2020). The judge does not know the
-/// protocol. It uses the [`Reading`] with which histories are exported, in which an
-/// [`Append`](history::Access::Append) puts a value into a list that no other access puts there.
-/// Each client is a session. A transaction that is *declined* was aborted, like a refused one.
+/// Reading a list reveals the order of its appends, and so which transactions the reader saw and which it missed
+/// (Kingsbury & Alvaro, "Elle", VLDB 2020). The checker works with any protocol, through the same [`Reading`] that is
+/// used to export histories. Each [`Append`](history::Access::Append) must use a value that is unique within its list.
+/// Each client is a session, and transactions that were *declined* or refused count as aborted.
 ///
 /// ```
 /// use sim_core::check::consistency::{Keeps, Level, ListAppend};
@@ -64,14 +63,14 @@ pub struct ListAppend<O, R> {
 }
 
 impl<O, R> ListAppend<O, R> {
-    /// A judge for this promise. `reading` returns the reads and appends of an operation.
+    /// Creates a checker for the given model. `reading` extracts the reads and appends from an operation.
     #[must_use]
     pub const fn new(level: Level, keeps: Keeps, reading: ReadingOf<O, R>) -> Self {
         Self { level, keeps, reading }
     }
 }
 
-/// The steps of a search that has to guess the order of appends that no read observed.
+/// The step limit when searching for the order of appends that no read observed.
 const BUDGET: u64 = 50_000_000;
 
 impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
@@ -96,13 +95,13 @@ impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
     }
 }
 
-/// An operation without the types of its protocol.
+/// A type-erased transaction.
 pub(super) struct Record {
     pub(super) id: RequestId,
     pub(super) fate: Fate,
-    /// The indexes of its invocation and its return among all invocations and returns.
+    /// The positions of the invocation and the return in the history's sequence of events.
     pub(super) open: Range<u64>,
-    /// `None` if it does more than reads and appends.
+    /// `None` if the transaction does anything other than read and append.
     pub(super) accesses: Option<Vec<history::Access>>,
 }
 
@@ -124,16 +123,16 @@ impl Record {
     }
 }
 
-/// The lists of a history, by their names.
+/// The lists in a history, keyed by name.
 #[derive(Default)]
 pub(super) struct Lists<'a>(BTreeMap<&'a Value, List<'a>>);
 
 #[derive(Default)]
 struct List<'a> {
     number: u32,
-    /// The number of each value, and whether a transaction has appended it.
+    /// Each value's ID, and whether a transaction has appended it.
     values: BTreeMap<&'a Value, (u32, bool)>,
-    /// The latest read, and its numbers. As a rule the next read differs only at the end.
+    /// The most recent read, whose IDs are cached in `numbers`. The next read usually shares a long prefix with it.
     latest: &'a [Value],
     numbers: Vec<u32>,
 }
@@ -143,14 +142,14 @@ impl<'a> Lists<'a> {
         let mut history = Transactions::default();
         for record in records {
             if let Err(why) = self.add(record, &mut history) {
-                // A read that is wrong by itself stays so, whatever follows.
+                // An invalid read that was already found is a violation, even if the rest cannot be checked.
                 let wrong = history.reads.oddities(level).next().cloned();
                 let unknown = || Verdict::Unknown(format!("{} {why}", record.id));
                 return wrong.map_or_else(unknown, Verdict::Violated);
             }
         }
         match history.judge_keeping(level, keeps, BUDGET) {
-            // That is a cycle of the gravest kind. A shorter one of any kind is easier to read.
+            // This cycle is of the most severe kind. Prefer a shorter one of any kind, which is easier to read.
             Verdict::Violated(found) if !found.cycle.is_empty() && found.among.len() > 2 => {
                 let short = history.shortest_cycle(level, keeps, BUDGET);
                 Verdict::Violated(
@@ -161,9 +160,9 @@ impl<'a> Lists<'a> {
         }
     }
 
-    /// Adds a transaction to the history, or says why it cannot be judged.
+    /// Adds a transaction to the history, or returns the reason why it cannot be checked.
     fn add(&mut self, record: &'a Record, history: &mut Transactions) -> Result<(), &'static str> {
-        // For each access its list, and the value that it appends or else those that it reads.
+        // For each access: the list, the value appended (if any) and the values read.
         let mut numbered: Vec<(u32, Option<u32>, Vec<u32>)> = Vec::new();
         for access in
             record.accesses.as_ref().ok_or("contains operations other than reads and appends")?
@@ -202,13 +201,13 @@ impl<'a> Lists<'a> {
         self.0.entry(name).or_insert_with(|| List { number, ..List::default() })
     }
 
-    /// The name of the list with a number.
+    /// Looks up a list's name by ID.
     pub(super) fn name(&self, object: Option<u32>) -> &'a Value {
         let found = self.0.iter().find(|(_, list)| Some(list.number) == object);
         found.map_or(&Value::Nil, |(name, _)| name)
     }
 
-    /// The value with a number in a list.
+    /// Looks up a value in a list by ID.
     pub(super) fn value(&self, list: &Value, value: Option<u32>) -> &'a Value {
         let found = self.0[list].values.iter().find(|(_, (number, _))| Some(*number) == value);
         found.map_or(&Value::Nil, |(value, _)| value)
@@ -241,7 +240,7 @@ impl<'a> List<'a> {
     }
 }
 
-/// The values that a read found, if it found a list.
+/// Interprets the result of a read as a list, if possible.
 pub(super) fn values(found: &Value) -> Option<&[Value]> {
     match found {
         Value::List(values) => Some(values),

@@ -1,23 +1,23 @@
-//! A part of a history, as if there was nothing else.
+//! Extracts a subset of the transactions as a self-contained history.
 
 use super::reads::{Object, Reads, Versions};
 use super::{Dependency, Fate, Finding, Transaction, Transactions};
 
-/// Some transactions, numbered anew.
+/// A subset of a history's transactions, renumbered from zero.
 pub(super) struct Part {
     pub(super) history: Transactions,
     pub(super) versions: Versions,
-    /// The place of each transaction in the whole.
+    /// Each transaction's index in the full history.
     names: Vec<u32>,
-    /// How many were asked for. Those behind them stand for others.
+    /// The number of selected transactions. Any after these are placeholders for omitted writers.
     count: usize,
 }
 
-/// The reads of an object, each with the place of its reader and the writer in the whole.
+/// A read, as (reader's index in the subset, writer's index in the full history).
 type Read = (u32, Option<u32>);
 
 impl Part {
-    /// The transactions at these places, in ascending order.
+    /// Extracts the transactions at the given indexes, which must be sorted.
     pub(super) fn of(whole: &Transactions, versions: &Versions, places: &[u32]) -> Self {
         let transactions: Vec<Transaction> =
             places.iter().map(|place| whole.transactions[*place as usize]).collect();
@@ -54,7 +54,8 @@ impl Part {
         part
     }
 
-    /// A list with the values of the part. Their order is known as far as the part has read it.
+    /// Restricts a list to the selected transactions' appends. Their order is only known as far as the selected reads
+    /// reveal it.
     fn list(
         &mut self,
         whole: &Object,
@@ -62,7 +63,7 @@ impl Part {
         place: impl Fn(u32) -> Option<u32>,
     ) -> Object {
         let (chain, rest) = whole.writers.split_at(whole.ordered);
-        // For each writer how long the list was then.
+        // Each writer's one-based position in the list.
         let mut order: Vec<(u32, usize)> = Vec::new();
         if !reads.is_empty() {
             order.extend(chain.iter().copied().zip(1..));
@@ -88,8 +89,8 @@ impl Part {
         Object { name: whole.name, writers, ordered, is_list: true, reads }
     }
 
-    /// A register. If its value was read and its writer is not in the part, a transaction stands for that which did nothing
-    /// else, and ran at any time.
+    /// Restricts a register to the selected transactions. If a read's writer was omitted, a placeholder is added that
+    /// performs only that write and is concurrent with everything.
     fn register(
         &mut self,
         whole: &Object,
@@ -115,7 +116,7 @@ impl Part {
         Object { name: whole.name, writers, ordered: 0, is_list: false, reads }
     }
 
-    /// Adds a transaction for one of the whole.
+    /// Adds a placeholder for an omitted writer.
     fn stand_in(&mut self, writer: u32) -> u32 {
         let transactions = &mut self.history.transactions;
         let session = transactions.iter().map(|it| it.session + 1).max().unwrap_or(0);
@@ -126,7 +127,7 @@ impl Part {
         u32::try_from(self.names.len() - 1).expect("no more than two for each of the whole")
     }
 
-    /// An anomaly of the part, with the transactions that were asked for and those in the cycle.
+    /// Like [`named`](Self::named), but lists all selected transactions as involved, along with those in the cycle.
     pub(super) fn whole(&self, found: Finding) -> Finding {
         let asked: Vec<u32> = (0..).zip(&self.names).take(self.count).map(|(it, _)| it).collect();
         let concerned = found.cycle.iter().flat_map(|it| [Some(it.from), it.since]).flatten();
@@ -134,7 +135,7 @@ impl Part {
         self.named(Finding { among, ..found })
     }
 
-    /// An anomaly of the part, with the places that the transactions have in the whole.
+    /// Translates the transaction indexes in a finding back to the full history.
     pub(super) fn named(&self, found: Finding) -> Finding {
         let name = |place: u32| self.names[place as usize];
         let dependency = |it: Dependency| {

@@ -1,8 +1,8 @@
-//! Few transactions that violate a promise by themselves.
+//! Shrinks an anomaly to a small set of transactions that violate the model on their own.
 //!
-//! A cycle alone is no proof: the order of two appends may be known from a third transaction that read both, and a
-//! transaction may have seen another one through those between them. So parts of the history are judged like the whole, until
-//! no transaction can be left out.
+//! A cycle alone is not a proof: the order of two appends may be known only from a third transaction that read both,
+//! and one transaction may see another only transitively. Subsets of the history are therefore rechecked until no
+//! transaction can be removed.
 
 use super::effort::Effort;
 use super::part::Part;
@@ -10,7 +10,7 @@ use super::reads::Versions;
 use super::{Anomaly, Fate, Finding, Keeps, Level, Transactions, Verdict};
 use crate::check::minimal;
 
-/// The same anomaly, proved by such a part. As it was found, if the search for one takes too long.
+/// Returns a minimal proof of the anomaly, or `found` unchanged if shrinking takes too long.
 pub(super) fn reduced(
     history: &Transactions,
     versions: &Versions,
@@ -21,7 +21,7 @@ pub(super) fn reduced(
     let mut left = effort.at_most(EXPLANATION);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
         let near = Part::of(history, versions, candidates);
-        // The anomaly of a part, if it has one; `None` if there is no effort left to tell.
+        // Returns a subset's anomaly, if it has one. The outer `None` means that the budget is exhausted.
         let mut judged = |places: &[u32]| {
             let part = Part::of(&near.history, &near.versions, places);
             left.spend(STEPS * (1 + places.len() as u64))?;
@@ -34,24 +34,26 @@ pub(super) fn reduced(
         let places: Vec<u32> = (0..).zip(candidates).map(|(place, _)| place).collect();
         let anomaly = anomaly.or_else(|| Some(judged(&places)??.anomaly))?;
         let is_it = |found: Option<Finding>| found.is_some_and(|found| found.anomaly == anomaly);
-        // Without effort, any answer ends the search.
+        // Once the budget is exhausted, accept every subset so that the search ends quickly.
         let kept = minimal::part(&places, |places| judged(places).is_none_or(is_it));
         judged(&kept).flatten().map(|proof| near.named(proof))
     };
-    // The same transactions can have another anomaly that is as grave.
+    // These transactions may show a different anomaly of equal severity, which is also acceptable.
     let likely = with_readers(history, versions, &found.among);
     let all = || (0..).take(history.len()).collect::<Vec<u32>>();
     proof(&likely, None).or_else(|| proof(&all(), Some(found.anomaly))).unwrap_or(found)
 }
 
-/// How many steps may be spent on a proof: some seconds; and on a part of the history. If that takes more, it is no proof.
+/// The step limits for a whole proof (a few seconds) and for one subset. A subset that exceeds its limit does not count
+/// as a proof.
 const EXPLANATION: u64 = 1 << 28;
 const HARD: u64 = 1 << 22;
 
-/// How many steps a transaction of a part costs, about.
+/// The approximate number of steps needed to check one transaction in a subset.
 const STEPS: u64 = 64;
 
-/// The transactions, and those that read from the ones of unknown outcome: only that tells that these took effect.
+/// Extends `among` with the readers of transactions whose outcome is unknown, since only a read proves that they
+/// committed.
 fn with_readers(history: &Transactions, versions: &Versions, among: &[u32]) -> Vec<u32> {
     let is_open = |place: &u32| history.transactions[*place as usize].fate == Fate::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();
@@ -69,5 +71,5 @@ fn with_readers(history: &Transactions, versions: &Versions, among: &[u32]) -> V
     all
 }
 
-/// So many readers of an object are enough.
+/// The maximum number of readers to include for each object.
 const FEW: usize = 100;

@@ -1,26 +1,28 @@
-//! Which points come before which, for all points at once.
+//! A reachability index for the dependency graph.
 //!
-//! The points are covered with *chains*, in each of which every point comes before the next, as the transactions of a
-//! session do. The points before a given one are the beginning of each chain, so one number a chain tells them all.
+//! The vertices are partitioned into *chains*, in which each vertex precedes the next, like the transactions in a
+//! session. A vertex's ancestors form a prefix of each chain, so they can be stored as one length per chain, like a
+//! vector clock.
 
 use super::effort::Effort;
 use super::graph::{Edge, Edges, Graph, Kind, NONE, Point};
 use super::reads::Versions;
 
 pub(super) struct Reach {
-    /// The chain of each point and its place there.
+    /// Each vertex's chain and its position in that chain.
     places: Vec<(u32, u32)>,
     chains: usize,
-    /// For each point and chain, how many points of the chain come before the point or are it.
+    /// For each vertex and chain, how many vertices in the chain precede or equal that vertex.
     before: Vec<u32>,
 }
 
-/// How many numbers are too many: a gigabyte, or less where no sessions keep the chains few.
+/// The maximum number of entries in the index: 64 MiB without sessions, and 1 GiB with sessions, which keep the number
+/// of chains low.
 const MOST: [usize; 2] = [1 << 24, 1 << 28];
 
 impl Reach {
-    /// Computes which points come before which, from a graph and an order of all points that agrees with it. `None` if
-    /// that takes too much memory, or longer than the caller allows.
+    /// Builds the index from a graph and a topological order. Returns `None` if it would need too much memory or exceed
+    /// the budget.
     pub(super) fn new(
         versions: &Versions,
         all: &Edges,
@@ -31,7 +33,8 @@ impl Reach {
         let count = all.count as usize;
         let mut places = vec![(NONE, 0); count];
         let mut lengths: Vec<u32> = Vec::new();
-        // The point whose chain each point can go on with: the one before it in its session, where there are sessions.
+        // The predecessor whose chain each vertex may extend. If there are sessions, this is its predecessor in the
+        // session.
         let mut previous = vec![NONE; count];
         let has_sessions = all.edges.iter().any(|edge| edge.kind == Some(Kind::Session));
         let goes_on = |edge: &Edge| {
@@ -41,7 +44,7 @@ impl Reach {
                 _ => from == to && !(from && has_sessions),
             }
         };
-        // A transaction without effect comes before and after nothing.
+        // Skip transactions that did not take effect, since they are unordered.
         let happened = |point: &&Point| {
             all.transaction(**point)
                 .is_none_or(|transaction| versions.happened[transaction as usize])
@@ -92,19 +95,19 @@ impl Reach {
         Some(Self { places, chains, before })
     }
 
-    /// Whether a point comes before another one.
+    /// Whether `one` strictly precedes `other`.
     pub(super) fn is_before(&self, one: Point, other: Point) -> bool {
         let (chain, place) = self.places[one as usize];
         one != other && self.before(other)[chain as usize] > place
     }
 
-    /// How many points of each chain come before a point or are it.
+    /// Returns, for each chain, how many of its vertices precede or equal the given vertex.
     pub(super) fn before(&self, point: Point) -> &[u32] {
         let own = point as usize * self.chains;
         &self.before[own..own + self.chains]
     }
 
-    /// Its chain, and its place there.
+    /// Returns a vertex's chain and its position in that chain.
     pub(super) fn place(&self, point: Point) -> (u32, u32) {
         self.places[point as usize]
     }

@@ -1,8 +1,8 @@
-//! Which transaction wrote what each one read.
+//! Matches each read to the transaction whose write it observed.
 //!
-//! A read of a list tells its last value, which stands for the list as a value stands for a register, and the order of all
-//! values before it. Of each list the longest one that was read is kept; all others must be beginnings of it. So the
-//! memory grows with what was appended, not with what was read.
+//! The last element of a list read identifies the version, just as a register's value does, and the other elements
+//! reveal the order of earlier appends. Only the longest read of each list is stored, and all others must be prefixes
+//! of it. Memory use is therefore proportional to the data appended, not to the data read.
 
 use std::collections::BTreeMap;
 
@@ -16,18 +16,18 @@ pub(super) struct Reads {
     writes: Vec<Write>,
     fates: Vec<Fate>,
     lists: Vec<List>,
-    /// The place of each list.
+    /// Maps an object to its index in `lists`.
     places: BTreeMap<u32, usize>,
-    /// The values of objects before all transactions, as far as they were said.
+    /// The initial values that were set explicitly.
     begins: BTreeMap<u32, Option<u32>>,
-    /// Anomalies that need no other transaction than these to be seen.
+    /// Anomalies that were detected while adding transactions, without needing the dependency graph.
     oddities: Vec<Finding>,
-    /// Accesses of the latest transaction, by object.
+    /// Scratch space for sorting the current transaction's accesses by object.
     order: Vec<(u32, usize)>,
     own: Vec<u32>,
 }
 
-/// A read by a committed transaction: the value without the transaction's own changes.
+/// A read by a committed transaction, excluding the transaction's own writes.
 #[derive(Clone, Copy)]
 pub(super) struct Read {
     pub(super) transaction: u32,
@@ -40,15 +40,15 @@ pub(super) struct Write {
     pub(super) object: u32,
     pub(super) value: u32,
     pub(super) transaction: u32,
-    /// The number of writes of the transaction to the object before this one.
+    /// How many earlier writes the same transaction made to this object.
     nth: u32,
-    /// Whether the transaction left the object so.
+    /// Whether this is the transaction's final write to the object.
     pub(super) is_last: bool,
 }
 
 struct List {
     object: u32,
-    /// The longest state that was read.
+    /// The longest version of the list that was read.
     values: Vec<u32>,
     reader: u32,
 }
@@ -68,7 +68,7 @@ impl Reads {
         self.order = order;
     }
 
-    /// Adds the accesses of a transaction to one object, in their order.
+    /// Adds a transaction's accesses to one object, in program order.
     fn add_object<'a>(
         &mut self,
         transaction: u32,
@@ -120,7 +120,7 @@ impl Reads {
         }
     }
 
-    /// Compares a state of a list with the longest one.
+    /// Checks that a read agrees with the longest version of the list so far, and extends that version if possible.
     fn add_list(&mut self, reader: u32, object: u32, values: &[u32]) {
         let place = *self.places.entry(object).or_insert_with(|| {
             self.lists.push(List { object, values: Vec::new(), reader });
@@ -143,18 +143,18 @@ impl Reads {
         self.oddities.push(Finding::of(anomaly, among, object, value));
     }
 
-    /// Says what an object held before all transactions.
+    /// Sets an object's initial value.
     pub(super) fn begins(&mut self, object: u32, value: Option<u32>) {
         self.begins.insert(object, value);
     }
 
-    /// The anomalies that are ones by themselves, and that the promise rules out.
+    /// Returns the anomalies that were detected while adding transactions and that `level` forbids.
     pub(super) fn oddities(&self, level: Level) -> impl Iterator<Item = &Finding> {
         let repeats = level >= Level::ReadAtomic;
         self.oddities.iter().filter(move |it| repeats || it.anomaly != Anomaly::NonRepeatableRead)
     }
 
-    /// All reads and writes, put in order so that the writers of a value are found.
+    /// Indexes the writes so that the possible writers of each read can be looked up.
     pub(super) fn sources(&self) -> Sources<'_> {
         let written = Written::new(self.writes.clone());
         let places: Vec<(usize, usize)> =
@@ -163,15 +163,15 @@ impl Reads {
         Sources { reads: self, written, places, initial }
     }
 
-    /// The values that registers had at first, where nothing says so: a history may begin after others have written. If
-    /// nothing wrote a value that was read, and there is no other such value of that register, it was there from the beginning.
+    /// Infers the initial values that were not set explicitly, since a history may start with existing data. If exactly
+    /// one value is read from a register without being written, it is taken to be the initial value.
     fn initial(&self, places: &[(usize, usize)]) -> BTreeMap<u32, Option<u32>> {
         let mut initial = self.begins.clone();
         for (Read { object, value, .. }, (_, write)) in self.reads.iter().zip(places) {
             let is_open = !self.places.contains_key(object) && !self.begins.contains_key(object);
             if *write == NOWHERE && is_open {
                 let known = initial.entry(*object).or_insert(*value);
-                // Of two, one is garbage. If nothing was found there once, that is how it began.
+                // Two different unwritten values cannot both be initial, so assume that the register started empty.
                 if *known != *value {
                     *known = None;
                 }
@@ -185,19 +185,19 @@ impl Reads {
 pub(super) struct Sources<'a> {
     reads: &'a Reads,
     written: Written,
-    /// Where each read has its object and the first write of its value.
+    /// For each read, the index of its object and of the first write of its value.
     places: Vec<(usize, usize)>,
-    /// The first value of each register, as far as it is known.
+    /// The initial value of each register, where known.
     initial: BTreeMap<u32, Option<u32>>,
 }
 
 impl Sources<'_> {
-    /// All reads, each with its place.
+    /// Yields each read with its index.
     pub(super) fn reads(&self) -> impl Iterator<Item = (usize, &Read)> {
         self.reads.reads.iter().enumerate()
     }
 
-    /// The last writes of the transactions that took effect, or may have.
+    /// Yields each transaction's final write to each object, skipping aborted transactions.
     pub(super) fn writes(&self) -> impl Iterator<Item = &Write> {
         let counts = |write: &&Write| write.is_last && self.fate(write.transaction) != Fate::Undone;
         self.written.writes.iter().filter(counts)
@@ -207,7 +207,7 @@ impl Sources<'_> {
         self.reads.fates[transaction as usize]
     }
 
-    /// The first value of a register.
+    /// Returns a register's initial value.
     pub(super) fn initial(&self, object: u32) -> Option<u32> {
         self.initial.get(&object).copied().flatten()
     }
@@ -216,12 +216,12 @@ impl Sources<'_> {
         !self.reads.lists.is_empty()
     }
 
-    /// Whether a read may have found what was there at first.
+    /// Whether a read may have observed the initial value.
     pub(super) fn may_be_initial(&self, read: &Read) -> bool {
         read.value.is_none() || self.initial(read.object) == read.value
     }
 
-    /// The transactions that may have left the value that a read found.
+    /// Yields the transactions whose write the given read may have observed.
     pub(super) fn writers(&self, place: usize) -> impl Iterator<Item = u32> {
         let reader = self.reads.reads[place].transaction;
         let could = move |write: &&Write| {
@@ -233,17 +233,17 @@ impl Sources<'_> {
         writes.filter(could).map(|write| write.transaction)
     }
 
-    /// Whether anything wrote the value that a read found.
+    /// Whether any transaction wrote the value that the given read returned.
     pub(super) fn is_written(&self, place: usize) -> bool {
         self.places[place].1 != NOWHERE
     }
 
-    /// Whether one write alone left the value that a read found.
+    /// Whether the value that the given read returned was written exactly once.
     pub(super) fn is_written_once(&self, place: usize) -> bool {
         self.written.same(self.places[place].1).len() == 1
     }
 
-    /// Finds the writer of everything that was read. Where several transactions wrote the value, that is chosen.
+    /// Matches every read to its writer, using `choices` for ambiguous reads. Fails on the first invalid read.
     pub(super) fn versions(&self, choices: &Choices) -> Result<Versions, Verdict> {
         match self.all_versions(choices) {
             (versions, wrong) if wrong.is_empty() => Ok(versions),
@@ -251,7 +251,7 @@ impl Sources<'_> {
         }
     }
 
-    /// The same, without wrong reads and the objects whose lists are wrong; and these.
+    /// Like [`versions`](Self::versions), but skips invalid reads and lists, and returns their verdicts separately.
     pub(super) fn all_versions(&self, choices: &Choices) -> (Versions, Vec<Verdict>) {
         let written = &self.written;
         let mut wrong: Vec<Verdict> = Vec::new();
@@ -280,12 +280,12 @@ impl Sources<'_> {
             if let Some(writer) = source {
                 happened[writer as usize] = true;
             }
-            // An object that nothing wrote tells nothing.
+            // Reads of an object that was never written create no dependencies.
             if let Some(object) = objects.get_mut(place) {
                 object.reads.push((transaction, source));
             }
         }
-        // Reads that contradict each other tell no order.
+        // Contradictory reads do not establish any order.
         let contradicts = |odd: &&Finding| odd.anomaly == Anomaly::IncompatibleOrder;
         for odd in self.reads.oddities(Level::Serializable).filter(contradicts) {
             let place = odd.object.map_or(NOWHERE, |object| written.object(object));
@@ -324,7 +324,7 @@ impl Sources<'_> {
         (Versions { objects, happened }, wrong)
     }
 
-    /// The transactions that appended to a list, in their order. All of them took effect.
+    /// Returns the transactions that appended to a list, in order, and marks them as having taken effect.
     fn chain(&self, list: &List, happened: &mut [bool]) -> Result<Vec<u32>, Verdict> {
         let place = self.written.object(list.object);
         let mut chain: Vec<u32> = Vec::new();
@@ -356,7 +356,7 @@ impl Sources<'_> {
 }
 
 impl Reads {
-    /// The transaction that left an object with a value, given all writes of that. No other transaction could have left it.
+    /// Returns the writer of an unambiguous read, given all writes of its value. Fails if the read is invalid.
     fn writer(
         &self,
         found: &[Write],
@@ -381,7 +381,8 @@ impl Reads {
         Err(Verdict::Violated(Finding::of(anomaly, &among, object, Some(value))))
     }
 
-    /// The first append of a value to a list, given all of them.
+    /// Returns the first append of a value, given all appends of it. Fails if the writer is missing, aborted or
+    /// ambiguous.
     fn appender(
         &self,
         found: &[Write],
@@ -392,7 +393,7 @@ impl Reads {
         let (Some(write), Some(last)) = (found.first(), found.last()) else {
             return Err(garbage(reader, object, value));
         };
-        // Where one of several appends of a value was undone, the other one may have been read.
+        // If several transactions appended the value, the read may have observed any of them.
         if last.transaction != write.transaction {
             return Err(Verdict::Unknown(AMBIGUOUS.to_owned()));
         }
@@ -409,18 +410,18 @@ fn garbage(reader: u32, object: u32, value: u32) -> Verdict {
     Verdict::Violated(Finding::of(Anomaly::GarbageRead, &[reader], object, Some(value)))
 }
 
-/// Why a verdict can be unknown.
+/// The reason given when an ambiguous read prevents a verdict.
 pub(super) const AMBIGUOUS: &str =
     "the same value was written more than once, so it is unclear which write a read observed";
 
-/// All writes, by object and value.
+/// All writes, sorted by object and value.
 struct Written {
     writes: Vec<Write>,
-    /// Each object that was written, with the place of its first write.
+    /// Each written object, with the index of its first write.
     objects: Vec<(u32, usize)>,
 }
 
-/// The place of an object that was not written, and of a value that was not.
+/// The sentinel index for an object or value that was never written.
 const NOWHERE: usize = usize::MAX;
 
 impl Written {
@@ -435,19 +436,19 @@ impl Written {
         Self { writes, objects }
     }
 
-    /// The place of an object.
+    /// Returns the index of an object.
     fn object(&self, name: u32) -> usize {
         self.objects.binary_search_by_key(&name, |(object, _)| *object).unwrap_or(NOWHERE)
     }
 
-    /// All writes to the object at a place.
+    /// Returns all writes to the object at the given index.
     fn to(&self, place: usize) -> &[Write] {
         let Some(&(_, from)) = self.objects.get(place) else { return &[] };
         let to = self.objects.get(place + 1).map_or(self.writes.len(), |(_, next)| *next);
         &self.writes[from..to]
     }
 
-    /// The place of the first write of a value to the object at a place.
+    /// Returns the index of the first write of `value` to the object at the given index.
     fn value(&self, place: usize, value: u32) -> usize {
         let writes = self.to(place);
         let found = writes.partition_point(|write| write.value < value);
@@ -455,25 +456,25 @@ impl Written {
         if is_it { self.objects[place].1 + found } else { NOWHERE }
     }
 
-    /// The places of the object and the value that were read.
+    /// Returns the indexes of a read's object and of the first write of its value.
     fn find(&self, read: &Read) -> (usize, usize) {
         let place = self.object(read.object);
         (place, read.value.map_or(NOWHERE, |value| self.value(place, value)))
     }
 
-    /// All writes of the value whose first write is at a place.
+    /// Returns all writes with the same object and value as the write at index `first`.
     fn same(&self, first: usize) -> &[Write] {
         let Some(writes) = self.writes.get(first..) else { return &[] };
         let is_it =
             |write: &Write| (write.object, write.value) == (writes[0].object, writes[0].value);
-        // As a rule a value is written once.
+        // Fast path: most values are written only once.
         let is_one = !writes.get(1).is_some_and(is_it);
         &writes[..if is_one { 1 } else { writes.partition_point(is_it) }]
     }
 }
 
-/// The same append, if it can follow the one before it in a list: a transaction appends in one piece and in its order. It
-/// may append the same value more than once; all its appends of that are given.
+/// Returns the append in `found` that can follow `before`, given that a transaction's appends must be contiguous and in
+/// order. `found` has several entries if the transaction appended the same value more than once.
 fn follower(found: &[Write], before: Option<Write>, writer: Write) -> Option<Write> {
     let nth = match before {
         Some(before) if !before.is_last && before.transaction != writer.transaction => return None,
@@ -485,7 +486,7 @@ fn follower(found: &[Write], before: Option<Write>, writer: Write) -> Option<Wri
 }
 
 impl Access<'_> {
-    /// Which object is accessed.
+    /// Returns the object that is accessed.
     const fn object(&self) -> u32 {
         match self {
             Self::Read { object, .. }
@@ -496,22 +497,22 @@ impl Access<'_> {
     }
 }
 
-/// The versions that transactions left, object by object. Only transactions that took effect count.
+/// The versions of every object, counting only transactions that took effect.
 pub(super) struct Versions {
     pub(super) objects: Vec<Object>,
     /// Whether each transaction took effect.
     pub(super) happened: Vec<bool>,
 }
 
-/// The versions of an object: what it was at first, and what each writer left.
+/// The versions of one object: the initial version and one for each writer.
 pub(super) struct Object {
     pub(super) name: u32,
-    /// The writers. If they are those of a list, the first ones are in order.
+    /// The transactions that wrote to the object. For a list, the first `ordered` of them are in version order.
     pub(super) writers: Vec<u32>,
     pub(super) ordered: usize,
-    /// Whether it is a list.
+    /// Whether the object is a list rather than a register.
     pub(super) is_list: bool,
-    /// Each reader, with the writer of what it read.
+    /// (reader, writer) pairs. The writer is `None` for the initial version.
     pub(super) reads: Vec<(u32, Option<u32>)>,
 }
 
@@ -520,7 +521,7 @@ impl Object {
         Self { name, writers: Vec::new(), ordered: 0, is_list: false, reads: Vec::new() }
     }
 
-    /// A transaction that read all values of a list that any read.
+    /// Returns a transaction that read the longest observed version of the list.
     pub(super) fn longest_reader(&self) -> Option<u32> {
         let last = self.writers[..self.ordered].last();
         let found = self.reads.iter().find(|(_, source)| source.as_ref() == last);

@@ -1,13 +1,13 @@
-//! Is there an order of all transactions in which each one reads what is there?
+//! Searches for an order of all transactions in which every read returns the current version.
 //!
-//! An order is built from its beginning on. A transaction can come next if all that must come before it have come, the
-//! objects have the values that it read, and no other transaction still has to read a value that it overwrites. Where
-//! transactions read from snapshots, it comes in two steps, and none that writes to the same object starts between
-//! them.
+//! The order is built from front to back. A transaction can be scheduled next if all its predecessors are scheduled,
+//! the versions it reads are current, and no other transaction still needs to read a version that it overwrites. Under
+//! snapshot isolation, its start and commit are scheduled separately, and no conflicting writer may start in between.
 //!
-//! First comes the order in which the transactions returned, as far as that is possible: most databases commit in about that
-//! order, and where it leads nowhere, it is a matter of a few transactions. If that fails, all orders are tried, but a
-//! point that leaves no choice comes as soon as it can. Only writers of one object whose order no read shows leave one.
+//! A heuristic first tries to follow the order in which the transactions returned. Most databases commit in roughly
+//! that order, so a dead end can usually be fixed by moving a few transactions. If that fails, an exhaustive search
+//! tries all orders. It only branches on writers of the same object whose order no read reveals, and schedules all
+//! other vertices greedily.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -18,7 +18,7 @@ use super::reads::Versions;
 use super::table::Table;
 use super::{Finding, Transaction, Verdict};
 
-/// Whether there is an order that is about that in which the transactions returned.
+/// Whether the heuristic finds a valid order close to the order in which the transactions returned.
 pub(super) fn is_as_returned(
     transactions: &[Transaction],
     versions: &Versions,
@@ -28,7 +28,7 @@ pub(super) fn is_as_returned(
     Schedule::new(versions, edges).goes_on_as_returned(transactions, effort)
 }
 
-/// Looks for any order that agrees with all edges.
+/// Searches exhaustively for a valid order that respects all edges.
 pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: Effort<'_>) -> Verdict {
     match Schedule::new(versions, edges).exists(&mut effort) {
         Some(true) => Verdict::Holds,
@@ -37,64 +37,64 @@ pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: Effort<'_>)
     }
 }
 
-/// How far back choices are made anew, at least.
+/// The minimum number of vertices to undo when the heuristic is stuck.
 const NEAR: usize = 32;
 
-/// A version of an object, by its place among all versions of all objects.
+/// Identifies a version. The versions of all objects share one index space.
 type Version = u32;
 
 struct Schedule<'a> {
     edges: &'a Edges,
     graph: Graph,
-    /// For each transaction the objects that it reads, with the versions, and those that it writes.
+    /// Each transaction's reads and writes, as (object, version) pairs.
     reads: Table<(u32, Version)>,
     writes: Table<(u32, Version)>,
-    /// How many points must still come before each.
+    /// The number of unscheduled predecessors of each vertex.
     missing: Vec<u32>,
     has_come: Vec<bool>,
     come: usize,
-    /// How many had come before each.
+    /// The position of each scheduled vertex in the order.
     came: Vec<usize>,
-    /// The version that each object has, and how many have yet to read each version.
+    /// The current version of each object, and the number of outstanding reads of each version.
     current: Vec<Version>,
     unread: Vec<u32>,
-    /// Whether the edges leave open the order of each version and another one of its object.
+    /// For each version, whether its order relative to another version of the same object is unknown.
     is_contested: Vec<bool>,
-    /// Which transaction between its start and its commit writes to each object.
+    /// For each object, the writer that has started but not yet committed, or `NONE`.
     held: Vec<u32>,
-    /// The points that have not come, although all that must come before them have.
+    /// The unscheduled vertices whose predecessors are all scheduled.
     open: BTreeSet<Point>,
-    /// The points that come before a point by choice.
+    /// Extra predecessors that the heuristic has imposed on each vertex.
     sooner: BTreeMap<Point, Vec<Point>>,
-    /// All such choices so far.
+    /// The extra constraints that have been tried so far.
     tried: BTreeSet<(Point, Point)>,
 }
 
-/// Why a point cannot come yet.
+/// The reason why a vertex cannot be scheduled yet.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Waits {
-    /// Until an object has this version.
+    /// This version must become current first.
     For(Version),
-    /// Until this version has been read by all that read it.
+    /// All readers of this version must be scheduled first.
     Unread(Version),
-    /// Until this transaction has committed.
+    /// This transaction must commit first.
     Held(u32),
-    /// Until this point has come, because it leads nowhere if it comes later.
+    /// This vertex must be scheduled first, because the opposite order led to a dead end.
     Point(Point),
 }
 
-/// A way to go on where nothing can come next.
+/// A change to the constraints that may resolve a deadlock.
 #[derive(Clone, Copy)]
 enum Way {
-    /// A point comes before another one that came before it so far.
+    /// Reverse the current order of two vertices, so that the first precedes the second.
     Otherwise(Point, Point),
-    /// That was of no use.
+    /// Undo an earlier reversal that did not help.
     AsBefore(Point, Point),
 }
 
-/// Indexes that tell why no point can come next.
+/// Reverse indexes, used to find out why no vertex can be scheduled.
 struct Back {
-    /// The edges by the points at which they end.
+    /// The incoming edges of each vertex.
     graph: Graph,
     /// The writer of each version, and its readers.
     writers: Vec<u32>,
@@ -117,11 +117,11 @@ impl Back {
         Self { graph: edges.graph_back(|_| true), writers, readers }
     }
 
-    /// A way out of a circle of points that wait for each other.
+    /// Finds a cycle of vertices that wait for each other, and returns a repair that breaks it.
     fn circle(&self, schedule: &Schedule<'_>, effort: &mut Effort<'_>) -> Option<Way> {
         let points = schedule.edges.points;
         let mut seen: BTreeMap<Point, usize> = BTreeMap::new();
-        // For each point on the way the choice because of which it waits for the next.
+        // For each vertex on the path, the repair that would stop it from waiting for the next.
         let mut choices: Vec<Option<Way>> = Vec::new();
         let mut point = *schedule.open.first()?;
         let begins = loop {
@@ -160,7 +160,7 @@ impl Back {
             point = next;
         };
         let choices = || choices[begins..].iter().flatten();
-        // The choice that takes the shortest way back, if there is one that has not been tried.
+        // Prefer the untried reversal that needs the least backtracking.
         let new = choices().filter(|way| {
             matches!(way, Way::Otherwise(sooner, later)
                 if schedule.has_come[*later as usize] && !schedule.tried.contains(&(*sooner, *later)))
@@ -244,7 +244,7 @@ impl<'a> Schedule<'a> {
         }
     }
 
-    /// The reason why a point cannot come yet, apart from the edges that lead to it.
+    /// Returns why a vertex cannot be scheduled yet, ignoring its incoming edges.
     fn waits(&self, point: Point) -> Option<Waits> {
         if !self.sooner.is_empty() {
             let sooner = self.sooner.get(&point).into_iter().flatten();
@@ -276,7 +276,7 @@ impl<'a> Schedule<'a> {
         None
     }
 
-    /// Lets a point come that waits for nothing. Returns what its objects were.
+    /// Schedules an unblocked vertex. Returns the versions that it replaced, so that it can be undone.
     fn come(&mut self, point: Point) -> Vec<Version> {
         let mut before = Vec::new();
         self.has_come[point as usize] = true;
@@ -340,16 +340,17 @@ impl<'a> Schedule<'a> {
         self.come == self.has_come.len()
     }
 
-    /// Whether all transactions can come about in the order in which they returned, or nearly.
+    /// Tries to schedule all transactions in roughly the order in which they returned.
     ///
-    /// If the order leads nowhere, some points wait for each other in a circle. A part of that is no must: a writer waits until
-    /// the version before its own has been read, and could as well have come before that. Then it does, from there on.
+    /// At a dead end, some vertices wait for each other in a cycle. Some of these waits are avoidable: a writer that
+    /// waits for the previous version to be read could instead have gone before that version. The search then
+    /// backtracks and imposes that order.
     fn goes_on_as_returned(
         &mut self,
         transactions: &[Transaction],
         mut effort: Effort<'_>,
     ) -> bool {
-        // How often choices were made anew, and up to where that changes the order.
+        // The number of restarts so far, and the position up to which the order is shuffled.
         let (mut shakes, mut until) = (0, 0);
         let rank = |schedule: &Self, point: Point, shakes: usize| {
             let (writes, returned, point) = schedule.rank(transactions, point);
@@ -393,7 +394,7 @@ impl<'a> Schedule<'a> {
             }
             let back = back.get_or_insert_with(|| Back::new(self));
             let Some(way) = back.circle(self, &mut effort) else {
-                // All choices of this circle were tried. Those before it are made anew, in another order for a while.
+                // Every repair for this cycle has failed. Backtrack, and reschedule that stretch in a shuffled order.
                 shakes += 1;
                 until = until.max(self.come + NEAR);
                 self.sooner.clear();
@@ -436,14 +437,14 @@ impl<'a> Schedule<'a> {
         }
     }
 
-    /// Which of the points that can come next does so: those that only read, and then those that returned first.
+    /// Returns a vertex's priority: read-only transactions go first, then those that returned earliest.
     fn rank(&self, transactions: &[Transaction], point: Point) -> (bool, u64, Point) {
         let Some(transaction) = self.edges.transaction(point) else { return (false, 0, point) };
         let writes = !self.writes.of(transaction).is_empty();
         (writes, transactions[transaction as usize].returned, point)
     }
 
-    /// Calls `wake` with each reason to wait that may have ended when a point came.
+    /// Calls `wake` with each condition that may have been satisfied by scheduling the given vertex.
     fn wakes(&self, point: Point, mut wake: impl FnMut(Waits)) {
         wake(Waits::Point(point));
         let Some(transaction) = self.edges.transaction(point) else { return };
@@ -460,10 +461,10 @@ impl<'a> Schedule<'a> {
         }
     }
 
-    /// Whether any order exists; `None` if the effort is too small to tell.
+    /// Returns whether any valid order exists, or `None` if the budget runs out.
     fn exists(&mut self, effort: &mut Effort<'_>) -> Option<bool> {
         let mut seen = BTreeSet::new();
-        // The points that have come, each with the versions that it replaced; and the choices left at each length.
+        // The scheduled vertices with the versions they replaced, and the untried alternatives at each branch.
         let mut come: Vec<(Point, Vec<Version>)> = Vec::new();
         let mut choices: Vec<(usize, Vec<Point>)> = Vec::new();
         while !self.is_complete() {
@@ -485,7 +486,8 @@ impl<'a> Schedule<'a> {
                 continue;
             }
             effort.spend(u64::from(self.edges.count))?;
-            // The points that have come tell the rest: a version that has yet to be read is not overwritten.
+            // The set of scheduled vertices identifies the state, because a version with outstanding reads is never
+            // overwritten.
             if seen.insert(self.has_come.clone()) {
                 choices.push((come.len(), can_come));
             }
@@ -505,11 +507,11 @@ impl<'a> Schedule<'a> {
         Some(true)
     }
 
-    /// Whether an order can be lost if a point that waits for nothing comes next. Otherwise each order that exists stays
-    /// one when the point moves to its front.
+    /// Whether scheduling this unblocked vertex next could rule out a valid order. If not, any valid order stays valid
+    /// when the vertex is moved to the front.
     fn leaves_a_choice(&self, point: Point) -> bool {
         let points = self.edges.points;
-        // Since the start, no other writer of the same objects could come, so a commit keeps none from coming sooner.
+        // Conflicting writers have been blocked since the transaction started, so a commit never rules out an order.
         let starts = |transaction: &u32| point == points.start(*transaction);
         let Some(transaction) = self.edges.transaction(point).filter(starts) else { return false };
         let (reads, writes) = (self.reads.of(transaction), self.writes.of(transaction));

@@ -1,8 +1,7 @@
-//! The session guarantees (Terry et al. 1994), object by object.
+//! Checks the session guarantees (Terry et al. 1994), separately for each object.
 //!
-//! Each says that some writes to an object come before others, and all hold if these orders have no cycle. Only reads that
-//! do not go back show in which order writes took effect. So the two guarantees about writes are judged together with
-//! monotonic reads.
+//! Each guarantee orders some of the writes to an object, and holds if those constraints are acyclic. Reads only reveal
+//! the order of writes if they are monotonic, so the two write guarantees are checked together with monotonic reads.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +10,12 @@ use super::reads::Versions;
 use super::table::Table;
 use super::{Anomaly, Fate, Finding, Level, Transaction, cycle, dependencies};
 
-/// The accesses of a session to an object so far.
+/// A session's accesses to one object so far.
 #[derive(Default)]
 struct Past {
-    /// The writers, each with a relay that comes after all before it.
+    /// The session's writers, each with a relay vertex that follows all earlier ones.
     wrote: Vec<(u32, Option<u32>)>,
-    /// The last transaction that read it, and the writer of what that found.
+    /// The session's most recent read, as (reader, writer).
     read: Option<(u32, Option<u32>)>,
 }
 
@@ -26,7 +25,7 @@ pub(super) fn judge(
     versions: &Versions,
     level: Level,
 ) -> Option<Finding> {
-    // For each transaction the objects that it accesses: first what it read, with the writer of that, then what it wrote.
+    // Index the accesses by transaction, as (object, is a write, writer observed). Reads come before writes.
     let accesses = (0..).zip(&versions.objects).flat_map(|(place, object)| {
         let reads = object.reads.iter().map(move |&(reader, it)| (reader, (place, false, it)));
         reads.chain(object.writers.iter().map(move |&writer| (writer, (place, true, None))))
@@ -52,7 +51,7 @@ pub(super) fn judge(
                         comes_before(past.wrote.last().map(|(last, _)| *last), transaction, NONE);
                     }
                     Level::WritesFollowReads => match past.read {
-                        // It follows itself.
+                        // The session already read this write, so the write would have to follow itself.
                         Some((reader, Some(source))) if source == transaction => {
                             let name = versions.objects[object as usize].name;
                             let among = [reader, transaction];
@@ -63,7 +62,7 @@ pub(super) fn judge(
                     },
                     _ => {}
                 }
-                // One of unknown outcome may take effect after what follows it.
+                // A write with an unknown outcome may take effect after later ones.
                 if fate != Fate::Committed {
                     continue;
                 }
@@ -85,7 +84,7 @@ pub(super) fn judge(
             };
             match (seen, source) {
                 (Some((None, _)), Some(source)) => {
-                    // Its own writes come before what it reads, unless that is one of them.
+                    // The session's own writes precede the version that it reads, except for that version itself.
                     let is_own = transactions[source as usize].session == session;
                     let of_source =
                         past.wrote.iter().rposition(|(writer, _)| is_own && *writer == source);
@@ -120,7 +119,7 @@ pub(super) fn judge(
         .find_map(|edges| circle(versions, edges, count))
 }
 
-/// A session finds nothing where it knew a value.
+/// Reports a session that reads the initial version after it has already written or read a later one.
 fn gone(versions: &Versions, object: u32, writer: u32, reader: Option<u32>, finds: u32) -> Finding {
     let name = Some(versions.objects[object as usize].name);
     let dependency = |from, to, kind, object| Dependency { from, to, kind, object, since: None };
@@ -139,10 +138,10 @@ fn gone(versions: &Versions, object: u32, writer: u32, reader: Option<u32>, find
     Finding { anomaly: Anomaly::StaleRead, cycle, among, object: name, value: None }
 }
 
-/// So many readers of an object are enough.
+/// The maximum number of readers to include as witnesses.
 const FEW: usize = 100;
 
-/// A cycle in the orders of the writes to one object.
+/// Finds a cycle in the ordering constraints on one object's writes.
 fn circle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Finding> {
     let mut writers: Vec<u32> = orders.iter().flat_map(|edge| [edge.from, edge.to]).collect();
     writers.sort_unstable();
@@ -169,7 +168,7 @@ fn circle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Fin
     }
     let concerned = found.cycle.iter().flat_map(|it| [Some(it.from), it.since]);
     found.among = concerned.flatten().collect();
-    // The order of writes is known from reads.
+    // Include the reads that establish the order of the writes.
     let object = &versions.objects[orders.first()?.object as usize];
     let is_read = |source: Option<u32>| found.cycle.iter().any(|it| Some(it.from) == source);
     let reads = object.reads.iter().filter(|(_, source)| is_read(*source));

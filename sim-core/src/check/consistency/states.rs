@@ -1,8 +1,8 @@
-//! Is there an order of all transactions in which each one finds the values that it read, whichever writes left them there?
+//! Searches for a serial order that explains every read, without first matching reads to writers.
 //!
-//! This search needs no unique values. It goes on from the beginning, one transaction after another, and remembers which
-//! transactions have come and what the objects held then. A transaction that only reads comes as soon as it finds its
-//! values, because nothing is lost by that.
+//! This search does not need unique values. It applies one transaction at a time, and memoises the set of applied
+//! transactions together with the values of the objects. A read-only transaction is applied as soon as its reads match,
+//! since that never rules out an order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use super::reads::Sources;
 use super::{Fate, Finding, Keeps, Transaction, Verdict};
 use crate::check::minimal;
 
-/// Looks for an order of transactions on registers.
+/// Searches for a serial order of transactions on registers.
 pub(super) fn search(
     transactions: &[Transaction],
     sources: &Sources<'_>,
@@ -38,35 +38,36 @@ pub(super) fn search(
     }
 }
 
-/// How many steps may be spent on a small explanation: some seconds.
+/// The step limit for minimising a counterexample, which amounts to a few seconds.
 const EXPLANATION: u64 = 1 << 24;
 
-/// The reads and the last writes of a transaction, by the places of the objects.
+/// A transaction's reads and final writes, as (object index, value) pairs.
 #[derive(Clone, Default)]
 struct Step {
     reads: Vec<(usize, Option<u32>)>,
     writes: Vec<(usize, u32)>,
     invoked: u64,
-    /// When it returned, or the first one behind it in its row.
+    /// The earliest return time of this transaction or any later one in its sequence.
     returned: u64,
 }
 
 struct Search {
     steps: Vec<Step>,
-    /// Transactions that must come, in rows that each keep their order.
+    /// The committed transactions, grouped into sequences that must each be applied in order.
     rows: Vec<Vec<usize>>,
-    /// Those that may come or not, each with the row and the place there that it comes after.
+    /// Transactions with an unknown outcome, as (transaction, sequence, position that it must follow).
     optional: Vec<(usize, usize, usize)>,
     keeps_time: bool,
-    /// The first values of the objects.
+    /// The initial value of each object.
     initial: Vec<Option<u32>>,
 }
 
-/// How far each row has come, which optional transactions have, and what the objects hold.
+/// The position in each sequence, which optional transactions have been applied, and the value of each object.
 type State = (Vec<usize>, Vec<bool>, Vec<Option<u32>>);
 
 impl Search {
-    /// A search among some transactions. A read counts only if all that may have left its value are among them.
+    /// Prepares a search over a subset of the transactions. A read is only checked if all its possible writers are in
+    /// the subset.
     fn new(
         transactions: &[Transaction],
         sources: &Sources<'_>,
@@ -126,7 +127,7 @@ impl Search {
         Self { steps, rows, optional, keeps_time: keeps == Keeps::Time, initial }
     }
 
-    /// Whether an order exists; `None` if the effort is too small to tell.
+    /// Returns whether a valid order exists, or `None` if the budget runs out.
     fn exists(&self, effort: &mut Effort<'_>) -> Option<bool> {
         let begins: State =
             (vec![0; self.rows.len()], vec![false; self.optional.len()], self.initial.clone());
@@ -168,7 +169,7 @@ impl Search {
         Some(false)
     }
 
-    /// Lets one transaction come that only reads; `false` if there is none.
+    /// Applies one read-only transaction. Returns `false` if none can be applied.
     fn reads_on(&self, state: &mut State) -> bool {
         let earliest = self.earliest(state);
         let only_reads = |row: &usize| {
@@ -181,7 +182,7 @@ impl Search {
         found.is_some()
     }
 
-    /// When the first transaction returned that has not come: none that was invoked later comes before it.
+    /// Returns the earliest return time of any pending transaction. No transaction invoked after that can go next.
     fn earliest(&self, (next, ..): &State) -> u64 {
         if !self.keeps_time {
             return u64::MAX;
@@ -190,7 +191,7 @@ impl Search {
         heads.map(|head| self.steps[*head].returned).min().unwrap_or(u64::MAX)
     }
 
-    /// The next transaction of a row, if it can come now.
+    /// Returns the next transaction in a sequence, if it can be applied now.
     fn next(&self, (next, _, values): &State, row: usize, earliest: u64) -> Option<&Step> {
         let step = &self.steps[*self.rows[row].get(next[row])?];
         let finds = step.reads.iter().all(|&(object, value)| values[object] == value);

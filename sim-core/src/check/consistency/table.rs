@@ -1,14 +1,14 @@
-//! Rows by a number: what each transaction read, or which edges begin at each point.
+//! A compact multimap with dense integer keys, used for each transaction's reads and each vertex's edges.
 
-/// Rows in the order of their numbers. Those of one number stay in the order in which they came.
+/// Rows grouped by key, in compressed sparse row format. Rows with the same key keep their original order.
 pub(super) struct Table<T> {
-    /// Where the rows of each number begin.
+    /// The index of each key's first row.
     first: Vec<u32>,
     rows: Vec<T>,
 }
 
 impl<T: Copy + Default> Table<T> {
-    /// Puts rows in their places, which takes no longer than to count them. The numbers are below `count`.
+    /// Groups the rows with a counting sort. All keys must be less than `count`.
     pub(super) fn new(count: usize, rows: impl Iterator<Item = (u32, T)> + Clone) -> Self {
         let mut first = vec![0_u32; count + 2];
         for (number, _) in rows.clone() {
@@ -27,7 +27,7 @@ impl<T: Copy + Default> Table<T> {
         Self { first, rows: sorted }
     }
 
-    /// The rows of a number.
+    /// Returns the rows with the given key.
     pub(super) fn of(&self, number: u32) -> &[T] {
         let number = number as usize;
         &self.rows[self.first[number] as usize..self.first[number + 1] as usize]

@@ -1,4 +1,4 @@
-//! Verdicts against definitions that try all orders, on many small histories; and the work on long ones.
+//! Compares the checker with brute-force definitions on small histories, and bounds its work on long ones.
 
 use super::*;
 use crate::values::rng::{Draw, Key};
@@ -23,8 +23,7 @@ enum Operation {
 type State = Vec<Vec<u32>>;
 
 impl Sample {
-    /// Runs on a state and changes it; `false` if a read of the sample returned something else. Reads count only if the
-    /// transaction committed.
+    /// Applies the transaction to `state`. Returns `false` if it committed and one of its reads does not match.
     fn runs(&self, state: &mut State) -> bool {
         self.operations.iter().all(|operation| match operation {
             Operation::Read(object, value) => {
@@ -44,7 +43,7 @@ impl Sample {
         })
     }
 
-    /// The same, whatever it was told.
+    /// Returns a copy whose reads are not checked.
     fn unread(&self) -> Self {
         Self { fate: Fate::Unknown, ..self.clone() }
     }
@@ -74,7 +73,7 @@ fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     all
 }
 
-/// Whether an order keeps what the promise includes.
+/// Whether `order` respects session order or real-time order, as required.
 fn keeps(order: &[usize], samples: &[Sample], keeps: Keeps) -> bool {
     let comes_first = |one: usize, other: usize| {
         let (first, second) = (&samples[one], &samples[other]);
@@ -102,7 +101,7 @@ fn is_serializable(samples: &[Sample], present: &[usize], included: Keeps, begin
 }
 
 fn is_snapshot(samples: &[Sample], present: &[usize], included: Keeps, begins: &State) -> bool {
-    /// Goes on from a state, with those that run and their snapshots.
+    /// Tries every way to start or commit another transaction from this state.
     fn goes_on(
         samples: &[Sample],
         left: &[usize],
@@ -146,13 +145,13 @@ fn is_snapshot(samples: &[Sample], present: &[usize], included: Keeps, begins: &
 /// The version of an object that a transaction read.
 struct Found {
     object: u32,
-    /// Its writer; `None` for the initial version.
+    /// The writer, or `None` for the initial version.
     source: Option<usize>,
-    /// All its values, if it is a list.
+    /// The full contents, if the object is a list.
     list: Option<Vec<u32>>,
 }
 
-/// The reads of a transaction; `None` if one is no sound read.
+/// Matches a transaction's reads to their writers. Returns `None` if any read is invalid.
 fn sources(
     samples: &[Sample],
     present: &[usize],
@@ -184,7 +183,7 @@ fn sources(
         if repeatable && found.iter().any(|(it, before)| it.object == object && *before != value) {
             return None;
         }
-        // Whether another transaction left this value there.
+        // Whether this value is another transaction's final write to the object.
         let left_it = |writer: &&usize| {
             let mut left = vec![Vec::new(); 4];
             samples[**writer].unread().runs(&mut left);
@@ -199,7 +198,7 @@ fn sources(
     Some(found.into_iter().map(|(found, _)| found).collect())
 }
 
-/// The promises below snapshots, as Biswas & Enea define them, with one order of all transactions.
+/// Checks the models weaker than snapshot isolation, using Biswas & Enea's definitions over a total commit order.
 fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
     let committed = |place: &usize| samples[*place].fate == Fate::Committed;
     let repeatable = level > Level::ReadCommitted;
@@ -277,7 +276,7 @@ fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
         })
 }
 
-/// A session guarantee: of each object, some order of its writers agrees with what every session saw.
+/// Checks a session guarantee: each object must have a write order that agrees with what every session saw.
 fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
     let mut reads = Vec::new();
     for &reader in present.iter().filter(|place| samples[**place].fate == Fate::Committed) {
@@ -336,7 +335,7 @@ fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
     })
 }
 
-/// The verdict by definition: some of the transactions of unknown outcome took effect.
+/// Checks a history by brute force, trying every subset of the transactions with an unknown outcome.
 fn is_as_promised(samples: &[Sample], level: Level, included: Keeps, begins: &State) -> bool {
     let unknown: Vec<usize> =
         (0..samples.len()).filter(|&it| samples[it].fate == Fate::Unknown).collect();
@@ -359,7 +358,7 @@ fn is_as_promised(samples: &[Sample], level: Level, included: Keeps, begins: &St
     })
 }
 
-/// A history in which most reads make sense.
+/// Generates a random history in which most reads are plausible.
 fn draw(rng: &mut Draw, lists: bool) -> Vec<Sample> {
     let count = 2 + rng.below(3);
     let mut value = 0;
@@ -391,7 +390,7 @@ fn draw(rng: &mut Draw, lists: bool) -> Vec<Sample> {
         let operations = operations.collect();
         samples.push(Sample { session, fate, open: time..time + rng.below(8), operations });
     }
-    // Each read finds a state that some order of all transactions passes through, and its transaction's own writes.
+    // Each read returns an intermediate state of one serial execution, plus its own transaction's writes.
     let places: Vec<usize> = (0..samples.len()).collect();
     let all = orders(&places);
     let order = &all[usize::try_from(rng.below(all.len() as u64)).unwrap()];
@@ -447,12 +446,12 @@ fn transactions(samples: &[Sample]) -> Transactions {
     history
 }
 
-/// How many random histories a test takes: `ROUNDS`, if that is set where it is built.
+/// The number of random histories per test. Set `ROUNDS` at build time to override it.
 fn rounds() -> u32 {
     option_env!("ROUNDS").map_or(3_000, |rounds| rounds.parse().expect("a number"))
 }
 
-/// All promises.
+/// Returns all consistency models.
 fn levels() -> Vec<(Level, Keeps)> {
     let strong = [Level::Snapshot, Level::Serializable];
     let strong = strong.into_iter().flat_map(|level| {
@@ -493,7 +492,7 @@ fn verdicts_are_those_of_the_definitions() {
     assert!(counts.iter().flatten().all(|count| *count > 100), "{counts:?}");
 }
 
-/// Quicker steps find most orders that exist, and would hide it if the search through all orders lost one.
+/// The heuristics find most valid orders, so they would mask a bug in the exhaustive search.
 #[test]
 fn the_search_through_all_orders_decides_by_itself() {
     let mut rng = Key::new(11).draw();
@@ -518,8 +517,8 @@ fn the_search_through_all_orders_decides_by_itself() {
     assert!(counts.iter().all(|count| *count > 1_000), "{counts:?}");
 }
 
-/// The transactions alone. Their reads of lists have the values that they appended. A register that they read may have been
-/// written by others, at any time.
+/// Extracts the given transactions as a history of their own. List reads keep only the values that they appended. Any
+/// other register value that they read gets a concurrent placeholder writer.
 fn alone(samples: &[Sample], among: &[u32]) -> Vec<Sample> {
     let mut part: Vec<Sample> =
         among.iter().map(|&place| samples[place as usize].clone()).collect();
@@ -561,7 +560,7 @@ fn a_proof_suffices_by_itself() {
         for (level, included) in levels() {
             let verdict = history.judge_keeping(level, included, 1_000_000);
             let Verdict::Violated(found) = verdict else { continue };
-            // A wrong read is one by itself.
+            // An invalid read needs no further proof.
             if found.cycle.is_empty() && found.anomaly != Anomaly::NoOrder {
                 continue;
             }
@@ -582,7 +581,7 @@ fn values_may_be_written_more_than_once() {
     let mut counts = [[0; 2]; 2];
     for _ in 0..rounds() {
         let mut samples = draw(&mut rng, false);
-        // 0 was there at first, and is written again, as 1 is.
+        // Use only the values 0 and 1, where 0 is also the initial value.
         for operation in samples.iter_mut().flat_map(|sample| &mut sample.operations) {
             match operation {
                 Operation::Write(_, value) => *value %= 2,
@@ -610,7 +609,8 @@ fn values_may_be_written_more_than_once() {
     assert!(counts.iter().flatten().all(|count| *count > 500), "{counts:?}");
 }
 
-/// A history of transactions on registers that ran one after another, each at some time between its invocation and its return.
+/// Generates a strictly serializable history, in which each transaction runs atomically between its invocation and its
+/// return.
 fn serial(rng: &mut Draw, length: usize, clients: usize) -> Transactions {
     let mut history = Vec::new();
     let mut open: Vec<(usize, bool, u64)> = Vec::new();

@@ -1,14 +1,14 @@
-//! Which transactions tell that those of a cycle depend on each other.
+//! Finds the transactions that justify the edges of a cycle.
 
 use std::collections::BTreeSet;
 
 use super::graph::{Edges, Graph, Kind, NONE, Point};
 use super::reads::Versions;
 
-/// The transactions of a cycle, and those from which its edges are known. A few more may be among them.
+/// Returns the transactions in a cycle and those that justify its edges. The result is not necessarily minimal.
 ///
-/// The order of a list is known from the longest state that was read. An edge that was inferred follows from a way along
-/// earlier edges, which may be inferred as well.
+/// A list's order is justified by its longest read. An inferred edge is justified by a path of earlier edges, which may
+/// themselves be inferred.
 pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
     let mut ways = Ways { all, graph: None, came: Vec::new(), walk: 0, left: EFFORT };
     let mut found: Vec<u32> = Vec::new();
@@ -19,7 +19,7 @@ pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
             continue;
         }
         let edge = all.edges[number as usize];
-        // Those between two of a session, or in time, tell nothing more.
+        // Session and real-time order are transitive, so intermediate transactions are not needed.
         if matches!(edge.kind, None | Some(Kind::Session | Kind::Time)) && !cycle.contains(&number)
         {
             continue;
@@ -33,7 +33,7 @@ pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
             found.push(edge.since);
             open.extend(ways.before(number, edge.from, all.points.start(edge.since)));
         } else if edge.kind == Some(Kind::Missed) && !object.is_list {
-            // The version that it read had come before the one that it missed, and that before the read.
+            // Show that the version that was read precedes the one that was missed, which in turn precedes the read.
             let reader = all.transaction(edge.from);
             let read = object.reads.iter().find(|(it, _)| Some(*it) == reader);
             if let Some(source) = read.and_then(|(_, source)| *source) {
@@ -48,22 +48,22 @@ pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
     found
 }
 
-/// Ways from point to point.
+/// Finds shortest paths in the dependency graph by breadth-first search.
 struct Ways<'a> {
     all: &'a Edges,
     graph: Option<Graph>,
-    /// By which edge each point was reached, and in which walk.
+    /// For each vertex, the edge by which it was last reached and the search that reached it.
     came: Vec<(u32, u32)>,
     walk: u32,
-    /// How many edges may still be looked at.
+    /// The number of edges that may still be visited.
     left: u64,
 }
 
-/// Some tenths of a second.
+/// The total number of edges to visit. This takes a fraction of a second.
 const EFFORT: u64 = 20_000_000;
 
 impl Ways<'_> {
-    /// A shortest way along edges that were known before an edge; empty if there is none.
+    /// Returns a shortest path that uses only edges added before edge `number`, or an empty path if there is none.
     fn before(&mut self, number: u32, from: Point, to: Point) -> Vec<u32> {
         let graph = self.graph.get_or_insert_with(|| self.all.graph(|_| true));
         self.came.resize(self.all.count as usize, (NONE, 0));
@@ -88,7 +88,7 @@ impl Ways<'_> {
         Vec::new()
     }
 
-    /// The edges by which a point was reached.
+    /// Reconstructs the path by walking backwards from `to`.
     fn back(&self, from: Point, to: Point) -> Vec<u32> {
         let mut way = Vec::new();
         let mut point = to;

@@ -1,4 +1,4 @@
-//! Money that is moved between accounts: all reads of the balances have the same sum.
+//! The bank workload: money moves between accounts, and the balances must always add up to the same total.
 
 use std::collections::{BTreeMap, BTreeSet};
 

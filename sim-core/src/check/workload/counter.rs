@@ -1,12 +1,12 @@
-//! A counter: additions, and reads of their sum.
+//! The counter workload: clients add to a counter and read its value.
 
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
 use crate::check::consistency::Fate;
 
-/// Judges a counter that begins with 0: always, as Jepsen's `counter`, or in the end, as Maelstrom's `g-counter` and
-/// `pn-counter`.
+/// Checks a counter that starts at 0. It can check every read, like Jepsen's `counter`, or only the final reads, like
+/// Maelstrom's `g-counter` and `pn-counter`.
 ///
 /// ```
 /// use sim_core::check::consistency::Fate;
@@ -45,28 +45,29 @@ struct Read {
     is_final: bool,
 }
 
-/// A sum that does not overflow: amounts come from files.
+/// Wide enough that sums cannot overflow, since the amounts come from untrusted files.
 type Sum = i128;
 
 impl Counter {
-    /// Adds an addition, with the moments of its invocation and its return.
+    /// Records an addition. `open` is the interval from its invocation to its return.
     pub fn add(&mut self, fate: Fate, open: Range<u64>, amount: i64) {
         let Range { start: invoked, end: returned } = open;
         self.adds.push(Add { fate, invoked, returned, amount });
         self.operations += 1;
     }
 
-    /// Adds a read that was answered. It is final if the test ended with it.
+    /// Records a successful read. `is_final` marks the reads made at the end of the test.
     pub fn read(&mut self, open: Range<u64>, value: i64, is_final: bool) {
         let Range { start: invoked, end: returned } = open;
         self.reads.push(Read { place: self.operations, invoked, returned, value, is_final });
         self.operations += 1;
     }
 
-    /// Whether each read lies between the sum of what had been added before it, and that of what may have been.
+    /// Checks that each read lies within the bounds given by the completed and the concurrent additions.
     #[must_use]
     pub fn within_bounds(&self) -> Report {
-        // The additions that had returned when a read began are certain; those that had begun when it returned are possible.
+        // An addition is definite if it returned before the read began, and possible if it began before the read
+        // returned.
         let in_effect = self.adds.iter().filter(|add| add.fate != Fate::Undone);
         let mut invoked: Vec<(u64, i64)> =
             in_effect.clone().map(|add| (add.invoked, add.amount)).collect();
@@ -79,7 +80,7 @@ impl Counter {
         for read in &self.reads {
             let [lower_then, upper_then] = returned.before(read.invoked);
             let [lower, upper] = invoked.before(read.returned);
-            // A certain addition counts whatever its sign; the rest may count or not.
+            // Definite additions count towards both bounds. The others only widen the range.
             let least = lower + upper_then;
             let most = upper + lower_then;
             if !(least..=most).contains(&Sum::from(read.value)) {
@@ -89,7 +90,8 @@ impl Counter {
         Report { violations, notes: Vec::new(), untested: None }
     }
 
-    /// Whether each read at the end of the test has the sum of all that was added, with or without what is in doubt.
+    /// Checks that each final read equals the sum of all successful additions plus some subset of those with an unknown
+    /// outcome.
     #[must_use]
     pub fn in_the_end(&self) -> Report {
         let mut report = Report::default();
@@ -127,10 +129,10 @@ fn out_of_bounds(read: &Read, least: Sum, most: Sum) -> Finding {
     Finding::new(Anomaly::OutOfBounds { found: read.value, least, most }, [read.place])
 }
 
-/// How many ranges of sums are too many to go on.
+/// The number of disjoint ranges of possible sums at which the checker gives up.
 const MOST: usize = 100_000;
 
-/// Ranges of whole numbers in order, joined where they touch.
+/// Sorts inclusive ranges, and merges those that overlap or are adjacent.
 fn joined(mut ranges: Vec<(Sum, Sum)>) -> Vec<(Sum, Sum)> {
     ranges.sort_unstable();
     let mut joined: Vec<(Sum, Sum)> = Vec::with_capacity(ranges.len());
@@ -143,7 +145,7 @@ fn joined(mut ranges: Vec<(Sum, Sum)>) -> Vec<(Sum, Sum)> {
     joined
 }
 
-/// The sums of the negative and of the positive amounts up to each moment.
+/// Running totals over time, kept separately for negative and positive amounts.
 struct Sums(Vec<(u64, [Sum; 2])>);
 
 impl Sums {

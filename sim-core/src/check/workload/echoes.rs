@@ -1,8 +1,8 @@
-//! Requests that are to be echoed.
+//! The echo workload.
 
 use super::{Anomaly, Finding, Report};
 
-/// Judges replies that should repeat their requests, as Maelstrom's `echo`.
+/// Checks that each reply repeats its request, like Maelstrom's `echo`.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, Echoes};
@@ -20,7 +20,7 @@ pub struct Echoes {
 }
 
 impl Echoes {
-    /// Adds a request that was answered.
+    /// Records a request and its reply.
     pub fn add(&mut self, request: u32, reply: u32) {
         if request != reply {
             let anomaly = Anomaly::WrongEcho { request, reply };
@@ -29,7 +29,7 @@ impl Echoes {
         self.operations += 1;
     }
 
-    /// Whether all replies repeat their requests.
+    /// Reports every reply that differs from its request.
     #[must_use]
     pub fn report(&self) -> Report {
         let untested = (self.operations == 0).then_some("no request succeeded");

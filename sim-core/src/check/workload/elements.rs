@@ -1,4 +1,4 @@
-//! A set to which elements are added, and messages that are broadcast: each one is there in the end.
+//! The set and broadcast workloads: every element that is added must eventually be present.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -6,11 +6,11 @@ use std::ops::Range;
 use super::{Anomaly, Finding, Report};
 use crate::check::consistency::Fate;
 
-/// Judges a set that grows: Jepsen's `set` and `set-full`, and Maelstrom's `broadcast` and `g-set`.
+/// Checks a grow-only set, like Jepsen's `set` and `set-full` and Maelstrom's `broadcast` and `g-set`.
 ///
-/// An element is lost if it had been acknowledged or read, and the latest read that could have found it did not. Reads that
-/// miss an element for a while are stale, which eventual consistency allows. Unlike `set-full`, the checker reports elements
-/// that nothing added, and asks each read that is marked as final for all elements, not only the last one.
+/// An element is lost if it was acknowledged or read, but is missing from the last read that should have seen it. Reads
+/// that miss an element only temporarily are stale, which eventual consistency allows. Unlike `set-full`, this checker
+/// reports elements that were never added, and requires every final read to be complete rather than only the last.
 ///
 /// ```
 /// use sim_core::check::consistency::Fate;
@@ -29,7 +29,7 @@ pub struct Elements {
     operations: u32,
     adds: Vec<Add>,
     reads: Vec<Read>,
-    /// The elements of all reads, one read behind the other.
+    /// The results of all reads, concatenated.
     found: Vec<u32>,
 }
 
@@ -51,27 +51,27 @@ struct Read {
     found: Range<usize>,
 }
 
-/// An element, as all reads together tell of it.
+/// A summary of what the history shows about one element.
 #[derive(Clone, Copy)]
 struct Known {
     element: u32,
-    /// When it was known to be there for the first time, and by which operation.
+    /// When the element was first known to be present, and the operation that showed this.
     since: Option<(u64, u32)>,
-    /// How many of the latest reads all have it.
+    /// How many consecutive reads, counting back from the latest, contain the element.
     found_by: usize,
-    /// Whether any read has it.
+    /// Whether any read contains the element.
     is_read: bool,
 }
 
 impl Elements {
-    /// Adds the addition of an element, with the moments of its invocation and its return.
+    /// Records an attempt to add an element. `open` is the interval from its invocation to its return.
     pub fn add(&mut self, fate: Fate, open: Range<u64>, element: u32) {
         let Range { start: invoked, end: returned } = open;
         self.adds.push(Add { place: self.operations, element, fate, invoked, returned });
         self.operations += 1;
     }
 
-    /// Adds a read of all elements that was answered. It is final if the test ended with it.
+    /// Records a successful read of the whole set. `is_final` marks the reads made at the end of the test.
     pub fn read(&mut self, open: Range<u64>, elements: &[u32], is_final: bool) {
         let Range { start: invoked, end: returned } = open;
         let from = self.found.len();
@@ -81,11 +81,11 @@ impl Elements {
         self.operations += 1;
     }
 
-    /// Whether all elements are there in the end.
+    /// Checks that no element was lost or made up.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut report = Report::default();
-        // From the latest invocation on.
+        // Sort the reads from newest to oldest.
         let mut reads: Vec<&Read> = self.reads.iter().collect();
         reads.sort_by_key(|read| std::cmp::Reverse(read.invoked));
         let known = self.known(&reads, &mut report);
@@ -104,7 +104,7 @@ impl Elements {
         report
     }
 
-    /// All elements that were to be added, with their reads.
+    /// Summarises each element that a client tried to add, and reports unexpected and duplicate elements.
     fn known(&self, reads: &[&Read], report: &mut Report) -> Vec<Known> {
         let mut places: BTreeMap<u32, usize> = BTreeMap::new();
         let mut known: Vec<Known> = Vec::new();
@@ -119,7 +119,7 @@ impl Elements {
         }
         let mut strangers: BTreeMap<u32, u32> = BTreeMap::new();
         let mut repeated: BTreeMap<u32, u32> = BTreeMap::new();
-        // By which read each element was seen last, so that a read counts once.
+        // The last read that contained each element, used to detect duplicates within a read.
         let mut seen_by = vec![usize::MAX; known.len()];
         for (number, read) in reads.iter().enumerate() {
             for element in &self.found[read.found.clone()] {
@@ -148,7 +148,7 @@ impl Elements {
         known
     }
 
-    /// Each read at the end has all elements that were known before it.
+    /// Checks that each final read contains all elements that were known to be present before it started.
     fn add_missing_at_last(&self, known: &[Known], report: &mut Report) {
         let lost: BTreeSet<u32> = report
             .violations
@@ -178,8 +178,8 @@ impl Elements {
         report.violations.extend(missing.map(|(_, finding)| finding));
     }
 
-    /// Whether each read that has an element has all that had been acknowledged before it was written: Jepsen's
-    /// `causal-reverse`, which others call *comments*.
+    /// Checks that a read which contains an element also contains everything acknowledged before that element was
+    /// written. This is Jepsen's `causal-reverse`, also known as the *comments* workload.
     ///
     /// ```
     /// use sim_core::check::consistency::Fate;
@@ -222,19 +222,19 @@ impl Elements {
     }
 }
 
-/// Keeps the first time at which an element was known to be there.
+/// Updates the earliest time at which an element was known to be present.
 fn see(since: &mut Option<(u64, u32)>, when: u64, by: u32) {
     if since.is_none_or(|(known, _)| when < known) {
         *since = Some((when, by));
     }
 }
 
-/// The fate of an element: a note or a violation, or nothing worth to be told. The reads come from the latest one on.
+/// Returns an element's anomaly, if any, and whether it is only a note. `reads` must be sorted from newest to oldest.
 fn outcome(known: &Known, reads: &[&Read]) -> Option<(bool, Finding)> {
     let Known { element: value, since, found_by, is_read } = *known;
     let (since, witness) = since?;
     let absent = reads.get(found_by)?;
-    // A read that ran at the same time may have come before the addition.
+    // A concurrent read may have taken effect before the addition.
     if absent.invoked <= since {
         return (!is_read).then(|| (true, Finding::new(Anomaly::NeverRead { value }, [witness])));
     }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::{Anomaly, Finding, Report};
 
-/// Judges reads of groups of registers, each of which is written once, as Jepsen's `long-fork`. Snapshot isolation has no long
-/// forks, parallel snapshot isolation has.
+/// Checks reads of groups of write-once registers, like Jepsen's `long-fork`. Snapshot isolation forbids long forks,
+/// but parallel snapshot isolation allows them.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, Forks};
@@ -17,19 +17,19 @@ use super::{Anomaly, Finding, Report};
 /// ```
 #[derive(Debug, Default)]
 pub struct Forks {
-    /// The registers of each read, with what it found there.
+    /// The (register, value) pairs returned by each read.
     reads: Vec<Vec<(u32, Option<u32>)>>,
 }
 
 impl Forks {
-    /// Adds a read that was answered.
+    /// Records a successful read.
     pub fn read(&mut self, registers: &[(u32, Option<u32>)]) {
         let mut registers = registers.to_vec();
         registers.sort_unstable();
         self.reads.push(registers);
     }
 
-    /// Whether all reads of the same registers saw the writes to them in one order.
+    /// Checks that all reads of the same registers agree on the order of the writes.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut report = Report::default();
@@ -41,7 +41,7 @@ impl Forks {
         for reads in groups.values_mut() {
             let of = |place: u32| &self.reads[place as usize];
             let count = |place: u32| of(place).iter().filter(|(_, value)| value.is_some()).count();
-            // If there is one order, each read has all that those with fewer writes have.
+            // If the writes are totally ordered, each read is a superset of every read that saw fewer writes.
             reads.sort_by_key(|place| count(*place));
             for pair in reads.windows(2) {
                 let both = || of(pair[0]).iter().zip(of(pair[1]));

@@ -1,10 +1,10 @@
-//! Identifiers that are unique.
+//! The unique ID workload.
 
 use std::collections::BTreeMap;
 
 use super::{Anomaly, Finding, Report};
 
-/// Judges a generator of identifiers, as Jepsen's `unique-ids`.
+/// Checks an ID generator, like Jepsen's `unique-ids`.
 ///
 /// ```
 /// use sim_core::check::workload::Ids;
@@ -22,7 +22,7 @@ impl Ids {
         self.0.push(id);
     }
 
-    /// Whether no identifier was returned twice.
+    /// Checks that no identifier was returned twice.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut first: BTreeMap<u32, u32> = BTreeMap::new();

@@ -1,7 +1,7 @@
-//! Messages in partitions, each at an offset: Apache Kafka and what works like it.
+//! The Kafka workload: messages are appended to partitions and identified by offset.
 //!
-//! The order of a partition is that of the offsets that sends and polls returned. Offsets may have gaps. A message whose
-//! sending is in doubt counts from the moment on at which some message of the same operation was polled.
+//! A partition's order is reconstructed from the offsets that sends and polls returned, which may have gaps. A send
+//! with an unknown outcome counts as committed if any message from the same operation was polled.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -9,10 +9,10 @@ use std::ops::Range;
 use super::{Anomaly, Finding, Report};
 use crate::check::consistency::{Access, Fate, Keeps, Level, Transactions, Verdict};
 
-/// Judges producers and consumers, as Jepsen's and Maelstrom's `kafka`.
+/// Checks producers and consumers, like the `kafka` workloads in Jepsen and Maelstrom.
 ///
-/// No message that was sent is lost, polled twice or never polled. Consumers neither skip messages nor go back, unless
-/// they get other partitions meanwhile, or the whole group does (`subscribe`).
+/// No message may be lost, duplicated or left unpolled. Consumers must not skip messages or move backwards, unless
+/// their partitions are reassigned, either explicitly or by a consumer group (`subscribe`).
 ///
 /// ```
 /// use sim_core::check::consistency::Fate;
@@ -41,11 +41,11 @@ pub struct Log {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Message {
-    /// Its partition.
+    /// The partition.
     pub key: u32,
-    /// Its offset there, if that is known.
+    /// The offset within the partition, if known.
     pub offset: Option<u64>,
-    /// Its content. No other message of the partition has it.
+    /// The content, which must be unique within the partition.
     pub value: u32,
 }
 
@@ -58,16 +58,17 @@ struct Operation {
     polled: Vec<Message>,
     /// The partitions that the client reads from now on.
     assigned: Option<Vec<u32>>,
-    /// The partitions that it lost or got during the operation.
+    /// The partitions that the client lost or gained during the operation.
     rebalanced: Vec<u32>,
 }
 
 /// The order of the messages of a partition.
 #[derive(Default)]
 struct Partition {
-    /// The messages at each offset, with an operation that saw them there. There is one, unless something is wrong.
+    /// The messages at each offset, each with an operation that saw it there. A correct log has one per offset.
     offsets: BTreeMap<u64, Vec<(u32, u32)>>,
-    /// The place of each message among them, without gaps. One that lies at several has a first and a last place.
+    /// Each message's position, ignoring gaps in the offsets. A duplicated message has different first and last
+    /// positions.
     places: BTreeMap<u32, Places>,
 }
 
@@ -76,14 +77,14 @@ struct Places {
     last: usize,
 }
 
-/// A message by its partition and its content.
+/// Identifies a message by (partition, content).
 type Name = (u32, u32);
 
 /// Which operation sent each message.
 type Senders = BTreeMap<Name, u32>;
 
 impl Log {
-    /// Adds an operation that sent and polled messages, each in their order.
+    /// Records an operation, with the messages that it sent and polled in order.
     pub fn add(
         &mut self,
         client: u32,
@@ -97,14 +98,15 @@ impl Log {
         self.operations.push(Operation { client, fate, open, sent, polled, assigned, rebalanced });
     }
 
-    /// Says which partitions the client of the last operation lost or got meanwhile: there it may skip messages or go back.
+    /// Records that the client lost or gained these partitions during the last operation, which allows it to skip
+    /// messages or move backwards in them.
     pub fn rebalance(&mut self, keys: &[u32]) {
         if let Some(last) = self.operations.last_mut() {
             last.rebalanced.extend_from_slice(keys);
         }
     }
 
-    /// Adds that a client reads these partitions from now on. If it subscribes to them, the group may give them to others
+    /// Records that a client now consumes these partitions. With a subscription, the consumer group may reassign them
     /// at any time.
     pub fn assign(&mut self, client: u32, fate: Fate, keys: &[u32], is_subscription: bool) {
         self.is_subscribed |= is_subscription;
@@ -113,7 +115,7 @@ impl Log {
         self.operations.push(Operation { client, fate, open, sent, polled, assigned, rebalanced });
     }
 
-    /// Whether all messages arrived, in their order.
+    /// Checks that all messages were delivered, in order.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut report = Report::default();
@@ -146,13 +148,13 @@ impl Log {
         self.numbered().flat_map(sent).collect()
     }
 
-    /// The messages that operations polled which were answered.
+    /// Returns the messages that were polled by successful operations.
     fn seen(&self) -> BTreeSet<Name> {
         let answered = self.operations.iter().filter(|it| it.fate == Fate::Committed);
         answered.flat_map(|it| it.polled.iter().map(|it| (it.key, it.value))).collect()
     }
 
-    /// Whether an operation took effect, as far as it is known.
+    /// Whether an operation is known to have taken effect.
     fn has_happened(operation: &Operation, seen: &BTreeSet<Name>) -> bool {
         match operation.fate {
             Fate::Committed => true,
@@ -161,8 +163,8 @@ impl Log {
         }
     }
 
-    /// The order of each partition. Polled messages count even if the operation failed:
-    /// consumers get only committed ones.
+    /// Reconstructs the order of each partition. Polls count even if their operation failed, because consumers only
+    /// receive committed messages.
     fn partitions(&self, seen: &BTreeSet<Name>) -> BTreeMap<u32, Partition> {
         let mut partitions: BTreeMap<u32, Partition> = BTreeMap::new();
         for (place, operation) in self.numbered() {
@@ -208,14 +210,14 @@ impl Log {
         }
     }
 
-    /// Finds messages that no consumer got.
+    /// Finds messages that no consumer received.
     fn find_lost(
         &self,
         partitions: &BTreeMap<u32, Partition>,
         seen: &BTreeSet<Name>,
         violations: &mut Vec<Finding>,
     ) {
-        // Up to where each partition was read, and by which operation.
+        // The furthest position that was polled in each partition, and the operation that polled it.
         let mut read: BTreeMap<u32, (usize, u32)> = BTreeMap::new();
         for (place, operation) in self.numbered().filter(|(_, it)| it.fate == Fate::Committed) {
             for message in &operation.polled {
@@ -247,9 +249,9 @@ impl Log {
         }
     }
 
-    /// Finds consumers that skip messages or go back, and producers whose messages lie in another order.
+    /// Finds consumers that skip messages or move backwards, and producers whose messages were reordered.
     fn find_jumps(&self, partitions: &BTreeMap<u32, Partition>, report: &mut Report) {
-        // The last message of each client in each partition: what it polled, and what it sent.
+        // The last message that each client polled from, and sent to, each partition.
         let mut polled: BTreeMap<(u32, u32), (u32, u32)> = BTreeMap::new();
         let mut sent: BTreeMap<(u32, u32), (u32, u32)> = BTreeMap::new();
         let step = |key: u32, from: u32, to: u32| {
@@ -288,7 +290,7 @@ impl Log {
                 let is_allowed = self.is_subscribed && before != place;
                 if is_allowed { &mut report.notes } else { &mut report.violations }.push(finding);
             }
-            // After an operation that failed, the consumer begins where it was before.
+            // A failed operation does not advance the consumer's position.
             if operation.fate == Fate::Committed {
                 polled.extend(within.into_iter().map(|(key, last)| ((client, key), (last, place))));
             }
@@ -308,7 +310,7 @@ impl Log {
         }
     }
 
-    /// Finds messages that were polled before they were sent, or in a circle.
+    /// Finds messages that were polled before they were sent, and cycles of sends and polls.
     fn find_circle(&self, senders: &Senders, violations: &mut Vec<Finding>) {
         let mut names: BTreeMap<Name, u32> = BTreeMap::new();
         let mut name = |message: &Message| {
@@ -327,7 +329,7 @@ impl Log {
                 let sender = sender.map(|sender| self.operations[*sender as usize].fate);
                 sender.is_some_and(|fate| fate != Fate::Undone) && !own(message)
             };
-            // Each message is an object of its own, which is written once.
+            // Model each message as a separate write-once register.
             let polled: Vec<u32> = operation.polled.iter().filter(is_sent).map(&mut name).collect();
             let sent: Vec<u32> = operation.sent.iter().map(&mut name).collect();
             let polled = polled.into_iter().map(|object| Access::Read { object, value: Some(0) });

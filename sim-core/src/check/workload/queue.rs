@@ -1,4 +1,4 @@
-//! A queue that is drained at the end: what went in has come out.
+//! The queue workload: everything that was enqueued must have been dequeued once the queue is drained.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -6,9 +6,10 @@ use std::ops::Range;
 use super::{Anomaly, Finding, Report};
 use crate::check::consistency::Fate;
 
-/// Judges a queue by what it lost, as Jepsen's `total-queue`. Elements that come out twice are allowed.
+/// Checks a queue for lost elements, like Jepsen's `total-queue`. Duplicate deliveries are allowed.
 ///
-/// Only what had been acknowledged before the last drain began can be lost. Without a drain, that is everything.
+/// An element only counts as lost if it was acknowledged before the last drain began. Without a drain, every
+/// acknowledged element must be dequeued.
 ///
 /// ```
 /// use sim_core::check::consistency::Fate;
@@ -24,23 +25,23 @@ use crate::check::consistency::Fate;
 pub struct Queue {
     operations: u32,
     elements: BTreeMap<u32, Element>,
-    /// The last drain that was answered: its invocation, and its place.
+    /// The invocation time and index of the last successful drain.
     drained: Option<(u64, u32)>,
-    /// Whether a drain was not answered. It may have taken any element.
+    /// Whether a drain has an unknown outcome, in which case it may have removed any element.
     is_in_doubt: bool,
 }
 
-/// How often an element was put in and taken out.
+/// The enqueues and dequeues of one element.
 #[derive(Clone, Debug, Default)]
 struct Element {
     attempts: usize,
-    /// When each acknowledged enqueue returned, and its place.
+    /// The return time and index of each acknowledged enqueue.
     acknowledged: Vec<(u64, u32)>,
     dequeued: Vec<u32>,
 }
 
 impl Queue {
-    /// Adds an enqueue, with the moments of its invocation and its return.
+    /// Records an enqueue. `open` is the interval from its invocation to its return.
     pub fn enqueue(&mut self, fate: Fate, open: Range<u64>, element: u32) {
         let of = self.elements.entry(element).or_default();
         of.attempts += 1;
@@ -50,13 +51,13 @@ impl Queue {
         self.operations += 1;
     }
 
-    /// Adds a dequeue that returned an element.
+    /// Records a dequeue that returned an element.
     pub fn dequeue(&mut self, element: u32) {
         self.elements.entry(element).or_default().dequeued.push(self.operations);
         self.operations += 1;
     }
 
-    /// Adds a drain: it returned these elements, and then the queue was empty.
+    /// Records a drain that returned `elements` and left the queue empty.
     pub fn drain(&mut self, open: Range<u64>, elements: &[u32]) {
         for element in elements {
             self.elements.entry(*element).or_default().dequeued.push(self.operations);
@@ -65,12 +66,12 @@ impl Queue {
         self.operations += 1;
     }
 
-    /// Says that a drain was not answered. It may have taken any element.
+    /// Records a drain with an unknown outcome, which may have removed any element.
     pub const fn drain_in_doubt(&mut self) {
         self.is_in_doubt = true;
     }
 
-    /// Whether all elements came out.
+    /// Checks that no element was lost or made up.
     #[must_use]
     pub fn report(&self) -> Report {
         let mut report = Report::default();

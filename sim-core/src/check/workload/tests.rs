@@ -1,4 +1,4 @@
-//! Verdicts against definitions that try everything, and anomalies of each kind.
+//! Compares the checkers with brute-force definitions, and tests each kind of anomaly.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -10,7 +10,7 @@ use crate::values::rng::{Draw, Key};
 /// Neither violations nor notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];
 
-/// The kinds of the violations, each once, and those of the notes.
+/// Returns the distinct anomaly names among the violations and among the notes.
 fn names(report: &Report) -> [Vec<&'static str>; 2] {
     [&report.violations, &report.notes].map(|found| {
         let names: BTreeSet<&str> = found.iter().map(|finding| finding.anomaly.name()).collect();
@@ -18,7 +18,7 @@ fn names(report: &Report) -> [Vec<&'static str>; 2] {
     })
 }
 
-/// How many random histories a test takes: `ROUNDS`, if that is set where it is built.
+/// The number of random histories per test. Set `ROUNDS` at build time to override it.
 fn rounds() -> u32 {
     option_env!("ROUNDS").map_or(5_000, |rounds| rounds.parse().expect("a number"))
 }
@@ -102,7 +102,7 @@ fn a_set_tells_more_than_what_it_lost() {
     assert_eq!(names(&set(&[(2, &[], false), (4, &[1], false)])), [vec![], vec!["stale read"]]);
     assert_eq!(names(&set(&[(2, &[1, 7], false)])), [vec!["unexpected element"], vec![]]);
     assert_eq!(names(&set(&[(2, &[1, 1], false)])), [vec![], vec!["duplicate"]]);
-    // The last read has it, and another one of those at the end has not.
+    // The last read contains the element, but another final read does not.
     let last = set(&[(2, &[], true), (4, &[1], true)]);
     assert_eq!(names(&last), [vec!["element missing at the end"], vec!["stale read"]]);
     assert_eq!(set(&[]).untested, Some("the set was never read"));
@@ -182,7 +182,7 @@ fn a_counter_has_a_sum_of_what_was_added() {
         let open = 8..12;
         let value = i64::from(small(&mut draw, 11)) - 5;
         counter.read(open.clone(), value, true);
-        // All sums of additions, of which some must be there and others may.
+        // Enumerates the sums of all definite additions plus any subset of the possible ones.
         let sums = |certain: &dyn Fn(&Range<u64>) -> bool,
                     possible: &dyn Fn(&Range<u64>) -> bool| {
             let mut sums = vec![0];
@@ -244,7 +244,7 @@ fn a_long_fork_is_two_reads_of_which_neither_has_all_of_the_other() {
     assert!(counts.iter().all(|count| *count > 500), "{counts:?}");
 }
 
-/// Messages of one partition: `OFFSET:VALUE`, or a value without its offset.
+/// Parses the messages of one partition, each written as `OFFSET:VALUE` or just `VALUE`.
 fn messages(text: &str) -> Vec<Message> {
     let message = |word: &str| {
         let (offset, value) = word.split_once(':').unwrap_or(("", word));
@@ -253,7 +253,8 @@ fn messages(text: &str) -> Vec<Message> {
     text.split_whitespace().map(message).collect()
 }
 
-/// Operations one after another: the client, the outcome, and what it sent and polled; or the partition that it reads now.
+/// Checks a sequential history of (client, outcome, sent, polled). With the outcome `a` (assign) or `s` (subscribe),
+/// the last field is a partition instead.
 fn log(operations: &[(u32, char, &str, &str)]) -> [Vec<&'static str>; 2] {
     let mut log = Log::default();
     for (moment, &(client, fate, sent, polled)) in (0..).step_by(2).zip(operations) {
@@ -279,7 +280,7 @@ fn messages_arrive_once_and_in_their_order() {
     let one = |name: &'static str| [vec![name], vec![]];
     assert_eq!(log(&[sent, all]), NONE);
     assert_eq!(log(&[sent, (1, '+', "", "0:10 1:11"), (1, '+', "", "2:12 5:13")]), NONE);
-    // A consumer whose operation failed begins again.
+    // After a failed poll, the consumer reads the same messages again.
     assert_eq!(log(&[sent, (1, '-', "", "0:10 1:11"), all]), NONE);
     assert_eq!(log(&[sent, (1, '+', "", "0:10 1:11 2:12")]), one("unseen message"));
     assert_eq!(log(&[sent, all, (2, '+', "", "0:10 2:12")]), one("poll skip"));
@@ -304,7 +305,7 @@ fn messages_arrive_once_and_in_their_order() {
         one("circular information flow (G1c)")
     );
     assert_eq!(log(&[sent, (1, '+', "", "0:10 1:11 2:12 5:13 6:14")]), one("unexpected element"));
-    // An operation in doubt counts once a part of it was seen.
+    // A send with an unknown outcome counts as committed once any of its messages is polled.
     let doubtful = (0, '?', "0:10 1:11", "");
     assert_eq!(log(&[doubtful, (2, '+', "2:12", ""), (1, '+', "", "2:12")]), NONE);
     let seen = [doubtful, (2, '+', "2:12", ""), (1, '+', "", "0:10 2:12")];
@@ -322,7 +323,7 @@ fn a_log_that_works_has_no_anomalies() {
             let (client, moment) = (small(&mut draw, 3), 2 * u64::from(step));
             let key = small(&mut draw, 2);
             let partition = &mut partitions[key as usize];
-            // At the end all are polled.
+            // The last ten steps poll to the end of a partition.
             let (mut sent, mut polled) = (Vec::new(), Vec::new());
             if step < 50 && draw.below(2) == 0 {
                 partition.push(step);

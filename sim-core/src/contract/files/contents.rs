@@ -20,7 +20,7 @@ const PAGE: usize = 4_096;
 /// ```
 #[derive(Clone, Default, Debug)]
 pub struct Contents {
-    /// The pages that were written, by number, each up to its last written byte.
+    /// The allocated pages, keyed by page number. Each is stored only up to its last written byte.
     pages: BTreeMap<usize, Vec<u8>>,
     length: usize,
 }
@@ -45,7 +45,7 @@ impl Contents {
         last.map_or(0, |&last| (self.pages.len() - 1) * PAGE + self.length_of(last))
     }
 
-    /// Reads at most this many bytes from an offset.
+    /// Reads up to `most` bytes, starting at offset `at`.
     #[must_use]
     pub fn read(&self, at: usize, most: usize) -> Vec<u8> {
         let mut bytes = vec![0; most.min(self.length.saturating_sub(at))];
@@ -60,7 +60,7 @@ impl Contents {
         bytes
     }
 
-    /// Writes bytes at an offset. The file grows to at least that offset, even if there are none.
+    /// Writes bytes at an offset. The file grows to at least that offset, even if `bytes` is empty.
     pub fn write(&mut self, mut at: usize, mut bytes: &[u8]) {
         self.length = self.length.max(at + bytes.len());
         while !bytes.is_empty() {
@@ -79,7 +79,7 @@ impl Contents {
         self.length = length;
     }
 
-    /// Calls that create a file with these contents: a write for each run of pages between holes.
+    /// Returns calls that recreate the file, with one write for each contiguous range of pages.
     #[must_use]
     pub fn calls(&self, name: &str) -> Vec<Call> {
         let mut runs = vec![(0, Vec::new())];
@@ -98,7 +98,7 @@ impl Contents {
         runs.into_iter().map(write).chain(hole).collect()
     }
 
-    /// The part of a page that is within the file.
+    /// Returns how many bytes of the page lie within the file.
     fn length_of(&self, page: usize) -> usize {
         PAGE.min(self.length - page * PAGE)
     }

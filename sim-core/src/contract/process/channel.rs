@@ -7,8 +7,8 @@ use std::rc::Rc;
 
 use super::mailbox::Mailbox;
 
-/// A channel between tasks of one process, without a bound. Channels of other crates work too, if they need no
-/// thread.
+/// Creates an unbounded channel between the tasks of one process. Channels from other crates also work, as long as they
+/// do not need a thread.
 ///
 /// ```
 /// use sim_core::process::channel;
@@ -48,7 +48,7 @@ pub fn channel<T>() -> (Sender<T>, Receiver<T>) {
     (Sender { mailbox: Rc::clone(&mailbox), senders }, Receiver { mailbox })
 }
 
-/// The end of a [`channel`] into which values go.
+/// The sending half of a [`channel`].
 ///
 /// ```
 /// let (sender, receiver) = sim_core::process::channel();
@@ -57,11 +57,11 @@ pub fn channel<T>() -> (Sender<T>, Receiver<T>) {
 /// ```
 pub struct Sender<T> {
     mailbox: Rc<Mailbox<T>>,
-    /// How many there are.
+    /// The number of live senders.
     senders: Rc<Cell<usize>>,
 }
 
-/// The end of a [`channel`] from which values come.
+/// The receiving half of a [`channel`].
 ///
 /// ```
 /// # use std::pin::pin;
@@ -77,14 +77,14 @@ pub struct Receiver<T> {
 }
 
 impl<T> Sender<T> {
-    /// Hands over a value. It is dropped with the channel if no task receives it.
+    /// Sends a value. If no task receives it, it is dropped along with the channel.
     pub fn send(&self, value: T) {
         self.mailbox.put(value);
     }
 }
 
 impl<T> Receiver<T> {
-    /// The next value; `None` when all senders are dropped and the channel is empty.
+    /// Waits for the next value. Returns `None` once all senders have been dropped and the channel is empty.
     pub fn receive(&self) -> impl Future<Output = Option<T>> + Unpin + use<T> {
         self.mailbox.take()
     }

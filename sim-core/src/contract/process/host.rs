@@ -1,4 +1,4 @@
-//! What a service's runtime and the code that runs its simulation tell each other.
+//! A side channel between a service's async runtime and the code that runs the simulation.
 //!
 //! This bypasses the effects of a step, because output and warnings must not change a run's fingerprint. It is internal to
 //! `sim-tokio` and the runner, and not part of the stable API.
@@ -11,7 +11,7 @@ thread_local! {
     static CURRENT: RefCell<Option<Rc<Host>>> = const { RefCell::new(None) };
 }
 
-/// The code that runs a simulation of a service.
+/// The settings under which a service is simulated, and the warnings collected during the run.
 ///
 /// ```
 /// use sim_core::process::host::Host;
@@ -26,15 +26,15 @@ pub struct Host {
     pub seed: Option<u64>,
     /// Whether the runtime may delay tasks.
     pub delays_tasks: bool,
-    /// Whether the service's standard output and error are kept from the real ones.
+    /// Whether to capture the service's standard output and standard error instead of passing them through.
     pub captures_output: bool,
     /// Adds a line to the trace, if the run has one.
     pub note: Option<fn(fmt::Arguments<'_>)>,
-    /// What the service did outside the simulation.
+    /// Warnings about anything the service did that bypassed the simulation.
     pub caveats: RefCell<Vec<Caveat>>,
 }
 
-/// Something that a verdict must mention.
+/// A warning that must be reported with the verdict.
 ///
 /// ```
 /// use sim_core::process::host::{Caveat, Host};
@@ -46,11 +46,11 @@ pub struct Host {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Caveat {
-    /// `SUBJECT: DETAILS`. A sweep reports only the first caveat with each subject.
+    /// The message, in the form `SUBJECT: DETAILS`. A sweep reports only the first caveat with each subject.
     pub text: String,
-    /// Whether an incorrect service could pass because of it.
+    /// Whether the problem could make an incorrect service pass.
     pub can_hide_violation: bool,
-    /// Whether a correct service could fail because of it.
+    /// Whether the problem could make a correct service fail.
     pub can_cause_violation: bool,
 }
 
@@ -61,7 +61,7 @@ impl Host {
         CURRENT.with_borrow(Option::clone)
     }
 
-    /// Hosts the simulation that `run` performs on this thread, and returns its caveats.
+    /// Calls `run` with `self` as this thread's current host, and returns the caveats that were collected.
     pub fn run(self, run: &mut dyn FnMut()) -> Vec<Caveat> {
         struct Restore(Option<Rc<Host>>);
         impl Drop for Restore {
@@ -76,6 +76,6 @@ impl Host {
     }
 }
 
-/// The timer under which deciders and schedules know the delays of tasks. It is a case of [`Sleep`](super::Sleep), so a
-/// subject need not declare it.
+/// The timer name that deciders and schedules use for task delays. It counts as a variant of [`Sleep`](super::Sleep),
+/// so a subject need not declare it.
 pub const TASK_DELAY: &str = "Sleep(TaskDelay)";

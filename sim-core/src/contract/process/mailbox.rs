@@ -1,7 +1,7 @@
-//! A queue for which tasks can wait.
+//! An async queue with multiple consumers.
 //!
-//! An item goes to the task that has waited longest. A wait that is dropped takes no item with it: if it had been
-//! woken for one, the next task in line is woken instead.
+//! Each item goes to the task that has waited longest. Receiving is cancel safe: if a future is dropped after being
+//! woken for an item, the next waiting task is woken instead.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -16,10 +16,10 @@ pub(super) struct Mailbox<T> {
 
 struct Inside<T> {
     items: VecDeque<T>,
-    /// The waits, the longest first, each with its number.
+    /// The ID and waker of each waiter, oldest first.
     waiting: VecDeque<(u64, Waker)>,
     numbered: u64,
-    /// Whether no further item will come.
+    /// Whether the mailbox is closed, so that no more items will arrive.
     closed: bool,
 }
 
@@ -45,14 +45,14 @@ impl<T> Mailbox<T> {
         waiting.into_iter().for_each(|(_, waker)| waker.wake());
     }
 
-    /// The next item, or `None` when the mailbox is closed and empty.
+    /// Waits for the next item. Returns `None` once the mailbox is closed and empty.
     pub(super) fn take(self: &Rc<Self>) -> Taking<T> {
         Taking { mailbox: Rc::clone(self), number: None }
     }
 }
 
 impl<T> Inside<T> {
-    /// The task that has waited longest, if there is an item for it: to be woken when nothing is borrowed.
+    /// Dequeues the oldest waiter if an item is available. The caller must release the borrow before waking it.
     fn next_in_line(&mut self) -> Option<Waker> {
         if self.items.is_empty() {
             return None;
@@ -60,7 +60,7 @@ impl<T> Inside<T> {
         self.waiting.pop_front().map(|(_, waker)| waker)
     }
 
-    /// Ends a wait. Says whether it was woken before.
+    /// Removes a waiter. Returns `true` if it had already been woken.
     fn leave(&mut self, number: u64) -> bool {
         let place = self.waiting.iter().position(|(waiting, _)| *waiting == number);
         if let Some(place) = place {
@@ -82,10 +82,10 @@ impl<T> Inside<T> {
     }
 }
 
-/// A wait for an item.
+/// The future returned by [`Mailbox::take`].
 pub(super) struct Taking<T> {
     mailbox: Rc<Mailbox<T>>,
-    /// Its number, once it is in line.
+    /// The waiter's ID, assigned when it first has to wait.
     number: Option<u64>,
 }
 

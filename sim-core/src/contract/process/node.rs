@@ -1,4 +1,4 @@
-//! The handle through which a program acts.
+//! A program's interface to the network, disk, clocks and clients.
 
 use std::fmt;
 use std::future::{Future, poll_fn};
@@ -22,11 +22,11 @@ use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
 
-/// The handle of a [`Program`] to its node: it reads, waits and acts through this. Clones are handles of the same node, for its tasks.
+/// A [`Program`]'s handle to the node that it runs on. Clone it to share the node between tasks.
 ///
-/// Each method that does something records it in the step that runs, and the engine carries it out when every task
-/// waits (rule 2). Futures that are dropped before they are ready lose nothing: a message stays for the next
-/// [`receive`](Self::receive).
+/// Methods with side effects record them in the current step, and the engine applies them once all tasks are blocked
+/// (rule 2). The futures are cancel safe: if a [`receive`](Self::receive) is dropped before it completes, the message
+/// stays queued for the next call.
 ///
 /// ```
 /// use sim_core::process::{Either, Node, Program, race};
@@ -70,27 +70,28 @@ pub struct Node<A: Program> {
     shared: Rc<Shared<A>>,
 }
 
-/// To know.
+/// Identity, clocks and state.
 impl<A: Program> Node<A> {
-    /// The identity of this node.
+    /// Returns this node's ID.
     #[must_use]
     pub fn me(&self) -> NodeId {
         self.shared.me
     }
 
-    /// Every other node.
+    /// Returns all other nodes.
     #[must_use]
     pub fn peers(&self) -> Peers {
         self.shared.cx().peers()
     }
 
-    /// The constants of this node.
+    /// Returns this node's configuration.
     #[must_use]
     pub fn config(&self) -> &A::Config {
         &self.shared.config
     }
 
-    /// The flaw of [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) that this node has.
+    /// Returns the flaw from [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) that is enabled on this node, if
+    /// any.
     #[must_use]
     pub fn mutant(&self) -> Option<&'static str> {
         self.shared.mutant
@@ -102,50 +103,51 @@ impl<A: Program> Node<A> {
         self.shared.cx().now()
     }
 
-    /// The node's wall clock, which may also be wrong and jump, forwards and back.
+    /// Reads the node's wall clock, which may be skewed and may jump in either direction.
     #[must_use]
     pub fn wall(&self) -> Time {
         self.shared.cx().wall()
     }
 
-    /// Everything that an earlier process of this node left on disk, oldest first. A second call finds nothing.
+    /// Takes the records that were on disk at startup, oldest first. Later calls return no records.
     #[must_use]
     pub fn recover(&self) -> Recovered<A::Record> {
         self.shared.found.replace(Recovered::new(Vec::new()))
     }
 
-    /// Whether this is not the first process of the node: the last one has crashed.
+    /// Whether this process was restarted after a crash.
     #[must_use]
     pub fn has_crashed(&self) -> bool {
         self.shared.has_crashed.get()
     }
 
-    /// Shows invariants, goals and stories this state, in place of the last one.
+    /// Replaces the state that is visible to checkers and traces.
     pub fn publish(&self, state: A::State) {
         let before = self.shared.state.replace(state);
         drop(before);
     }
 
-    /// Changes the state that invariants, goals and stories see.
+    /// Modifies the state that is visible to checkers and traces.
     pub fn update<T>(&self, change: impl FnOnce(&mut A::State) -> T) -> T {
         change(&mut self.shared.state.borrow_mut())
     }
 }
 
-/// To wait.
+/// Waiting for inputs and timeouts.
 impl<A: Program> Node<A> {
-    /// The next message, with its sender. Messages wait in the order in which they arrived.
+    /// Waits for the next message and returns it with its sender. Messages are queued in arrival order.
     pub fn receive(&self) -> impl Future<Output = (NodeId, A::Message)> + Unpin + use<A> {
         Next(self.shared.messages.take())
     }
 
-    /// The next request of a client. It can be answered at any later time, with [`reply`](Self::reply) or
+    /// Waits for the next client request. It can be answered at any later time, with [`reply`](Self::reply) or
     /// [`redirect`](Self::redirect).
     pub fn request(&self) -> impl Future<Output = (RequestId, A::Request)> + Unpin + use<A> {
         Next(self.shared.requests.take())
     }
 
-    /// Waits so long from now, by the node's own clock. The seed draws the length from a range.
+    /// Sleeps for `delay`, as measured by the node's own clock. If `delay` is a range, a random duration is chosen from
+    /// it.
     #[track_caller]
     pub fn sleep<D: Into<Delay>>(&self, delay: D) -> impl Future<Output = ()> + Unpin + use<A, D> {
         let length = match delay.into() {
@@ -158,13 +160,13 @@ impl<A: Program> Node<A> {
         self.sleep_until(self.now().saturating_add(length))
     }
 
-    /// Waits until the node's own clock shows this time.
+    /// Sleeps until the node's own clock reaches `end`.
     #[track_caller]
     pub fn sleep_until(&self, end: Time) -> impl Future<Output = ()> + Unpin + use<A> {
         Sleeping::until(&self.shared.sleepers, end)
     }
 
-    /// The output of a future, or `None` if that takes longer. Then the future is dropped.
+    /// Waits for `future` for at most `delay`. On timeout, drops the future and returns `None`.
     #[track_caller]
     pub fn timeout<D: Into<Delay>, F: Future>(
         &self,
@@ -183,21 +185,23 @@ impl<A: Program> Node<A> {
     }
 }
 
-/// To store. A crash loses what is not yet durable.
+/// Storage. A crash may lose anything that is not yet durable.
 impl<A: Program> Node<A> {
-    /// Hands a record to the disk. A crash may lose it until a [`sync`](Self::sync) after it has ended.
+    /// Writes a record. A crash may lose it until a subsequent [`sync`](Self::sync) has completed.
     #[track_caller]
     pub fn write(&self, record: A::Record) {
         self.shared.cx().write(record);
     }
 
-    /// Replaces everything on the disk by these records, atomically, with the next [`sync`](Self::sync).
+    /// Atomically replaces the contents of the disk with `records`. This becomes durable with the next
+    /// [`sync`](Self::sync).
     #[track_caller]
     pub fn checkpoint(&self, records: Vec<A::Record>) {
         self.shared.cx().checkpoint(records);
     }
 
-    /// Makes durable what was written before this call. The disk begins at once; other tasks run on meanwhile.
+    /// Makes all earlier writes durable. The sync starts immediately, and other tasks keep running while it is in
+    /// progress.
     #[track_caller]
     pub fn sync(&self) -> impl Future<Output = Result<(), DiskFailed>> + Unpin + use<A> {
         let sync = Syncing::new(&self.shared.syncs);
@@ -205,8 +209,8 @@ impl<A: Program> Node<A> {
         sync
     }
 
-    /// Makes durable what was written before this call, while the node stands still: nothing that any of its tasks does
-    /// afterwards takes place before (rule 3). If the disk refuses, the process ends itself.
+    /// Makes all earlier writes durable, blocking the whole node: later effects from any task are held back until the
+    /// flush completes (rule 3). If the disk fails, the process crashes.
     #[track_caller]
     pub fn flush(&self) {
         self.shared.cx().flush();
@@ -227,7 +231,7 @@ impl<A: Program> Node<A> {
     }
 }
 
-/// To act.
+/// Messages, replies and tasks.
 impl<A: Program> Node<A> {
     /// Sends a message to one node.
     #[track_caller]
@@ -253,24 +257,24 @@ impl<A: Program> Node<A> {
         self.shared.cx().reply(request, reply);
     }
 
-    /// Tells a client that this node did not and will not do what it asks, and which node might.
+    /// Rejects a request that this node has not executed and never will, optionally suggesting another node to try.
     #[track_caller]
     pub fn redirect(&self, request: RequestId, to: Option<NodeId>) {
         self.shared.cx().redirect(request, to);
     }
 
-    /// Signs a value, as this node (rule 9).
+    /// Signs a value with this node's identity (rule 9).
     pub fn sign<T>(&self, value: T) -> Signed<T> {
         self.shared.cx().sign(value)
     }
 
-    /// Notes that the run came to this point, for `sometimes` in a scenario.
+    /// Records that a coverage point was reached, which a scenario can require with `sometimes`.
     #[track_caller]
     pub fn reached(&self, point: &'static str) {
         self.shared.cx().reached(point);
     }
 
-    /// Ends this process, as a crash would. Nothing that any of its tasks does afterwards happens.
+    /// Terminates this process as if it had crashed. Any later effects of its tasks are discarded.
     pub async fn halt(&self) -> ! {
         self.shared.cx().halt();
         loop {
@@ -278,15 +282,15 @@ impl<A: Program> Node<A> {
         }
     }
 
-    /// Runs another task beside this one, until it returns or is [cancelled](Task::cancel).
+    /// Spawns a concurrent task, which runs until it returns or is [cancelled](Task::cancel).
     pub fn spawn<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> Task<T> {
         self.shared.orders.spawn(task)
     }
 }
 
-/// To choose. The seed decides.
+/// Randomness, derived from the run's seed.
 impl<A: Program> Node<A> {
-    /// A number below `of`, each equally likely.
+    /// Returns a uniformly random number in `0..of`.
     ///
     /// # Panics
     /// If `of` is zero.
@@ -295,32 +299,31 @@ impl<A: Program> Node<A> {
         self.shared.cx().choose(of)
     }
 
-    /// Whether something of this chance happens.
+    /// Returns `true` with the given probability.
     #[must_use]
     pub fn chance(&self, chance: Chance) -> bool {
         self.shared.cx().chance(chance)
     }
 
-    /// So many different peers, all of them if there are fewer, each set equally likely.
+    /// Picks `count` distinct peers uniformly at random, or all peers if there are not that many.
     #[must_use]
     pub fn sample(&self, count: usize) -> NodeSet {
         self.shared.cx().sample(count)
     }
 
-    /// A generator of raw randomness, for a library that needs one.
+    /// Returns a random number generator, for use with libraries that need one.
     #[must_use]
     pub fn entropy(&self) -> ChaCha8Rng {
         self.shared.cx().entropy()
     }
 
-    /// Whether to do here, this time, what is allowed and unusual: see
-    /// [`Context::buggify`](crate::Context::buggify).
+    /// Whether to take a legal but unusual code path this time. See [`Context::buggify`](crate::Context::buggify).
     #[must_use]
     pub fn buggify(&self, site: &'static str) -> bool {
         self.shared.cx().buggify(site)
     }
 
-    /// The delay of a task: the drawn one, unless a schedule or a recording overrides it.
+    /// Returns how long to delay a task. This is `drawn`, unless a schedule or a recording overrides it.
     #[doc(hidden)]
     #[must_use]
     pub fn task_delay(&self, drawn: Duration) -> Duration {
@@ -346,7 +349,7 @@ impl<A: Program> fmt::Debug for Node<A> {
     }
 }
 
-/// The next item of a mailbox that is never closed.
+/// A future for the next item in a mailbox that is never closed.
 struct Next<T>(Taking<T>);
 
 impl<T> Future for Next<T> {

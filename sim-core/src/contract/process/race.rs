@@ -1,4 +1,4 @@
-//! The first of two futures.
+//! Waits for whichever of two futures completes first.
 
 use std::future::{Future, poll_fn};
 use std::pin::pin;
@@ -19,7 +19,7 @@ use std::task::Poll;
 pub enum Either<L, R> {
     /// The first future was ready.
     Left(L),
-    /// The second one was, and the first was not.
+    /// The second future was ready, and the first was not.
     Right(R),
 }
 

@@ -1,4 +1,4 @@
-//! The state that a process and the handles of its program share.
+//! State shared between a process and its `Node` handles.
 
 use std::cell::{Cell, RefCell, RefMut};
 use std::rc::Rc;
@@ -17,7 +17,7 @@ pub(super) struct Shared<A: Program> {
     pub(super) me: NodeId,
     pub(super) config: A::Config,
     pub(super) mutant: Option<&'static str>,
-    /// The engine's context while a step runs; between two steps one that only knows the time of the last.
+    /// The engine's context during a step. Between steps, this is a placeholder that holds the time of the last step.
     cx: RefCell<Context<Process<A>>>,
     phase: Cell<Phase>,
     pub(super) state: RefCell<A::State>,
@@ -35,7 +35,7 @@ pub(super) struct Shared<A: Program> {
 enum Phase {
     BetweenSteps,
     InStep,
-    /// The process is being dropped: destructors may still ask for something, and none of it happens.
+    /// The process is being dropped. Destructors may still record effects, but these are discarded.
     Over,
 }
 
@@ -58,13 +58,13 @@ impl<A: Program> Shared<A> {
         })
     }
 
-    /// Takes over the context of a step that begins.
+    /// Takes ownership of the engine's context at the start of a step.
     pub(super) fn enter(&self, cx: &mut Context<Process<A>>) {
         std::mem::swap(cx, &mut self.cx.borrow_mut());
         self.phase.set(Phase::InStep);
     }
 
-    /// Hands back the context with everything that the tasks recorded in it.
+    /// Returns the context to the engine, along with the effects that the tasks recorded.
     pub(super) fn leave(&self, cx: &mut Context<Process<A>>) {
         let mut own = self.cx.borrow_mut();
         match self.sleepers.borrow_mut().rearm() {
@@ -88,7 +88,7 @@ impl<A: Program> Shared<A> {
         self.cx.borrow().halts()
     }
 
-    /// The context, for a call of the program.
+    /// Borrows the context. Panics if this process is between steps.
     pub(super) fn cx(&self) -> RefMut<'_, Context<Process<A>>> {
         assert!(
             self.phase.get() != Phase::BetweenSteps,

@@ -1,6 +1,6 @@
-//! The sleeps of one process, behind a single timer of the engine.
+//! Multiplexes all of a process's sleeps onto a single engine timer.
 //!
-//! The timer is set for the earliest of them, so ten thousand sleeping tasks are one entry in the queue of the run.
+//! The timer is set to the earliest deadline, so any number of sleeping tasks need only one entry in the event queue.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -13,28 +13,27 @@ use std::task::{Context, Poll, Waker};
 use crate::contract::context::Line;
 use crate::values::time::Time;
 
-/// When a sleep ends, by the node's own clock, and its number: sleeps that end together end in the order in which
-/// they began.
+/// A sleep's deadline on the node's own clock, and a sequence number that breaks ties in creation order.
 type Place = (Time, u64);
 
 #[derive(Default)]
 pub(super) struct Sleepers {
-    /// Those that have not ended.
+    /// The sleeps that have not yet expired.
     asleep: BTreeMap<Place, Asleep>,
     numbered: u64,
-    /// For when the timer is set, if it is.
+    /// The deadline that the timer is currently set to, if any.
     armed: Option<Time>,
 }
 
 struct Asleep {
-    /// The line of the program that sleeps.
+    /// The source location that started the sleep.
     line: Line,
-    /// The task that waits, if one does yet.
+    /// The waker of the waiting task, once the sleep has been polled.
     task: Option<Waker>,
 }
 
 impl Sleepers {
-    /// The timer fired: ends all sleeps that are due. A schedule may let the timer fire early.
+    /// Completes all sleeps that are due when the timer fires. A schedule may fire the timer early.
     pub(super) fn fire(sleepers: &RefCell<Self>, now: Time) {
         let armed = sleepers.borrow_mut().armed.take();
         let until = armed.map_or(now, |armed| armed.max(now));
@@ -52,8 +51,7 @@ impl Sleepers {
         }
     }
 
-    /// The deadline for which the timer has to be set again, with the line that sleeps until then, or none if it has to
-    /// be cancelled; nothing if it is right.
+    /// Returns the change that brings the timer in line with the earliest deadline, or `None` if it is up to date.
     pub(super) fn rearm(&mut self) -> Option<Option<(Time, Line)>> {
         let first = self.asleep.first_key_value().map(|(place, asleep)| (place.0, asleep.line));
         let end = first.map(|(end, _)| end);
@@ -64,7 +62,7 @@ impl Sleepers {
     }
 }
 
-/// One sleep.
+/// A future that completes at a deadline.
 pub(super) struct Sleeping {
     sleepers: Rc<RefCell<Sleepers>>,
     place: Place,

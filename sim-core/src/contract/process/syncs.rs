@@ -1,4 +1,4 @@
-//! The syncs of one process that its tasks wait for.
+//! Tracks the disk syncs that a process's tasks are waiting for.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -9,8 +9,8 @@ use std::task::{Context, Poll, Waker};
 
 use crate::contract::protocol::{DiskDone, Tag};
 
-/// The disk refused a sync. Records that were written and not yet durable are perhaps lost, and a second sync does not
-/// bring them back.
+/// The error returned when a sync fails. Records that were not yet durable may have been lost, and retrying the sync
+/// does not recover them.
 ///
 /// ```
 /// use sim_core::process::{DiskFailed, Node, Program};
@@ -37,19 +37,19 @@ impl std::error::Error for DiskFailed {}
 
 #[derive(Default)]
 pub(super) struct Syncs {
-    /// Those that a task may still ask about, by their tags.
+    /// The state of each sync whose future is still alive, keyed by tag.
     open: BTreeMap<u64, State>,
     numbered: u64,
 }
 
 enum State {
-    /// It goes on, and perhaps a task waits.
+    /// The sync is in progress. Holds the waker of the waiting task, if any.
     Runs(Option<Waker>),
     Over(Result<(), DiskFailed>),
 }
 
 impl Syncs {
-    /// The disk is done with one of them.
+    /// Records the result of a sync and wakes the task that is waiting for it.
     pub(super) fn end(syncs: &RefCell<Self>, done: DiskDone) {
         let (Tag(number), result) = match done {
             DiskDone::Synced(tag) => (tag, Ok(())),
@@ -66,7 +66,7 @@ impl Syncs {
     }
 }
 
-/// A sync that a task can wait for.
+/// A future that resolves to the result of a sync.
 pub(super) struct Syncing {
     syncs: Rc<RefCell<Syncs>>,
     number: u64,

@@ -1,7 +1,7 @@
-//! The executor: the tasks of one process, polled in the order in which they were woken.
+//! The executor, which polls a process's tasks in the order in which they were woken.
 //!
-//! A thread runs one step at a time, so it has one queue of woken tasks, and waking needs no lock. A waker that is used
-//! outside a step of its own process, by another node or another thread, is an error, which the process reports.
+//! A thread runs one step at a time, so the ready queue is thread-local and needs no lock. It is an error for another
+//! node or thread to use a waker outside a step of its own process. The process detects and reports this.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
@@ -14,19 +14,19 @@ use std::task::{Context, Poll, Wake, Waker};
 
 use super::mailbox::{Mailbox, Taking};
 
-/// So many polls in one step are an endless loop: no simulated time passes in it.
+/// A step that needs this many polls is assumed to be a busy loop, in which simulated time would never advance.
 const POLLS_IN_ONE_STEP: u32 = 1_000_000;
 
 thread_local! {
-    /// The process whose step this thread runs; zero between two steps.
+    /// The ID of the process whose step is running on this thread, or zero between steps.
     static IN_STEP: Cell<u64> = const { Cell::new(0) };
-    /// Its tasks that were woken, and whose turn has not come.
+    /// The tasks that have been woken but not yet polled.
     static WOKEN: RefCell<VecDeque<u64>> = const { RefCell::new(VecDeque::new()) };
 }
 
 type Job = Pin<Box<dyn Future<Output = ()>>>;
 
-/// The tasks of one process. It owns them, and they own all else: a process that is dropped drops them.
+/// Owns the tasks of one process, so that dropping the process drops them and everything they hold.
 pub(super) struct Tasks {
     tasks: BTreeMap<u64, Running>,
     owner: Arc<Owner>,
@@ -38,11 +38,11 @@ struct Running {
     waker: Waker,
 }
 
-/// A process, as its wakers know it.
+/// Identifies the process that a waker belongs to.
 struct Owner {
-    /// No other process has it, on any thread.
+    /// The process ID, which is unique across all threads.
     number: u64,
-    /// Whether one of its tasks was woken outside its steps.
+    /// Whether a task was woken while the process was not running.
     strayed: AtomicBool,
 }
 
@@ -50,7 +50,7 @@ struct Owner {
 struct Alert {
     task: u64,
     owner: Arc<Owner>,
-    /// Whether it will be polled anyway.
+    /// Whether the task is already in the ready queue.
     is_ready: AtomicBool,
 }
 
@@ -69,7 +69,7 @@ impl Wake for Alert {
     }
 }
 
-/// While it lives, the tasks of a process can be woken.
+/// A guard that marks a step as running. Tasks may only be woken while it is alive.
 pub(super) struct InStep(());
 
 impl Drop for InStep {
@@ -90,19 +90,19 @@ impl Tasks {
         self.tasks.is_empty()
     }
 
-    /// Whether a task was woken outside the steps of this process.
+    /// Whether a task was woken while this process was not running.
     pub(super) fn have_strayed(&self) -> bool {
         self.owner.strayed.load(Ordering::Relaxed)
     }
 
     pub(super) fn begin_step(&self) -> InStep {
-        // A step that panicked, or in which the process ended itself, leaves some.
+        // The queue may have stale entries if the previous step panicked or halted.
         WOKEN.with_borrow_mut(VecDeque::clear);
         IN_STEP.set(self.owner.number);
         InStep(())
     }
 
-    /// Polls until each task waits for something, or the process has ended itself.
+    /// Polls tasks until all of them are blocked or the process halts.
     pub(super) fn run(&mut self, orders: &Orders, has_ended: impl Fn() -> bool) {
         let mut polls = 0;
         loop {
@@ -128,9 +128,9 @@ impl Tasks {
         }
     }
 
-    /// Takes in the tasks that were spawned, and drops those that were cancelled.
+    /// Adds newly spawned tasks and drops cancelled ones.
     fn obey(&mut self, orders: &Orders) {
-        // A task that is dropped may give orders itself.
+        // Dropping a task runs destructors, which may queue further commands.
         while let Some(order) = orders.next() {
             match order {
                 Order::Spawn(task, job) => {
@@ -156,7 +156,7 @@ impl Tasks {
     }
 }
 
-/// The wishes of tasks about tasks: carried out when the task that runs has returned.
+/// Requests to spawn or cancel tasks. They are applied when the current task yields.
 #[derive(Default)]
 pub(super) struct Orders {
     inside: RefCell<Pending>,
@@ -165,7 +165,7 @@ pub(super) struct Orders {
 #[derive(Default)]
 struct Pending {
     orders: VecDeque<Order>,
-    /// How many tasks there were.
+    /// The number of tasks spawned so far.
     spawned: u64,
 }
 
@@ -175,7 +175,7 @@ enum Order {
 }
 
 impl Orders {
-    /// A task to begin when the one that runs has returned.
+    /// Queues a new task, which can start once the current task yields.
     pub(super) fn spawn<T: 'static>(
         self: &Rc<Self>,
         future: impl Future<Output = T> + 'static,
@@ -199,8 +199,8 @@ impl Orders {
     }
 }
 
-/// A task that was [spawned](super::Node::spawn). It resolves to what the task returns. A handle that is dropped lets
-/// the task run on.
+/// A handle to a [spawned](super::Node::spawn) task, which resolves to the task's output. Dropping the handle detaches
+/// the task.
 ///
 /// ```
 /// use sim_core::process::{Node, Program};
@@ -227,7 +227,7 @@ pub struct Task<T> {
 }
 
 impl<T> Task<T> {
-    /// Drops the task at its `.await`, as soon as the task that calls this waits for something.
+    /// Cancels the task by dropping it as soon as the calling task yields.
     pub fn cancel(self) {
         self.orders.inside.borrow_mut().orders.push_back(Order::Cancel(self.number));
     }

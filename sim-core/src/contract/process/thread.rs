@@ -1,29 +1,29 @@
-//! A thread for each run of a service.
+//! Runs each simulation of a service on a fresh thread.
 //!
-//! The engine has no threads, and a run needs none. But a service may use the variables of its thread: the keys of hash
-//! maps and the generators of random numbers live there. They would be left from one run to the next. So the crate that
-//! lets services run here gives each run a new thread.
+//! The engine itself uses no threads. However, a service may use thread-local state, such as hash map seeds and random
+//! number generators, which would leak from one run into the next. The crate that hosts services therefore installs a
+//! hook that starts a new thread for each run.
 
 use std::sync::OnceLock;
 
-/// Calls a closure on a new thread, and returns when it has returned.
+/// Runs a closure on a new thread and waits for it to finish.
 type Call = fn(&mut dyn FnMut());
 
 static CALL: OnceLock<Call> = OnceLock::new();
 
-/// Gives every later run of a service a thread of its own: the function calls a closure on a new thread, and returns when
-/// the closure has returned. The first call decides.
+/// Installs the hook that gives each run of a service its own thread. `call` should run its argument on a new thread
+/// and wait for it to finish. Only the first call to this function has any effect.
 ///
 /// ```
 /// // All runs on the same thread, as without this call:
 /// sim_core::process::give_threads(|run| run());
 /// ```
 pub fn give_threads(call: Call) {
-    // All callers mean the same threads.
+    // All callers install the same hook, so a repeated call can be ignored.
     let _ = CALL.set(call);
 }
 
-/// Calls a closure, which is the run of a service: on a thread of its own, if a crate [gives](give_threads) threads.
+/// Calls `run` on a new thread if a [hook](give_threads) is installed, and on the current thread otherwise.
 ///
 /// ```
 /// use sim_core::process::on_own_thread;

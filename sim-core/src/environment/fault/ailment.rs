@@ -27,7 +27,7 @@ use crate::values::chance::{Chance, Delay};
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Ailment {
-    /// Syncs fail. Of the writes that they covered, some may survive, and nothing tells which.
+    /// Syncs fail. Some of the affected writes may survive, but the process cannot tell which.
     Fails,
     /// The disk cannot grow. A checkpoint with fewer records than before still succeeds.
     Full,
@@ -36,11 +36,11 @@ pub enum Ailment {
         /// The fsync latency.
         fsync: Delay,
     },
-    /// A record no longer matches its checksum: a process that reads it finds it
-    /// [`Corrupt`](crate::protocol::Found::Corrupt). On a disk of [files](crate::files), every bit
-    /// of a sector is inverted, and nothing detects it.
+    /// Bit rot. A record no longer matches its checksum, and is recovered as
+    /// [`Corrupt`](crate::protocol::Found::Corrupt). On a disk with [files](crate::files), every bit of one sector is
+    /// silently inverted.
     Rots {
-        /// The position of the record, from the oldest, 0%, to the newest, 100%.
+        /// The position of the record in the log, from 0% (oldest) to 100% (newest).
         place: Chance,
     },
     /// The disk loses all data, as if it were replaced. Protocols that rely on stable storage do
@@ -49,7 +49,7 @@ pub enum Ailment {
 }
 
 impl Ailment {
-    /// The name of the fault in scenarios, traces and counters.
+    /// Returns the fault's category, which gives it its name in scenarios, traces and counters.
     ///
     /// ```
     /// use sim_core::fault::{Ailment, Family};
@@ -68,7 +68,7 @@ impl Ailment {
         }
     }
 
-    /// Whether the fault itself can end. Lost data stays lost.
+    /// Whether the fault is temporary. Data loss is permanent.
     ///
     /// ```
     /// use sim_core::fault::Ailment;
@@ -80,7 +80,7 @@ impl Ailment {
         self.family().has_an_end()
     }
 
-    /// Whether a process may crash because of it: its disk rejects writes that must be durable.
+    /// Whether the fault can make a sync fail, and so crash the process.
     ///
     /// ```
     /// use sim_core::fault::Ailment;

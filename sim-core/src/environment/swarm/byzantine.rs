@@ -1,4 +1,4 @@
-//! Byzantine nodes of a swarm: their number, and the behaviour of each.
+//! Chooses how many nodes are Byzantine in a swarm run, and how each one behaves.
 
 use super::{Span, Swarm, between, pick, u32_below};
 use crate::environment::adversary::{How, Lie};
@@ -8,7 +8,7 @@ use crate::values::id::{NodeId, NodeSet, Seat};
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Byzantine nodes, for the whole run.
+/// Settings for nodes that are Byzantine for the whole run.
 ///
 /// ```
 /// use sim_core::adversary::How;
@@ -31,18 +31,18 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, Debug)]
 pub struct Liars {
-    /// The largest number of Byzantine nodes, by the size of the cluster.
+    /// The maximum number of Byzantine nodes, as (cluster size, maximum) pairs.
     pub at_most: Vec<(u32, u32)>,
-    /// The smallest number, if the largest allows it.
+    /// The minimum number of Byzantine nodes, capped by `at_most`.
     pub at_least: u32,
-    /// The possible behaviours: each node gets one, each equally likely.
+    /// The possible behaviours. Each Byzantine node is assigned one uniformly at random.
     pub how: Vec<How>,
-    /// The delay of nodes that send late.
+    /// The range of delays for [`How::Late`].
     pub late: Span<Duration>,
 }
 
 impl Swarm {
-    /// A Byzantine node never recovers: a protocol that tolerates it does not need it.
+    /// Makes random nodes Byzantine. They never recover, since a protocol that tolerates them must work without them.
     pub(super) fn draw_byzantine(&self, world: &mut World, draw: &mut Draw) {
         let Some(liars) = &self.corrupt else { return };
         let nodes = world.nodes;
@@ -56,7 +56,7 @@ impl Swarm {
                 How::Late(_) => How::Late(between(draw, liars.late)),
                 how => how,
             };
-            // A coin decides whether it attacks all nodes or some, and another one for each node.
+            // Flip a coin to attack either all nodes or a random subset.
             let (to_some, mut some) = (draw.below(2) == 0, NodeSet::new());
             for other in (0..nodes).map(NodeId).filter(|other| other.0 != node) {
                 if draw.below(2) == 0 {
@@ -65,7 +65,7 @@ impl Swarm {
             }
             let whole = matches!(how, How::Twins | How::Amnesia);
             let towards = (to_some && !whole && !some.is_empty()).then_some(some);
-            // Amnesia at the beginning would have no data to lose.
+            // Amnesia starts at a random time, because there is no data to lose at the start of the run.
             let at = match how {
                 How::Amnesia => Time::ZERO
                     .saturating_add(draw.between(Duration::ZERO, self.chaos.since(Time::ZERO))),

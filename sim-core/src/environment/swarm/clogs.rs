@@ -1,4 +1,4 @@
-//! Clogs of a swarm: messages are held back, and arrive all at once.
+//! Generates clogs, in which links hold back their messages and then deliver them all at once.
 
 use super::{Span, Swarm, between, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
@@ -8,8 +8,8 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Random clogs: half of the nodes are isolated from all others, until the messages held back
-/// arrive.
+/// Settings for random clogs. A clog holds back all messages to and from half of the nodes, and delivers them when it
+/// ends.
 ///
 /// ```
 /// use sim_core::chance::Chance;

@@ -1,4 +1,4 @@
-//! Disk faults of a swarm: temporary ones, and those that lose data.
+//! Generates disk faults, both temporary ones and permanent data loss.
 
 use super::{AtMost, Feature, Outages, Span, Swarm, between, chance_between, u32_below};
 use crate::environment::fault::{Ailment, Fault, FaultKind};
@@ -8,7 +8,7 @@ use crate::values::id::Seat;
 use crate::values::rng::{Draw, Keys};
 use crate::values::time::{Duration, Time};
 
-/// The possible disk faults, each independent.
+/// Settings for random disk faults. Each kind is enabled independently.
 ///
 /// ```
 /// use sim_core::swarm::{AtMost, Decay, Disks};
@@ -66,7 +66,7 @@ impl Disks {
     }
 }
 
-/// Disks that lose data for ever.
+/// Settings for disk faults that lose data permanently.
 ///
 /// ```
 /// use sim_core::swarm::{AtMost, Decay};
@@ -83,8 +83,8 @@ impl Disks {
 pub struct Decay {
     /// The time from one loss to the next.
     pub every: Span<Duration>,
-    /// The largest number of nodes with permanent faults in the whole run, lost data included: lost
-    /// data does not come back when the faults end.
+    /// The maximum number of nodes with permanent faults over the whole run. Data loss counts as permanent, because the
+    /// data does not come back after the fault phase.
     pub at_most: AtMost,
 }
 
@@ -146,7 +146,7 @@ impl Swarm {
     }
 }
 
-/// Whether a node is down for ever, or has lost data for ever.
+/// Whether a node is permanently down or has lost data.
 pub(super) fn is_damaged(world: &World, seat: Seat) -> bool {
     world.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => {

@@ -1,4 +1,4 @@
-//! Crashes, pauses and clock stops of a swarm: the nodes that they hit, and their duration.
+//! Generates crashes, pauses and clock stops.
 
 use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
@@ -8,7 +8,7 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Random crashes or pauses.
+/// Settings for random node outages, such as crashes or pauses.
 ///
 /// ```
 /// use sim_core::chance::Chance;
@@ -38,13 +38,13 @@ pub struct Outages {
     pub every: Span<Duration>,
     /// The duration of an outage.
     pub lasting: Span<Duration>,
-    /// The largest number of nodes with an outage at the same time.
+    /// The maximum number of nodes that are affected at the same time.
     pub at_most: AtMost,
-    /// The probability that a crash falls in the middle of a step.
+    /// The probability that a crash happens in the middle of a step.
     pub mid_step: Chance,
-    /// The targets, each equally likely; empty for one random node.
+    /// The ways to select nodes, chosen uniformly. If empty, each outage affects one random node.
     pub aims: Vec<Aim>,
-    /// The probability that an outage is permanent, as long as a majority recovers.
+    /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
     pub for_ever: Chance,
 }
 
@@ -70,7 +70,7 @@ pub enum Aim {
 }
 
 impl Aim {
-    /// All aims, with their names in scenarios.
+    /// All variants, with their names in scenarios.
     pub const ALL: [(&'static str, Self); 4] = [
         ("any", Self::Any),
         ("minority", Self::Minority),
@@ -79,7 +79,7 @@ impl Aim {
     ];
 }
 
-/// The largest number of nodes with an outage at the same time.
+/// A limit on the number of nodes that are affected at the same time.
 ///
 /// ```
 /// use sim_core::swarm::AtMost;
@@ -133,8 +133,8 @@ impl Swarm {
         self.draw_outages(world, pauses, draw, |seat, _| FaultKind::Pause { seats: vec![seat] });
     }
 
-    /// Some paused nodes are cut off when they resume. They believe what they knew before, and answers that came before the
-    /// cut look new to them.
+    /// Cuts the incoming links of some paused nodes until after they resume. Such a node acts on stale state, and
+    /// mistakes replies that were queued before the cut for fresh ones.
     pub(super) fn draw_lonely_awakenings(&self, world: &mut World, draw: &mut Draw) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
@@ -182,7 +182,7 @@ impl Swarm {
                 let Outage { seat, at, until } = outage;
                 let kind = kind(seat, draw);
                 if until > self.chaos {
-                    // An outage that began in time may be followed by one that would end too late.
+                    // Skip outages that would outlast the fault phase, such as the later ones in a rolling restart.
                     continue;
                 }
                 let out = back.iter().filter(|&&back| back > at).count();
@@ -204,7 +204,7 @@ impl Swarm {
 }
 
 impl Outages {
-    /// The nodes that an outage hits, and when.
+    /// Chooses the nodes that an outage affects, and the interval for each.
     fn targets(&self, nodes: u32, (at, until): (Time, Time), draw: &mut Draw) -> Vec<Outage> {
         let aim = match &self.aims[..] {
             [] => Aim::Any,

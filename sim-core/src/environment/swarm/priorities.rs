@@ -1,4 +1,4 @@
-//! Message priorities of a swarm, for bugs that need a rare order of messages and no fault.
+//! Generates message priorities, to find bugs that need a rare delivery order rather than a fault.
 
 use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
@@ -7,13 +7,11 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Message priorities, after a scheduler of threads that looks for rare orders (Burckhardt et al.
-/// 2010, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs"): few changes of
-/// priority, at random times.
+/// Settings for random message priorities, which change a few times during a run. This is modelled on the PCT thread
+/// scheduler (Burckhardt et al. 2010, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs").
 ///
-/// A priority is a latency here, because messages take time where threads wait. The messages of a
-/// node take twice as long as those of the node with the next higher priority, within these bounds.
-/// At each change a node, or one of its links, gets the lowest priority.
+/// Priorities are implemented as latencies: each lower level doubles the latency of a node's messages, within the given
+/// bounds. Each change demotes one node, or one of its links, to the lowest priority.
 ///
 /// ```
 /// use sim_core::swarm::Priorities;
@@ -37,12 +35,12 @@ use crate::values::time::{Duration, Time};
 pub struct Priorities {
     /// The lowest latency, and the latency at the lowest priority.
     pub latency: Span<Duration>,
-    /// The number of changes. The authors call this number plus one the depth of a bug.
+    /// The number of priority changes. In the paper's terms, this targets bugs of depth `changes + 1`.
     pub changes: u32,
 }
 
 impl Swarm {
-    /// `link` has the other network settings that this seed drew.
+    /// Adds the priorities as link faults. All settings except the latency are taken from `link`.
     pub(super) fn draw_priorities(&self, world: &mut World, link: LinkSettings, draw: &mut Draw) {
         let Some(priorities) = &self.priorities else { return };
         let all = shuffled(world.nodes, draw);
@@ -73,11 +71,11 @@ impl Swarm {
     }
 }
 
-/// From this time on, messages of this node have the lowest priority: those to one node, or to all.
+/// A demotion to the lowest priority, as (time, sender, receiver). A receiver of `None` means all receivers.
 type Fall = (Time, Seat, Option<Seat>);
 
 impl Priorities {
-    /// The latency at the priority with this many lower ones.
+    /// Returns the latency of the priority level that has `below` levels beneath it.
     fn latency(&self, below: usize) -> Duration {
         let (shortest, longest) = self.latency;
         let halved =
@@ -104,7 +102,7 @@ mod tests {
         for seed in 0..100 {
             let world = swarm.draw(&base, &Keys::new(seed));
             let mut longest = Duration::ZERO;
-            // The first fault is that of the whole network.
+            // Skip the first fault, which applies to the whole network.
             for fault in &world.faults[1..] {
                 let FaultKind::Link { to, link, .. } = &fault.kind else { panic!("{fault:?}") };
                 let Delay::Fixed(latency) = link.latency else { panic!("{fault:?}") };
@@ -116,7 +114,7 @@ mod tests {
             }
             assert_eq!((world.faults.len(), longest), (1 + 5 + 3, ms(400)));
         }
-        // Two fifths of 300 changes (a fifth of the links would end where they begin): 120 ± 8.5.
+        // Half of the 300 changes pick a link, and a fifth of those are self-links, so expect 120 ± 8.5.
         assert!((86..154).contains(&links), "{links} links");
         assert_eq!(links + nodes, 800);
     }

@@ -1,4 +1,4 @@
-//! Permanent minority failures of a swarm: in some runs only a majority works once the faults end.
+//! Generates permanent failures, so that only a bare majority of the nodes works after the fault phase.
 
 use super::disks::is_damaged;
 use super::{AtMost, Swarm, ends, shuffled};
@@ -8,8 +8,8 @@ use crate::values::id::{ClientId, NodeId, NodeSet, Seat};
 use crate::values::rng::Draw;
 
 impl Swarm {
-    /// Gives all nodes but a smallest possible majority a permanent fault. Nodes that already have
-    /// one are not in that majority.
+    /// Permanently fails every node outside a bare majority. Nodes that already have a permanent fault are kept out of
+    /// the majority.
     pub(super) fn draw_permanent_failures(&self, world: &mut World, draw: &mut Draw) {
         let (damaged, mut order): (Vec<Seat>, Vec<Seat>) =
             shuffled(world.nodes, draw).into_iter().partition(|&seat| is_damaged(world, seat));
@@ -21,14 +21,13 @@ impl Swarm {
             let kind = match draw.below(4) {
                 0 => FaultKind::Crash { seats: vec![seat], mid_step: false },
                 1 => FaultKind::Pause { seats: vec![seat] },
-                // Otherwise a client that reaches the node could be redirected to another broken
-                // one, and back.
+                // Cut off the clients too, or they could be redirected back and forth between two failed nodes.
                 2 => {
                     let whole = [ends(&order), clients.clone()].concat();
                     FaultKind::Partition { groups: vec![ends(&[seat]), whole] }
                 }
-                // The node receives and cannot send. One that sends and cannot receive could
-                // disturb a protocol for ever, and no protocol guarantees progress then.
+                // The node can receive but not send. The reverse could disrupt the cluster forever, and no protocol
+                // guarantees progress in that case.
                 _ => FaultKind::Cut { from: ends(&[seat]), to: ends(&order) },
             };
             world.faults.push(Fault { at: self.chaos, until: None, kind });

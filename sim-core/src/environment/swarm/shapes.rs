@@ -1,4 +1,4 @@
-//! Partitions of a swarm, in all shapes.
+//! Generates network partitions of various shapes.
 
 use super::{Span, Swarm, between, ends, pick, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
@@ -7,7 +7,7 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Random partitions.
+/// Settings for random network partitions.
 ///
 /// ```
 /// use sim_core::swarm::{Partitions, Shape};
@@ -37,7 +37,7 @@ pub struct Partitions {
     pub shapes: Vec<Shape>,
 }
 
-/// The way in which a partition divides the nodes.
+/// How a partition divides the nodes.
 ///
 /// ```
 /// use sim_core::swarm::Shape;
@@ -48,7 +48,7 @@ pub struct Partitions {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Shape {
-    /// One node against all others.
+    /// One node is isolated from all others.
     OneAlone,
     /// Two halves of equal size, or as equal as possible.
     Halves,
@@ -56,11 +56,11 @@ pub enum Shape {
     OneWay,
     /// Two halves that share one node, which reaches both.
     Bridge,
-    /// Each node reaches a majority, and no two nodes the same one. Needs at least five nodes.
+    /// Each node can reach a different majority. Needs at least five nodes.
     MajoritiesRing,
     /// Two or three random groups.
     Random,
-    /// One node is isolated again and again.
+    /// One node is repeatedly isolated and reconnected.
     Flapping,
 }
 
@@ -103,7 +103,7 @@ impl Swarm {
     }
 }
 
-/// The largest number of times that a node is isolated while a partition flaps.
+/// The maximum number of times that a flapping partition isolates its node.
 const FLAPS: u64 = 8;
 
 fn flapping(order: &[Seat], (at, until): (Time, Time), draw: &mut Draw) -> Vec<Fault> {
@@ -126,7 +126,7 @@ fn divide(shape: Shape, mut order: Vec<Seat>, draw: &mut Draw) -> Vec<FaultKind>
     };
     let half = order.len() / 2;
     match shape {
-        // Two nodes have no third one to share.
+        // A bridge needs a third node between the two sides.
         Shape::Bridge if order.len() < 3 => Vec::new(),
         Shape::OneAlone | Shape::Flapping => partition(&[&order[..1], &order[1..]]),
         Shape::Halves => partition(&[&order[..half], &order[half..]]),

@@ -1,4 +1,4 @@
-//! Traps of a swarm: faults that the protocol triggers.
+//! Generates traps, which are faults triggered by protocol events.
 
 use super::{Span, Swarm, between, pick, u32_below};
 use crate::environment::fault::FaultKind;
@@ -9,10 +9,10 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// Traps on random moments of the protocol, with random faults.
+/// Settings for random traps, which inject a fault when a given protocol event occurs.
 ///
-/// Faults at fixed times seldom hit the moment at which they do harm, such as a leader that has
-/// replicated an entry to one follower only. Faults that follow the election of a leader do.
+/// Faults at fixed times rarely hit a narrow window, such as when a leader has replicated an entry to only one
+/// follower. A fault that is triggered by the leader's election is much more likely to.
 ///
 /// ```
 /// use sim_core::fault::Family;
@@ -30,18 +30,18 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, Debug)]
 pub struct Traps {
-    /// The triggers: each trap gets one of them.
+    /// The triggers to choose from for each trap.
     pub at: Vec<Trigger>,
-    /// The largest number of traps in a run.
+    /// The maximum number of traps in a run.
     pub count: u32,
-    /// The largest delay from the trigger to the fault.
+    /// The range from which each trap's maximum delay between trigger and fault is chosen.
     pub after: Span<Duration>,
     /// The duration of a fault.
     pub lasting: Span<Duration>,
 }
 
-/// The probability that a trap springs at its trigger, in percent. If it always did, the protocol
-/// might never make progress that a fault could destroy.
+/// The possible probabilities, in percent, that a trap fires when its trigger occurs. If traps always fired, the
+/// protocol might never make enough progress for a fault to do any damage.
 const SPRINGS: [u32; 3] = [100, 50, 10];
 
 impl Swarm {
@@ -55,18 +55,18 @@ impl Swarm {
             let (from, to) = traps.lasting;
             let lasting = Some(Delay::Uniform { from, to });
             let set = Trap::set(when, blow, self.chaos);
-            // Each fault ends before the next.
+            // The cooldown makes each fault end before the next one starts.
             world.traps.push(Trap { chance, rest: to, after, lasting, ..set });
         }
     }
 }
 
-/// The probability that a message of a kind is copied, in percent.
+/// The possible probabilities, in percent, that a message gets a late duplicate.
 const COPIED: [u32; 3] = [20, 5, 1];
 
 impl Swarm {
-    /// In half of the runs with traps at messages, some messages arrive once more, long after they were sent: after a restart
-    /// of the receiver, or after two elections. Only where the network may copy messages at all.
+    /// Delivers some messages a second time long after they were sent, for example after a restart or two elections.
+    /// This applies to half of the runs that have message triggers, and only if the network is allowed to duplicate.
     pub(super) fn draw_late_copies(&self, world: &mut World, draw: &mut Draw) {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
@@ -77,7 +77,7 @@ impl Swarm {
         }
         let chaos = self.chaos.as_nanos();
         let (from, to) = (Duration::from_nanos(chaos / 100), Duration::from_nanos(chaos / 4));
-        // The last copies arrive before the calm.
+        // Stop early enough that the last duplicates arrive within the fault phase.
         let until = Time::from_nanos(chaos - chaos / 4);
         for when in messages {
             let copy = Blow::Tamper(Tampering::Copy(Delay::Uniform { from, to }));
@@ -86,8 +86,8 @@ impl Swarm {
     }
 }
 
-/// A fault for the triggering node: a crash, at once or later, a pause, or a partition, alone or
-/// with one other node.
+/// Chooses a fault for the triggering node: a crash, a mid-step crash, a pause, or a partition that isolates it either
+/// alone or with one other node.
 fn blow(draw: &mut Draw) -> Blow {
     let partition = |with: &[Seat]| {
         let group = with.iter().map(|&seat| Endpoint::Seat(seat)).collect();
@@ -117,7 +117,7 @@ mod tests {
         let base = World::calm(3, Time::ZERO + ms(30_000));
         let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &Keys::new(seed)).traps);
         let drawn: Vec<Trap> = drawn.collect();
-        // One to three a run: 600 ± 14.
+        // With one to three traps per run, expect 600 ± 14.
         assert!((544..656).contains(&drawn.len()), "{} traps", drawn.len());
         for moment in &at {
             let mut blows: Vec<&Blow> = Vec::new();

@@ -1,4 +1,4 @@
-//! The followers of a run.
+//! The trait for observing type-erased events.
 
 use std::cell::RefCell;
 use std::panic::Location;
@@ -8,7 +8,7 @@ use super::Event;
 use crate::values::id::Endpoint;
 use crate::values::time::Time;
 
-/// Follows runs of any protocol.
+/// Observes the events in a run of any protocol.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -38,22 +38,22 @@ use crate::values::time::Time;
 /// assert_eq!(writes.borrow().0[0], "0.000ms Seat(0) 7");
 /// ```
 pub trait Follower {
-    /// An event occurred.
+    /// Called for each event.
     fn happened(&mut self, time: Time, event: &Event<'_>);
 
-    /// The lines of code that cause what happens next at this place: see
+    /// Reports the source locations responsible for the next events at `place`. See
     /// [`Trace::caused_by`](crate::trace::Trace::caused_by).
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
         let _ = (place, lines);
     }
 
-    /// An event of the queue has been processed; `fingerprint` covers the run so far.
+    /// Called after each entry in the event queue has been processed. `fingerprint` covers the run so far.
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         let _ = (number, time, fingerprint);
     }
 }
 
-/// The run keeps one reference, and the tool that reads afterwards the other.
+/// Lets the caller keep a reference to the observer and inspect it after the run.
 impl<F: Follower + ?Sized> Follower for Rc<RefCell<F>> {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         self.borrow_mut().happened(time, event);
@@ -68,7 +68,7 @@ impl<F: Follower + ?Sized> Follower for Rc<RefCell<F>> {
     }
 }
 
-/// Several tools follow one run: each event reaches all of them, in their order.
+/// Forwards each event to every observer, in order.
 impl Follower for Vec<Box<dyn Follower>> {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         self.iter_mut().for_each(|follower| follower.happened(time, event));

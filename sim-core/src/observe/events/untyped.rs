@@ -1,7 +1,7 @@
-//! The conversion of the engine's typed trace into events.
+//! Converts the engine's typed events into type-erased ones.
 //!
-//! It has only this direction. A [`Trace`] gets references to the protocol's own effects, requests
-//! and replies, which a `&dyn Debug` cannot give back: so the engine emits the typed values.
+//! The reverse is impossible: a [`Trace`] needs references to the protocol's own effects, requests and replies, which
+//! cannot be recovered from a `&dyn Debug`. This is why the engine emits typed events.
 
 use std::fmt::Debug;
 use std::panic::Location;
@@ -54,8 +54,7 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
     Message { kind: P::kind(message), payload: message }
 }
 
-/// Lets a [`Follower`] follow a [`Simulation`](crate::Simulation), whose events have the protocol's
-/// types.
+/// An adapter for attaching a type-erased [`Follower`] to a typed [`Simulation`](crate::Simulation).
 ///
 /// ```
 /// use sim_core::events::{Event, Follower, Untyped};

@@ -19,13 +19,13 @@ use crate::values::hash::content;
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Message<'a> {
-    /// Its kind, as an index into the subject's list.
+    /// The message kind, as an index into the subject's list of names.
     pub kind: Kind,
-    /// Its content.
+    /// The content of the message.
     pub payload: &'a dyn Payload,
 }
 
-/// The content of a message: it can be printed, and compared by its hash.
+/// A type-erased message body that can be printed and compared by hash.
 ///
 /// ```
 /// use sim_core::events::Payload;
@@ -34,7 +34,7 @@ pub struct Message<'a> {
 /// assert_eq!((format!("{payload:?}").as_str(), payload.content()), ("7", 7_u64.content()));
 /// ```
 pub trait Payload: Debug {
-    /// The hash of the content, the same in every build.
+    /// Returns a hash of the content that is stable across builds.
     fn content(&self) -> u64;
 }
 
@@ -44,7 +44,7 @@ impl<T: Debug + Hash> Payload for T {
     }
 }
 
-/// A process at an instant.
+/// A type-erased view of a process.
 ///
 /// ```
 /// use sim_core::events::Process;
@@ -54,13 +54,13 @@ impl<T: Debug + Hash> Payload for T {
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Process<'a> {
-    /// Its role.
+    /// The current role of the process.
     pub role: &'static str,
-    /// Its whole state.
+    /// The full state of the process.
     pub state: &'a dyn State,
 }
 
-/// The state of a process: it can be printed, and code that knows the protocol can read it.
+/// A type-erased process state. It can be printed, or downcast by code that knows the protocol.
 ///
 /// ```
 /// use std::any::Any;
@@ -75,7 +75,7 @@ pub trait State: Debug + Any {}
 
 impl<T: Debug + Any> State for T {}
 
-/// Records in order of writing: those of an effect, or the contents of a disk.
+/// A type-erased list of records, oldest first, from a checkpoint or a recovered disk.
 ///
 /// ```
 /// use sim_core::events::Records;
@@ -89,10 +89,11 @@ impl<T: Debug + Any> State for T {}
 pub trait Records {
     /// The number of records.
     fn count(&self) -> usize;
-    /// The record at this place, counted from zero.
+    /// Returns the record at the given index.
     ///
     /// # Panics
-    /// If there is none.
+    ///
+    /// If the index is out of bounds.
     fn record(&self, place: usize) -> Found<&dyn Debug>;
 }
 
@@ -127,7 +128,7 @@ impl Debug for dyn Records + '_ {
     }
 }
 
-/// A record prints itself without the word `Record`.
+/// Formats an entry without the `Record(…)` wrapper.
 struct Printed<'a>(Found<&'a dyn Debug>);
 
 impl Debug for Printed<'_> {

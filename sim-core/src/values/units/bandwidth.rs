@@ -1,4 +1,4 @@
-//! Bandwidths.
+//! Parses and formats bandwidths.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,7 +6,7 @@ use std::str::FromStr;
 use super::{NumberError, UnitError, scaled, split};
 use crate::values::time::Duration;
 
-/// The bandwidth of a link: `1MB/s`, `10Mbit/s`. The prefixes are decimal, as networks count.
+/// The bandwidth of a link, such as `1MB/s` or `10Mbit/s`. Prefixes are decimal, as is usual in networking.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -21,17 +21,18 @@ use crate::values::time::Duration;
 pub struct Bandwidth(u64);
 
 impl Bandwidth {
-    /// A number of bytes a second.
+    /// Creates a bandwidth from a number of bytes per second.
     ///
     /// # Panics
-    /// If it is zero.
+    ///
+    /// If `bytes` is zero.
     #[must_use]
     pub const fn bytes_per_second(bytes: u64) -> Self {
         assert!(bytes > 0, "a bandwidth cannot be zero: cut the link instead");
         Self(bytes)
     }
 
-    /// The time in which this many bytes leave, rounded up.
+    /// Returns the time needed to transmit `bytes`, rounded up.
     #[must_use]
     pub fn time_for(self, bytes: u64) -> Duration {
         let nanos = (u128::from(bytes) * 1_000_000_000).div_ceil(self.0.into());
@@ -39,7 +40,7 @@ impl Bandwidth {
     }
 }
 
-/// The units, and the bits in each.
+/// Each unit and its value in bits per second.
 const UNITS: [(&str, u64); 8] = [
     ("B/s", 8),
     ("kB/s", 8_000),
@@ -84,7 +85,7 @@ impl FromStr for Bandwidth {
     }
 }
 
-/// The unit that is written differently here: `Mbps` and `mbit` are `Mbit/s`.
+/// Suggests the supported spelling of a unit, such as `Mbit/s` for `Mbps` or `mbit`.
 fn meant(unit: &str) -> Option<&'static str> {
     let plain = |unit: &str| {
         let unit = unit.trim_end_matches("/s").trim_end_matches("/sec").trim_end_matches("ps");

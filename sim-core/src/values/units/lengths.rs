@@ -1,4 +1,4 @@
-//! Durations, delays and jumps of clocks.
+//! Parses durations, delays and clock jumps.
 
 use std::str::FromStr;
 
@@ -197,7 +197,7 @@ impl DelayShape {
     }
 }
 
-/// A text if it is a duration, otherwise an example.
+/// Returns `text` if it is a valid duration, and `example` otherwise.
 fn or_example<'a>(text: &'a str, example: &'a str) -> &'a str {
     if text.parse::<Duration>().is_ok() { text } else { example }
 }

@@ -1,4 +1,4 @@
-//! Probabilities and clock drifts.
+//! Parses probabilities and clock drifts.
 
 use std::str::FromStr;
 
@@ -33,7 +33,7 @@ impl FromStr for Chance {
 }
 
 fn bare_chance(number: &str) -> UnitError {
-    // A number with a point is a share, such as 0.02; without one it is a percentage.
+    // Guess that a number with a decimal point, such as 0.02, is a fraction, and that any other is a percentage.
     let percent = match scaled(number, Chance::CERTAIN_PPM) {
         Ok(ppm) if number.contains('.') && ppm <= Chance::CERTAIN_PPM => percentage(ppm),
         _ => format!("{number}%"),

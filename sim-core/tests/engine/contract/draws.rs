@@ -22,8 +22,8 @@ thread_local! {
     static UNSENT: Cell<u64> = const { Cell::new(0) };
 }
 
-/// When its timer fires, each node sends to a random node. No node reacts to messages, so the
-/// actions of each depend on no other. The number of a message contains its sender and its place.
+/// Sends to a random node whenever the timer fires. Messages are ignored, so the nodes act independently. Each message
+/// encodes its sender and sequence number.
 fn chatters(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => cx.set_timer(1, Delay::Uniform { from: ms(1), to: ms(4) }),
@@ -43,7 +43,7 @@ fn chatters(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// The same, but n0 draws one more number in each step, after the others.
+/// Like `chatters`, but n0 makes an extra random choice at the end of each step.
 fn chatters_and_draws(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     chatters(me, cx, input);
     if cx.me() == NodeId(0) {
@@ -51,7 +51,7 @@ fn chatters_and_draws(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inpu
     }
 }
 
-/// The same, but n0 has a second timer.
+/// Like `chatters`, but n0 has a second timer.
 fn chatters_with_a_second_timer(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if !matches!(input, Input::Timer(2)) {
         chatters(me, cx, input);
@@ -228,7 +228,7 @@ fn rule_6_an_absent_fault_draws_nothing() {
     assert!(all.is_subset(&copied) && all.len() < copied.len(), "the originals keep their times");
     let late = arrivals(LinkSettings { reorder: some, ..calm });
     let on_time = all.intersection(&late).count();
-    // Of the 20 % that are delayed some arrive after the end; all others keep their times.
+    // 20% of the messages are delayed, some beyond the end of the run. The rest keep their arrival times.
     assert!(on_time * 10 > all.len() * 8 && on_time < all.len(), "{on_time} of {}", all.len());
 }
 
@@ -243,7 +243,7 @@ fn rule_6_no_two_messages_share_a_draw() {
     assert_eq!(different.len(), latencies.len(), "of 19 million latencies");
 }
 
-/// Draws random numbers, and changes no message.
+/// An adversary that makes random choices but leaves all messages unchanged.
 struct OnlyDraws;
 
 impl Adversary<TestNode> for OnlyDraws {

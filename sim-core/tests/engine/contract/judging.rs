@@ -1,4 +1,4 @@
-//! Rules 12 and 13: the state after a panic, and the time at which a step is judged.
+//! Rules 12 and 13: the state after a panic, and when a step is checked.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -75,7 +75,7 @@ fn rule_13_a_step_that_a_crash_cut_is_judged_without_state_and_by_what_took_plac
     assert_eq!(first.incarnation, 0);
 }
 
-/// The vote is drawn from the stream of the incarnation: after a crash it is another one.
+/// Persists a random vote. Each incarnation has its own random stream, so the vote differs after a crash.
 fn draws_a_vote(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Start) && me.me == NodeId(0) && me.found.is_empty() {
         let vote = cx.choose(1 << 40);
@@ -84,7 +84,7 @@ fn draws_a_vote(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// The same, but the vote is only in memory.
+/// Like `draws_a_vote`, but keeps the vote only in memory.
 fn forgets_to_save(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Start) && me.me == NodeId(0) {
         let vote = cx.choose(1 << 40);
@@ -131,7 +131,7 @@ fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_judged() {
         let cut = seen.iter().rfind(|step| step.seat == 0).unwrap();
         assert_eq!(cut.memory, None, "even if all effects took place");
         assert_eq!(cut.effects, all[..cut.effects.len()]);
-        // A crash behind the barrier happens when the barrier is over.
+        // A crash that is placed after the flush happens once the flush has completed.
         let when = if cut.effects.len() < 3 { at(10) } else { at(60) };
         assert_eq!(cut.time, when, "{cut:?}");
         lengths[cut.effects.len()] += 1;

@@ -1,6 +1,5 @@
-//! The contract at the top of `sim-core/src/lib.rs`: the name of each test begins with its rule and
-//! states what holds. Most of rule 12 is in `allocations.rs`, because it needs an allocator that
-//! counts.
+//! Tests for the contract at the top of `sim-core/src/lib.rs`. Each test's name starts with its rule. Most tests for
+//! rule 12 are in `allocations.rs`, because they need a counting allocator.
 
 mod draws;
 mod judging;

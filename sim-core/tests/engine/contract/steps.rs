@@ -32,7 +32,7 @@ fn rule_1_a_handler_runs_alone_and_to_completion() {
         }
         INSIDE.set(false);
     }
-    // Everything happens at one instant, and still one after the other.
+    // With zero latency everything happens at the same time, but the steps must still not overlap.
     let log = log_of(1, &world(2, ms(0), 10), handler);
     assert_eq!(log.when("s0! stepped").last(), Some(&0), "no time passed");
     let mut open = false;
@@ -104,7 +104,7 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
         assert!(log.has(&format!("s0! crashes after {} of 4", arrived.len())), "{log:?}");
         seen[arrived.len()] += 1;
     }
-    // 100 ± 9 (one sigma); five sigmas either way.
+    // Expect 100 with σ = 9, and allow 5σ.
     assert!(seen.iter().all(|count| (55..=145).contains(count)), "of 500 seeds: {seen:?}");
 }
 
@@ -186,8 +186,7 @@ fn rule_3_a_sync_that_fails_during_a_barrier_crashes_the_process() {
             _ => {}
         }
     }
-    // The sync ends at 50 ms, while the disk fails; the barrier at 52 ms, when the disk works
-    // again.
+    // The sync fails at 50 ms. The flush would complete at 52 ms, after the disk has recovered.
     let broken = sick_disk(0, Ailment::Fails);
     let world = with_fault(slow_disk(), 49, 51, broken);
     let log = log_of(1, &world, handler);
@@ -214,7 +213,7 @@ fn rule_3_a_crash_at_a_barrier_drops_the_effects_behind_it() {
     let (run, log) = simulate(test_setup(1, &world, persists));
     assert_eq!(log.when("s0! crashes after 2 of 5"), [30_000], "{log:?}");
     assert_eq!(run.process(Seat(0)).unwrap().found, []);
-    // The new process does the same again; its barrier would end at 110 ms.
+    // The new process repeats the step, but its flush would only complete at 110 ms, after the run ends.
     assert!(!log.has("s1 <- s0 2"));
     assert!(!log.has("s0 timer 0"));
     assert!(log.starting("s0 <- s1").is_empty(), "waiting inputs are lost with the process");

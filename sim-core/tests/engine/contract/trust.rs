@@ -16,7 +16,7 @@ use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation};
 
 use crate::common::{EventLog, ms, seats, with_fault, world};
 
-/// Each node broadcasts numbers that it signed, and forwards those of n1.
+/// Each node broadcasts signed numbers, and forwards the ones it receives from n1.
 #[derive(Debug)]
 struct Broadcaster {
     sent: u64,
@@ -107,13 +107,13 @@ fn rule_9_a_scheduler_delays_messages_and_does_nothing_else() {
     run.run();
     let received = &run.process(Seat(2)).unwrap().received;
     let of_n0 = received.iter().filter(|(_, message)| message.by() == NodeId(0));
-    // n0 sends every millisecond, and each message takes 1 ms and the 30 ms of the scheduler.
+    // n0 sends every millisecond. Each message takes 1 ms, plus the scheduler's 30 ms delay.
     let numbers: Vec<u64> = of_n0.map(|(_, message)| **message).collect();
     assert_eq!(numbers, (1..=69).collect::<Vec<u64>>());
     assert_eq!(run.counters().lost, 0);
 }
 
-/// Replaces the messages of its seat by a number of n3, which it signs.
+/// Replaces every outgoing message with a signed number that pretends to come from n3.
 struct Forger;
 
 impl Adversary<Broadcaster> for Forger {
@@ -190,8 +190,8 @@ fn rule_10_the_engine_has_few_dependencies() {
         .filter_map(|line| line.split(['.', ' ']).next())
         .filter(|name| !name.is_empty())
         .collect();
-    // `erased-serde` and `serde` are optional: they read the configs of a scenario. `sim-derive` is a part of this crate
-    // that Rust wants in a package of its own.
+    // `erased-serde` and `serde` are optional, and only used to read configs. `sim-derive` is part of this crate, but
+    // procedural macros need their own package.
     let expected = ["erased-serde", "libm", "rand_chacha", "rand_core", "serde", "sim-derive"];
     assert_eq!(names, expected);
 }

@@ -1,6 +1,5 @@
-//! A Byzantine node with a state, which sends different votes to different nodes and delays
-//! messages; and twins, two correct processes under one name (Bano et al. 2021), which together do
-//! the same.
+//! Two forms of equivocation: a stateful adversary that sends conflicting votes and delays messages, and twins, which
+//! are two correct processes with one identity (Bano et al. 2021).
 
 use sim_core::adversary::Adversary;
 use sim_core::context::{Destination, Effect};
@@ -25,7 +24,7 @@ fn votes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// Sends another vote to each node, and that to the last node only with its second heartbeat.
+/// Sends a different vote to each node, and holds back the last vote until the second heartbeat.
 #[derive(Default)]
 struct Equivocator {
     held: Option<Effect<TestNode>>,

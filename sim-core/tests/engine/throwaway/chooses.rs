@@ -8,8 +8,8 @@ use sim_core::{Context, NodeId, Protocol};
 
 use crate::common::*;
 
-/// Draws a chance up to three times. After a success at the first or second draw it sends to two
-/// sampled peers, otherwise it picks a colour.
+/// Flips a biased coin up to three times. If it lands heads within two flips, sends to two random peers. Otherwise
+/// picks a colour.
 fn flips(me: &mut TestNode, cx: &mut Context<TestNode>, _: Input) {
     let throws = (1..=3).find(|_| cx.chance(Chance::from_percent(30))).unwrap_or(4);
     me.memory.push(throws);
@@ -31,8 +31,7 @@ fn enumerate(mut handler: impl FnMut(&mut Context<TestNode>)) -> Vec<Vec<String>
         cx.script(picks.clone());
         handler(&mut cx);
         outcomes.push(cx.effects().iter().map(|effect| format!("{effect:?}")).collect());
-        // The last choice with an outcome left takes the next one; the choices after it start
-        // again.
+        // Advance the last choice that has an untried outcome, and reset the choices after it.
         let made = cx.choices();
         let Some(last) = made.iter().rposition(|choice| choice.picked + 1 < choice.of) else {
             return outcomes;
@@ -48,8 +47,8 @@ fn every_outcome_of_a_handler_is_enumerated_once() {
     let outcomes = enumerate(|cx| TestNode::new(NodeId(0), &cluster).on_start(cx));
     let mut count: BTreeMap<String, u32> = BTreeMap::new();
     outcomes.iter().for_each(|effects| *count.entry(effects.join(", ")).or_default() += 1);
-    // Heads at the first or second throw: Floyd's sample of two of three peers makes 2 · 3 choices.
-    // Heads at the third, or never: three colours each.
+    // Heads on the first or second flip gives 2 · 3 outcomes each, from sampling two of three peers with Floyd's
+    // algorithm. Heads on the third flip, or never, gives three colours each.
     assert_eq!(outcomes.len(), 2 * 6 + 2 * 3);
     let expected = [
         ("-> {n1, n2} 1", 2),

@@ -8,7 +8,7 @@ use sim_core::{Context, NodeId, Protocol, Seat, Setup, Simulation};
 
 use crate::common::*;
 
-/// A gossip library, as it is published.
+/// A stand-in for an unmodified third-party gossip library.
 mod library {
     use super::Rng;
 

@@ -16,7 +16,7 @@ struct Ledger {
     saved: Vec<u64>,
     /// The group whose fsync is running.
     syncing: Vec<(RequestId, u64)>,
-    /// The next group, which grows meanwhile.
+    /// The requests that are waiting for the next fsync.
     gathering: Vec<(RequestId, u64)>,
     groups: u64,
 }

@@ -10,7 +10,7 @@ use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Tim
 
 #[derive(Debug)]
 struct Miner {
-    /// The mean time to a block of its own.
+    /// The mean time that this miner takes to find a block.
     mean: Duration,
     height: u64,
     /// The miner of the block at the tip.
@@ -57,7 +57,7 @@ impl Miner {
     }
 }
 
-/// The height of the chain after so many seconds, with these miners and no latency.
+/// Returns the chain's height after `seconds`, given each miner's mean block time and no latency.
 fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
     let end = Time::ZERO + Duration::from_secs(seconds);
     let configs = means.iter().map(|&mean| Duration::from_secs(mean)).collect();
@@ -71,8 +71,8 @@ fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
 
 #[test]
 fn the_mean_block_interval_is_that_of_all_rates_together() {
-    // Rates of 1/10, 1/20 and 1/20 a second make one of 1/5: in 100,000 s a Poisson number of
-    // blocks, 20,000 ± √20,000 (one sigma, 141); five sigmas either way.
+    // Rates of 1/10, 1/20 and 1/20 per second sum to 1/5. The block count over 100,000 s is Poisson distributed, with
+    // mean 20,000 and σ = 141. Allow 5σ.
     for seed in 0..3 {
         let blocks = height(seed, &[10, 20, 20], 100_000);
         assert!((19_293..20_707).contains(&blocks), "seed {seed}: {blocks} blocks");
@@ -81,8 +81,8 @@ fn the_mean_block_interval_is_that_of_all_rates_together() {
 
 #[test]
 fn the_number_of_blocks_has_the_variance_of_a_poisson_distribution() {
-    // 400 chains of 100 blocks on average; variance 100. The variance of 400 such samples has a
-    // standard error of 100·√(2/399) + a little = 7.1; five sigmas either way.
+    // Each of the 400 heights has mean and variance 100. The sample variance has a standard error of about 100·√(2/399)
+    // = 7.1. Allow five standard errors.
     let heights: Vec<u64> = (0..400).map(|seed| height(seed, &[10, 10], 500)).collect();
     let mean = heights.iter().sum::<u64>() / 400;
     let squares: u64 = heights.iter().map(|&height| height.abs_diff(mean).pow(2)).sum();

@@ -1,5 +1,5 @@
-//! Throw-away protocols: each has the shape of a system that the trait `Protocol` must support, in
-//! few lines. If one is awkward to write, the trait needs a change.
+//! Minimal sketches of the kinds of systems that the `Protocol` trait must support. If one is awkward to write, the
+//! trait needs to change.
 
 mod byzantine_and_twins;
 mod chooses;

@@ -1,5 +1,4 @@
-//! A handler that panics: the run ends with a violation that names the seat, and the simulation
-//! serves the next run.
+//! When a handler panics, the run ends with a violation that names the seat, and the simulation can still be reused.
 
 use sim_core::check::builtin;
 use sim_core::{Context, NodeId, Seat, Simulation};
