@@ -39,23 +39,25 @@ fn main() {
 type Bench = (&'static str, fn() -> f64);
 
 const BENCHES: &[Bench] = &[
-    ("step: a message that is answered", || run(2, Busy::Answers(1), latency(LATENCY))),
-    ("step: a message to oneself without delay", || run(1, Busy::Answers(1), latency(Delay::NONE))),
-    ("queue: 10 messages pending", || run(2, Busy::Answers(10), latency(LATENCY))),
-    ("queue: 1,000 messages pending", || run(2, Busy::Answers(1_000), latency(LATENCY))),
-    ("queue: 100,000 messages pending", || run(2, Busy::Answers(100_000), latency(LATENCY))),
+    ("step: a message that is answered", || run(2, Workload::Echo(1), latency(LATENCY))),
+    ("step: a message to oneself without delay", || {
+        run(1, Workload::Echo(1), latency(Delay::NONE))
+    }),
+    ("queue: 10 messages pending", || run(2, Workload::Echo(10), latency(LATENCY))),
+    ("queue: 1,000 messages pending", || run(2, Workload::Echo(1_000), latency(LATENCY))),
+    ("queue: 100,000 messages pending", || run(2, Workload::Echo(100_000), latency(LATENCY))),
     ("async: a message that is answered", || run_as::<Process<Echo>>(2, false, latency(LATENCY))),
     ("async: and a timeout set again at each message", || {
         run_as::<Process<Echo>>(2, true, latency(LATENCY))
     }),
-    ("timers: fires and is set again", || run(2, Busy::Ticks, latency(Delay::NONE))),
-    ("timers: set again at each message", || run(2, Busy::PutsOff, latency(LATENCY))),
-    ("choices: three for each message", || run(2, Busy::Chooses, latency(LATENCY))),
-    ("network: a fixed latency", || run(2, Busy::Answers(1), latency(MS))),
+    ("timers: fires and is set again", || run(2, Workload::Tick, latency(Delay::NONE))),
+    ("timers: set again at each message", || run(2, Workload::ResetTimer, latency(LATENCY))),
+    ("choices: three for each message", || run(2, Workload::Choose, latency(LATENCY))),
+    ("network: a fixed latency", || run(2, Workload::Echo(1), latency(MS))),
     ("network: an exponential latency", || {
-        run(2, Busy::Answers(1), latency(Delay::exponential(Duration::from_millis(5))))
+        run(2, Workload::Echo(1), latency(Delay::exponential(Duration::from_millis(5))))
     }),
-    ("network: may lose, copy and reorder", || run(10, Busy::Spreads, rough())),
+    ("network: may lose, copy and reorder", || run(10, Workload::Broadcast, rough())),
     ("draw: a key and a number below 1,000", draws),
     ("fingerprint: two words", fingerprints),
     ("content: 32 bytes", contents),
@@ -65,39 +67,39 @@ const MS: Delay = Delay::Fixed(Duration::from_millis(1));
 
 /// The behaviour of a node.
 #[derive(Clone, Copy, Debug)]
-enum Busy {
+enum Workload {
     /// The first node sends this many messages, and every node echoes what it receives.
-    Answers(u32),
+    Echo(u32),
     /// Echoes each message and resets a timer.
-    PutsOff,
+    ResetTimer,
     /// Echoes each message and makes three random choices.
-    Chooses,
+    Choose,
     /// Runs a periodic timer.
-    Ticks,
+    Tick,
     /// Broadcasts a message on a periodic timer.
-    Spreads,
+    Broadcast,
 }
 
 #[derive(Debug)]
-struct Node(Busy);
+struct Node(Workload);
 
 impl Protocol for Node {
-    type Config = Busy;
+    type Config = Workload;
     type Message = [u64; 4];
     type Timer = u8;
     type Request = u64;
     type Reply = u64;
     type Record = u64;
 
-    fn new(me: NodeId, cluster: &Cluster<Busy>) -> Self {
+    fn new(me: NodeId, cluster: &Cluster<Workload>) -> Self {
         Self(*cluster.config(me))
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         let many = match self.0 {
-            Busy::Answers(many) => many,
-            Busy::PutsOff | Busy::Chooses => 1,
-            Busy::Ticks | Busy::Spreads => return self.on_timer(cx, 0),
+            Workload::Echo(many) => many,
+            Workload::ResetTimer | Workload::Choose => 1,
+            Workload::Tick | Workload::Broadcast => return self.on_timer(cx, 0),
         };
         if cx.me() == NodeId(0) {
             let other = cx.peers().into_iter().next().unwrap_or(NodeId(0));
@@ -107,25 +109,25 @@ impl Protocol for Node {
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: [u64; 4]) {
         match self.0 {
-            Busy::PutsOff => cx.set_timer(0, Duration::from_millis(200)),
-            Busy::Chooses => (0..3).for_each(|_| {
+            Workload::ResetTimer => cx.set_timer(0, Duration::from_millis(200)),
+            Workload::Choose => (0..3).for_each(|_| {
                 black_box(cx.choose(6));
             }),
-            Busy::Spreads => return,
-            Busy::Answers(_) | Busy::Ticks => {}
+            Workload::Broadcast => return,
+            Workload::Echo(_) | Workload::Tick => {}
         }
         cx.send(from, message);
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: u8) {
         cx.set_timer(timer, Duration::from_millis(1));
-        if let Busy::Spreads = self.0 {
+        if let Workload::Broadcast = self.0 {
             cx.broadcast([0; 4]);
         }
     }
 }
 
-/// The async equivalent of `Busy::Answers(1)`, or of `Busy::PutsOff` if the config enables the timeout.
+/// The async equivalent of `Workload::Echo(1)`, or of `Workload::ResetTimer` if the config enables the timeout.
 struct Echo;
 
 impl Program for Echo {
@@ -147,7 +149,7 @@ impl Program for Echo {
             } else {
                 Some(node.receive().await)
             };
-            let (from, message) = answered.expect("no message takes so long");
+            let (from, message) = answered.expect("every message arrives before the timeout");
             node.send(from, message);
         }
     }
@@ -163,8 +165,8 @@ fn rough() -> LinkSettings {
 }
 
 /// Returns the mean time per event, in nanoseconds.
-fn run(nodes: u32, busy: Busy, link: LinkSettings) -> f64 {
-    run_as::<Node>(nodes, busy, link)
+fn run(nodes: u32, workload: Workload, link: LinkSettings) -> f64 {
+    run_as::<Node>(nodes, workload, link)
 }
 
 fn run_as<P: Protocol>(nodes: u32, config: P::Config, link: LinkSettings) -> f64 {

@@ -28,6 +28,13 @@ use crate::values::hash::{Names, content};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::time::Time;
 
+/// The released name of [`ExplorableInvariant`].
+#[doc(no_inline)]
+pub use ExplorableInvariant as Remembers;
+/// The released name of [`Unhashed`].
+#[doc(no_inline)]
+pub use Unhashed as Shortcut;
+
 /// One step of one process, as seen by a checker (rule 13).
 ///
 /// ```
@@ -36,7 +43,7 @@ use crate::values::time::Time;
 /// use sim_core::{Cluster, Duration, NodeId, Protocol, Seat, Time};
 /// # use sim_core::example::Highest;
 ///
-/// // A test of an invariant builds its steps by hand.
+/// // An invariant can be unit tested with a manually built step.
 /// let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
 /// let effects = [Effect::Write { record: 7 }, Effect::Flush];
 /// let (time, seat) = (Time::ZERO, Seat(0));
@@ -219,7 +226,7 @@ impl<P: Protocol> fmt::Debug for Upcoming<'_, P> {
 /// setup.invariants.push(("at_most", Box::new(AtMost(5))));
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let violation = run.violation().expect("7 is asked of n1");
+/// let violation = run.violation().expect("a client sends 7 to n1");
 /// assert_eq!((violation.property, &*violation.message), ("at_most", "n1 got to 7"));
 /// ```
 pub trait Invariant<P: Protocol> {
@@ -239,7 +246,7 @@ pub trait Invariant<P: Protocol> {
     /// use sim_core::{NodeId, RequestId, Simulation, Time};
     /// # use sim_core::example::{Highest, asking};
     ///
-    /// /// The reply to a number is never below it.
+    /// /// A reply is never less than the number in its request.
     /// struct NoLess(BTreeMap<RequestId, u64>);
     ///
     /// impl Invariant<Highest> for NoLess {
@@ -289,7 +296,7 @@ pub trait Invariant<P: Protocol> {
 /// invariants too. This trait is implemented automatically for every invariant that is [`Clone`] and [`Hash`].
 ///
 /// ```
-/// use sim_core::check::{Invariant, Remembers, Step};
+/// use sim_core::check::{Invariant, ExplorableInvariant, Step};
 /// # use sim_core::{NodeId, Seat, Time, example::Highest};
 ///
 /// /// Counts steps, and is never violated.
@@ -303,7 +310,7 @@ pub trait Invariant<P: Protocol> {
 ///     }
 /// }
 ///
-/// let before: Box<dyn Remembers<Highest>> = Box::new(Steps(0));
+/// let before: Box<dyn ExplorableInvariant<Highest>> = Box::new(Steps(0));
 /// let mut after = before.copy();
 /// # let (time, seat, node, incarnation, state) = (Time::ZERO, Seat(0), NodeId(0), 0, None);
 /// # let step = Step { time, seat, node, incarnation, state, effects: &[] };
@@ -311,9 +318,9 @@ pub trait Invariant<P: Protocol> {
 /// assert_ne!(after.memory(), before.memory());
 /// assert_eq!(after.copy().memory(), after.memory());
 /// ```
-pub trait Remembers<P: Protocol>: Invariant<P> {
+pub trait ExplorableInvariant<P: Protocol>: Invariant<P> {
     /// Clones the invariant.
-    fn copy(&self) -> Box<dyn Remembers<P>>;
+    fn copy(&self) -> Box<dyn ExplorableInvariant<P>>;
 
     /// Hashes the invariant's state.
     fn memory(&self) -> u64;
@@ -322,8 +329,8 @@ pub trait Remembers<P: Protocol>: Invariant<P> {
     fn memory_under(&self, names: &Names) -> u64;
 }
 
-impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> Remembers<P> for I {
-    fn copy(&self) -> Box<dyn Remembers<P>> {
+impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> ExplorableInvariant<P> for I {
+    fn copy(&self) -> Box<dyn ExplorableInvariant<P>> {
         Box::new(self.clone())
     }
 
@@ -339,28 +346,28 @@ impl<P: Protocol, I: Invariant<P> + Clone + Hash + 'static> Remembers<P> for I {
 /// A cached value in an invariant. It is derived from the invariant's other fields, so it is left out of the hash.
 ///
 /// ```
-/// use sim_core::check::Shortcut;
+/// use sim_core::check::Unhashed;
 /// use sim_core::hash::content;
 ///
 /// #[derive(Clone, Hash, Default)]
 /// struct Leaders {
 ///     by_term: Vec<u32>,
 ///     /// Usually the next leader too.
-///     latest: Shortcut<Option<u32>>,
+///     latest: Unhashed<Option<u32>>,
 /// }
 ///
 /// let (one, mut other) = (Leaders::default(), Leaders::default());
 /// *other.latest = Some(7);
 /// assert_eq!(content(&one), content(&other));
 /// ```
-#[derive(Clone, Copy, Default, Debug)]
-pub struct Shortcut<T>(pub T);
+#[derive(Clone, Copy, Default)]
+pub struct Unhashed<T>(pub T);
 
-impl<T> Hash for Shortcut<T> {
+impl<T> Hash for Unhashed<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-impl<T> Deref for Shortcut<T> {
+impl<T> Deref for Unhashed<T> {
     type Target = T;
 
     #[inline]
@@ -369,7 +376,7 @@ impl<T> Deref for Shortcut<T> {
     }
 }
 
-impl<T> DerefMut for Shortcut<T> {
+impl<T> DerefMut for Unhashed<T> {
     #[inline]
     fn deref_mut(&mut self) -> &mut T {
         &mut self.0
@@ -512,7 +519,7 @@ pub trait Goal<P: Protocol> {
 /// use sim_core::history::{History, Outcome};
 /// # use sim_core::{RequestId, Time, id::ClientId};
 ///
-/// /// The reply to a number is never below it.
+/// /// A reply is never less than the number in its request.
 /// struct NoLess;
 ///
 /// impl Judge<u64, u64> for NoLess {

@@ -4,7 +4,7 @@
 //! then compiled only once. The crate that defines a protocol instantiates the engine for it by calling [`of`].
 //!
 //! - An [`Engine`] lists the names that a scenario can use ([`Facts`]).
-//! - A [`Terms`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
+//! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
 //!   refers to them by [ID](ConfigId).
 //! - A [`Simulator`] runs one [`Plan`] after another. An untraced run costs a few virtual calls in total, and none per
 //!   event.
@@ -14,14 +14,14 @@ mod drawn;
 mod facts;
 mod plan;
 mod simulator;
-mod terms;
 mod tracer;
+mod value_store;
 
-pub use self::facts::{Facts, PropertyFacts, QuantityFacts, Tense, Unit};
-pub use self::plan::{ConfigId, Demand, Load, OnDraw, OnTask, Plan, ResultId, TaskId};
-pub use self::simulator::{Amount, Operation, Simulator};
-pub use self::terms::{Terms, TermsOf};
+pub use self::facts::{Facts, PropertyFacts, PropertyKind, QuantityFacts, Unit};
+pub use self::plan::{ConfigId, Load, OnDraw, OnTask, Plan, RequiredProperty, ResultId, TaskId};
+pub use self::simulator::{Operation, QuantityValue, Simulator};
 pub use self::tracer::{TracedNodes, tracer};
+pub use self::value_store::{ValueStore, ValueStoreOf};
 pub use crate::observe::tracer::Tracer;
 
 use std::marker::PhantomData;
@@ -30,7 +30,23 @@ use serde::de::DeserializeOwned;
 
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::subject::{ConfigOf, Subject, TaskOf, ToldOf};
+use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
+
+/// The released name of [`PropertyKind`].
+#[doc(no_inline)]
+pub use PropertyKind as Tense;
+/// The released name of [`QuantityValue`].
+#[doc(no_inline)]
+pub use QuantityValue as Amount;
+/// The released name of [`RequiredProperty`].
+#[doc(no_inline)]
+pub use RequiredProperty as Demand;
+/// The released name of [`ValueStore`].
+#[doc(no_inline)]
+pub use ValueStore as Terms;
+/// The released name of [`ValueStoreOf`].
+#[doc(no_inline)]
+pub use ValueStoreOf as TermsOf;
 
 /// A subject that can be configured from a scenario file and run on multiple threads.
 ///
@@ -54,7 +70,7 @@ where
     S: Subject,
     ConfigOf<S>: DeserializeOwned + Default + Send + Sync,
     TaskOf<S>: Send + Sync,
-    ToldOf<S>: Send + Sync,
+    ResultOf<S>: Send + Sync,
 {
 }
 
@@ -72,7 +88,7 @@ pub trait Engine: Send + Sync {
     /// Describes the protocol, including all names that a scenario can use.
     fn facts(&self) -> Facts;
     /// Creates an empty store for a scenario's protocol-specific values.
-    fn terms(&self) -> Box<dyn Terms + Send + Sync>;
+    fn terms(&self) -> Box<dyn ValueStore + Send + Sync>;
 }
 
 /// Returns the engine for a subject. The generic code is instantiated in the calling crate.
@@ -95,7 +111,7 @@ impl<S: Runnable> Engine for EngineOf<S> {
         Facts::of::<S>()
     }
 
-    fn terms(&self) -> Box<dyn Terms + Send + Sync> {
-        Box::new(TermsOf::<S>::default())
+    fn terms(&self) -> Box<dyn ValueStore + Send + Sync> {
+        Box::new(ValueStoreOf::<S>::default())
     }
 }

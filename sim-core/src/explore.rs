@@ -6,7 +6,7 @@
 //! firings, crashes (during or between steps) and duplicated messages. Clients execute their script in order and never
 //! time out.
 //!
-//! The [invariants](crate::check::Invariant) check every step on every path, so [their state](crate::check::Remembers)
+//! The [invariants](crate::check::Invariant) check every step on every path, so [their state](crate::check::ExplorableInvariant)
 //! is part of the global state. The same goes for the client history, if the scenario checks it. The search is breadth
 //! first and therefore finds a shortest path to a violation. It reports the path as a [`Counterexample`], which a
 //! simulation can replay.
@@ -15,7 +15,7 @@
 //! use std::ops::ControlFlow;
 //!
 //! use sim_core::client::{OneReply, Scripted};
-//! use sim_core::explore::{Alone, Budget, Ending, Exploration, Limits, Model};
+//! use sim_core::explore::{SingleThread, Budget, StopReason, Exploration, Limits, Model};
 //! use sim_core::{Cluster, Duration, NodeId, Time};
 //! # use sim_core::example::Highest;
 //!
@@ -23,12 +23,12 @@
 //! model.script.push(Scripted { at: Time::ZERO, through: NodeId(0), task: 7, expect: None });
 //! model.budget = Budget { crashes: 1, copies: 0, timers: vec![("Tell".into(), 1)] };
 //! let go_on = |_: &_| ControlFlow::Continue(());
-//! let found = Exploration::of(model).run(&Limits::default(), &Alone, go_on).unwrap();
-//! assert!(matches!(found.ending, Ending::Complete));
+//! let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
+//! assert!(matches!(found.ending, StopReason::Complete));
 //! ```
 //!
 //! If nodes are [interchangeable](Model::alike), states that differ only in node names are searched only once, but are
-//! [all counted](Found::stand_for).
+//! [all counted](SearchResult::stand_for).
 //!
 //! # Assumptions
 //!
@@ -56,10 +56,23 @@ pub use self::counterexample::Counterexample;
 use self::search::Search;
 use self::stepper::Stepper;
 use self::symmetry::renamings;
-use crate::check::Remembers;
+use crate::check::ExplorableInvariant;
 use crate::contract::client::{Client, Scripted};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::values::id::NodeId;
+
+/// The released name of [`SearchResult`].
+#[doc(no_inline)]
+pub use SearchResult as Found;
+/// The released name of [`SingleThread`].
+#[doc(no_inline)]
+pub use SingleThread as Alone;
+/// The released name of [`StopReason`].
+#[doc(no_inline)]
+pub use StopReason as Ending;
+/// The released name of [`Workers`].
+#[doc(no_inline)]
+pub use Workers as Crew;
 
 /// A protocol that can be searched exhaustively. This is implemented automatically for any protocol whose state can be
 /// cloned, compared and hashed.
@@ -93,7 +106,7 @@ pub struct Model<P: Protocol, C: Client<P>> {
     /// Expected outcomes are not checked.
     pub script: Vec<Scripted<C::Task, C::Told>>,
     /// The invariants, by name.
-    pub invariants: Vec<(&'static str, Box<dyn Remembers<P>>)>,
+    pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
     /// The bounds of the search.
     pub budget: Budget,
     /// Decides whether two nodes are interchangeable, for symmetry reduction. See
@@ -127,14 +140,14 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for Model<P, C> {
 /// ```
 /// use std::ops::ControlFlow;
 ///
-/// use sim_core::explore::{Alone, Exploration, Limits, Model};
+/// use sim_core::explore::{SingleThread, Exploration, Limits, Model};
 /// use sim_core::{Cluster, Duration, client::NoClient};
 /// # use sim_core::example::Highest;
 ///
 /// let model = Model::<Highest, NoClient>::new(Cluster::new(vec![Duration::ZERO; 2]));
 /// let go_on = |_: &_| ControlFlow::Continue(());
-/// let found = Exploration::of(model).run(&Limits::default(), &Alone, go_on).unwrap();
-/// // No node is up, one is, both are; and the budget allows no timer.
+/// let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
+/// // Zero, one or two nodes are up. The default budget lets no timer fire.
 /// assert_eq!((found.states, found.depth), (3, 2));
 /// ```
 pub struct Exploration {
@@ -158,10 +171,10 @@ impl Exploration {
     #[cfg(feature = "serde")]
     pub(crate) fn checking_clients<O: 'static, R: 'static>(
         mut self,
-        judges: clients::Judges<O, R>,
+        checkers: clients::HistoryCheckers<O, R>,
         checks_script: bool,
     ) -> Self {
-        self.search.steps.check_clients(Box::new(judges), checks_script);
+        self.search.steps.check_clients(Box::new(checkers), checks_script);
         self
     }
 
@@ -175,7 +188,7 @@ impl Exploration {
         limits: &Limits,
         workers: &impl Workers,
         watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<Found, Unexplorable> {
+    ) -> Result<SearchResult, Unexplorable> {
         Ok(self.explore(limits, workers, watch)?.found)
     }
 
@@ -197,17 +210,17 @@ impl Exploration {
 /// The result of a search, together with the properties that it could not check.
 ///
 /// ```
-/// use sim_core::explore::{Ending, Explored};
+/// use sim_core::explore::{StopReason, Explored};
 ///
 /// fn is_proof(explored: &Explored) -> bool {
-///     explored.found.ending == Ending::Complete && explored.unchecked.is_empty()
+///     explored.found.ending == StopReason::Complete && explored.unchecked.is_empty()
 /// }
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explored {
     /// The search statistics, and the reason why the search ended.
-    pub found: Found,
+    pub found: SearchResult,
     /// The properties that could not be checked, each with the reason. For example, a history property is vacuous if no
     /// request is ever answered.
     pub unchecked: Vec<(&'static str, String)>,
@@ -224,7 +237,7 @@ impl fmt::Debug for Exploration {
 /// ```
 /// use sim_core::explore::Limits;
 ///
-/// // Paths of at most twenty steps, in a gigabyte.
+/// // Search at most twenty steps deep, using up to 1 GiB.
 /// let limits = Limits { depth: 20, memory: 1 << 30 };
 /// assert!(limits.depth < Limits::default().depth);
 /// ```
@@ -267,17 +280,17 @@ pub struct Progress {
 /// The result of a search.
 ///
 /// ```
-/// use sim_core::explore::{Ending, Found};
+/// use sim_core::explore::{StopReason, SearchResult};
 ///
-/// let says = |found: &Found| match &found.ending {
-///     Ending::Complete => format!("holds in all {} states", found.states),
-///     Ending::Violated(it) => format!("{} is broken: {}", it.property, it.message),
-///     Ending::TooDeep | Ending::OutOfMemory | Ending::Stopped => "undecided".into(),
+/// let says = |found: &SearchResult| match &found.ending {
+///     StopReason::Complete => format!("holds in all {} states", found.states),
+///     StopReason::Violated(it) => format!("{} is broken: {}", it.property, it.message),
+///     StopReason::TooDeep | StopReason::OutOfMemory | StopReason::Stopped => "undecided".into(),
 /// };
-/// assert_eq!(says(&Found::default()), "undecided");
+/// assert_eq!(says(&SearchResult::default()), "undecided");
 /// ```
-#[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct Found {
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct SearchResult {
     /// The number of states searched, including the initial state in which all nodes are down.
     pub states: u64,
     /// The number of states there would be without symmetry reduction.
@@ -293,19 +306,19 @@ pub struct Found {
     /// The peak memory use, in bytes.
     pub memory: u64,
     /// The reason why the search ended.
-    pub ending: Ending,
+    pub ending: StopReason,
 }
 
 /// The reason why a search ended.
 ///
 /// ```
-/// use sim_core::explore::Ending;
+/// use sim_core::explore::StopReason;
 ///
-/// let is_proof = |ending: &Ending| matches!(ending, Ending::Complete);
-/// assert!(!is_proof(&Ending::default()));
+/// let is_proof = |ending: &StopReason| matches!(ending, StopReason::Complete);
+/// assert!(!is_proof(&StopReason::default()));
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub enum Ending {
+pub enum StopReason {
     /// All states were searched.
     Complete,
     /// A property was violated. No shorter path leads to a violation.
@@ -387,21 +400,17 @@ pub trait Workers {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R>;
 }
 
-/// The released name of [`Workers`].
-#[doc(no_inline)]
-pub use Workers as Crew;
-
 /// Runs all work sequentially on the calling thread.
 ///
 /// ```
-/// use sim_core::explore::{Alone, Workers};
+/// use sim_core::explore::{SingleThread, Workers};
 ///
-/// assert_eq!(Alone.share(vec![1, 2, 3], |number| number + 1), [2, 3, 4]);
+/// assert_eq!(SingleThread.share(vec![1, 2, 3], |number| number + 1), [2, 3, 4]);
 /// ```
-#[derive(Clone, Copy, Debug)]
-pub struct Alone;
+#[derive(Clone, Copy)]
+pub struct SingleThread;
 
-impl Workers for Alone {
+impl Workers for SingleThread {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         work.into_iter().map(run).collect()
     }

@@ -117,6 +117,7 @@ pub mod subject;
 mod contract;
 mod environment;
 mod observe;
+mod released;
 mod run;
 mod values;
 

@@ -16,7 +16,7 @@ use std::hash::Hash;
 ///
 /// /// `never_falls`: no node's number falls.
 /// ///
-/// /// Lists leave out the further paragraphs.
+/// /// Only the first paragraph is used.
 /// #[derive(Described)]
 /// struct NeverFalls(Vec<u64>);
 ///
@@ -37,7 +37,7 @@ pub use sim_derive::Described;
 ///     KeepsTheLatest,
 /// }
 ///
-/// let [flaw] = Flaw::TABLE else { panic!("there is one") };
+/// let [flaw] = Flaw::TABLE else { panic!("there is exactly one flaw") };
 /// assert_eq!(flaw.name, "keeps_the_latest");
 /// assert_eq!(flaw.about, "a lower number takes the place of a higher one");
 /// assert_eq!((flaw.breaks, flaw.swarm), ("never_falls", Some("highest/swarm")));
@@ -127,7 +127,7 @@ pub use self::highlights::Highlights;
 pub use self::operations::{NodeByName, Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity, RunOf};
 pub use self::review::{Finding, Remark, Review};
-use crate::check::{Goal, Invariant, Judge, Remembers};
+use crate::check::{ExplorableInvariant, Goal, Invariant, Judge};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::Forge;
@@ -137,26 +137,33 @@ use crate::observe::tracer::Tracer;
 use crate::run::scheduler::PutsOff;
 use crate::values::id::NodeId;
 
+/// The released name of [`InvocationOf`].
+#[doc(no_inline)]
+pub use InvocationOf as AskedOf;
+/// The released name of [`ResultOf`].
+#[doc(no_inline)]
+pub use ResultOf as ToldOf;
+
 /// The config of a subject's nodes.
 pub type ConfigOf<S> = <<S as Subject>::Protocol as Protocol>::Config;
 /// The task of a subject's client.
 pub type TaskOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Task;
 /// The type of the operations in a subject's history.
-pub type AskedOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
+pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
 /// The type of the results in a subject's history.
-pub type ToldOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
+pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
 /// The [`Operations`] table for a subject's clients.
-pub type OperationsOf<S> = Operations<TaskOf<S>, AskedOf<S>, ToldOf<S>>;
+pub type OperationsOf<S> = Operations<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
 
 /// A function that prepares an exhaustive search of a subject.
 pub type ExploreOf<S> = fn(Model<<S as Subject>::Protocol, <S as Subject>::Client>) -> Exploration;
 
 /// An invariant of a subject.
-pub type InvariantOf<S> = Box<dyn Remembers<<S as Subject>::Protocol>>;
+pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>;
 /// A liveness property of a subject.
 pub type GoalOf<S> = Box<dyn Goal<<S as Subject>::Protocol>>;
 /// A checker for a subject's histories.
-pub type JudgeOf<S> = Box<dyn Judge<AskedOf<S>, ToldOf<S>>>;
+pub type JudgeOf<S> = Box<dyn Judge<InvocationOf<S>, ResultOf<S>>>;
 
 /// The system under test: a protocol, plus everything about it that a scenario can refer to. This trait can usually be
 /// derived.
@@ -250,7 +257,7 @@ pub trait Subject: 'static {
     ///   table, and as keys only in an [`Unordered`](crate::hash::Unordered) collection.
     ///
     /// To test this, search without symmetry reduction. The number of states should equal the
-    /// [`Found::stand_for`](crate::explore::Found::stand_for) of the reduced search.
+    /// [`SearchResult::stand_for`](crate::explore::SearchResult::stand_for) of the reduced search.
     #[must_use]
     fn alike(cluster: &Cluster<ConfigOf<Self>>, one: NodeId, other: NodeId) -> bool {
         let _ = (cluster, one, other);

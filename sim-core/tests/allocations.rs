@@ -1,21 +1,21 @@
 //! Rule 12: once its buffers are warm, a step does not allocate, unless the protocol itself does.
 
-#![expect(unsafe_code, reason = "an allocator cannot be written without")]
+#![expect(unsafe_code, reason = "implementing GlobalAlloc requires unsafe")]
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 
-use sim_core::adversary::{How, Lie};
+use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::{Chance, Delay};
 use sim_core::client::OneReply;
-use sim_core::fault::{Ailment, Fault, FaultKind};
+use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, DiskDone, Tag};
 use sim_core::world::{Endpoint, LinkSettings, Pace, World};
 use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
 
 /// Counts the allocations of the current thread only, because tests run in parallel.
-struct Counting;
+struct CountingAllocator;
 
 thread_local! {
     static COUNT: Cell<u64> = const { Cell::new(0) };
@@ -24,7 +24,7 @@ thread_local! {
 
 // SAFETY: every call is passed on to the system's allocator unchanged; counting touches only
 // thread-locals that need no initialisation and no destructor, so it does not allocate.
-unsafe impl GlobalAlloc for Counting {
+unsafe impl GlobalAlloc for CountingAllocator {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         COUNT.set(COUNT.get() + 1);
         BYTES.set(BYTES.get() + layout.size() as u64);
@@ -39,7 +39,7 @@ unsafe impl GlobalAlloc for Counting {
 }
 
 #[global_allocator]
-static COUNTING: Counting = Counting;
+static COUNTING: CountingAllocator = CountingAllocator;
 
 #[derive(Debug)]
 struct Node {
@@ -151,17 +151,20 @@ fn lasting_faults() -> Vec<Fault> {
         duplicate: Chance::from_percent(5),
         reorder: Chance::from_percent(5),
     };
-    let lie = |how| Lie { how, towards: None };
-    let slow = Ailment::Slow { fsync: Duration::from_millis(1).into() };
+    let lie = |how| Attack { how, towards: None };
+    let slow = DiskFault::Slow { fsync: Duration::from_millis(1).into() };
     let kinds = [
         FaultKind::Link { from: all.clone(), to: all.clone(), link },
         FaultKind::Cut { from: all[..1].to_vec(), to: all[1..2].to_vec() },
         FaultKind::ClockStops { seats: of(0) },
         FaultKind::Disk { seats: of(1), ails: slow },
         FaultKind::Buggify { site: "hasty" },
-        FaultKind::Corrupt { seats: of(2), lie: lie(How::Mute) },
-        FaultKind::Corrupt { seats: of(3), lie: lie(How::Late(Duration::from_millis(2))) },
-        FaultKind::Corrupt { seats: of(4), lie: lie(How::Parrot) },
+        FaultKind::Corrupt { seats: of(2), lie: lie(ByzantineBehaviour::Mute) },
+        FaultKind::Corrupt {
+            seats: of(3),
+            lie: lie(ByzantineBehaviour::Late(Duration::from_millis(2))),
+        },
+        FaultKind::Corrupt { seats: of(4), lie: lie(ByzantineBehaviour::Parrot) },
     ];
     kinds.into_iter().map(|kind| Fault { at: Time::ZERO, until: None, kind }).collect()
 }

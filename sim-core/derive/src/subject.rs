@@ -16,12 +16,12 @@ const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `invariants`
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { attrs, ident, generics, .. } = input;
-    let mut keys = Keys::default();
+    let mut keys = Options::default();
     for attribute in of_name(attrs, "subject") {
         attribute.parse_nested_meta(|key| keys.read(&key))?;
     }
     keys.resolve_workload()?;
-    let Keys { name, client, properties, constants, .. } = keys;
+    let Options { name, client, properties, constants, .. } = keys;
     let name = name.unwrap_or_else(|| snake_case(&ident.to_string()));
     let promise = first_paragraph(attrs).unwrap_or_default();
     let client = client
@@ -43,7 +43,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
 
 /// The options in `#[subject(…)]` that have been parsed so far.
 #[derive(Default)]
-struct Keys {
+struct Options {
     seen: BTreeSet<String>,
     name: Option<String>,
     client: Option<Type>,
@@ -54,7 +54,7 @@ struct Keys {
     constants: Vec<TokenStream>,
 }
 
-impl Keys {
+impl Options {
     fn read(&mut self, key: &ParseNestedMeta<'_>) -> Result<()> {
         let ident = key.path.require_ident()?;
         let word = ident.to_string();

@@ -18,11 +18,11 @@
 //!   that violates the model on its own. `anomalies` lists further anomalies after the first.
 
 mod anomalies;
+mod budget;
 mod choices;
 mod counterexample;
 mod cycle;
 mod dependencies;
-mod effort;
 mod graph;
 mod inference;
 mod list_append;
@@ -41,13 +41,17 @@ mod witnesses;
 use std::fmt;
 use std::ops::Range;
 
+use self::budget::WorkBudget;
 use self::choices::Choices;
 pub use self::cycle::Anomaly;
-use self::effort::Effort;
 use self::graph::Edges;
 pub use self::graph::{Dependency, Kind};
 pub use self::list_append::{ListAppend, ReadingOf};
 use self::reads::{AMBIGUOUS, Reads, Versions};
+
+/// The released name of [`RequiredOrder`].
+#[doc(no_inline)]
+pub use RequiredOrder as Keeps;
 
 /// A consistency model or isolation level. The variants are ordered roughly from weakest to strongest.
 ///
@@ -96,7 +100,7 @@ pub enum Level {
 /// The order that a consistency model must respect, in addition to its [`Level`].
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Fate, Keeps, Level, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Fate, RequiredOrder, Level, Transactions, Verdict};
 ///
 /// // A client reads the old value after the write of another client has returned.
 /// let mut history = Transactions::default();
@@ -104,10 +108,10 @@ pub enum Level {
 /// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
 /// let holds = |keeps| history.judge_keeping(Level::Serializable, keeps, 1_000) == Verdict::Holds;
 /// // Serializability permits that, with sessions too. Strict serializability does not.
-/// assert_eq!([Keeps::Nothing, Keeps::Sessions, Keeps::Time].map(holds), [true, true, false]);
+/// assert_eq!([RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time].map(holds), [true, true, false]);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub enum Keeps {
+pub enum RequiredOrder {
     /// No additional order.
     #[default]
     Nothing,
@@ -128,7 +132,7 @@ pub enum Keeps {
 ///     history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 0, value: Some(7) }]);
 ///     history.judge(Level::ReadCommitted, 1_000) == Verdict::Holds
 /// };
-/// // The read proves that a commit whose reply was lost took effect. Of an undone write it is an
+/// // The read proves that a commit whose reply was lost took effect. If the writer aborted, it is an
 /// // aborted read.
 /// assert!(is_sound(Fate::Unknown));
 /// assert!(!is_sound(Fate::Undone));
@@ -226,7 +230,7 @@ struct Transaction {
 /// ```
 /// use sim_core::check::consistency::{Access, Fate, Level, Transactions, Verdict};
 ///
-/// // Two transactions append the same value, so a read does not tell whose it saw.
+/// // Two transactions append the same value, so a read of it is ambiguous.
 /// let mut history = Transactions::default();
 /// history.add(0, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
 /// history.add(1, Fate::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
@@ -252,7 +256,7 @@ pub enum Verdict {
 /// ```
 /// use sim_core::check::consistency::{Access, Anomaly, Fate, Finding, Level, Transactions, Verdict};
 ///
-/// // Transaction 1 reads a write of transaction 0, which was undone. That needs no cycle.
+/// // Transaction 1 reads a write of transaction 0, which aborted. No cycle is involved.
 /// let mut history = Transactions::default();
 /// history.add(0, Fate::Undone, 0..1, &[Access::Write { object: 5, value: 7 }]);
 /// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 5, value: Some(7) }]);
@@ -278,10 +282,10 @@ impl Transactions {
     /// Adds a transaction. `open` is the interval from its invocation to its return. A session's transactions must be
     /// added in order.
     pub fn add(&mut self, session: u32, fate: Fate, open: Range<u64>, accesses: &[Access<'_>]) {
-        let place = u32::try_from(self.transactions.len()).expect("fewer than 2^32 transactions");
+        let index = u32::try_from(self.transactions.len()).expect("fewer than 2^32 transactions");
         let Range { start: invoked, end: returned } = open;
         self.transactions.push(Transaction { session, fate, invoked, returned });
-        self.reads.add(place, fate, accesses);
+        self.reads.add(index, fate, accesses);
     }
 
     /// Returns the number of transactions.
@@ -300,7 +304,7 @@ impl Transactions {
     /// each.
     #[must_use]
     pub fn judge(&self, level: Level, budget: u64) -> Verdict {
-        self.judge_keeping(level, Keeps::Nothing, budget)
+        self.judge_keeping(level, RequiredOrder::Nothing, budget)
     }
 
     /// Sets an object's initial value, with `None` for empty. By default, a value that is read but never written is
@@ -323,7 +327,7 @@ impl Transactions {
 
     /// Like [`judge`](Self::judge), but can also require session order or real-time order.
     #[must_use]
-    pub fn judge_keeping(&self, level: Level, keeps: Keeps, budget: u64) -> Verdict {
+    pub fn judge_keeping(&self, level: Level, keeps: RequiredOrder, budget: u64) -> Verdict {
         self.judge_while(level, keeps, budget, &|| true)
     }
 
@@ -333,12 +337,12 @@ impl Transactions {
     pub fn judge_while(
         &self,
         level: Level,
-        keeps: Keeps,
+        keeps: RequiredOrder,
         budget: u64,
         goes_on: &dyn Fn() -> bool,
     ) -> Verdict {
-        let effort = Effort::new(budget, goes_on);
-        if let Some(found) = self.reads.oddities(level).next() {
+        let effort = WorkBudget::new(budget, goes_on);
+        if let Some(found) = self.reads.direct_anomalies(level).next() {
             return Verdict::Violated(found.clone());
         }
         let sources = self.reads.sources();
@@ -348,7 +352,7 @@ impl Transactions {
             Ok(versions) => versions,
             Err(verdict) => return verdict,
         };
-        let likeliest = self.judge_versions(&versions, level, keeps, effort);
+        let likeliest = self.check_versions(&versions, level, keeps, effort);
         let proved = |verdict| match verdict {
             Verdict::Violated(found) => {
                 Verdict::Violated(proof::reduced(self, &versions, found, effort, (level, keeps)))
@@ -369,7 +373,7 @@ impl Transactions {
             }
             let verdict = sources
                 .versions(&choices)
-                .map(|versions| self.judge_versions(&versions, level, keeps, effort));
+                .map(|versions| self.check_versions(&versions, level, keeps, effort));
             match verdict {
                 Ok(Verdict::Holds) => return Verdict::Holds,
                 Ok(Verdict::Violated(_)) | Err(Verdict::Violated(_)) => {}
@@ -380,12 +384,12 @@ impl Transactions {
     }
 
     /// Checks the history once every read has been matched to a writer.
-    fn judge_versions(
+    fn check_versions(
         &self,
         versions: &Versions,
         level: Level,
-        keeps: Keeps,
-        effort: Effort<'_>,
+        keeps: RequiredOrder,
+        effort: WorkBudget<'_>,
     ) -> Verdict {
         if level < Level::ReadCommitted {
             let found = sessions::judge(&self.transactions, versions, level);
@@ -407,18 +411,18 @@ impl Transactions {
         &self,
         versions: &Versions,
         level: Level,
-        keeps: Keeps,
-        effort: Effort<'_>,
+        keeps: RequiredOrder,
+        effort: WorkBudget<'_>,
     ) -> Verdict {
         let known = |level, keeps| dependencies::known(&self.transactions, versions, level, keeps);
-        let is_as_returned = |edges: &Edges, effort: Effort<'_>| {
-            schedule::is_as_returned(&self.transactions, versions, edges, effort)
+        let follows_return_order = |edges: &Edges, effort: WorkBudget<'_>| {
+            schedule::follows_return_order(&self.transactions, versions, edges, effort)
         };
         let mut edges = known(level, keeps);
         if edges.has_cycle() {
             return Verdict::Violated(cycle::find(&edges, versions));
         }
-        if inference::is_told(versions, level) {
+        if inference::is_fully_ordered(versions, level) {
             return Verdict::Holds;
         }
         if let Some(found) = cycle::lost_updates(versions).next() {
@@ -429,22 +433,22 @@ impl Transactions {
         // Try stronger models first. Most databases satisfy them, and their extra edges make an order easier to find.
         let asked = (level, keeps);
         for level in [Level::Serializable, Level::Snapshot] {
-            for keeps in [Keeps::Time, Keeps::Sessions, Keeps::Nothing] {
+            for keeps in [RequiredOrder::Time, RequiredOrder::Sessions, RequiredOrder::Nothing] {
                 if (level, keeps) == asked || level < asked.0 || keeps < asked.1 {
                     continue;
                 }
                 let mut edges = known(level, keeps);
                 if !edges.has_cycle()
-                    && (inference::is_told(versions, level)
-                        || is_as_returned(&edges, short)
-                        || keeps > Keeps::Nothing
+                    && (inference::is_fully_ordered(versions, level)
+                        || follows_return_order(&edges, short)
+                        || keeps > RequiredOrder::Nothing
                             && self.infer(versions, &mut edges, short) == Some(true))
                 {
                     return Verdict::Holds;
                 }
             }
         }
-        if is_as_returned(&edges, short) {
+        if follows_return_order(&edges, short) {
             return Verdict::Holds;
         }
         let few_choices = 128 * u64::from(edges.count);
@@ -453,7 +457,7 @@ impl Transactions {
             Some(false) => Verdict::Violated(cycle::find(&edges, versions)),
             // Only an exhaustive search can prove that no order exists, and it is fast if there are few choices.
             None => match schedule::search(versions, &edges, effort.at_most(few_choices)) {
-                Verdict::Exhausted if is_as_returned(&edges, effort) => Verdict::Holds,
+                Verdict::Exhausted if follows_return_order(&edges, effort) => Verdict::Holds,
                 Verdict::Exhausted => schedule::search(versions, &edges, effort),
                 verdict => verdict,
             },
@@ -462,7 +466,7 @@ impl Transactions {
 
     /// Adds inferred edges until a valid order or a cycle is found. Returns whether an order exists, or `None` if that
     /// is still unknown.
-    fn infer(&self, versions: &Versions, edges: &mut Edges, short: Effort<'_>) -> Option<bool> {
+    fn infer(&self, versions: &Versions, edges: &mut Edges, short: WorkBudget<'_>) -> Option<bool> {
         loop {
             let found = inference::follows(versions, edges, short.unbounded());
             let found = found.filter(|found| !found.is_empty())?;
@@ -470,7 +474,7 @@ impl Transactions {
             if edges.has_cycle() {
                 return Some(false);
             }
-            if schedule::is_as_returned(&self.transactions, versions, edges, short) {
+            if schedule::follows_return_order(&self.transactions, versions, edges, short) {
                 return Some(true);
             }
         }

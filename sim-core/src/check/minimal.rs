@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_shortest_beginning_is_found_wherever_it_ends() {
+    fn the_shortest_failing_prefix_is_found() {
         for all in 0..40 {
             for end in 0..=all {
                 assert_eq!(shortest(all, |length| length >= end), end);
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn a_part_fails_and_nothing_of_it_can_go() {
+    fn the_failing_subsequence_is_minimal() {
         let items: Vec<u32> = (0..1_000).collect();
         let mut asked = 0;
         let found = part(&items, |items| {

@@ -6,7 +6,7 @@ pub mod isolation {
     use std::fmt;
 
     pub use crate::check::consistency::ReadingOf;
-    use crate::check::consistency::{self, Keeps, ListAppend};
+    use crate::check::consistency::{self, ListAppend, RequiredOrder};
     use crate::check::{Judge, Judgement};
     use crate::observe::history::History;
 
@@ -15,11 +15,11 @@ pub mod isolation {
     pub enum Level {
         /// [`consistency::Level::Snapshot`].
         Snapshot,
-        /// Snapshot isolation with real-time order ([`Keeps::Time`]).
+        /// Snapshot isolation with real-time order ([`RequiredOrder::Time`]).
         StrongSnapshot,
         /// [`consistency::Level::Serializable`].
         Serializable,
-        /// Serializability with real-time order ([`Keeps::Time`]).
+        /// Serializability with real-time order ([`RequiredOrder::Time`]).
         StrictSerializable,
     }
 
@@ -32,10 +32,12 @@ pub mod isolation {
         #[must_use]
         pub const fn new(level: Level, reading: ReadingOf<O, R>) -> Self {
             let (level, keeps) = match level {
-                Level::Snapshot => (consistency::Level::Snapshot, Keeps::Nothing),
-                Level::StrongSnapshot => (consistency::Level::Snapshot, Keeps::Time),
-                Level::Serializable => (consistency::Level::Serializable, Keeps::Nothing),
-                Level::StrictSerializable => (consistency::Level::Serializable, Keeps::Time),
+                Level::Snapshot => (consistency::Level::Snapshot, RequiredOrder::Nothing),
+                Level::StrongSnapshot => (consistency::Level::Snapshot, RequiredOrder::Time),
+                Level::Serializable => (consistency::Level::Serializable, RequiredOrder::Nothing),
+                Level::StrictSerializable => {
+                    (consistency::Level::Serializable, RequiredOrder::Time)
+                }
             };
             Self(ListAppend::new(level, keeps, reading))
         }

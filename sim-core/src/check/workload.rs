@@ -71,7 +71,7 @@ pub struct Report {
 /// set.add(Fate::Committed, 0..1, 7);
 /// set.read(2..3, &[], false);
 /// let lost = &set.report().violations[0];
-/// let words = lost.words(&|value| value.to_string(), &|place| format!("operation {place}"));
+/// let words = lost.words(&|value| value.to_string(), &|index| format!("operation {index}"));
 /// assert_eq!(words, "operation 0 added 7, but it is missing from operation 1 and from every later read");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -291,7 +291,7 @@ impl Finding {
         value: &dyn Fn(u32) -> String,
         operation: &dyn Fn(u32) -> String,
     ) -> String {
-        let at = |place: usize| self.among.get(place).map_or_else(String::new, |it| operation(*it));
+        let at = |index: usize| self.among.get(index).map_or_else(String::new, |it| operation(*it));
         let (first, last) = (at(0), at(self.among.len().saturating_sub(1)));
         match self.anomaly {
             Anomaly::Lost { value: it } => format!(

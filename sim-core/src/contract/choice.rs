@@ -19,7 +19,7 @@ use crate::values::time::Duration;
 /// cx.choose(3);
 /// let last = cx.choices()[0];
 /// assert_eq!(last, Choice { of: 3, picked: 2 });
-/// assert!(last.picked + 1 == last.of, "an explorer has tried all that this one can be");
+/// assert!(last.picked + 1 == last.of, "this was the last alternative");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Choice {
@@ -127,7 +127,7 @@ impl Choices {
     #[cold]
     fn decided_below(&mut self, of: u64) -> u64 {
         match &mut self.source {
-            Source::Drawn => unreachable!("drawn at once"),
+            Source::Drawn => self.stream.next().below(of),
             Source::Decided { seat, decider } => {
                 let drawn = self.stream.next().below(of);
                 decide(decider, *seat, of, drawn)

@@ -81,10 +81,10 @@ pub enum Call {
 ///
 /// ```
 /// use sim_core::files::{Call, Files};
-/// use sim_core::protocol::{Found, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, Recovered};
 ///
 /// let write = Call::Write { file: "log".into(), at: 2, bytes: vec![7, 8] };
-/// let files = Files::from(Recovered::new(vec![Found::Record(write)]));
+/// let files = Files::from(Recovered::new(vec![RecoveredEntry::Record(write)]));
 /// assert_eq!(files.read("log"), Some(&[0, 0, 7, 8][..]));
 /// assert_eq!(files.read("lag"), None);
 /// ```

@@ -96,8 +96,8 @@ pub use self::node::Node;
 pub use self::race::{Either, race};
 use self::shared::Shared;
 pub use self::syncs::DiskFailed;
+use self::tasks::Executor;
 pub use self::tasks::Task;
-use self::tasks::Tasks;
 pub use self::thread::{give_threads, on_own_thread};
 use crate::contract::context::Context;
 use crate::contract::protocol::{Cluster, DiskDone, Kind, Medium, Protocol, Recovered};
@@ -108,7 +108,7 @@ use crate::values::id::{NodeId, RequestId};
 /// ```
 /// use sim_core::process::{Node, Program};
 ///
-/// /// Answers each request when its record is durable, and goes on with others meanwhile.
+/// /// Answers each request once its record is durable, handling other requests meanwhile.
 /// struct Ledger;
 ///
 /// impl Program for Ledger {
@@ -201,7 +201,7 @@ pub trait Program: Sized + 'static {
 /// ```
 pub struct Process<A: Program> {
     shared: Rc<Shared<A>>,
-    tasks: Tasks,
+    tasks: Executor,
 }
 
 /// The only timer of a [`Process`]. It fires when the earliest sleep or timeout expires.
@@ -246,14 +246,14 @@ impl<A: Program> Process<A> {
     /// Runs one step: delivers the input, then polls the woken tasks until all are blocked again.
     fn step(&mut self, cx: &mut Context<Self>, input: impl FnOnce(&Shared<A>)) {
         assert!(
-            !self.tasks.have_strayed(),
+            !self.tasks.was_woken_outside_step(),
             "a task of {} was woken while that node was not running: nodes must not share channels, locks or threads",
             self.shared.me
         );
         let _in_step = self.tasks.begin_step();
         self.shared.enter(cx);
         input(&self.shared);
-        self.tasks.run(&self.shared.orders, || self.shared.has_halted());
+        self.tasks.run(&self.shared.commands, || self.shared.has_halted());
         self.shared.leave(cx);
     }
 }
@@ -270,7 +270,7 @@ impl<A: Program> Protocol for Process<A> {
     const IS_SERVICE: bool = A::DISK.files.is_some();
 
     fn new(me: NodeId, cluster: &Cluster<A::Config>) -> Self {
-        Self { shared: Shared::new(me, cluster), tasks: Tasks::new() }
+        Self { shared: Shared::new(me, cluster), tasks: Executor::new() }
     }
 
     fn restore(&mut self, found: Recovered<A::Record>) {
@@ -280,7 +280,7 @@ impl<A: Program> Protocol for Process<A> {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         let node = Node::new(Rc::clone(&self.shared));
-        self.step(cx, |shared| drop(shared.orders.spawn(A::run(node))));
+        self.step(cx, |shared| drop(shared.commands.spawn(A::run(node))));
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: A::Message) {
@@ -317,7 +317,7 @@ impl<A: Program> Protocol for Process<A> {
 impl<A: Program> Drop for Process<A> {
     fn drop(&mut self) {
         self.shared.end();
-        self.tasks.clear(&self.shared.orders);
+        self.tasks.clear(&self.shared.commands);
     }
 }
 

@@ -7,6 +7,10 @@ use crate::contract::context::Context;
 use crate::contract::files::Call;
 use crate::values::id::{NodeId, Peers, RequestId};
 
+/// The released name of [`RecoveredEntry`].
+#[doc(no_inline)]
+pub use RecoveredEntry as Found;
+
 /// One process of a distributed algorithm, as a pure state machine. Its inputs arrive through these
 /// methods, and its effects leave through the context. There is no other way in or out.
 ///
@@ -265,8 +269,8 @@ pub enum DiskDone {
 ///
 ///     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, byte: u8) {
 ///         cx.write(Call::Write { file: "byte".into(), at: 0, bytes: vec![byte] });
-///         cx.write(Call::SyncDirectory); // that there is such a file
-///         cx.persist(Call::Sync { file: "byte".into() }); // and what it holds
+///         cx.write(Call::SyncDirectory); // makes the name durable
+///         cx.persist(Call::Sync { file: "byte".into() }); // makes the contents durable
 ///         cx.reply(id, byte);
 ///     }
 /// }
@@ -301,23 +305,23 @@ impl Medium<Call> {
 /// The contents of a node's disk after a crash, oldest first.
 ///
 /// ```
-/// use sim_core::protocol::{Found, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, Recovered};
 /// use sim_core::{Cluster, Duration, NodeId, Protocol};
 /// # use sim_core::example::Highest;
 ///
 /// let mut node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
-/// node.restore(Recovered::new(vec![Found::Record(3), Found::Record(7), Found::Torn]));
+/// node.restore(Recovered::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Record(7), RecoveredEntry::Torn]));
 /// assert_eq!(node.seen, 7);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Recovered<R> {
-    found: Vec<Found<R>>,
+    found: Vec<RecoveredEntry<R>>,
 }
 
 impl<R> Recovered<R> {
     /// Wraps the entries that were read from a disk.
     #[must_use]
-    pub const fn new(found: Vec<Found<R>>) -> Self {
+    pub const fn new(found: Vec<RecoveredEntry<R>>) -> Self {
         Self { found }
     }
 
@@ -327,22 +331,22 @@ impl<R> Recovered<R> {
         self.found.is_empty()
     }
 
-    pub(crate) fn found(&self) -> &[Found<R>] {
+    pub(crate) fn found(&self) -> &[RecoveredEntry<R>] {
         &self.found
     }
 
     /// Iterates over the intact records, skipping any that are torn or corrupt.
     pub fn records(self) -> impl Iterator<Item = R> {
         self.found.into_iter().filter_map(|found| match found {
-            Found::Record(record) => Some(record),
-            Found::Torn | Found::Corrupt => None,
+            RecoveredEntry::Record(record) => Some(record),
+            RecoveredEntry::Torn | RecoveredEntry::Corrupt => None,
         })
     }
 }
 
 impl<R> IntoIterator for Recovered<R> {
-    type Item = Found<R>;
-    type IntoIter = std::vec::IntoIter<Found<R>>;
+    type Item = RecoveredEntry<R>;
+    type IntoIter = std::vec::IntoIter<RecoveredEntry<R>>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.found.into_iter()
@@ -352,20 +356,20 @@ impl<R> IntoIterator for Recovered<R> {
 /// An entry read from disk during recovery.
 ///
 /// ```
-/// use sim_core::protocol::{Found, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, Recovered};
 ///
 /// // The log ends at the first entry that is not a record.
 /// let log = |found: Recovered<u64>| -> Vec<u64> {
 ///     let whole = |found| match found {
-///         Found::Record(record) => Some(record),
-///         Found::Torn | Found::Corrupt => None,
+///         RecoveredEntry::Record(record) => Some(record),
+///         RecoveredEntry::Torn | RecoveredEntry::Corrupt => None,
 ///     };
 ///     found.into_iter().map_while(whole).collect()
 /// };
-/// assert_eq!(log(Recovered::new(vec![Found::Record(3), Found::Corrupt, Found::Record(7)])), [3]);
+/// assert_eq!(log(Recovered::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Corrupt, RecoveredEntry::Record(7)])), [3]);
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Found<R> {
+pub enum RecoveredEntry<R> {
     /// An intact record.
     Record(R),
     /// The beginning of a record whose write was cut short by a crash.

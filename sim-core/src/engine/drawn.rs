@@ -19,7 +19,7 @@ const MARK: &str = " [drawn ";
 
 /// The arguments from which a request was generated.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Drawn {
+pub(super) struct GeneratorArgs {
     /// The index of the operation's name.
     kind: usize,
     id: RequestId,
@@ -27,7 +27,7 @@ pub(super) struct Drawn {
     random: Key,
 }
 
-impl Drawn {
+impl GeneratorArgs {
     pub(super) const fn new(kind: usize, scope: Scope, id: RequestId, draw: &Draw) -> Self {
         Self { kind, id, scope, random: draw.key() }
     }
@@ -67,7 +67,7 @@ impl Drawn {
     }
 }
 
-impl fmt::Display for Drawn {
+impl fmt::Display for GeneratorArgs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { kind, id: RequestId { client, number }, scope: Scope { keys, nodes }, random } =
             self;
@@ -90,7 +90,7 @@ mod tests {
         let scope = Scope { keys: 1_000_000, nodes: 3 };
         let mut draw = Key::new(5).draw();
         draw.below(10);
-        let drawn = Drawn::new(0, scope, id, &draw);
+        let drawn = GeneratorArgs::new(0, scope, id, &draw);
         let task = (OPERATIONS.draw)(0, scope, id, &mut draw);
         (task, drawn.line(&task))
     }
@@ -98,8 +98,8 @@ mod tests {
     #[test]
     fn a_line_generates_the_same_request() {
         let (task, line) = line();
-        assert_eq!(Drawn::repeat(&line, &OPERATIONS), Some(Ok(task)));
-        assert_eq!(Drawn::repeat("write [drawn by hand]", &OPERATIONS), None);
+        assert_eq!(GeneratorArgs::repeat(&line, &OPERATIONS), Some(Ok(task)));
+        assert_eq!(GeneratorArgs::repeat("write [drawn by hand]", &OPERATIONS), None);
     }
 
     #[test]
@@ -107,7 +107,10 @@ mod tests {
         let (_, line) = line();
         for (from, to) in [("(7,", "(8,"), ("drawn 0-", "drawn 1-"), ("-1000000-", "-0-")] {
             let edited = line.replace(from, to);
-            assert!(matches!(Drawn::repeat(&edited, &OPERATIONS), Some(Err(_))), "{edited}");
+            assert!(
+                matches!(GeneratorArgs::repeat(&edited, &OPERATIONS), Some(Err(_))),
+                "{edited}"
+            );
         }
     }
 }

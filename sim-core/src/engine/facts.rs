@@ -64,11 +64,11 @@ pub struct Facts {
 /// Metadata about one of a protocol's properties.
 ///
 /// ```
-/// use sim_core::engine::{Facts, Tense};
+/// use sim_core::engine::{Facts, PropertyKind};
 /// # use sim_core::example::HighestNumber;
 ///
 /// let properties = Facts::of::<HighestNumber>().properties;
-/// assert!(properties.iter().all(|property| property.tense != Tense::Eventually));
+/// assert!(properties.iter().all(|property| property.tense != PropertyKind::Eventually));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
@@ -78,22 +78,22 @@ pub struct PropertyFacts {
     /// A one-line description.
     pub about: &'static str,
     /// When the property is checked.
-    pub tense: Tense,
+    pub tense: PropertyKind,
 }
 
 /// The kind of a property, which determines when it is checked.
 ///
 /// ```
-/// use sim_core::engine::Tense;
+/// use sim_core::engine::PropertyKind;
 ///
 /// let word = |tense| match tense {
-///     Tense::EachStep | Tense::History => "always",
-///     Tense::Eventually => "eventually",
+///     PropertyKind::EachStep | PropertyKind::History => "always",
+///     PropertyKind::Eventually => "eventually",
 /// };
-/// assert_eq!(word(Tense::History), "always");
+/// assert_eq!(word(PropertyKind::History), "always");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Tense {
+pub enum PropertyKind {
     /// An invariant, checked after every step.
     EachStep,
     /// A liveness property, checked at a deadline after the last fault.
@@ -127,13 +127,13 @@ pub struct QuantityFacts {
 /// The unit of a quantity.
 ///
 /// ```
-/// use sim_core::engine::{Amount, Unit};
+/// use sim_core::engine::{QuantityValue, Unit};
 ///
-/// let unit = |amount: &Amount| match amount {
-///     Amount::Share(..) => Unit::Share,
-///     Amount::Lengths(_) => Unit::Lengths,
+/// let unit = |amount: &QuantityValue| match amount {
+///     QuantityValue::Share(..) => Unit::Share,
+///     QuantityValue::Lengths(_) => Unit::Lengths,
 /// };
-/// assert_eq!(unit(&Amount::Share(1, 3)), Unit::Share);
+/// assert_eq!(unit(&QuantityValue::Share(1, 3)), Unit::Share);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unit {
@@ -150,9 +150,9 @@ impl Facts {
         let mut properties = Vec::new();
         for property in S::PROPERTIES {
             let tense = match property.check {
-                Check::Invariant(_) => Tense::EachStep,
-                Check::Goal(_) => Tense::Eventually,
-                Check::History(_) => Tense::History,
+                Check::Invariant(_) => PropertyKind::EachStep,
+                Check::Goal(_) => PropertyKind::Eventually,
+                Check::History(_) => PropertyKind::History,
             };
             properties.push(PropertyFacts { name: property.name, about: property.about, tense });
         }

@@ -11,20 +11,20 @@ use crate::run::sim::Reseed;
 use crate::values::id::RequestId;
 use crate::values::time::Duration;
 
-/// Identifies a config in a [`Terms`](super::Terms).
+/// Identifies a config in a [`ValueStore`](super::ValueStore).
 ///
 /// ```
 /// use sim_core::engine;
 /// # use sim_core::example::HighestNumber;
 ///
 /// let mut terms = engine::of::<HighestNumber>().terms();
-/// // Each config has a number of its own.
+/// // Each stored config gets a new ID.
 /// assert_ne!(terms.usual_config(), terms.usual_config());
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ConfigId(pub(super) usize);
 
-/// Identifies a client task in a [`Terms`](super::Terms).
+/// Identifies a client task in a [`ValueStore`](super::ValueStore).
 ///
 /// ```
 /// use sim_core::engine;
@@ -36,7 +36,7 @@ pub struct ConfigId(pub(super) usize);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TaskId(pub(super) usize);
 
-/// Identifies an expected result in a [`Terms`](super::Terms).
+/// Identifies an expected result in a [`ValueStore`](super::ValueStore).
 ///
 /// ```
 /// use sim_core::engine;
@@ -48,7 +48,7 @@ pub struct TaskId(pub(super) usize);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ResultId(pub(super) usize);
 
-/// Describes one run. Protocol-specific values are given as IDs into a [`Terms`](super::Terms).
+/// Describes one run. Protocol-specific values are given as IDs into a [`ValueStore`](super::ValueStore).
 ///
 /// ```
 /// use sim_core::engine::{self, Plan};
@@ -91,7 +91,7 @@ pub struct Plan {
     pub script: Vec<Scripted<TaskId, ResultId>>,
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
-    pub demands: Vec<Demand>,
+    pub demands: Vec<RequiredProperty>,
     /// The time limit for a reply, measured from the request or the last fault, whichever is later.
     pub reply_within: Option<Duration>,
     /// A hook that can override random decisions.
@@ -153,13 +153,13 @@ pub type OnDraw = Rc<dyn Fn(String)>;
 ///
 /// ```
 /// use sim_core::Duration;
-/// use sim_core::engine::Demand;
+/// use sim_core::engine::RequiredProperty;
 ///
-/// let settles = Demand { property: "settles", within: Some(Duration::from_secs(4)) };
+/// let settles = RequiredProperty { property: "settles", within: Some(Duration::from_secs(4)) };
 /// assert!(settles.within.is_some(), "a liveness goal has a time");
 /// ```
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Demand {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct RequiredProperty {
     /// The name of the property.
     pub property: &'static str,
     /// For a liveness property, the time allowed after the last fault.

@@ -3,13 +3,13 @@
 use std::fmt::Debug;
 use std::rc::Rc;
 
-use super::drawn::Drawn;
+use super::drawn::GeneratorArgs;
 use super::plan::{Load, OnDraw, OnTask, Plan, TaskId};
-use super::terms::TermsOf;
+use super::value_store::ValueStoreOf;
 use crate::check::{Judgement, Violation};
 use crate::contract::protocol::Protocol;
 use crate::environment::world::World;
-use crate::observe::events::{Follower, Untyped};
+use crate::observe::events::{Observer, Untyped};
 use crate::observe::history::{Moment, Outcome, Reading};
 use crate::run::counters::Counters;
 use crate::run::node::Status;
@@ -44,7 +44,7 @@ pub trait Simulator {
     /// Starts a new run, discarding the previous one.
     fn begin(&mut self, plan: Plan);
     /// Attaches an observer to the current run.
-    fn follow(&mut self, follower: Box<dyn Follower>);
+    fn follow(&mut self, observer: Box<dyn Observer>);
     /// Runs to the end, or to the first violation.
     fn run(&mut self);
     /// Processes at most `events` events, and returns `true` if the run is not yet finished. A simulator that cannot be
@@ -100,7 +100,7 @@ pub trait Simulator {
     /// If the protocol has no such property.
     fn judge(&mut self, property: &str) -> Judgement;
     /// The value of one of the protocol's quantities in this run.
-    fn quantity(&self, name: &str) -> Option<Amount>;
+    fn quantity(&self, name: &str) -> Option<QuantityValue>;
 }
 
 /// One operation of a client.
@@ -117,7 +117,7 @@ pub trait Simulator {
 /// let mut run = terms.simulator();
 /// run.begin(Plan::new(1, World::calm(3, Time::ZERO), cluster));
 /// run.run();
-/// run.operations(&mut |operation| panic!("no client is there to ask {:?}", operation.asked));
+/// run.operations(&mut |operation| panic!("unexpected operation {:?}", operation.asked));
 /// ```
 #[non_exhaustive]
 #[derive(Debug)]
@@ -139,13 +139,13 @@ pub struct Operation<'a> {
 /// The value of a quantity in one run.
 ///
 /// ```
-/// use sim_core::engine::Amount;
+/// use sim_core::engine::QuantityValue;
 ///
-/// let stale = Amount::Share(3, 12);
-/// assert_eq!(stale, Amount::Share(3, 12));
+/// let stale = QuantityValue::Share(3, 12);
+/// assert_eq!(stale, QuantityValue::Share(3, 12));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Amount {
+pub enum QuantityValue {
     /// A ratio, as numerator and denominator.
     Share(u64, u64),
     /// Any number of durations.
@@ -154,13 +154,13 @@ pub enum Amount {
 
 /// The implementation of [`Simulator`] for the subject `S`.
 pub(super) struct SimulatorOf<'a, S: Subject> {
-    terms: &'a TermsOf<S>,
+    terms: &'a ValueStoreOf<S>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
     judges: Vec<(&'static str, JudgeOf<S>)>,
 }
 
 impl<'a, S: Subject> SimulatorOf<'a, S> {
-    pub(super) const fn new(terms: &'a TermsOf<S>) -> Self {
+    pub(super) const fn new(terms: &'a ValueStoreOf<S>) -> Self {
         Self { terms, simulation: None, judges: Vec::new() }
     }
 
@@ -225,7 +225,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
                 let scope = Scope { keys: world.clients.keys, nodes: world.nodes };
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
-                    let drawn = Drawn::new(kind, scope, id, draw);
+                    let drawn = GeneratorArgs::new(kind, scope, id, draw);
                     let task = (S::OPERATIONS.draw)(kind, scope, id, draw);
                     if let Some(on_draw) = &on_draw {
                         on_draw(drawn.line(&task));
@@ -270,9 +270,9 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         }
     }
 
-    fn follow(&mut self, follower: Box<dyn Follower>) {
+    fn follow(&mut self, observer: Box<dyn Observer>) {
         let simulation = self.simulation.as_mut().expect("`begin` must be called first");
-        simulation.follow(Box::new(Untyped(follower)));
+        simulation.follow(Box::new(Untyped(observer)));
     }
 
     fn run(&mut self) {
@@ -369,14 +369,14 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         judgement
     }
 
-    fn quantity(&self, name: &str) -> Option<Amount> {
+    fn quantity(&self, name: &str) -> Option<QuantityValue> {
         let quantity = S::QUANTITIES.iter().find(|quantity| quantity.name == name)?;
         Some(match quantity.gauge {
             Gauge::Share(share) => {
                 let (part, whole) = share(self.simulation());
-                Amount::Share(part, whole)
+                QuantityValue::Share(part, whole)
             }
-            Gauge::Lengths(lengths) => Amount::Lengths(lengths(self.simulation())),
+            Gauge::Lengths(lengths) => QuantityValue::Lengths(lengths(self.simulation())),
         })
     }
 }

@@ -29,9 +29,9 @@ use crate::values::time::Time;
 ///
 /// /// Nodes that log `{"heard": 7}` when they hear of a number.
 /// #[derive(Default)]
-/// struct Heard(BTreeMap<NodeId, Highest>);
+/// struct LoggedNodes(BTreeMap<NodeId, Highest>);
 ///
-/// impl TracedNodes<Highest> for Heard {
+/// impl TracedNodes<Highest> for LoggedNodes {
 ///     type Event = BTreeMap<String, u64>;
 ///     const JUDGES: &'static [[&'static str; 2]] = &[["never_falls", "heard"]];
 ///
@@ -59,7 +59,7 @@ use crate::values::time::Time;
 /// }
 ///
 /// let event = BTreeMap::from([("heard".to_owned(), 7)]);
-/// let mut heard = Heard::default();
+/// let mut heard = LoggedNodes::default();
 /// let (state, _) = heard.apply(NodeId(2), event, &mut |_| NodeId(0))?;
 /// assert_eq!(state.seen, 7);
 /// # Ok::<(), String>(())
@@ -105,8 +105,8 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 /// use serde::de::value::{Error, MapDeserializer};
 /// use sim_core::{NodeId, engine};
 /// # #[derive(Default)]
-/// # struct Heard(BTreeMap<NodeId, Highest>);
-/// # impl TracedNodes<Highest> for Heard {
+/// # struct LoggedNodes(BTreeMap<NodeId, Highest>);
+/// # impl TracedNodes<Highest> for LoggedNodes {
 /// #     type Event = BTreeMap<String, u64>;
 /// #     const JUDGES: &'static [[&'static str; 2]] = &[];
 /// #     fn apply(
@@ -131,7 +131,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 /// #     }
 /// # }
 ///
-/// let mut tracer = engine::tracer::<HighestNumber, Heard>();
+/// let mut tracer = engine::tracer::<HighestNumber, LoggedNodes>();
 /// let mut read = |event: [(&'static str, u64); 1]| {
 ///     let event = MapDeserializer::<_, Error>::new(event.into_iter());
 ///     let event = &mut <dyn erased_serde::Deserializer<'_>>::erase(event);

@@ -15,6 +15,13 @@ use crate::values::chance::Chance;
 use crate::values::id::{NodeId, NodeSet, Peers};
 use crate::values::time::Duration;
 
+/// The released name of [`Attack`].
+#[doc(no_inline)]
+pub use Attack as Lie;
+/// The released name of [`ByzantineBehaviour`].
+#[doc(no_inline)]
+pub use ByzantineBehaviour as How;
+
 /// Makes a node Byzantine by rewriting the effects of its otherwise correct process.
 ///
 /// An adversary may change, drop, repeat or add effects, or hold them back until a later step. It has its own state and
@@ -63,13 +70,13 @@ pub type Forge<P> =
 /// The behaviour of a Byzantine node, and its targets.
 ///
 /// ```
-/// use sim_core::adversary::{How, Lie};
+/// use sim_core::adversary::{ByzantineBehaviour, Attack};
 /// use sim_core::fault::{Fault, FaultKind};
 /// use sim_core::{NodeId, Seat, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // `n0`, which got the request, forwards it to `n1` and not to `n2`.
-/// let lie = Lie { how: How::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
+/// let lie = Attack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
 /// let kind = FaultKind::Corrupt { seats: vec![Seat(0)], lie };
 /// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// let mut run = Simulation::new(setup);
@@ -78,10 +85,10 @@ pub type Forge<P> =
 /// }
 /// assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(0));
 /// ```
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Lie {
+#[derive(Clone, PartialEq, Eq)]
+pub struct Attack {
     /// How the node misbehaves.
-    pub how: How,
+    pub how: ByzantineBehaviour,
     /// The nodes to attack, or `None` for all of them. Twins and amnesia always affect all nodes.
     pub towards: Option<NodeSet>,
 }
@@ -89,15 +96,15 @@ pub struct Lie {
 /// The behaviour of a Byzantine node.
 ///
 /// ```
-/// use sim_core::adversary::How;
+/// use sim_core::adversary::ByzantineBehaviour;
 /// use sim_core::Duration;
 ///
-/// let late = How::Late(Duration::from_millis(500));
-/// assert_eq!((How::Mute.name(), late.name(), How::Forge("more").name()), ("mute", "late", "more"));
-/// assert!(late.is_omission() && !How::Twins.is_omission());
+/// let late = ByzantineBehaviour::Late(Duration::from_millis(500));
+/// assert_eq!((ByzantineBehaviour::Mute.name(), late.name(), ByzantineBehaviour::Forge("more").name()), ("mute", "late", "more"));
+/// assert!(late.is_omission() && !ByzantineBehaviour::Twins.is_omission());
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum How {
+pub enum ByzantineBehaviour {
     /// The node sends nothing.
     Mute,
     /// The node delays all its messages by this duration.
@@ -117,7 +124,7 @@ pub enum How {
     Forge(&'static str),
 }
 
-impl How {
+impl ByzantineBehaviour {
     /// The behaviours that need no parameter in a scenario.
     pub const PLAIN: [Self; 6] =
         [Self::Mute, Self::Replay, Self::Equivocate, Self::Parrot, Self::Twins, Self::Amnesia];
@@ -175,7 +182,7 @@ impl How {
 
 /// An adversary that works with any protocol. Its only protocol-specific part is an optional forgery function.
 pub(crate) struct GenericAdversary<P: Protocol> {
-    lie: Lie,
+    lie: Attack,
     forge: Option<Forge<P>>,
     /// Recently sent or received messages.
     remembered: VecDeque<P::Message>,
@@ -189,7 +196,7 @@ const MEMORY: usize = 32;
 /// The probability of attacking at each opportunity.
 const HALF: Chance = Chance::from_percent(50);
 
-impl Lie {
+impl Attack {
     /// Splits the receivers of a message into those to attack and the rest.
     fn divide(&self, to: &Destination, peers: Peers, choices: &mut Choices) -> (NodeSet, NodeSet) {
         let receivers: NodeSet = match to {
@@ -203,7 +210,7 @@ impl Lie {
                 Some(towards) => towards.contains(node),
                 // Equivocation needs at least two versions, so only some receivers get the forged
                 // one.
-                None => self.how != How::Equivocate || choices.chance(HALF),
+                None => self.how != ByzantineBehaviour::Equivocate || choices.chance(HALF),
             };
             let side = if is_target { &mut targets } else { &mut others };
             side.insert(node);
@@ -213,7 +220,7 @@ impl Lie {
 }
 
 impl<P: Protocol> GenericAdversary<P> {
-    pub(crate) const fn new(lie: Lie, forge: Option<Forge<P>>) -> Self {
+    pub(crate) const fn new(lie: Attack, forge: Option<Forge<P>>) -> Self {
         Self { lie, forge, remembered: VecDeque::new(), honest: Vec::new() }
     }
 
@@ -234,15 +241,16 @@ impl<P: Protocol> GenericAdversary<P> {
         if fitting == 0 {
             return None;
         }
-        let picked = usize::try_from(cx.choose(fitting)).expect("fewer than it remembers");
+        let picked = usize::try_from(cx.choose(fitting))
+            .expect("the index is less than the number of stored messages");
         self.remembered.iter().filter(|message| fits(message)).nth(picked).cloned()
     }
 
     /// Returns the message to send to the targets instead of `message`, if any.
     fn forged(&self, cx: &mut Context<P>, message: &P::Message) -> Option<P::Message> {
         match self.lie.how {
-            How::Forge(_) => self.forge.and_then(|forge| forge(cx, message)),
-            How::Equivocate => match self.forge {
+            ByzantineBehaviour::Forge(_) => self.forge.and_then(|forge| forge(cx, message)),
+            ByzantineBehaviour::Equivocate => match self.forge {
                 Some(forge) => forge(cx, message),
                 None => {
                     let (kind, said) = (P::kind(message), crate::values::hash::content(message));
@@ -252,15 +260,21 @@ impl<P: Protocol> GenericAdversary<P> {
                     self.recall(cx, &differs)
                 }
             },
-            How::Parrot => cx.chance(HALF).then(|| self.recall(cx, &|_| true)).flatten(),
-            How::Mute | How::Late(_) | How::Replay | How::Twins | How::Amnesia => None,
+            ByzantineBehaviour::Parrot => {
+                cx.chance(HALF).then(|| self.recall(cx, &|_| true)).flatten()
+            }
+            ByzantineBehaviour::Mute
+            | ByzantineBehaviour::Late(_)
+            | ByzantineBehaviour::Replay
+            | ByzantineBehaviour::Twins
+            | ByzantineBehaviour::Amnesia => None,
         }
     }
 
     /// Sends a message, applying the attack to the targeted receivers.
     fn send(&mut self, cx: &mut Context<P>, to: Destination, message: P::Message) {
         let (targets, others) = self.lie.divide(&to, cx.peers(), cx.choices_mut());
-        if self.lie.how == How::Replay {
+        if self.lie.how == ByzantineBehaviour::Replay {
             if cx.chance(HALF)
                 && let Some(old) = self.recall(cx, &|_| true)
             {
@@ -270,10 +284,10 @@ impl<P: Protocol> GenericAdversary<P> {
             return cx.effects_mut().push(Effect::Send { to, message });
         }
         let forged = if targets.is_empty() { None } else { self.forged(cx, &message) };
-        if self.lie.how == How::Equivocate && self.forge.is_none() {
+        if self.lie.how == ByzantineBehaviour::Equivocate && self.forge.is_none() {
             self.remember(&message);
         }
-        if targets.is_empty() || (forged.is_none() && self.lie.how != How::Mute) {
+        if targets.is_empty() || (forged.is_none() && self.lie.how != ByzantineBehaviour::Mute) {
             return cx.effects_mut().push(Effect::Send { to, message });
         }
         send_to(cx, others, message);
@@ -300,7 +314,7 @@ impl<P: Protocol> Adversary<P> for GenericAdversary<P> {
             match effect {
                 Effect::Send { to, message } => self.send(cx, to, message),
                 Effect::Reply { .. } | Effect::Redirect { .. }
-                    if self.lie.how == How::Mute && self.lie.towards.is_none() => {}
+                    if self.lie.how == ByzantineBehaviour::Mute && self.lie.towards.is_none() => {}
                 effect => cx.effects_mut().push(effect),
             }
         }
@@ -308,7 +322,7 @@ impl<P: Protocol> Adversary<P> for GenericAdversary<P> {
     }
 
     fn hears(&mut self, _: NodeId, message: &P::Message) {
-        if self.lie.how == How::Parrot {
+        if self.lie.how == ByzantineBehaviour::Parrot {
             self.remember(message);
         }
     }

@@ -1,14 +1,18 @@
 //! The faults that can be injected into a run.
 
-use crate::environment::adversary::{How, Lie};
+use crate::environment::adversary::{Attack, ByzantineBehaviour};
 use crate::environment::network::LinkSettings;
 use crate::values::id::Endpoint;
 use crate::values::id::Seat;
 use crate::values::time::Time;
 
-mod ailment;
+mod disk_fault;
 
-pub use self::ailment::Ailment;
+pub use self::disk_fault::DiskFault;
+
+/// The released name of [`DiskFault`].
+#[doc(no_inline)]
+pub use DiskFault as Ailment;
 
 /// A fault at a fixed time.
 ///
@@ -144,7 +148,7 @@ pub enum FaultKind {
         /// The affected nodes.
         seats: Vec<Seat>,
         /// The kind of disk fault.
-        ails: Ailment,
+        ails: DiskFault,
     },
     /// Enables a legal but unusual code path in the protocol. See [`Context::buggify`](crate::Context::buggify).
     Buggify {
@@ -156,7 +160,7 @@ pub enum FaultKind {
         /// The affected nodes, each identified by its first seat.
         seats: Vec<Seat>,
         /// How the nodes misbehave, and towards whom.
-        lie: Lie,
+        lie: Attack,
     },
     /// Ends all partitions, cuts, clogs and link overrides.
     Heal,
@@ -221,7 +225,7 @@ impl FaultKind {
     /// The nodes that have a twin during the fault.
     pub(crate) fn doubles(&self) -> &[Seat] {
         match self {
-            Self::Corrupt { seats, lie } if lie.how == How::Twins => seats,
+            Self::Corrupt { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
             _ => &[],
         }
     }
@@ -449,7 +453,7 @@ impl Family {
     /// Whether faults in this family have a duration, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(self) -> bool {
-        matches!(self.row().1, Length::Lasts)
+        matches!(self.row().1, Persistence::Lasts)
     }
 
     /// Whether a scenario can start faults in this family from a [trigger](crate::trap::Trigger).
@@ -465,10 +469,10 @@ impl Family {
         self.row().3
     }
 
-    const fn row(self) -> (&'static str, Length, Onset, Option<Outage>) {
-        use Length::{Instant, Lasts};
+    const fn row(self) -> (&'static str, Persistence, Onset, Option<Outage>) {
         use Onset::{Any, Timed};
         use Outage::{Begins, Ends};
+        use Persistence::{Instant, Lasts};
         match self {
             Self::Partition => ("partition", Lasts, Any, None),
             Self::Cut => ("cut", Lasts, Any, None),
@@ -499,7 +503,7 @@ impl Family {
 }
 
 /// Whether a fault has a duration or is instantaneous.
-enum Length {
+enum Persistence {
     Lasts,
     Instant,
 }

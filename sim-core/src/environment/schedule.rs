@@ -15,28 +15,35 @@ use crate::values::id::{ClientId, Seat};
 use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
+/// The released name of [`ScheduledDecision`].
+#[doc(no_inline)]
+pub use ScheduledDecision as Chosen;
+/// The released name of [`ScheduledFate`].
+#[doc(no_inline)]
+pub use ScheduledFate as ChosenFate;
+
 /// An override for one random decision. Occurrences are counted from 1, over the whole run.
 ///
 /// ```
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::schedule::{Chosen, Schedule};
+/// use sim_core::schedule::{ScheduledDecision, Schedule};
 /// use sim_core::{Duration, Seat, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The first timer that `n0` sets takes almost as long as the run.
 /// let (timer, is) = ("Tell".to_owned(), Duration::from_millis(98));
-/// let chosen = Chosen::Timer { seat: Seat(0), timer, nth: 1, is };
+/// let chosen = ScheduledDecision::Timer { seat: Seat(0), timer, nth: 1, is };
 /// let schedule = Rc::new(RefCell::new(Schedule::new(&[chosen])));
 /// setup.decider = Some(schedule.clone());
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert_eq!(schedule.borrow().taken(), [true]);
-/// assert_eq!(run.counters().timers, 1 + 10 + 10, "each of the others rings every 10 ms");
+/// assert_eq!(run.counters().timers, 1 + 10 + 10, "the other two timers fire every 10 ms");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Chosen {
+pub enum ScheduledDecision {
     /// Decides whether and when a message, request or reply arrives.
     Message {
         /// The sender, the receiver and the kind of content.
@@ -44,7 +51,7 @@ pub enum Chosen {
         /// Which of the matching messages to override.
         nth: u64,
         /// What happens to the message.
-        fate: ChosenFate,
+        fate: ScheduledFate,
     },
     /// Sets the duration of a timer.
     Timer {
@@ -112,7 +119,7 @@ pub enum Chosen {
 /// ```
 /// use sim_core::decide::{Parcel, Sent};
 /// use sim_core::protocol::Kind;
-/// use sim_core::schedule::{Chosen, ChosenFate};
+/// use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 /// use sim_core::world::Endpoint;
 /// use sim_core::{Duration, Seat};
 /// # use {sim_core::{Simulation, schedule::Schedule}, std::{cell::RefCell, rc::Rc}};
@@ -121,15 +128,15 @@ pub enum Chosen {
 /// // The second message from n0 to n1 arrives as drawn, and once more after 5 ms.
 /// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
 /// let sent = Sent { from, to, what: Parcel::Message(Kind(0)) };
-/// let fate = ChosenFate::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
-/// let chosen = Chosen::Message { sent, nth: 2, fate };
+/// let fate = ScheduledFate::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
+/// let chosen = ScheduledDecision::Message { sent, nth: 2, fate };
 /// # setup.decider = Some(Rc::new(RefCell::new(Schedule::new(&[chosen]))));
 /// # let mut run = Simulation::new(setup);
 /// # run.run();
 /// assert_eq!(run.counters().duplicated, 1);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ChosenFate {
+pub enum ScheduledFate {
     /// The message is lost.
     Lost,
     /// The message is delivered.
@@ -179,12 +186,12 @@ pub enum StepName {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::schedule::{Chosen, Schedule, StepName};
+/// use sim_core::schedule::{ScheduledDecision, Schedule, StepName};
 /// use sim_core::{Seat, Simulation, decide::MidStepCrash};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// let crash = MidStepCrash { after: 1, lasting: None };
-/// let crashed = |nth| Chosen::Crash { seat: Seat(0), step: StepName::Request, nth, crash };
+/// let crashed = |nth| ScheduledDecision::Crash { seat: Seat(0), step: StepName::Request, nth, crash };
 /// let schedule = Rc::new(RefCell::new(Schedule::new(&[crashed(1), crashed(9)])));
 /// setup.decider = Some(schedule.clone());
 /// let mut run = Simulation::new(setup);
@@ -194,13 +201,13 @@ pub enum StepName {
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct Schedule {
-    messages: BTreeMap<Sent, Lane<ChosenFate>>,
-    timers: SmallMap<Seat, SmallMap<String, Lane<Duration>>>,
-    choices: SmallMap<Seat, Lane<u64>>,
-    syncs: SmallMap<Seat, Lane<Duration>>,
-    lefts: SmallMap<Seat, Lane<Left>>,
-    crashes: SmallMap<Seat, SmallMap<StepName, Lane<MidStepCrash>>>,
-    gaps: SmallMap<ClientId, Lane<Duration>>,
+    messages: BTreeMap<Sent, Overrides<ScheduledFate>>,
+    timers: SmallMap<Seat, SmallMap<String, Overrides<Duration>>>,
+    choices: SmallMap<Seat, Overrides<u64>>,
+    syncs: SmallMap<Seat, Overrides<Duration>>,
+    surviving_writes: SmallMap<Seat, Overrides<Left>>,
+    crashes: SmallMap<Seat, SmallMap<StepName, Overrides<MidStepCrash>>>,
+    gaps: SmallMap<ClientId, Overrides<Duration>>,
     /// For each decision, whether it was applied.
     taken: Vec<bool>,
     /// Buffer for printing the names of timers.
@@ -211,19 +218,19 @@ pub struct Schedule {
 
 /// The overrides for one kind of event, and a count of how often it has occurred.
 #[derive(Clone, Debug)]
-struct Lane<T> {
+struct Overrides<T> {
     seen: u64,
     /// Maps an occurrence to the index and value of its override.
     chosen: SmallMap<u64, (usize, T)>,
 }
 
-impl<T> Default for Lane<T> {
+impl<T> Default for Overrides<T> {
     fn default() -> Self {
         Self { seen: 0, chosen: SmallMap::default() }
     }
 }
 
-impl<T: Copy> Lane<T> {
+impl<T: Copy> Overrides<T> {
     /// Counts an occurrence and returns its override, if any.
     fn next(&mut self) -> Option<(usize, T)> {
         self.seen += 1;
@@ -232,39 +239,39 @@ impl<T: Copy> Lane<T> {
 }
 
 /// Registers an override, given as (index, value), for the nth occurrence of an event.
-fn choose<K: Ord, T>(lanes: &mut SmallMap<K, Lane<T>>, lane: K, nth: u64, chosen: (usize, T)) {
+fn choose<K: Ord, T>(lanes: &mut SmallMap<K, Overrides<T>>, lane: K, nth: u64, chosen: (usize, T)) {
     lanes.get_or_default(lane).chosen.insert(nth, chosen);
 }
 
 impl Schedule {
     /// Creates a schedule. If two decisions apply to the same occurrence, the later one wins.
     #[must_use]
-    pub fn new(decisions: &[Chosen]) -> Self {
+    pub fn new(decisions: &[ScheduledDecision]) -> Self {
         let mut schedule = Self { taken: vec![false; decisions.len()], ..Self::default() };
         for (number, chosen) in decisions.iter().enumerate() {
             match chosen {
-                Chosen::Message { sent, nth, fate } => {
+                ScheduledDecision::Message { sent, nth, fate } => {
                     let lane = schedule.messages.entry(*sent).or_default();
                     lane.chosen.insert(*nth, (number, *fate));
                 }
-                Chosen::Timer { seat, timer, nth, is } => {
+                ScheduledDecision::Timer { seat, timer, nth, is } => {
                     let timers = schedule.timers.get_or_default(*seat);
                     choose(timers, timer.clone(), *nth, (number, *is));
                 }
-                Chosen::Choice { seat, nth, is } => {
+                ScheduledDecision::Choice { seat, nth, is } => {
                     choose(&mut schedule.choices, *seat, *nth, (number, *is))
                 }
-                Chosen::Sync { seat, nth, is } => {
+                ScheduledDecision::Sync { seat, nth, is } => {
                     choose(&mut schedule.syncs, *seat, *nth, (number, *is))
                 }
-                Chosen::Left { seat, nth, is } => {
-                    choose(&mut schedule.lefts, *seat, *nth, (number, *is))
+                ScheduledDecision::Left { seat, nth, is } => {
+                    choose(&mut schedule.surviving_writes, *seat, *nth, (number, *is))
                 }
-                Chosen::Crash { seat, step, nth, crash } => {
+                ScheduledDecision::Crash { seat, step, nth, crash } => {
                     let crashes = schedule.crashes.get_or_default(*seat);
                     choose(crashes, step.clone(), *nth, (number, *crash));
                 }
-                Chosen::Gap { client, nth, is } => {
+                ScheduledDecision::Gap { client, nth, is } => {
                     choose(&mut schedule.gaps, *client, *nth, (number, *is))
                 }
             }
@@ -293,20 +300,25 @@ impl Schedule {
 
 impl Decider for Schedule {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
-        let Some(chosen) = self.messages.get_mut(sent).and_then(Lane::next) else { return drawn };
+        let Some(chosen) = self.messages.get_mut(sent).and_then(Overrides::next) else {
+            return drawn;
+        };
         if drawn == Fate::Cut {
             return drawn;
         }
         match (self.take(chosen), drawn) {
-            (ChosenFate::Lost, _) => Fate::Lost,
-            (ChosenFate::Arrives { after, copy }, Fate::Arrives { after: drawn, copy: twin }) => {
-                Fate::Arrives { after: after.unwrap_or(drawn), copy: copy.or(twin) }
+            (ScheduledFate::Lost, _) => Fate::Lost,
+            (
+                ScheduledFate::Arrives { after, copy },
+                Fate::Arrives { after: drawn, copy: twin },
+            ) => Fate::Arrives { after: after.unwrap_or(drawn), copy: copy.or(twin) },
+            (ScheduledFate::Arrives { after: Some(after), copy }, _) => {
+                Fate::Arrives { after, copy }
             }
-            (ChosenFate::Arrives { after: Some(after), copy }, _) => Fate::Arrives { after, copy },
-            (ChosenFate::Arrives { after: None, copy: Some(after) }, _) => {
+            (ScheduledFate::Arrives { after: None, copy: Some(after) }, _) => {
                 Fate::Arrives { after, copy: None }
             }
-            (ChosenFate::Arrives { after: None, copy: None }, drawn) => drawn,
+            (ScheduledFate::Arrives { after: None, copy: None }, drawn) => drawn,
         }
     }
 
@@ -316,7 +328,7 @@ impl Decider for Schedule {
             return drawn;
         }
         print(&mut self.name, timer);
-        match timers.and_then(|timers| timers.get_mut(&self.name)).and_then(Lane::next) {
+        match timers.and_then(|timers| timers.get_mut(&self.name)).and_then(Overrides::next) {
             Some(chosen) => self.take(chosen),
             None if self.fixes_task_delays && self.name == TASK_DELAY => Duration::ZERO,
             None => drawn,
@@ -324,15 +336,18 @@ impl Decider for Schedule {
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        self.syncs.get_mut(&seat).and_then(Lane::next).map_or(drawn, |it| self.take(it))
+        self.syncs.get_mut(&seat).and_then(Overrides::next).map_or(drawn, |it| self.take(it))
     }
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        self.lefts.get_mut(&seat).and_then(Lane::next).map_or(drawn, |it| self.take(it))
+        self.surviving_writes
+            .get_mut(&seat)
+            .and_then(Overrides::next)
+            .map_or(drawn, |it| self.take(it))
     }
 
     fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
-        match self.choices.get_mut(&seat).and_then(Lane::next) {
+        match self.choices.get_mut(&seat).and_then(Overrides::next) {
             Some(chosen) if chosen.1 < of => self.take(chosen),
             _ => drawn,
         }
@@ -350,14 +365,14 @@ impl Decider for Schedule {
             StepCause::Request => StepName::Request,
             StepCause::Disk => StepName::Disk,
         };
-        match crashes.get_mut(&name).and_then(Lane::next) {
+        match crashes.get_mut(&name).and_then(Overrides::next) {
             Some(chosen) if chosen.1.after <= step.effects => Some(self.take(chosen)),
             _ => drawn,
         }
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        self.gaps.get_mut(&client).and_then(Lane::next).map_or(drawn, |it| self.take(it))
+        self.gaps.get_mut(&client).and_then(Overrides::next).map_or(drawn, |it| self.take(it))
     }
 }
 

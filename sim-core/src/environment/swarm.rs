@@ -8,15 +8,15 @@ mod byzantine;
 mod clogs;
 mod disks;
 mod outages;
+mod permanent;
 mod priorities;
-mod remains;
 mod shapes;
 mod traps;
 
-pub use self::byzantine::Liars;
+pub use self::byzantine::ByzantineNodes;
 pub use self::clogs::Clogs;
-pub use self::disks::{Decay, Disks};
-pub use self::outages::{Aim, AtMost, Outages};
+pub use self::disks::{DataLoss, Disks};
+pub use self::outages::{AtMost, OutageTarget, Outages};
 pub use self::priorities::Priorities;
 pub use self::shapes::{Partitions, Shape};
 pub use self::traps::Traps;
@@ -28,11 +28,21 @@ use crate::values::id::{ClientId, Seat};
 use crate::values::rng::{Draw, Key, Keys};
 use crate::values::time::{Duration, Time};
 
+/// The released name of [`ByzantineNodes`].
+#[doc(no_inline)]
+pub use ByzantineNodes as Liars;
+/// The released name of [`DataLoss`].
+#[doc(no_inline)]
+pub use DataLoss as Decay;
+/// The released name of [`OutageTarget`].
+#[doc(no_inline)]
+pub use OutageTarget as Aim;
+
 /// A range from which one value is drawn for each run. Both ends are included.
 pub type Span<T> = (T, T);
 
 /// A function that adds one kind of fault to the environment.
-type DrawFaults = fn(&Swarm, &mut World, &mut Draw);
+type FaultGenerator = fn(&Swarm, &mut World, &mut Draw);
 
 /// The kinds of faults that may be generated for a seed, and their bounds.
 ///
@@ -40,7 +50,7 @@ type DrawFaults = fn(&Swarm, &mut World, &mut Draw);
 /// use sim_core::chance::Chance;
 /// use sim_core::fault::Family;
 /// use sim_core::rng::Keys;
-/// use sim_core::swarm::{Aim, AtMost, Outages, Swarm};
+/// use sim_core::swarm::{OutageTarget, AtMost, Outages, Swarm};
 /// use sim_core::world::World;
 /// use sim_core::{Duration, Time};
 ///
@@ -53,7 +63,7 @@ type DrawFaults = fn(&Swarm, &mut World, &mut Draw);
 ///         lasting: (ms(100), secs(1)),
 ///         at_most: AtMost::Minority,
 ///         mid_step: Chance::from_percent(50),
-///         aims: vec![Aim::Any, Aim::Rolling],
+///         aims: vec![OutageTarget::Any, OutageTarget::Rolling],
 ///         for_ever: Chance::NEVER,
 ///     }),
 ///     chaos: Time::ZERO + secs(20),
@@ -102,7 +112,7 @@ pub struct Swarm {
     /// Disk faults.
     pub disks: Disks,
     /// Byzantine nodes.
-    pub corrupt: Option<Liars>,
+    pub corrupt: Option<ByzantineNodes>,
     /// Random message priorities, which produce unusual delivery orders.
     pub priorities: Option<Priorities>,
     /// Faults that are triggered by protocol events.
@@ -144,7 +154,7 @@ enum Feature {
     Traps,
     Think,
     Keys,
-    Remains,
+    PermanentFailures,
     Excess,
     Corrupt,
     DiskFails,
@@ -159,7 +169,7 @@ enum Feature {
     Priorities,
     Operations,
     LateCopies,
-    Alone,
+    IsolatedResume,
 }
 
 impl Swarm {
@@ -199,11 +209,11 @@ impl Swarm {
     ///
     /// ```
     /// use sim_core::fault::Family;
-    /// use sim_core::swarm::{AtMost, Decay, Disks, Swarm};
+    /// use sim_core::swarm::{AtMost, DataLoss, Disks, Swarm};
     /// # use sim_core::Duration;
     ///
     /// # let every = (Duration::from_secs(1), Duration::from_secs(2));
-    /// let rots = Some(Decay { every, at_most: AtMost::Minority });
+    /// let rots = Some(DataLoss { every, at_most: AtMost::Minority });
     /// let swarm = Swarm { disks: Disks { rots, ..Disks::healthy() }, ..Swarm::calm() };
     /// assert_eq!(swarm.families(), [Family::DiskRots]);
     /// ```
@@ -245,13 +255,13 @@ impl Swarm {
             self.draw_byzantine(&mut world, &mut draw);
         }
         world.seat_twins();
-        let link = self.draw_strengths(&mut world, keys.swarm);
+        let link = self.draw_severities(&mut world, keys.swarm);
         self.draw_workload(&mut world, keys.swarm);
         world.safety_only = happens(Feature::Excess, self.excess, keys.swarm);
         if let Some(mut draw) = self.keeps(Feature::Priorities, keys) {
             self.draw_priorities(&mut world, link, &mut draw);
         }
-        let schedules: [(Feature, bool, DrawFaults); 8] = [
+        let schedules: [(Feature, bool, FaultGenerator); 8] = [
             (Feature::Partition, self.partition.is_some(), Self::draw_partitions),
             (Feature::Crash, self.crash.is_some(), Self::draw_crashes),
             (Feature::Pause, self.pause.is_some(), Self::draw_pauses),
@@ -259,7 +269,7 @@ impl Swarm {
             (Feature::ClockStops, self.clock_stops.is_some(), Self::draw_clock_stops),
             (Feature::Traps, self.traps.is_some(), Self::draw_traps),
             (Feature::LateCopies, self.traps.is_some(), Self::draw_late_copies),
-            (Feature::Alone, self.pause.is_some(), Self::draw_lonely_awakenings),
+            (Feature::IsolatedResume, self.pause.is_some(), Self::draw_isolated_resumes),
         ];
         for (feature, is_configured, draw_faults) in schedules {
             if is_configured && let Some(mut draw) = self.keeps(feature, keys) {
@@ -268,10 +278,10 @@ impl Swarm {
         }
         self.draw_disks(&mut world, keys);
         self.draw_sites(&mut world, keys.swarm.about(Feature::Site as u64));
-        if happens(Feature::Remains, self.remains, keys.swarm) {
+        if happens(Feature::PermanentFailures, self.remains, keys.swarm) {
             self.draw_permanent_failures(
                 &mut world,
-                &mut keys.nemesis.about(Feature::Remains as u64).draw(),
+                &mut keys.nemesis.about(Feature::PermanentFailures as u64).draw(),
             );
         }
         // A stable sort, like `sort_by_key`, that instantiates far less code for a large type.
@@ -280,14 +290,14 @@ impl Swarm {
     }
 
     /// Chooses the severity of network, disk and clock faults, and returns the resulting link settings.
-    fn draw_strengths(&self, world: &mut World, key: Key) -> LinkSettings {
+    fn draw_severities(&self, world: &mut World, key: Key) -> LinkSettings {
         let mut link = world.network.link;
-        if let Some(longest) = self.strength(Feature::Latency, self.latency, key, Draw::between) {
+        if let Some(longest) = self.severity(Feature::Latency, self.latency, key, Draw::between) {
             let from = self.latency.map_or(Duration::ZERO, |span| span.0);
             link.latency = Delay::Uniform { from, to: longest };
         }
         let chance = |feature, span, usual: Chance| {
-            self.strength(feature, span, key, chance_between).unwrap_or(usual)
+            self.severity(feature, span, key, chance_between).unwrap_or(usual)
         };
         link.loss = chance(Feature::Loss, self.loss, link.loss);
         link.duplicate = chance(Feature::Duplicate, self.duplicate, link.duplicate);
@@ -295,23 +305,23 @@ impl Swarm {
         if link != world.network.link {
             self.draw_network(world, link);
         }
-        if let Some(fsync) = self.strength(Feature::Fsync, self.fsync, key, Draw::between) {
+        if let Some(fsync) = self.severity(Feature::Fsync, self.fsync, key, Draw::between) {
             world.disk.fsync = Delay::Fixed(fsync);
         }
         let (spans, disk) = (&self.disks, &mut world.disk);
         disk.torn_write = chance(Feature::TornWrite, spans.torn_write, disk.torn_write);
         disk.lose_unsynced = chance(Feature::LoseUnsynced, spans.lose_unsynced, disk.lose_unsynced);
-        if let Some(skew) = self.strength(Feature::Skew, self.skew, key, Draw::between) {
+        if let Some(skew) = self.severity(Feature::Skew, self.skew, key, Draw::between) {
             world.clocks.skew = (Duration::ZERO, skew);
         }
-        if let Some(drift) = self.strength(Feature::Drift, self.drift_ppm, key, ppm_between) {
+        if let Some(drift) = self.severity(Feature::Drift, self.drift_ppm, key, ppm_between) {
             world.clocks.drift_ppm = (0, drift);
         }
         link
     }
 
     fn draw_workload(&self, world: &mut World, key: Key) {
-        if let Some(drawn) = self.strength(Feature::Think, self.think, key, Draw::between)
+        if let Some(drawn) = self.severity(Feature::Think, self.think, key, Draw::between)
             && let Pace::Closed { think } = &mut world.clients.pace
         {
             *think = drawn.into();
@@ -351,7 +361,7 @@ impl Swarm {
     }
 
     /// Chooses the severity of a feature, or returns `None` if it is disabled in this run.
-    fn strength<T: Copy>(
+    fn severity<T: Copy>(
         &self,
         feature: Feature,
         span: Option<Span<T>>,
@@ -393,7 +403,8 @@ fn between(draw: &mut Draw, span: Span<Duration>) -> Duration {
 }
 
 fn chance_between(draw: &mut Draw, from: Chance, to: Chance) -> Chance {
-    Chance::from_ppm(ppm_between(draw, from.ppm(), to.ppm())).expect("between two chances")
+    Chance::from_ppm(ppm_between(draw, from.ppm(), to.ppm()))
+        .expect("a value between two probabilities is a probability")
 }
 
 fn ppm_between(draw: &mut Draw, from: u32, to: u32) -> u32 {
@@ -401,7 +412,7 @@ fn ppm_between(draw: &mut Draw, from: u32, to: u32) -> u32 {
 }
 
 fn u32_below(draw: &mut Draw, bound: u32) -> u32 {
-    u32::try_from(draw.below(u64::from(bound))).expect("below a u32")
+    u32::try_from(draw.below(u64::from(bound))).expect("the value is less than a u32 bound")
 }
 
 fn pick<'a, T>(from: &'a [T], draw: &mut Draw) -> &'a T {
@@ -441,7 +452,7 @@ mod tests {
     }
 
     #[test]
-    fn each_danger_is_there_in_its_share_of_seeds_and_independently() {
+    fn fault_kinds_are_enabled_independently() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let (mut both, mut crashes, mut none) = (0, 0, 0);
         for seed in 0..1_000 {
@@ -460,7 +471,7 @@ mod tests {
     }
 
     #[test]
-    fn all_faults_end_before_the_calm_and_never_take_too_many_nodes() {
+    fn faults_end_in_time_and_respect_the_node_limit() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         for seed in 0..200 {
             let world = swarm().draw(&base, &Keys::new(seed));
@@ -478,7 +489,7 @@ mod tests {
     }
 
     #[test]
-    fn taking_one_family_away_changes_no_other() {
+    fn disabling_one_family_does_not_affect_the_others() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let crashes_of = |world: &World| -> Vec<Fault> {
             let crash = |fault: &&Fault| matches!(fault.kind, FaultKind::Crash { .. });
@@ -500,7 +511,7 @@ mod tests {
     }
 
     #[test]
-    fn some_messages_come_again_late_and_some_nodes_wake_up_alone() {
+    fn late_duplicates_and_isolated_resumes_are_generated() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let pause = swarm().crash;
         let at = vec![Trigger::Message(Kind(0)), Trigger::Role("leader")];
@@ -530,7 +541,7 @@ mod tests {
     }
 
     #[test]
-    fn clients_ask_for_some_of_their_operations_and_never_for_none() {
+    fn clients_use_a_non_empty_subset_of_their_operations() {
         let mut base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         base.clients.mix = vec![40, 0, 60];
         let some = Swarm { some_operations: true, ..swarm() };
@@ -538,7 +549,7 @@ mod tests {
         let mut count = [0; 3];
         for mix in mixes {
             let which = [[40, 0, 60], [40, 0, 0], [0, 0, 60]].iter().position(|one| *one == *mix);
-            count[which.expect("one of these")] += 1;
+            count[which.expect("the mix is one of the listed subsets")] += 1;
         }
         // 500, 250 and 250, each within four sigma: if neither is kept, both are used.
         assert!((437..563).contains(&count[0]), "{count:?}");
@@ -546,7 +557,7 @@ mod tests {
     }
 
     #[test]
-    fn where_only_a_majority_remains_all_others_are_broken_for_good() {
+    fn nodes_outside_the_surviving_majority_fail_permanently() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let remaining = Swarm { remains: Chance::from_percent(30), ..swarm() };
         let mut seeds = 0;
@@ -570,11 +581,11 @@ mod tests {
     }
 
     #[test]
-    fn no_more_than_a_minority_goes_for_ever_and_every_aim_hits() {
+    fn crashes_can_coincide_but_at_most_a_minority_is_permanent() {
         let base = World::calm(5, Time::ZERO + Duration::from_secs(30));
         let crash = swarm().crash.map(|crash| Outages {
             at_most: AtMost::Any,
-            aims: Aim::ALL.map(|(_, aim)| aim).to_vec(),
+            aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
             for_ever: Chance::from_percent(30),
             ..crash
         });
@@ -594,7 +605,7 @@ mod tests {
     }
 
     #[test]
-    fn beyond_the_budget_more_may_be_out_and_only_safety_is_asked() {
+    fn excess_runs_exceed_the_node_limit_and_check_only_safety() {
         let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
         let beyond = Swarm { excess: Chance::ALWAYS, node_count: vec![3], ..swarm() };
         let mut most = 0;

@@ -131,12 +131,12 @@ impl World {
     /// Adds a second seat for each node that has a twins fault, unless it already has one.
     ///
     /// ```
-    /// use sim_core::adversary::{How, Lie};
+    /// use sim_core::adversary::{ByzantineBehaviour, Attack};
     /// use sim_core::fault::{Fault, FaultKind};
     /// use sim_core::{NodeId, Seat, Time, world::World};
     ///
     /// let mut world = World::calm(3, Time::ZERO);
-    /// let lie = Lie { how: How::Twins, towards: None };
+    /// let lie = Attack { how: ByzantineBehaviour::Twins, towards: None };
     /// let kind = FaultKind::Corrupt { seats: vec![Seat(1)], lie };
     /// world.faults.push(Fault { at: Time::ZERO, until: None, kind });
     /// world.seat_twins();

@@ -39,17 +39,17 @@ impl Protocol for Highest {
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, _: NodeId, number: u64) {
-        self.hear(cx, number);
+        self.merge(cx, number);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, number: u64) {
-        self.hear(cx, number);
+        self.merge(cx, number);
         cx.reply(id, self.seen);
     }
 }
 
 impl Highest {
-    fn hear(&mut self, cx: &mut Context<Self>, number: u64) {
+    fn merge(&mut self, cx: &mut Context<Self>, number: u64) {
         if number > self.seen {
             self.seen = number;
             cx.persist(number);

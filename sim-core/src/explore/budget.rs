@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_is_taken_that_is_not_there() {
+    fn a_budget_cannot_be_overspent() {
         let timers = vec![("Election".into(), 2), ("Beat".into(), 0)];
         let budget = Budget { crashes: 1, copies: 0, timers };
         let (crash, election) = (budget.crash().unwrap(), budget.timer("Election").unwrap());
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timer_is_known_by_its_name_alone() {
+    fn timers_match_by_name_ignoring_fields() {
         let budget = Budget { timers: vec![("Retry".into(), 1)], ..Budget::default() };
         assert!(budget.timer("Retry(7)").is_some() && budget.timer("Retry").is_some());
         assert!(budget.timer("Retrying").is_none() && budget.timer("Beat").is_none());

@@ -12,7 +12,7 @@ use crate::values::id::{ClientId, RequestId};
 use crate::values::time::Time;
 
 /// History checkers, each with the name of its property.
-pub(super) type Judges<O, R> = Vec<(&'static str, Box<dyn Judge<O, R>>)>;
+pub(super) type HistoryCheckers<O, R> = Vec<(&'static str, Box<dyn Judge<O, R>>)>;
 
 /// A violated property, and the explanation.
 pub(super) type Violation = (&'static str, String);
@@ -27,7 +27,7 @@ pub(super) enum ClientEvent<O, R> {
 }
 
 /// A line of the script.
-pub(super) struct Line<R> {
+pub(super) struct ScriptLine<R> {
     pub(super) client: ClientId,
     pub(super) at: Time,
     pub(super) task: String,
@@ -36,7 +36,7 @@ pub(super) struct Line<R> {
 
 /// What the clients have observed on a path.
 #[derive(Clone, Hash)]
-pub(super) struct Observed<O, R> {
+pub(super) struct ClientObservations<O, R> {
     /// The invocations and completions, if a checker needs them.
     history: Vec<ClientEvent<O, R>>,
     /// The progress of each line of the script, if its expectations are checked.
@@ -54,8 +54,8 @@ enum Progress {
 
 /// The checks on client results, and a record of what they have covered so far.
 pub(super) struct ClientChecks<O, R> {
-    script: Vec<Line<R>>,
-    judges: Judges<O, R>,
+    script: Vec<ScriptLine<R>>,
+    checkers: HistoryCheckers<O, R>,
     checks_script: bool,
     /// For each checker, the reason why it could not decide a history.
     undecided: Vec<Option<String>>,
@@ -67,40 +67,44 @@ pub(super) struct ClientChecks<O, R> {
 
 impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     /// Creates an instance with all checks disabled.
-    pub(super) fn new(script: Vec<Line<R>>) -> Self {
+    pub(super) fn new(script: Vec<ScriptLine<R>>) -> Self {
         let compared = vec![false; script.len()];
-        let (judges, undecided) = (Vec::new(), Vec::new());
-        Self { script, judges, checks_script: false, undecided, has_reply: false, compared }
+        let (checkers, undecided) = (Vec::new(), Vec::new());
+        Self { script, checkers, checks_script: false, undecided, has_reply: false, compared }
     }
 
-    pub(super) fn enable(&mut self, judges: Judges<O, R>, checks_script: bool) {
-        self.undecided = vec![None; judges.len()];
-        self.judges = judges;
+    pub(super) fn enable(&mut self, checkers: HistoryCheckers<O, R>, checks_script: bool) {
+        self.undecided = vec![None; checkers.len()];
+        self.checkers = checkers;
         self.checks_script = checks_script;
     }
 
     /// Whether there is anything to check.
     pub(super) const fn is_enabled(&self) -> bool {
-        self.checks_script || !self.judges.is_empty()
+        self.checks_script || !self.checkers.is_empty()
     }
 
     /// The state before the first step.
-    pub(super) fn initial(&self) -> Observed<O, R> {
+    pub(super) fn initial(&self) -> ClientObservations<O, R> {
         let lines = if self.checks_script { self.script.len() } else { 0 };
-        Observed { history: Vec::new(), lines: vec![Progress::Waiting; lines], is_reordered: false }
+        ClientObservations {
+            history: Vec::new(),
+            lines: vec![Progress::Waiting; lines],
+            is_reordered: false,
+        }
     }
 
     /// Adds the events of a step, and compares their results with the script.
     pub(super) fn observe(
         &mut self,
-        observed: &mut Observed<O, R>,
+        observed: &mut ClientObservations<O, R>,
         events: &[ClientEvent<O, R>],
     ) -> Result<(), Violation> {
         for event in events {
             if self.checks_script {
                 self.follow_script(observed, event)?;
             }
-            if !self.judges.is_empty() {
+            if !self.checkers.is_empty() {
                 observed.record(event);
             }
         }
@@ -112,7 +116,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     /// line overtakes an earlier line only if that line's client is still busy.
     fn follow_script(
         &mut self,
-        observed: &mut Observed<O, R>,
+        observed: &mut ClientObservations<O, R>,
         event: &ClientEvent<O, R>,
     ) -> Result<(), Violation> {
         let running = |client: ClientId| {
@@ -132,7 +136,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
             ClientEvent::Complete(client, outcome) => {
                 let Some(index) = running(*client) else { return Ok(()) };
                 observed.lines[index] = Progress::Done;
-                let Line { task, expect, .. } = &self.script[index];
+                let ScriptLine { task, expect, .. } = &self.script[index];
                 if let Some(expected) = expect.as_ref().filter(|_| !observed.is_reordered) {
                     self.compared[index] = true;
                     if !expected.is_met_by(outcome) {
@@ -146,7 +150,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     }
 
     /// Checks a history that has not been seen before.
-    pub(super) fn judge(&mut self, observed: &Observed<O, R>) -> Result<(), Violation> {
+    pub(super) fn judge(&mut self, observed: &ClientObservations<O, R>) -> Result<(), Violation> {
         let mut history = History::default();
         let mut has_result = false;
         for event in &observed.history {
@@ -163,7 +167,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         if !has_result {
             return Ok(());
         }
-        for ((property, judge), undecided) in self.judges.iter_mut().zip(&mut self.undecided) {
+        for ((property, judge), undecided) in self.checkers.iter_mut().zip(&mut self.undecided) {
             match judge.judge(&history) {
                 Judgement::Holds => {}
                 Judgement::Violated(message) => return Err((property, message)),
@@ -176,11 +180,11 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     /// Returns the properties that the search has not been able to check, each with the reason.
     pub(super) fn unchecked(&self) -> Vec<(&'static str, String)> {
         let mut unchecked = Vec::new();
-        for ((property, _), undecided) in self.judges.iter().zip(&self.undecided) {
+        for ((property, _), undecided) in self.checkers.iter().zip(&self.undecided) {
             let no_reply = (!self.has_reply).then(|| "no request is answered in any run".into());
             unchecked.extend(no_reply.or_else(|| undecided.clone()).map(|why| (*property, why)));
         }
-        let needs_result = |line: &Line<R>| {
+        let needs_result = |line: &ScriptLine<R>| {
             line.expect.as_ref().is_some_and(|expected| !expected.is_met_by(&Outcome::Unknown))
         };
         let mut lines = self.script.iter().zip(&self.compared).filter(|_| self.checks_script);
@@ -192,7 +196,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     }
 }
 
-impl<O: Clone, R: Clone> Observed<O, R> {
+impl<O: Clone, R: Clone> ClientObservations<O, R> {
     /// Adds an event to the history. Neighbouring invocations are sorted by client, and so are neighbouring completions:
     /// their order does not change which operations overlap, and it would multiply the number of states.
     fn record(&mut self, event: &ClientEvent<O, R>) {

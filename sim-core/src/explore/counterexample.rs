@@ -9,7 +9,7 @@ use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{Left, MidStepCrash, Sent};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::schedule::{Chosen, ChosenFate, StepName};
+use crate::environment::schedule::{ScheduledDecision, ScheduledFate, StepName};
 use crate::values::hash::content;
 use crate::values::id::{NodeId, Seat};
 use crate::values::small_map::SmallMap;
@@ -22,7 +22,7 @@ use crate::values::time::{Duration, Time};
 ///
 /// ```
 /// use sim_core::explore::Counterexample;
-/// # use sim_core::explore::{Alone, Budget, Ending, Exploration, Limits, Model};
+/// # use sim_core::explore::{SingleThread, Budget, StopReason, Exploration, Limits, Model};
 /// # use sim_core::check::{Invariant, Step};
 /// # use sim_core::{Cluster, Duration, client::NoClient, example::Highest};
 /// # #[derive(Clone, Hash)]
@@ -37,8 +37,8 @@ use crate::values::time::{Duration, Time};
 /// # model.budget.timers.push(("Tell".into(), 1));
 /// # model.invariants.push(("silent", Box::new(Silent)));
 /// # let go_on = |_: &_| std::ops::ControlFlow::Continue(());
-/// # let found = Exploration::of(model).run(&Limits::default(), &Alone, go_on).unwrap();
-/// # let Ending::Violated(counterexample) = found.ending else { panic!("{found:?}") };
+/// # let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
+/// # let StopReason::Violated(counterexample) = found.ending else { panic!("{found:?}") };
 ///
 /// // No node may send anything, and the first timer makes a node send.
 /// let Counterexample { property, message, decisions, .. } = *counterexample;
@@ -52,7 +52,7 @@ pub struct Counterexample {
     /// An explanation of the violation.
     pub message: String,
     /// The decisions that differ from the default.
-    pub decisions: Vec<Chosen>,
+    pub decisions: Vec<ScheduledDecision>,
     /// Crashes between two steps.
     pub crashes: Vec<Fault>,
     /// The index and start time of each script line that is executed.
@@ -74,7 +74,7 @@ pub(super) struct CounterexampleBuilder {
     now: Time,
     /// Whether anything has happened besides the start of nodes.
     has_begun: bool,
-    parcels: Vec<Parcel>,
+    messages: Vec<SentMessage>,
     timers: Vec<Timer>,
     syncs: Vec<Sync>,
     sent: SmallMap<Sent, u64>,
@@ -83,13 +83,13 @@ pub(super) struct CounterexampleBuilder {
     choices: SmallMap<NodeId, u64>,
     fsyncs: SmallMap<NodeId, u64>,
     lefts: SmallMap<NodeId, u64>,
-    told: Vec<Chosen>,
+    overrides: Vec<ScheduledDecision>,
     crashes: Vec<Fault>,
     asked: Vec<(usize, Time)>,
 }
 
 /// A message, request or reply that was sent.
-struct Parcel {
+struct SentMessage {
     content: u64,
     sent: Sent,
     nth: u64,
@@ -152,7 +152,7 @@ impl CounterexampleBuilder {
             self.left(node, remains.left);
         }
         if result.local.process.is_none() {
-            self.silence(node);
+            self.cancel_pending(node);
         }
         for envelope in &result.sent {
             let (from, to, what) = (envelope.from, envelope.receiver(), envelope.parcel());
@@ -163,24 +163,29 @@ impl CounterexampleBuilder {
     // Not generic, so that it is not compiled again for each protocol.
     fn sent(&mut self, sent: Sent, content: u64) {
         let (nth, at) = (next(&mut self.sent, sent), self.now);
-        self.parcels.push(Parcel { content, sent, nth, at, arrives: None, copy: None });
+        self.messages.push(SentMessage { content, sent, nth, at, arrives: None, copy: None });
     }
 
     fn chose(&mut self, node: NodeId, picked: u64) {
         let nth = next(&mut self.choices, node);
-        self.told.push(Chosen::Choice { seat: Seat(node.0), nth, is: picked });
+        self.overrides.push(ScheduledDecision::Choice { seat: Seat(node.0), nth, is: picked });
     }
 
     fn left(&mut self, node: NodeId, left: Left) {
         let nth = next(&mut self.lefts, node);
-        self.told.push(Chosen::Left { seat: Seat(node.0), nth, is: left });
+        self.overrides.push(ScheduledDecision::Left { seat: Seat(node.0), nth, is: left });
     }
 
     fn step(&mut self, node: NodeId, step: &StepName, cut: Option<usize>) {
         let nth = next(&mut self.steps, (node, step.clone()));
         if let Some(after) = cut {
             let crash = MidStepCrash { after, lasting: Some(BEAT) };
-            self.told.push(Chosen::Crash { seat: Seat(node.0), step: step.clone(), nth, crash });
+            self.overrides.push(ScheduledDecision::Crash {
+                seat: Seat(node.0),
+                step: step.clone(),
+                nth,
+                crash,
+            });
         }
     }
 
@@ -219,12 +224,13 @@ impl CounterexampleBuilder {
     }
 
     fn arrived(&mut self, content: u64, step: Move) {
-        let mut same = self.parcels.iter_mut().filter(|it| it.content == content);
-        if step.takes_twin() {
+        let mut same = self.messages.iter_mut().filter(|it| it.content == content);
+        if step.receives_duplicate() {
             let copied = same.find(|it| it.copy == Some(None));
-            copied.expect("it was copied").copy = Some(Some(self.now));
+            copied.expect("a delivered duplicate was created earlier").copy = Some(Some(self.now));
         } else {
-            let first = same.find(|it| it.arrives.is_none()).expect("it was sent");
+            let first =
+                same.find(|it| it.arrives.is_none()).expect("a delivered message was sent earlier");
             first.arrives = Some(self.now);
             first.copy = step.is_copied.then_some(None);
         }
@@ -232,13 +238,13 @@ impl CounterexampleBuilder {
 
     fn fired(&mut self, node: NodeId, timer: &str) {
         let now = self.now;
-        let set = self.timer(node, timer).expect("it was set");
+        let set = self.timer(node, timer).expect("a timer that fires was set earlier");
         (set.fires, set.over) = (true, Some(now));
     }
 
     fn sync_ended(&mut self, node: NodeId, which: usize) {
         let mut open = self.syncs.iter_mut().filter(|it| it.node == node && it.over.is_none());
-        open.nth(which).expect("it was begun").over = Some(self.now);
+        open.nth(which).expect("a completed sync was started earlier").over = Some(self.now);
     }
 
     fn call<P: Explorable>(&mut self, node: NodeId, call: &HandlerCall<P>, cut: Option<usize>) {
@@ -271,7 +277,7 @@ impl CounterexampleBuilder {
     }
 
     /// Cancels the timers and syncs of a crashed process.
-    fn silence(&mut self, node: NodeId) {
+    fn cancel_pending(&mut self, node: NodeId) {
         let now = self.now;
         for timer in self.timers.iter_mut().filter(|timer| timer.node == node) {
             timer.over.get_or_insert(now);
@@ -285,12 +291,12 @@ impl CounterexampleBuilder {
     /// Finishes the path and builds the counterexample.
     pub(super) fn close(self, property: &'static str, message: String) -> Counterexample {
         let end = self.now + BEAT;
-        let mut decisions = self.told;
-        decisions.extend(self.parcels.iter().filter_map(|parcel| parcel.decision(end)));
+        let mut decisions = self.overrides;
+        decisions.extend(self.messages.iter().filter_map(|parcel| parcel.decision(end)));
         decisions.extend(self.timers.iter().filter_map(|timer| timer.decision(end)));
         let syncs = self.syncs.iter().map(|sync| {
             let is = sync.over.unwrap_or(end + BEAT).since(sync.at);
-            Chosen::Sync { seat: Seat(sync.node.0), nth: sync.nth, is }
+            ScheduledDecision::Sync { seat: Seat(sync.node.0), nth: sync.nth, is }
         });
         decisions.extend(syncs);
         let (crashes, asked) = (self.crashes, self.asked);
@@ -298,31 +304,31 @@ impl CounterexampleBuilder {
     }
 }
 
-impl Parcel {
+impl SentMessage {
     /// Returns the override for this message, or `None` if the default latency of one `BEAT` is right.
-    fn decision(&self, end: Time) -> Option<Chosen> {
+    fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let after = |arrives: Time| Some(arrives.since(self.at));
         let fate = match (self.arrives, self.copy.flatten()) {
             (None, _) if self.at + BEAT >= end => return None,
-            (None, _) => ChosenFate::Lost,
+            (None, _) => ScheduledFate::Lost,
             (Some(arrives), None) if arrives == self.at + BEAT => return None,
             (Some(arrives), copy) => {
-                ChosenFate::Arrives { after: after(arrives), copy: copy.and_then(after) }
+                ScheduledFate::Arrives { after: after(arrives), copy: copy.and_then(after) }
             }
         };
-        Some(Chosen::Message { sent: self.sent, nth: self.nth, fate })
+        Some(ScheduledDecision::Message { sent: self.sent, nth: self.nth, fate })
     }
 }
 
 impl Timer {
     /// Returns the override for this timer, or `None` if it should not fire and cannot do so anyway.
-    fn decision(&self, end: Time) -> Option<Chosen> {
+    fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let over = self.over.unwrap_or(end);
         if !self.fires && self.at.saturating_add(self.shortest) > over {
             return None;
         }
         let is = if self.fires { over } else { end + BEAT }.since(self.at);
         let (seat, timer, nth) = (Seat(self.node.0), self.timer.clone(), self.nth);
-        Some(Chosen::Timer { seat, timer, nth, is })
+        Some(ScheduledDecision::Timer { seat, timer, nth, is })
     }
 }

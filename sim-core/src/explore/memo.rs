@@ -10,7 +10,7 @@ use super::table::Table;
 
 /// A missing cache entry that must be computed before the search can continue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Question {
+pub(super) enum CacheMiss {
     /// The outcomes when a node in state `local` receives `envelope`, or takes a step without a message.
     Moves { local: u32, envelope: u32 },
     /// The result when an invariant in state `memory` observes a handler call.
@@ -18,7 +18,7 @@ pub(super) enum Question {
 }
 
 /// The placeholder envelope ID for a step that does not receive a message.
-pub(super) const ITSELF: u32 = u32::MAX;
+pub(super) const NO_ENVELOPE: u32 = u32::MAX;
 
 /// One outcome of a step.
 #[derive(Clone, Debug)]
@@ -32,12 +32,12 @@ pub(super) struct Outcome {
     /// The violation, if a handler panicked.
     pub(super) broken: Option<u32>,
     /// Whether the step may reach coverage points that have not been recorded yet.
-    pub(super) has_news: bool,
+    pub(super) has_new_coverage: bool,
 }
 
 /// The verdict of an invariant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Judged {
+pub(super) enum CheckResult {
     /// The invariant holds. Contains the ID of its new state.
     Holds(u32),
     /// The invariant is violated. Contains the index of the violation.
@@ -46,11 +46,11 @@ pub(super) enum Judged {
 
 /// Each interned value's contribution to the hashes of a global state, indexed by ID.
 #[derive(Default)]
-pub(super) struct Parts {
+pub(super) struct HashTerms {
     pub(super) memories: Vec<Box<[u64]>>,
     pub(super) locals: Vec<Box<[u64]>>,
     /// Each message, followed by its duplicate.
-    pub(super) under_way: Vec<Box<[u64]>>,
+    pub(super) in_flight: Vec<Box<[u64]>>,
 }
 
 /// Distinguishes a violation index from the ID of an invariant's state.
@@ -65,7 +65,7 @@ pub(super) struct StepMemo {
     pub(super) envelopes: Vec<(u32, bool)>,
     pub(super) outcomes: Vec<Outcome>,
     /// Each value's contribution to the [hashes](super::symmetry::Hashes) of a global state.
-    pub(super) parts: Parts,
+    pub(super) parts: HashTerms,
     sent: Vec<u32>,
     calls: Vec<u32>,
     moves: Table,
@@ -76,8 +76,8 @@ pub(super) struct StepMemo {
 impl StepMemo {
     /// Returns the memory used, in bytes.
     pub(super) fn size(&self) -> usize {
-        let Parts { memories, locals, under_way } = &self.parts;
-        let parts = memories.iter().chain(locals).chain(under_way);
+        let HashTerms { memories, locals, in_flight } = &self.parts;
+        let parts = memories.iter().chain(locals).chain(in_flight);
         let parts: usize = parts.map(|part| size_of_val(part) + size_of_val(&**part)).sum();
         let numbers = (self.sent.len() + self.calls.len()) * size_of::<u32>();
         let outcomes = self.outcomes.len() * size_of::<Outcome>();
@@ -93,10 +93,14 @@ impl StepMemo {
     }
 
     #[inline]
-    pub(super) fn judged(&self, memory: u32, call: u32) -> Option<Judged> {
+    pub(super) fn judged(&self, memory: u32, call: u32) -> Option<CheckResult> {
         let judged = self.judgements.get(pair(memory, call))?;
         let is_broken = judged & BROKEN != 0;
-        Some(if is_broken { Judged::Broken(judged ^ BROKEN) } else { Judged::Holds(judged) })
+        Some(if is_broken {
+            CheckResult::Broken(judged ^ BROKEN)
+        } else {
+            CheckResult::Holds(judged)
+        })
     }
 
     /// Returns the IDs of the messages sent in this outcome.
@@ -118,17 +122,17 @@ impl StepMemo {
     }
 
     /// Caches all outcomes that were added since the previous call as the outcomes of this step.
-    pub(super) fn answer_moves(&mut self, local: u32, envelope: u32) {
+    pub(super) fn store_moves(&mut self, local: u32, envelope: u32) {
         let from = self.answers.last().map_or(0, |last| last.end);
         let answer = number(self.answers.len());
         self.answers.push(from..number(self.outcomes.len()));
         self.moves.insert(pair(local, envelope), answer);
     }
 
-    pub(super) fn answer_judgement(&mut self, memory: u32, call: u32, judged: Judged) {
+    pub(super) fn store_check(&mut self, memory: u32, call: u32, judged: CheckResult) {
         let judged = match judged {
-            Judged::Holds(memory) => memory,
-            Judged::Broken(violation) => violation | BROKEN,
+            CheckResult::Holds(memory) => memory,
+            CheckResult::Broken(violation) => violation | BROKEN,
         };
         self.judgements.insert(pair(memory, call), judged);
     }
@@ -136,7 +140,7 @@ impl StepMemo {
 
 impl Outcome {
     pub(super) const fn new(local: u32, spends: u64) -> Self {
-        Self { local, sent: 0..0, calls: 0..0, spends, broken: None, has_news: false }
+        Self { local, sent: 0..0, calls: 0..0, spends, broken: None, has_new_coverage: false }
     }
 }
 
@@ -152,5 +156,5 @@ fn append(all: &mut Vec<u32>, more: &[u32]) -> Range<u32> {
 
 /// Converts an index to an ID, which must be below 2³¹.
 pub(super) fn number(count: usize) -> u32 {
-    u32::try_from(count).ok().filter(|count| count & BROKEN == 0).expect("fewer than 2³¹")
+    u32::try_from(count).ok().filter(|count| count & BROKEN == 0).expect("fewer than 2³¹ IDs")
 }

@@ -101,23 +101,23 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
     pub(super) choices: Vec<Choice>,
     /// The writes that survived a crash, for each unsynced part of the files.
-    pub(super) left: Vec<Remains>,
+    pub(super) left: Vec<SurvivingWrites>,
 }
 
 /// The writes to one part of a file that survive a crash, and the choice that selected them.
 #[derive(Clone, Copy)]
-pub(super) struct Remains {
+pub(super) struct SurvivingWrites {
     pub(super) left: Left,
     pub(super) way: Choice,
 }
 
-impl Remains {
+impl SurvivingWrites {
     /// Any number of writes may survive, and the first lost one may be torn.
     fn of(lost: Unsynced, picked: u64) -> Self {
         let kept = (0..=lost.writes).map(|kept| Left { kept, torn: false });
         let torn = (0..lost.writes).map(|kept| Left { kept, torn: true });
         let all: Vec<Left> = kept.chain(torn.filter(|_| lost.may_tear)).collect();
-        let left = all[usize::try_from(picked).expect("one of them")];
+        let left = all[usize::try_from(picked).expect("the choice is a valid index")];
         Self { left, way: Choice { of: all.len() as u64, picked } }
     }
 }
@@ -137,13 +137,17 @@ pub(super) struct HandlerCall<P: Protocol> {
 
 /// A pending call to a handler of the node or of its client.
 enum Call<P: Protocol, C: Client<P>> {
+    Node(NodeInput<P>),
+    Task(C::Task),
+    Answer(NodeId, RequestId, Answer<P::Reply>),
+}
+
+enum NodeInput<P: Protocol> {
     Start,
     Message(NodeId, P::Message),
     Timer(P::Timer),
     Disk(DiskDone),
     Request(RequestId, P::Request),
-    Task(C::Task),
-    Answer(NodeId, RequestId, Answer<P::Reply>),
 }
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
@@ -192,7 +196,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
 
     /// Crashes the process. A log keeps only its synced records. For files, `ways` selects which unsynced writes
     /// survive.
-    fn crash(&mut self, ways: &[u64]) -> Vec<Remains> {
+    fn crash(&mut self, ways: &[u64]) -> Vec<SurvivingWrites> {
         self.process = None;
         self.incarnation += 1;
         self.timers.clear();
@@ -203,7 +207,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
                 if P::DISK.files.is_none() {
                     return Left::NOTHING;
                 }
-                let place = Remains::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
+                let place =
+                    SurvivingWrites::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
                 remains.push(place);
                 place.left
             },
@@ -235,15 +240,15 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                 self.result.left = local.crash(self.left);
                 return;
             }
-            Input::Start => Call::Start,
+            Input::Start => Call::Node(NodeInput::Start),
             Input::Timer(timer) => {
                 cancel(&mut local.timers, *timer);
-                Call::Timer(*timer)
+                Call::Node(NodeInput::Timer(*timer))
             }
             Input::Synced(which) => {
                 let (upto, tag) = local.syncs.remove(*which);
                 local.disk.settle(upto);
-                Call::Disk(DiskDone::Synced(tag))
+                Call::Node(NodeInput::Disk(DiskDone::Synced(tag)))
             }
             Input::Ask(line, task) => {
                 self.result.events.push(ClientEvent::Begin(*line));
@@ -255,8 +260,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                     Endpoint::Client(client) => host(client, self.clients),
                 };
                 match envelope.payload.clone() {
-                    Payload::Message(message) => Call::Message(from, message),
-                    Payload::Request(id, request) => Call::Request(id, request),
+                    Payload::Message(message) => Call::Node(NodeInput::Message(from, message)),
+                    Payload::Request(id, request) => Call::Node(NodeInput::Request(id, request)),
                     Payload::Answer(id, answer) => Call::Answer(from, id, answer),
                 }
             }
@@ -274,13 +279,13 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
             Call::Answer(from, id, answer) => {
                 self.drive_client(|client, cx| client.machine.on_answer(cx, from, id, answer));
             }
-            call => self.call_node(call),
+            Call::Node(input) => self.call_node(input),
         }
     }
 
-    fn call_node(&mut self, call: Call<P, C>) {
+    fn call_node(&mut self, input: NodeInput<P>) {
         let local = &mut self.result.local;
-        if matches!(call, Call::Start) {
+        if matches!(input, NodeInput::Start) {
             let mut process = P::new(local.me, self.cluster);
             if local.incarnation > 0 {
                 process.restore(local.disk.read());
@@ -293,29 +298,28 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         let Some(process) = &mut local.process else { return };
         let cx = &mut self.cx;
         cx.load(local.me, (self.clock, self.clock));
-        let step = match call {
-            Call::Start => {
+        let step = match input {
+            NodeInput::Start => {
                 process.on_start(cx);
                 StepName::Start
             }
-            Call::Message(from, message) => {
+            NodeInput::Message(from, message) => {
                 let kind = P::kind(&message);
                 process.on_message(cx, from, message);
                 StepName::Message(kind)
             }
-            Call::Timer(timer) => {
+            NodeInput::Timer(timer) => {
                 process.on_timer(cx, timer);
                 StepName::Timer(format!("{timer:?}"))
             }
-            Call::Request(id, request) => {
+            NodeInput::Request(id, request) => {
                 process.on_request(cx, id, request);
                 StepName::Request
             }
-            Call::Disk(done) => {
+            NodeInput::Disk(done) => {
                 process.on_disk(cx, done);
                 StepName::Disk
             }
-            Call::Task(_) | Call::Answer(..) => unreachable!("handled by the client"),
         };
         self.apply(step);
     }
@@ -358,9 +362,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                 fsyncs.push(false);
             }
             Effect::Reply { request, reply } => {
-                self.tell(*request, Answer::Reply(reply.clone()));
+                self.answer_client(*request, Answer::Reply(reply.clone()));
             }
-            Effect::Redirect { request, to } => self.tell(*request, Answer::Redirect(*to)),
+            Effect::Redirect { request, to } => self.answer_client(*request, Answer::Redirect(*to)),
             Effect::Reached { .. } | Effect::Halt => {}
         }
     }
@@ -383,7 +387,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
     }
 
     /// Answers a client. A colocated client receives the answer immediately.
-    fn tell(&mut self, id: RequestId, answer: Answer<P::Reply>) {
+    fn answer_client(&mut self, id: RequestId, answer: Answer<P::Reply>) {
         let me = self.result.local.me;
         let to = host(id.client, self.clients);
         if to == me {
@@ -411,7 +415,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                     self.result.events.push(ClientEvent::Complete(client.me, outcome));
                 }
                 ClientAct::Send { to, id, request } if to == me => {
-                    self.due.push_back(Call::Request(id, request));
+                    self.due.push_back(Call::Node(NodeInput::Request(id, request)));
                 }
                 ClientAct::Send { to, id, request } => {
                     let (from, payload) =
@@ -469,5 +473,5 @@ fn setup(me: ClientId, beside: NodeId, nodes: u32) -> ClientSetup {
 /// Returns the node that a client is colocated with.
 fn host(client: ClientId, clients: &[Option<ClientId>]) -> NodeId {
     let beside = (0..).zip(clients).find(|(_, other)| **other == Some(client));
-    NodeId(beside.expect("every client sits beside a node").0)
+    NodeId(beside.expect("every client is colocated with a node").0)
 }

@@ -12,11 +12,11 @@ use std::ops::{ControlFlow, Range};
 
 use super::budget::{Budget, spend};
 use super::counterexample::CounterexampleBuilder;
-use super::memo::{ITSELF, Judged, Outcome, Question, StepMemo, number};
-use super::stepper::Steps;
+use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
+use super::stepper::DynStepper;
 use super::symmetry::Hashes;
 use super::table::{SHARDS, Shard, mix};
-use super::{Ending, Explored, Found, Limits, Progress, Unexplorable, Workers};
+use super::{Explored, Limits, Progress, SearchResult, StopReason, Unexplorable, Workers};
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
@@ -36,25 +36,25 @@ const NOTHING: u32 = u32::MAX;
 
 impl Move {
     /// Whether the received message is a duplicate.
-    pub(super) const fn takes_twin(&self) -> bool {
-        self.taken != NOTHING && self.taken & TWIN != 0
+    pub(super) const fn receives_duplicate(&self) -> bool {
+        self.taken != NOTHING && self.taken & DUPLICATE != 0
     }
 }
 
 /// The bit that marks an in-flight message as a duplicate. A message is duplicated at most once.
-const TWIN: u32 = 1;
+const DUPLICATE: u32 = 1;
 
 /// The position of the budget in a state. It is followed by the invariants, the nodes and the sorted in-flight
 /// messages.
 const BUDGET: Range<usize> = 0..2;
 
 /// The position used to hash every in-flight message, so that their order does not matter.
-const UNDER_WAY: usize = usize::MAX;
+const IN_FLIGHT: usize = usize::MAX;
 
-/// Returns the hash contribution of the value `number` at position `place` in a state.
+/// Returns the hash contribution of the value `number` at position `index` in a state.
 #[inline]
-const fn weight(place: usize, number: u32) -> u64 {
-    mix((place as u64).wrapping_add(2) << 32 | number as u64)
+const fn weight(index: usize, number: u32) -> u64 {
+    mix((index as u64).wrapping_add(2) << 32 | number as u64)
 }
 
 fn weight_of_budget(left: u64) -> u64 {
@@ -94,13 +94,13 @@ struct Candidate {
 #[derive(Default)]
 struct Expansion {
     fresh: Vec<Candidate>,
-    asked: Vec<Question>,
+    misses: Vec<CacheMiss>,
     /// States that must be expanded again once the missing cache entries have been computed.
     again: Vec<usize>,
     /// The first step that caused a violation, and the index of that violation.
     broken: Option<(Candidate, u32)>,
     /// Outcomes that may reach new coverage points.
-    news: Vec<u32>,
+    new_coverage: Vec<u32>,
     transitions: u64,
     /// Scratch space for the states of the invariants after the current step.
     memories: Vec<u32>,
@@ -109,7 +109,7 @@ struct Expansion {
 }
 
 /// The read-only data that is shared between threads.
-struct View<'a> {
+struct SharedView<'a> {
     memo: &'a StepMemo,
     visited: &'a [Shard],
     memories: Range<usize>,
@@ -120,7 +120,7 @@ struct View<'a> {
 
 /// Computes the successors of one state.
 struct Expander<'a> {
-    view: &'a View<'a>,
+    view: &'a SharedView<'a>,
     state: &'a [u32],
     number: u32,
     hash: u64,
@@ -129,15 +129,15 @@ struct Expander<'a> {
     left: u64,
     expansion: &'a mut Expansion,
     /// Whether a cache miss left the expansion incomplete.
-    is_open: bool,
+    is_incomplete: bool,
 }
 
-impl View<'_> {
+impl SharedView<'_> {
     fn hash(&self, state: &[u32]) -> u64 {
-        let (fixed, under_way) = state.split_at(self.nodes.end);
-        let fixed = fixed.iter().enumerate().map(|(place, &number)| weight(place, number));
-        let under_way = under_way.iter().map(|&number| weight(UNDER_WAY, number));
-        fixed.chain(under_way).fold(0, u64::wrapping_add)
+        let (fixed, in_flight) = state.split_at(self.nodes.end);
+        let fixed = fixed.iter().enumerate().map(|(index, &number)| weight(index, number));
+        let in_flight = in_flight.iter().map(|&number| weight(IN_FLIGHT, number));
+        fixed.chain(in_flight).fold(0, u64::wrapping_add)
     }
 
     /// The hashes of a state under all renamings, without the budget.
@@ -147,7 +147,7 @@ impl View<'_> {
             let all = [
                 (&state[self.memories.clone()], &parts.memories),
                 (&state[self.nodes.clone()], &parts.locals),
-                (&state[self.nodes.end..], &parts.under_way),
+                (&state[self.nodes.end..], &parts.in_flight),
             ];
             for (numbers, parts) in all {
                 numbers.iter().for_each(|&number| hashes.add(&parts[number as usize]));
@@ -169,10 +169,10 @@ impl View<'_> {
                 hashes: self.hashes(state),
                 left: left(state),
                 expansion: &mut expansion,
-                is_open: false,
+                is_incomplete: false,
             };
             expander.expand();
-            if expander.is_open {
+            if expander.is_incomplete {
                 expansion.fresh.truncate(known);
                 expansion.transitions = transitions;
                 expansion.again.push(which);
@@ -191,7 +191,7 @@ impl View<'_> {
         words.extend_from_slice(&state[self.memories.start..self.nodes.end]);
         for &call in self.memo.calls(outcome) {
             for memory in &mut words[memories.clone()] {
-                if let Some(Judged::Holds(next)) = self.memo.judged(*memory, call) {
+                if let Some(CheckResult::Holds(next)) = self.memo.judged(*memory, call) {
                     *memory = next;
                 }
             }
@@ -202,7 +202,7 @@ impl View<'_> {
         let stays = state[self.nodes.end..].iter().copied();
         words.extend(stays.filter(|&other| taken.take_if(|taken| *taken == other).is_none()));
         words.extend(self.memo.sent(outcome).iter().map(|envelope| envelope << 1));
-        words.extend(step.is_copied.then_some(step.taken | TWIN));
+        words.extend(step.is_copied.then_some(step.taken | DUPLICATE));
         words[from..].sort_unstable();
     }
 }
@@ -231,7 +231,7 @@ impl Expander<'_> {
 
     fn moves(&mut self, node: usize, taken: u32) {
         let local = self.state[self.view.nodes.start + node];
-        let envelope = if taken == NOTHING { ITSELF } else { taken >> 1 };
+        let envelope = if taken == NOTHING { NO_ENVELOPE } else { taken >> 1 };
         match self.view.memo.moves(local, envelope) {
             Some(outcomes) => {
                 for outcome in outcomes {
@@ -239,14 +239,14 @@ impl Expander<'_> {
                     self.consider(local, step);
                 }
             }
-            None => self.ask(Question::Moves { local, envelope }),
+            None => self.record_miss(CacheMiss::Moves { local, envelope }),
         }
     }
 
-    fn ask(&mut self, question: Question) {
-        self.is_open = true;
-        if self.expansion.asked.last() != Some(&question) {
-            self.expansion.asked.push(question);
+    fn record_miss(&mut self, miss: CacheMiss) {
+        self.is_incomplete = true;
+        if self.expansion.misses.last() != Some(&miss) {
+            self.expansion.misses.push(miss);
         }
     }
 
@@ -259,19 +259,19 @@ impl Expander<'_> {
             return self.violate(step, violation);
         }
         let Some(remembered) = self.judge(outcome, step) else { return };
-        if outcome.has_news {
-            self.expansion.news.push(step.outcome);
+        if outcome.has_new_coverage {
+            self.expansion.new_coverage.push(step.outcome);
         }
         let sent = memo.sent(outcome);
         if outcome.local == local && sent.is_empty() && remembered == 0 {
             // The step changes nothing, so any continuation is possible without it.
             return;
         }
-        let place = self.view.nodes.start + usize::from(step.node);
+        let index = self.view.nodes.start + usize::from(step.node);
         let mut hash = self.hash.wrapping_add(remembered);
-        hash = hash.wrapping_add(weight(place, outcome.local)).wrapping_sub(weight(place, local));
+        hash = hash.wrapping_add(weight(index, outcome.local)).wrapping_sub(weight(index, local));
         for &envelope in sent {
-            hash = hash.wrapping_add(weight(UNDER_WAY, envelope << 1));
+            hash = hash.wrapping_add(weight(IN_FLIGHT, envelope << 1));
         }
         if left != self.left {
             let change = weight_of_budget(left).wrapping_sub(weight_of_budget(self.left));
@@ -280,12 +280,13 @@ impl Expander<'_> {
         if step.taken == NOTHING {
             return self.reach(hash, left, step);
         }
-        hash = hash.wrapping_sub(weight(UNDER_WAY, step.taken));
+        hash = hash.wrapping_sub(weight(IN_FLIGHT, step.taken));
         self.reach(hash, left, step);
-        let may_come_again = step.taken & TWIN == 0 && memo.envelopes[step.taken as usize >> 1].1;
+        let may_come_again =
+            step.taken & DUPLICATE == 0 && memo.envelopes[step.taken as usize >> 1].1;
         if let Some(rest) = spend(left, Budget::COPY).filter(|_| may_come_again) {
             let change = weight_of_budget(rest).wrapping_sub(weight_of_budget(left));
-            let twin = weight(UNDER_WAY, step.taken | TWIN);
+            let twin = weight(IN_FLIGHT, step.taken | DUPLICATE);
             let hash = hash.wrapping_add(change).wrapping_add(twin);
             self.reach(hash, rest, Move { is_copied: true, ..step });
         }
@@ -306,13 +307,13 @@ impl Expander<'_> {
         for &call in calls {
             for memory in &mut memories {
                 match self.view.memo.judged(*memory, call) {
-                    Some(Judged::Holds(next)) => *memory = next,
-                    Some(Judged::Broken(violation)) => {
+                    Some(CheckResult::Holds(next)) => *memory = next,
+                    Some(CheckResult::Broken(violation)) => {
                         self.violate(step, violation);
                         holds = false;
                     }
                     None => {
-                        self.ask(Question::Judgement { memory: *memory, call });
+                        self.record_miss(CacheMiss::Judgement { memory: *memory, call });
                         holds = false;
                     }
                 }
@@ -322,9 +323,9 @@ impl Expander<'_> {
             }
         }
         let mut change = 0_u64;
-        for (place, (&now, &was)) in self.view.memories.clone().zip(memories.iter().zip(before)) {
+        for (index, (&now, &was)) in self.view.memories.clone().zip(memories.iter().zip(before)) {
             if now != was {
-                change = change.wrapping_add(weight(place, now)).wrapping_sub(weight(place, was));
+                change = change.wrapping_add(weight(index, now)).wrapping_sub(weight(index, was));
             }
         }
         self.expansion.memories = memories;
@@ -373,13 +374,13 @@ impl Expander<'_> {
             hashes.remove(&parts.locals[local as usize]);
         }
         for &envelope in memo.sent(outcome) {
-            hashes.add(&parts.under_way[(envelope << 1) as usize]);
+            hashes.add(&parts.in_flight[(envelope << 1) as usize]);
         }
         if step.taken != NOTHING {
-            hashes.remove(&parts.under_way[step.taken as usize]);
+            hashes.remove(&parts.in_flight[step.taken as usize]);
         }
         if step.is_copied {
-            hashes.add(&parts.under_way[(step.taken | TWIN) as usize]);
+            hashes.add(&parts.in_flight[(step.taken | DUPLICATE) as usize]);
         }
         hashes.least().wrapping_add(weight_of_budget(left))
     }
@@ -387,7 +388,7 @@ impl Expander<'_> {
 
 /// A search in progress.
 pub(super) struct Search {
-    pub(super) steps: Box<dyn Steps>,
+    pub(super) steps: Box<dyn DynStepper>,
     memo: StepMemo,
     visited: Vec<Shard>,
     /// For each state, its predecessor and the step that led to it.
@@ -396,17 +397,17 @@ pub(super) struct Search {
     nodes: Range<usize>,
     /// The local state of the last node before its first start.
     never_started: u32,
-    found: Found,
+    found: SearchResult,
     /// The peak temporary memory that any round has used for candidate states, in bytes.
     candidates: usize,
 }
 
 impl Search {
     /// Creates a search. `namings` is the number of symmetric permutations of the nodes.
-    pub(super) fn new(steps: Box<dyn Steps>, namings: usize) -> Self {
+    pub(super) fn new(steps: Box<dyn DynStepper>, namings: usize) -> Self {
         let visited = (0..SHARDS).map(|_| Shard::new()).collect();
         let (memo, log) = (StepMemo::default(), Vec::new());
-        let found = Found { stand_for: 1, namings, ..Found::default() };
+        let found = SearchResult { stand_for: 1, namings, ..SearchResult::default() };
         let (memories, nodes, never_started, candidates) = (0..0, 0..0, 0, 0);
         Self { steps, memo, visited, log, memories, nodes, never_started, found, candidates }
     }
@@ -421,7 +422,7 @@ impl Search {
         let mut frontier = vec![self.begin(budget)];
         while !frontier.is_empty() {
             if self.found.depth == limits.depth {
-                return Ok(self.end(Ending::TooDeep));
+                return Ok(self.end(StopReason::TooDeep));
             }
             let mut next = Vec::new();
             for round in frontier.chunks(CHUNKS) {
@@ -430,25 +431,25 @@ impl Search {
                     let mut builder = CounterexampleBuilder::default();
                     self.steps.replay(&route, &mut builder);
                     let (property, message) = self.steps.violation(violation);
-                    let told = builder.close(property, message);
+                    let counterexample = builder.close(property, message);
                     self.found.depth += 1;
-                    return Ok(self.end(Ending::Violated(Box::new(told))));
+                    return Ok(self.end(StopReason::Violated(Box::new(counterexample))));
                 }
                 let progress = self.progress(&frontier, &next);
                 let more = progress.memory.saturating_sub(self.found.memory);
                 self.found.memory = self.found.memory.max(progress.memory);
                 if watch(&progress).is_break() {
-                    return Ok(self.end(Ending::Stopped));
+                    return Ok(self.end(StopReason::Stopped));
                 }
                 // Assume that memory use will grow as much in the next round as in this one.
                 if progress.memory.saturating_add(more) > limits.memory {
-                    return Ok(self.end(Ending::OutOfMemory));
+                    return Ok(self.end(StopReason::OutOfMemory));
                 }
             }
             frontier = next;
             self.found.depth += u32::from(!frontier.is_empty());
         }
-        Ok(self.end(Ending::Complete))
+        Ok(self.end(StopReason::Complete))
     }
 
     /// Creates the initial state, in which all nodes are down.
@@ -466,11 +467,11 @@ impl Search {
         Chunk { first: 0, words, ends }
     }
 
-    fn view(&self) -> View<'_> {
+    fn view(&self) -> SharedView<'_> {
         let (memories, nodes) = (self.memories.clone(), self.nodes.clone());
         let (memo, visited) = (&self.memo, &self.visited);
         let (namings, never_started) = (self.found.namings, self.never_started);
-        View { memo, visited, memories, nodes, namings, never_started }
+        SharedView { memo, visited, memories, nodes, namings, never_started }
     }
 
     /// Finds the successors of all states in a round. Returns the first violation, if any.
@@ -491,7 +492,7 @@ impl Search {
             if let Some(broken) = expansions.iter().find_map(|expansion| expansion.broken) {
                 return Ok(Some(broken));
             }
-            self.learn(&mut expansions)?;
+            self.fill_cache(&mut expansions)?;
             self.keep(frontier, &expansions, workers, next);
             let again = chunks.into_iter().zip(expansions).map(|(chunk, it)| (chunk, it.again));
             todo = again.filter(|(_, states)| !states.is_empty()).collect();
@@ -500,17 +501,17 @@ impl Search {
     }
 
     /// Computes the missing cache entries, in an order that does not depend on the threads.
-    fn learn(&mut self, expansions: &mut [Expansion]) -> Result<(), Unexplorable> {
-        let mut asked: Vec<Question> =
-            expansions.iter_mut().flat_map(|it| std::mem::take(&mut it.asked)).collect();
-        asked.sort_unstable();
-        asked.dedup();
-        for question in asked {
-            self.steps.answer(question, &mut self.memo)?;
+    fn fill_cache(&mut self, expansions: &mut [Expansion]) -> Result<(), Unexplorable> {
+        let mut misses: Vec<CacheMiss> =
+            expansions.iter_mut().flat_map(|it| std::mem::take(&mut it.misses)).collect();
+        misses.sort_unstable();
+        misses.dedup();
+        for miss in misses {
+            self.steps.answer(miss, &mut self.memo)?;
         }
-        for outcome in expansions.iter().flat_map(|expansion| &expansion.news) {
+        for outcome in expansions.iter().flat_map(|expansion| &expansion.new_coverage) {
             let outcome = &mut self.memo.outcomes[*outcome as usize];
-            if std::mem::take(&mut outcome.has_news) {
+            if std::mem::take(&mut outcome.has_new_coverage) {
                 let outcome = outcome.clone();
                 let calls = self.memo.calls(&outcome).iter();
                 self.found.points.extend(calls.flat_map(|&call| self.steps.points(call)));
@@ -529,9 +530,9 @@ impl Search {
     ) {
         let shards = self.visited.iter_mut().enumerate().collect();
         let new: Vec<Vec<Candidate>> =
-            workers.share(shards, |(place, shard): (usize, &mut Shard)| {
+            workers.share(shards, |(index, shard): (usize, &mut Shard)| {
                 let fresh = expansions.iter().flat_map(|expansion| &expansion.fresh);
-                let own = fresh.filter(|it| Shard::of(it.hash) == place);
+                let own = fresh.filter(|it| Shard::of(it.hash) == index);
                 own.filter(|it| shard.insert(it.hash)).copied().collect()
             });
         let fresh: usize = expansions.iter().map(|it| it.fresh.capacity()).sum();
@@ -590,7 +591,7 @@ impl Search {
         }
     }
 
-    fn end(mut self, ending: Ending) -> Explored {
+    fn end(mut self, ending: StopReason) -> Explored {
         self.found.states = self.log.len() as u64;
         self.found.ending = ending;
         Explored { found: self.found, unchecked: self.steps.unchecked() }

@@ -5,14 +5,14 @@ use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::budget::Budget;
-use super::clients::{ClientChecks, ClientEvent, Line, Observed, Violation};
+use super::clients::{ClientChecks, ClientEvent, ClientObservations, ScriptLine, Violation};
 use super::counterexample::CounterexampleBuilder;
-use super::memo::{ITSELF, Judged, Outcome, Question, StepMemo, number};
+use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
 use super::node_state::{Envelope, Environment, HandlerCall, Input, NodeState, StepResult};
 use super::search::Move;
 use super::table::{Table, mix};
 use super::{Explorable, Model, Unexplorable};
-use crate::check::{Remembers, Step, builtin};
+use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
 use crate::contract::client::{Client, Scripted};
 use crate::contract::context::Effect;
@@ -23,10 +23,10 @@ use crate::values::id::{ClientId, NodeId, Seat};
 use crate::values::time::{Duration, Time};
 
 /// The type-erased interface to a [`Stepper`].
-pub(super) trait Steps {
-    /// Enables checks on client results. `judges` must be a [`Judges`](super::clients::Judges) with the client's
+pub(super) trait DynStepper {
+    /// Enables checks on client results. `checkers` must be a [`HistoryCheckers`](super::clients::HistoryCheckers) with the client's
     /// operation and result types.
-    fn check_clients(&mut self, judges: Box<dyn Any>, checks_script: bool);
+    fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool);
 
     /// Returns the properties that the search has not been able to check, each with the reason.
     fn unchecked(&self) -> Vec<(&'static str, String)>;
@@ -35,7 +35,7 @@ pub(super) trait Steps {
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>);
 
     /// Computes a missing entry and adds it to the cache.
-    fn answer(&mut self, question: Question, memo: &mut StepMemo) -> Result<(), Unexplorable>;
+    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), Unexplorable>;
 
     /// The coverage points that a handler reached.
     fn points(&self, call: u32) -> Vec<&'static str>;
@@ -48,12 +48,12 @@ pub(super) trait Steps {
 }
 
 /// Assigns a sequential ID to each distinct value.
-struct Numbered<T> {
+struct Interner<T> {
     numbers: Table,
     values: Vec<T>,
 }
 
-impl<T> Numbered<T> {
+impl<T> Interner<T> {
     fn new() -> Self {
         Self { numbers: Table::default(), values: Vec::new() }
     }
@@ -74,20 +74,20 @@ impl<T> Numbered<T> {
 }
 
 /// The inputs that produced an outcome, kept so that the step can be replayed.
-struct Source<P: Protocol, C: Client<P>> {
+struct StepInputs<P: Protocol, C: Client<P>> {
     local: u32,
     input: Input<P, C>,
     environment: Environment,
 }
 
 /// The state of a checker on one path.
-enum Memory<P: Protocol, C: Client<P>> {
-    Invariant(&'static str, Box<dyn Remembers<P>>),
-    Clients(Observed<C::Asked, C::Told>),
+enum CheckerState<P: Protocol, C: Client<P>> {
+    Invariant(&'static str, Box<dyn ExplorableInvariant<P>>),
+    Clients(ClientObservations<C::Asked, C::Told>),
 }
 
 /// A part of a step that the checkers observe.
-enum Shown<P: Protocol, C: Client<P>> {
+enum Observation<P: Protocol, C: Client<P>> {
     Handler(HandlerCall<P>),
     Clients(Vec<ClientEvent<C::Asked, C::Told>>),
 }
@@ -101,20 +101,20 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     /// All renamings of the nodes.
     names: Vec<Names>,
     budget: Budget,
-    locals: Numbered<NodeState<P, C>>,
-    envelopes: Numbered<Envelope<P>>,
+    locals: Interner<NodeState<P, C>>,
+    envelopes: Interner<Envelope<P>>,
     /// All distinct checker states seen so far.
-    memories: Numbered<Memory<P, C>>,
-    calls: Vec<Shown<P, C>>,
+    memories: Interner<CheckerState<P, C>>,
+    calls: Vec<Observation<P, C>>,
     client_checks: ClientChecks<C::Asked, C::Told>,
-    sources: Vec<Source<P, C>>,
+    sources: Vec<StepInputs<P, C>>,
     violations: Vec<(&'static str, String)>,
     /// The invariants before the first step.
-    fresh: Vec<(&'static str, Box<dyn Remembers<P>>)>,
+    fresh: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
 }
 
 /// The maximum number of alternatives that the search enumerates for one choice.
-const MOST_CHOICES: u64 = 1_000;
+const MAX_CHOICES: u64 = 1_000;
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     pub(super) fn new(model: Model<P, C>, names: Vec<Names>) -> Self {
@@ -132,7 +132,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         let clients: Vec<Option<ClientId>> = clients.collect();
         let lines = model.script.into_iter().map(|Scripted { at, through, task, expect }| {
             let client = clients[through.index()].expect("each line of the script has a client");
-            Line { client, at, task: format!("{task:?}"), expect }
+            ScriptLine { client, at, task: format!("{task:?}"), expect }
         });
         Self {
             client_checks: ClientChecks::new(lines.collect()),
@@ -141,9 +141,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             names,
             cluster: model.cluster,
             budget: model.budget,
-            locals: Numbered::new(),
-            envelopes: Numbered::new(),
-            memories: Numbered::new(),
+            locals: Interner::new(),
+            envelopes: Interner::new(),
+            memories: Interner::new(),
             calls: Vec::new(),
             sources: Vec::new(),
             violations: Vec::new(),
@@ -172,7 +172,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         memo.envelopes.push((envelope.to.0, envelope.is_copied()));
         for is_second in [false, true] {
             let part = terms(&self.names, &|names| names.hash(&(&envelope, is_second)));
-            memo.parts.under_way.push(part);
+            memo.parts.in_flight.push(part);
         }
         self.envelopes.number(hash, || envelope)
     }
@@ -269,7 +269,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             Ok(result) => result,
             Err(message) => return Ok(Err(message)),
         };
-        if let Some(choice) = result.choices.iter().find(|choice| choice.of > MOST_CHOICES) {
+        if let Some(choice) = result.choices.iter().find(|choice| choice.of > MAX_CHOICES) {
             return Err(Unexplorable::Chooses { node: local.me, of: choice.of });
         }
         // The search does not model time. Detect a dependency on the clock by repeating the step at a later time.
@@ -291,7 +291,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         spends: u64,
         memo: &mut StepMemo,
     ) {
-        self.sources.push(Source { local, input: input.clone(), environment });
+        self.sources.push(StepInputs { local, input: input.clone(), environment });
         let result = match result {
             Ok(result) => result,
             Err(message) => {
@@ -302,14 +302,14 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         let sent: Vec<u32> = result.sent.into_iter().map(|it| self.envelope(it, memo)).collect();
         let first = number(self.calls.len());
         let reached = |effect: &Effect<P>| matches!(effect, Effect::Reached { .. });
-        let has_news = result.calls.iter().any(|call| call.effects.iter().any(reached));
-        self.calls.extend(result.calls.into_iter().map(Shown::Handler));
+        let has_new_coverage = result.calls.iter().any(|call| call.effects.iter().any(reached));
+        self.calls.extend(result.calls.into_iter().map(Observation::Handler));
         if self.client_checks.is_enabled() && !result.events.is_empty() {
-            self.calls.push(Shown::Clients(result.events));
+            self.calls.push(Observation::Clients(result.events));
         }
         let calls: Vec<u32> = (first..number(self.calls.len())).collect();
         let outcome = Outcome::new(self.local(result.local, memo), spends);
-        memo.add(&sent, &calls, Outcome { has_news, ..outcome });
+        memo.add(&sent, &calls, Outcome { has_new_coverage, ..outcome });
     }
 
     fn violate(&mut self, property: &'static str, message: String) -> u32 {
@@ -317,9 +317,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         number(self.violations.len() - 1)
     }
 
-    fn judge(&mut self, memory: u32, call: u32, memo: &mut StepMemo) -> Judged {
+    fn judge(&mut self, memory: u32, call: u32, memo: &mut StepMemo) -> CheckResult {
         let judged = match (self.memories.get(memory), &self.calls[call as usize]) {
-            (Memory::Invariant(name, invariant), Shown::Handler(call)) => {
+            (CheckerState::Invariant(name, invariant), Observation::Handler(call)) => {
                 let (name, mut invariant) = (*name, invariant.copy());
                 let step = Step {
                     time: Time::ZERO,
@@ -332,7 +332,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
                 let check = &mut || invariant.observe(&step).map_err(|message| (name, message));
                 without_panic(name, check).map(|()| self.memory(name, invariant, memo))
             }
-            (Memory::Clients(observed), Shown::Clients(events)) => {
+            (CheckerState::Clients(observed), Observation::Clients(events)) => {
                 let mut observed = observed.clone();
                 let check = &mut || {
                     self.client_checks.observe(&mut observed, events)?;
@@ -345,15 +345,15 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             _ => Ok(memory),
         };
         match judged {
-            Ok(memory) => Judged::Holds(memory),
-            Err((property, message)) => Judged::Broken(self.violate(property, message)),
+            Ok(memory) => CheckResult::Holds(memory),
+            Err((property, message)) => CheckResult::Broken(self.violate(property, message)),
         }
     }
 
     fn memory(
         &mut self,
         name: &'static str,
-        invariant: Box<dyn Remembers<P>>,
+        invariant: Box<dyn ExplorableInvariant<P>>,
         memo: &mut StepMemo,
     ) -> u32 {
         let hash = content(&(name, invariant.memory()));
@@ -362,23 +362,27 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
         let part = terms(&self.names, &|names| content(&(name, invariant.memory_under(names))));
         memo.parts.memories.push(part);
-        self.memories.number(hash, || Memory::Invariant(name, invariant))
+        self.memories.number(hash, || CheckerState::Invariant(name, invariant))
     }
 
-    fn observed(&mut self, observed: Observed<C::Asked, C::Told>, memo: &mut StepMemo) -> u32 {
+    fn observed(
+        &mut self,
+        observed: ClientObservations<C::Asked, C::Told>,
+        memo: &mut StepMemo,
+    ) -> u32 {
         let hash = content(&observed);
         if let Some(known) = self.memories.numbers.get(hash) {
             return known;
         }
         memo.parts.memories.push(terms(&self.names, &|names| names.hash(&observed)));
-        self.memories.number(hash, || Memory::Clients(observed))
+        self.memories.number(hash, || CheckerState::Clients(observed))
     }
 }
 
-impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
-    fn check_clients(&mut self, judges: Box<dyn Any>, checks_script: bool) {
-        let judges = judges.downcast().expect("the search is that of the checkers' subject");
-        self.client_checks.enable(*judges, checks_script);
+impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
+    fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool) {
+        let checkers = checkers.downcast().expect("the checkers have the client's types");
+        self.client_checks.enable(*checkers, checks_script);
     }
 
     fn unchecked(&self) -> Vec<(&'static str, String)> {
@@ -398,29 +402,29 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
         (memories, locals.into_iter().map(|local| self.local(local, memo)).collect())
     }
 
-    fn answer(&mut self, question: Question, memo: &mut StepMemo) -> Result<(), Unexplorable> {
-        match question {
-            Question::Moves { local, envelope: ITSELF } => {
+    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), Unexplorable> {
+        match miss {
+            CacheMiss::Moves { local, envelope: NO_ENVELOPE } => {
                 for (input, spends) in self.inputs(self.locals.get(local)) {
                     self.explore(local, &input, spends, memo)?;
                 }
-                memo.answer_moves(local, ITSELF);
+                memo.store_moves(local, NO_ENVELOPE);
             }
-            Question::Moves { local, envelope } => {
+            CacheMiss::Moves { local, envelope } => {
                 let input = Input::Receive(self.envelopes.get(envelope).clone());
                 self.explore(local, &input, 0, memo)?;
-                memo.answer_moves(local, envelope);
+                memo.store_moves(local, envelope);
             }
-            Question::Judgement { memory, call } => {
+            CacheMiss::Judgement { memory, call } => {
                 let judged = self.judge(memory, call, memo);
-                memo.answer_judgement(memory, call, judged);
+                memo.store_check(memory, call, judged);
             }
         }
         Ok(())
     }
 
     fn points(&self, call: u32) -> Vec<&'static str> {
-        let Shown::Handler(call) = &self.calls[call as usize] else { return Vec::new() };
+        let Observation::Handler(call) = &self.calls[call as usize] else { return Vec::new() };
         let points = call.effects.iter().filter_map(|effect| match effect {
             Effect::Reached { point } => Some(*point),
             _ => None,
@@ -430,7 +434,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
 
     fn replay(&self, route: &[Move], builder: &mut CounterexampleBuilder) {
         for &step in route {
-            let Source { local, input, environment } = &self.sources[step.outcome as usize];
+            let StepInputs { local, input, environment } = &self.sources[step.outcome as usize];
             let result = self.execute(*local, input, environment).ok().and_then(Result::ok);
             builder.add(self.locals.get(*local).me, step, input, environment, result.as_ref());
         }

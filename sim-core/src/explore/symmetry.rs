@@ -13,7 +13,7 @@ use crate::values::hash::Names;
 use crate::values::id::NodeId;
 
 /// The maximum number of nodes to permute. Six nodes already have 720 permutations.
-const MOST: u32 = 6;
+const MAX_NODES: u32 = 6;
 
 /// Returns all permutations of interchangeable nodes that leave the script unchanged. The first is the identity.
 pub(super) fn renamings<P: Protocol, C: Client<P>>(model: &Model<P, C>) -> Vec<Names>
@@ -22,19 +22,19 @@ where
 {
     let nodes = model.cluster.size();
     let can_be = |one: NodeId, other: NodeId| {
-        let is_one = one.0.max(other.0) < MOST
+        let is_one = one.0.max(other.0) < MAX_NODES
             && model.cluster.mutant(one) == model.cluster.mutant(other)
             && (model.alike)(&model.cluster, one, other);
         one == other || is_one
     };
     let same = Names::same(nodes);
-    let is_asked_the_same = |names: &Names| {
+    let preserves_script = |names: &Names| {
         model.script.iter().all(|line| {
             names.of(line.through) == line.through
                 && names.hash(&line.task) == same.hash(&line.task)
         })
     };
-    permutations(nodes, &can_be, &is_asked_the_same)
+    permutations(nodes, &can_be, &preserves_script)
 }
 
 /// Returns the permutations that map every node to one allowed by `can_be`, filtered by `is_kept`.

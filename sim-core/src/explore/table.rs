@@ -21,12 +21,12 @@ impl Table {
     pub(super) fn get(&self, key: u64) -> Option<u32> {
         let key = key.wrapping_add(1);
         let mask = self.slots.len() - 1;
-        let mut place = mix(key) as usize & mask;
+        let mut index = mix(key) as usize & mask;
         loop {
-            match self.slots[place] {
+            match self.slots[index] {
                 (EMPTY, _) => return None,
                 (known, value) if known == key => return Some(value),
-                _ => place = (place + 1) & mask,
+                _ => index = (index + 1) & mask,
             }
         }
     }
@@ -50,11 +50,11 @@ impl Table {
 
     fn put(&mut self, key: u64, value: u32) {
         let mask = self.slots.len() - 1;
-        let mut place = mix(key) as usize & mask;
-        while self.slots[place].0 != EMPTY {
-            place = (place + 1) & mask;
+        let mut index = mix(key) as usize & mask;
+        while self.slots[index].0 != EMPTY {
+            index = (index + 1) & mask;
         }
-        self.slots[place] = (key, value);
+        self.slots[index] = (key, value);
     }
 }
 
@@ -82,12 +82,12 @@ impl Shard {
     pub(super) fn contains(&self, hash: u64) -> bool {
         let hash = hash.max(1);
         let mask = self.slots.len() - 1;
-        let mut place = hash as usize & mask;
+        let mut index = hash as usize & mask;
         loop {
-            match self.slots[place] {
+            match self.slots[index] {
                 EMPTY => return false,
                 known if known == hash => return true,
-                _ => place = (place + 1) & mask,
+                _ => index = (index + 1) & mask,
             }
         }
     }
@@ -109,11 +109,11 @@ impl Shard {
 
     fn put(&mut self, hash: u64) {
         let mask = self.slots.len() - 1;
-        let mut place = hash as usize & mask;
-        while self.slots[place] != EMPTY {
-            place = (place + 1) & mask;
+        let mut index = hash as usize & mask;
+        while self.slots[index] != EMPTY {
+            index = (index + 1) & mask;
         }
-        self.slots[place] = hash;
+        self.slots[index] = hash;
     }
 
     /// Whether adding `more` hashes would exceed the maximum load factor of 3/4.
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hash_is_new_once() {
+    fn insert_reports_whether_a_hash_is_new() {
         let mut shard = Shard::new();
         assert!((0..5_000).all(|hash| shard.insert(mix(hash))));
         assert!(!(0..5_000).any(|hash| shard.insert(mix(hash))));

@@ -1,11 +1,11 @@
 //! Type-erased events, for tools that work with any protocol.
 //!
-//! A [`Follower`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed, and
+//! An [`Observer`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed, and
 //! messages can be compared by kind and content hash. Nothing is formatted unless the observer prints it. This costs
 //! one virtual call per event, but only in runs that have an observer. Code that needs the protocol's own types should
 //! implement [`Trace`](crate::trace::Trace), which sees the same events in the same order.
 
-mod follower;
+mod observer;
 mod untyped;
 mod values;
 
@@ -22,9 +22,13 @@ use crate::values::fate::Fate;
 use crate::values::id::{ClientId, Endpoint, NodeId, RequestId, Seat};
 
 pub use crate::observe::trace::Undelivered;
-pub use follower::Follower;
+pub use observer::Observer;
 pub use untyped::Untyped;
 pub use values::{Message, Payload, Process, Records, State};
+
+/// The released name of [`Observer`].
+#[doc(no_inline)]
+pub use Observer as Follower;
 
 /// An event in a run.
 ///

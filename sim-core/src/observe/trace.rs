@@ -17,6 +17,10 @@ use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
 use crate::values::time::Time;
 
+/// The released name of [`TraceEvent`].
+#[doc(no_inline)]
+pub use TraceEvent as Happening;
+
 /// Observes the events in a run, with the protocol's own types.
 ///
 /// ```
@@ -24,28 +28,28 @@ use crate::values::time::Time;
 /// use std::rc::Rc;
 ///
 /// use sim_core::client::Client;
-/// use sim_core::trace::{Happening, Trace};
+/// use sim_core::trace::{TraceEvent, Trace};
 /// use sim_core::{Protocol, Simulation, Time};
 /// # use sim_core::example::asking;
 ///
 /// /// Records every effect.
 /// #[derive(Default)]
-/// struct Story(Vec<String>);
+/// struct EffectLog(Vec<String>);
 ///
-/// impl<P: Protocol, C: Client<P>> Trace<P, C> for Story {
-///     fn happened(&mut self, time: Time, what: &Happening<'_, P, C>) {
-///         if let Happening::Effect { seat, effect } = what {
+/// impl<P: Protocol, C: Client<P>> Trace<P, C> for EffectLog {
+///     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
+///         if let TraceEvent::Effect { seat, effect } = what {
 ///             self.0.push(format!("{time} {seat:?} {effect:?}"));
 ///         }
 ///     }
 /// }
 ///
 /// # let setup = asking(&[7]);
-/// let story = Rc::new(RefCell::new(Story::default()));
+/// let log = Rc::new(RefCell::new(EffectLog::default()));
 /// let mut run = Simulation::new(setup);
-/// run.follow(Box::new(story.clone()));
+/// run.follow(Box::new(log.clone()));
 /// run.run();
-/// assert_eq!(story.borrow().0[3..6], [
+/// assert_eq!(log.borrow().0[3..6], [
 ///     "0.000ms Seat(0) write 7",
 ///     "0.000ms Seat(0) flush",
 ///     "0.000ms Seat(0) => c1#1 7",
@@ -53,7 +57,7 @@ use crate::values::time::Time;
 /// ```
 pub trait Trace<P: Protocol, C: Client<P>> {
     /// Called for each event.
-    fn happened(&mut self, time: Time, what: &Happening<'_, P, C>);
+    fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>);
 
     /// Reports the source locations responsible for the next events at `place`, in order. For a node, there is one for
     /// each effect of the step, including those after a flush. For a client, there is one for each invocation, request
@@ -65,16 +69,16 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// use std::rc::Rc;
     ///
     /// use sim_core::client::Client;
-    /// use sim_core::trace::{Happening, Trace};
+    /// use sim_core::trace::{TraceEvent, Trace};
     /// use sim_core::{Protocol, Simulation, Time, world::Endpoint};
     /// # use sim_core::example::asking;
     ///
-    /// /// Counts the lines of code that a run takes.
+    /// /// Collects the source locations of all effects.
     /// #[derive(Default)]
     /// struct Lines(Vec<&'static Location<'static>>);
     ///
     /// impl<P: Protocol, C: Client<P>> Trace<P, C> for Lines {
-    ///     fn happened(&mut self, _: Time, _: &Happening<'_, P, C>) {}
+    ///     fn happened(&mut self, _: Time, _: &TraceEvent<'_, P, C>) {}
     ///
     ///     fn caused_by(&mut self, _: Endpoint, lines: &[&'static Location<'static>]) {
     ///         self.0.extend(lines);
@@ -98,16 +102,16 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// use std::rc::Rc;
     ///
     /// use sim_core::client::Client;
-    /// use sim_core::trace::{Happening, Trace};
+    /// use sim_core::trace::{TraceEvent, Trace};
     /// use sim_core::{Protocol, Simulation, Time};
     /// # use sim_core::example::asking;
     ///
     /// /// Records the fingerprint after each event.
     /// #[derive(Default)]
-    /// struct Prints(Vec<u64>);
+    /// struct Fingerprints(Vec<u64>);
     ///
-    /// impl<P: Protocol, C: Client<P>> Trace<P, C> for Prints {
-    ///     fn happened(&mut self, _: Time, _: &Happening<'_, P, C>) {}
+    /// impl<P: Protocol, C: Client<P>> Trace<P, C> for Fingerprints {
+    ///     fn happened(&mut self, _: Time, _: &TraceEvent<'_, P, C>) {}
     ///
     ///     fn event_over(&mut self, _: u64, _: Time, fingerprint: u64) {
     ///         self.0.push(fingerprint);
@@ -115,7 +119,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// }
     ///
     /// let prints = |asked: u64| {
-    ///     let prints = Rc::new(RefCell::new(Prints::default()));
+    ///     let prints = Rc::new(RefCell::new(Fingerprints::default()));
     /// #   let setup = asking(&[asked]);
     ///     let mut run = Simulation::new(setup);
     ///     run.follow(Box::new(prints.clone()));
@@ -133,7 +137,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
 
 /// Lets the caller keep a reference to the trace and inspect it after the run.
 impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
-    fn happened(&mut self, time: Time, what: &Happening<'_, P, C>) {
+    fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.borrow_mut().happened(time, what);
     }
 
@@ -150,27 +154,27 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 ///
 /// ```
 /// use sim_core::client::Client;
-/// use sim_core::trace::Happening;
+/// use sim_core::trace::TraceEvent;
 /// use sim_core::{Protocol, Seat};
 /// # use sim_core::{client::OneReply, example::Highest};
 ///
 /// /// The process that an event concerns, if it is a single one.
-/// fn whose<P: Protocol, C: Client<P>>(what: &Happening<'_, P, C>) -> Option<Seat> {
+/// fn whose<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> Option<Seat> {
 ///     match what {
-///         Happening::Input { seat, .. }
-///         | Happening::Effect { seat, .. }
-///         | Happening::Durable { seat }
-///         | Happening::Stepped { seat, .. }
-///         | Happening::Crashed { seat, .. }
-///         | Happening::DiskLost { seat, .. } => Some(*seat),
+///         TraceEvent::Input { seat, .. }
+///         | TraceEvent::Effect { seat, .. }
+///         | TraceEvent::Durable { seat }
+///         | TraceEvent::Stepped { seat, .. }
+///         | TraceEvent::Crashed { seat, .. }
+///         | TraceEvent::DiskLost { seat, .. } => Some(*seat),
 ///         _ => None,
 ///     }
 /// }
-/// let crash: Happening<'_, Highest, OneReply<Highest>> =
-///     Happening::Crashed { seat: Seat(1), cut: Some((2, 3)) };
+/// let crash: TraceEvent<'_, Highest, OneReply<Highest>> =
+///     TraceEvent::Crashed { seat: Seat(1), cut: Some((2, 3)) };
 /// assert_eq!(whose(&crash), Some(Seat(1)));
 /// ```
-pub enum Happening<'a, P: Protocol, C: Client<P>> {
+pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A handler was called. All effects from this seat belong to that call, until the seat's next `Input` event.
     Input {
         /// The seat of the process.

@@ -27,7 +27,7 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 ///
 /// let mut run = Simulation::new(asking(&[7]));
 /// run.run();
-/// let Gauge::Share(share) = INFORMED.gauge else { panic!("it is one") };
+/// let Gauge::Share(share) = INFORMED.gauge else { panic!("the gauge is a ratio") };
 /// assert_eq!(share(&run), (3, 3));
 /// ```
 pub struct Quantity<S: Subject + ?Sized> {

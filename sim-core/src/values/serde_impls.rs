@@ -12,17 +12,17 @@ use crate::values::time::Duration;
 use crate::values::units::{Bandwidth, Between, DelayShape, Drift, Ppm, Rate, Shift, UnitError};
 
 /// Implements `Deserialize` through `FromStr`, given a description of the expected syntax.
-macro_rules! written {
+macro_rules! deserialize_from_str {
     ($($of:ty: $expecting:literal,)*) => {$(
         impl<'de> Deserialize<'de> for $of {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                deserializer.deserialize_any(Written::new($expecting))
+                deserializer.deserialize_any(FromStrVisitor::new($expecting))
             }
         }
     )*};
 }
 
-written! {
+deserialize_from_str! {
     Duration: "a duration with a unit, such as `50ms`",
     Chance: "a probability with a unit, such as `2%` or `20ppm`",
     Rate: "a rate, such as `50/s`",
@@ -43,18 +43,18 @@ impl<'de> Deserialize<'de> for Delay {
 
 /// A visitor that parses strings with [`FromStr`]. Numbers are converted to strings first, so that the error mentions
 /// the missing unit.
-struct Written<T> {
+struct FromStrVisitor<T> {
     expecting: &'static str,
     of: PhantomData<T>,
 }
 
-impl<T> Written<T> {
+impl<T> FromStrVisitor<T> {
     const fn new(expecting: &'static str) -> Self {
         Self { expecting, of: PhantomData }
     }
 }
 
-impl<T: FromStr<Err = UnitError>> Visitor<'_> for Written<T> {
+impl<T: FromStr<Err = UnitError>> Visitor<'_> for FromStrVisitor<T> {
     type Value = T;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -88,24 +88,24 @@ impl<'de> Visitor<'de> for DelayVisitor {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Delay, E> {
-        Written::new("a delay").visit_str(text)
+        FromStrVisitor::new("a delay").visit_str(text)
     }
 
     fn visit_u64<E: Error>(self, number: u64) -> Result<Delay, E> {
-        Written::new("a delay").visit_u64(number)
+        FromStrVisitor::new("a delay").visit_u64(number)
     }
 
     fn visit_i64<E: Error>(self, number: i64) -> Result<Delay, E> {
-        Written::new("a delay").visit_i64(number)
+        FromStrVisitor::new("a delay").visit_i64(number)
     }
 
     fn visit_f64<E: Error>(self, number: f64) -> Result<Delay, E> {
-        Written::new("a delay").visit_f64(number)
+        FromStrVisitor::new("a delay").visit_f64(number)
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Delay, A::Error> {
         let mut shape = DelayShape::default();
-        while let Some(Part(part)) = map.next_key()? {
+        while let Some(ParameterName(part)) = map.next_key()? {
             let length = Some(map.next_value()?);
             if let Some(slot) = shape.slot(&part) {
                 *slot = length;
@@ -117,9 +117,9 @@ impl<'de> Visitor<'de> for DelayVisitor {
 
 /// The name of a delay's parameter. An unknown name is rejected here, so that the error points to
 /// the key.
-struct Part(String);
+struct ParameterName(String);
 
-impl<'de> Deserialize<'de> for Part {
+impl<'de> Deserialize<'de> for ParameterName {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let part = String::deserialize(deserializer)?;
         if DelayShape::PARTS.contains(&part.as_str()) {

@@ -4,15 +4,15 @@
 //! million is an error, and never rounded.
 
 mod bandwidth;
-mod lengths;
-mod shares;
+mod durations;
+mod probabilities;
 
 use std::fmt;
 use std::str::FromStr;
 
 pub use self::bandwidth::Bandwidth;
 #[cfg(feature = "serde")]
-pub(crate) use self::lengths::DelayShape;
+pub(crate) use self::durations::DelayShape;
 use crate::values::time::Duration;
 
 /// An error from parsing a quantity. It is displayed as the problem and a suggested fix, separated by a semicolon.
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn chances_know_percent_and_parts_per_million() {
+    fn chances_parse_from_percent_and_ppm() {
         let ppm = |text: &str| text.parse::<Chance>().map(Chance::ppm);
         assert_eq!(ppm("2%"), Ok(20_000));
         assert_eq!(ppm("0.0001%"), Ok(1));
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn delays_read_what_they_print() {
+    fn delays_round_trip() {
         let ms = Duration::from_millis;
         let delays = [
             Delay::Fixed(ms(5)),

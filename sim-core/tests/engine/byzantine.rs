@@ -1,7 +1,7 @@
 //! Each kind of Byzantine behaviour, in a cluster whose nodes broadcast consecutive numbers.
 
 use crate::common::*;
-use sim_core::adversary::{How, Lie};
+use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::check::Invariant;
 use sim_core::fault::{Family, FaultKind};
 use sim_core::world::World;
@@ -25,13 +25,13 @@ fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn corrupt(how: How, towards: Option<&[u32]>) -> FaultKind {
+fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
     let towards = towards.map(|nodes| nodes.iter().map(|&node| NodeId(node)).collect());
-    FaultKind::Corrupt { seats: vec![Seat(1)], lie: Lie { how, towards } }
+    FaultKind::Corrupt { seats: vec![Seat(1)], lie: Attack { how, towards } }
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
-fn byzantine_world(how: How, towards: Option<&[u32]>) -> World {
+fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> World {
     with_fault(world(3, ms(1), 100), 25, 65, corrupt(how, towards))
 }
 
@@ -47,7 +47,8 @@ fn sent() -> Vec<u64> {
 
 #[test]
 fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
-    let (run, log) = simulate(test_setup(1, &byzantine_world(How::Mute, None), counts));
+    let (run, log) =
+        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Mute, None), counts));
     let left = [1_001, 1_002, 1_007, 1_008, 1_009];
     assert_eq!((received(&run, 0), received(&run, 2)), (left.to_vec(), left.to_vec()));
     assert_eq!(run.counters().faults[Family::Corrupt as usize], 1);
@@ -55,14 +56,18 @@ fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
         "s1! forges [write 1, flush, timer 1 in 10ms] instead of \
                        [write 1, flush, -> * 1003, timer 1 in 10ms]"
     ));
-    let (run, _) = simulate(test_setup(1, &byzantine_world(How::Mute, Some(&[2])), counts));
+    let (run, _) =
+        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Mute, Some(&[2])), counts));
     assert_eq!((received(&run, 0), received(&run, 2)), (sent(), left.to_vec()));
 }
 
 #[test]
 fn a_late_node_delays_its_messages_and_drops_none() {
-    let (run, log) =
-        simulate(test_setup(1, &byzantine_world(How::Late(ms(7)), Some(&[0])), counts));
+    let (run, log) = simulate(test_setup(
+        1,
+        &byzantine_world(ByzantineBehaviour::Late(ms(7)), Some(&[0])),
+        counts,
+    ));
     assert_eq!((received(&run, 0), received(&run, 2)), (sent(), sent()));
     assert_eq!(log.when("s0 <- s1 1003"), [38_000]);
     assert_eq!(log.when("s2 <- s1 1003"), [31_000]);
@@ -71,14 +76,16 @@ fn a_late_node_delays_its_messages_and_drops_none() {
 
 #[test]
 fn healing_the_network_does_not_end_byzantine_behaviour() {
-    let healed = with_lasting(byzantine_world(How::Late(ms(7)), None), 27, FaultKind::Heal);
+    let healed =
+        with_permanent(byzantine_world(ByzantineBehaviour::Late(ms(7)), None), 27, FaultKind::Heal);
     let log = log_of(1, &healed, counts);
     assert_eq!(log.when("s0 <- s1 1003"), [38_000]);
 }
 
 #[test]
 fn a_replaying_node_repeats_only_messages_that_it_has_sent() {
-    let (run, _) = simulate(test_setup(1, &byzantine_world(How::Replay, None), counts));
+    let (run, _) =
+        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Replay, None), counts));
     let received = received(&run, 0);
     assert!(received.len() > sent().len(), "{received:?}");
     for (place, message) in received.iter().enumerate() {
@@ -90,7 +97,8 @@ fn a_replaying_node_repeats_only_messages_that_it_has_sent() {
 
 #[test]
 fn an_equivocating_node_sends_an_older_message_to_some_nodes() {
-    let (run, _) = simulate(test_setup(3, &byzantine_world(How::Equivocate, None), counts));
+    let (run, _) =
+        simulate(test_setup(3, &byzantine_world(ByzantineBehaviour::Equivocate, None), counts));
     let (one, other) = (received(&run, 0), received(&run, 2));
     assert_ne!(one, other);
     assert_eq!((one.len(), other.len()), (9, 9), "each node receives one message at a time");
@@ -99,20 +107,23 @@ fn an_equivocating_node_sends_an_older_message_to_some_nodes() {
 
 #[test]
 fn the_forgeries_of_a_protocol_are_chosen_by_name() {
-    let mut setup = test_setup(1, &byzantine_world(How::Forge("more"), Some(&[2])), counts);
+    let mut setup =
+        test_setup(1, &byzantine_world(ByzantineBehaviour::Forge("more"), Some(&[2])), counts);
     setup.forgeries = vec![("less", |_, it| Some(it - 1)), ("more", |_, it| Some(it + 500))];
     let (run, _) = simulate(setup);
     assert_eq!(received(&run, 0), sent());
     assert_eq!(received(&run, 2)[2..6], [1_503, 1_504, 1_505, 1_506]);
     // Equivocation uses the first forgery.
-    let mut setup = test_setup(1, &byzantine_world(How::Equivocate, Some(&[2])), counts);
+    let mut setup =
+        test_setup(1, &byzantine_world(ByzantineBehaviour::Equivocate, Some(&[2])), counts);
     setup.forgeries = vec![("less", |_, it| Some(it - 1)), ("more", |_, it| Some(it + 500))];
     assert_eq!(received(&simulate(setup).0, 2)[2..6], [1_002, 1_003, 1_004, 1_005]);
 }
 
 #[test]
 fn a_parroting_node_sends_the_messages_of_others_under_its_own_name() {
-    let (run, _) = simulate(test_setup(1, &byzantine_world(How::Parrot, None), counts));
+    let (run, _) =
+        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Parrot, None), counts));
     let foreign: Vec<u64> = received(&run, 0).into_iter().filter(|it| it / 1_000 != 1).collect();
     assert!(!foreign.is_empty());
     assert!(foreign.iter().all(|&it| it < 1_000 || it / 1_000 == 2), "of n0 and n2: {foreign:?}");
@@ -120,7 +131,8 @@ fn a_parroting_node_sends_the_messages_of_others_under_its_own_name() {
 
 #[test]
 fn a_twin_starts_and_stops_and_both_processes_send_under_one_name() {
-    let (run, log) = simulate(test_setup(1, &byzantine_world(How::Twins, None), counts));
+    let (run, log) =
+        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Twins, None), counts));
     assert_eq!(run.world().twins, [NodeId(1)]);
     assert_eq!(log.when("s3! starts"), [25_000]);
     assert_eq!(log.when("s3! crashes"), [65_000]);
@@ -135,7 +147,7 @@ fn a_twin_starts_and_stops_and_both_processes_send_under_one_name() {
 
 #[test]
 fn a_node_with_amnesia_restarts_with_an_empty_disk() {
-    let mut world = byzantine_world(How::Amnesia, None);
+    let mut world = byzantine_world(ByzantineBehaviour::Amnesia, None);
     world = with_fault(world, 45, 46, crash(1));
     let (run, log) = simulate(test_setup(1, &world, counts));
     assert_eq!(log.when("s1! restarts"), [25_000, 46_000]);
@@ -164,8 +176,13 @@ impl Invariant<TestNode> for NoByzantineSteps {
 }
 
 #[test]
-fn steps_of_byzantine_nodes_are_not_judged_and_invariants_are_told_once() {
-    let again = with_fault(byzantine_world(How::Twins, None), 70, 90, corrupt(How::Mute, None));
+fn steps_of_byzantine_nodes_are_not_checked_and_invariants_are_told_once() {
+    let again = with_fault(
+        byzantine_world(ByzantineBehaviour::Twins, None),
+        70,
+        90,
+        corrupt(ByzantineBehaviour::Mute, None),
+    );
     let mut setup = test_setup(1, &again, counts);
     let told = std::rc::Rc::default();
     setup
@@ -188,8 +205,8 @@ fn byzantine_behaviour_changes_no_draw_of_other_nodes_and_faults() {
         }
     }
     let base = world(3, ms(1), 200);
-    let replays = with_lasting(base.clone(), 20, corrupt(How::Replay, None));
-    let both = with_lasting(replays.clone(), 60, corrupt(How::Mute, Some(&[2])));
+    let replays = with_permanent(base.clone(), 20, corrupt(ByzantineBehaviour::Replay, None));
+    let both = with_permanent(replays.clone(), 60, corrupt(ByzantineBehaviour::Mute, Some(&[2])));
     let (calm, one, two) =
         (log_of(7, &base, draws), log_of(7, &replays, draws), log_of(7, &both, draws));
     for seat in ["s0: ->", "s2: ->"] {

@@ -7,7 +7,7 @@ use crate::common::*;
 use sim_core::chance::{Chance, Delay};
 use sim_core::check::{Violation, builtin};
 use sim_core::client::{Expected, OneReply, Scripted};
-use sim_core::fault::{Ailment, FaultKind};
+use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::history::{Operation, Outcome};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::world::{Endpoint, Pace, World};
@@ -106,7 +106,7 @@ fn operations_of_a_busy_client_wait_and_run_in_order() {
     // The client is co-located with n1. Both nodes are down: each operation lasts until its
     // timeout.
     let (run, _) = scripted(
-        &with_lasting(
+        &with_permanent(
             slow,
             0,
             FaultKind::Crash { seats: vec![sim_core::Seat(0), sim_core::Seat(1)], mid_step: false },
@@ -251,7 +251,7 @@ fn a_scripted_request_that_has_not_ended_violates_the_script() {
 #[test]
 fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
     let alone = FaultKind::Partition { groups: vec![seats(&[0]), seats(&[1, 2])] };
-    let apart = with_lasting(world(3, ms(5), 2_000), 0, alone);
+    let apart = with_permanent(world(3, ms(5), 2_000), 0, alone);
     let script = || vec![request(10, 0, 1), request(10, 1, 2)];
     let (_, log) = scripted(&apart, answers, script());
     assert_eq!(log.when("c1#1 ends 2"), [10_000], "no network between them");
@@ -296,7 +296,7 @@ fn outage(for_ever: bool, within: u64) -> TestSimulation {
     let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
     let mut world = world(3, ms(1), 4_000);
     world =
-        if for_ever { with_lasting(world, 100, down) } else { with_fault(world, 100, 500, down) };
+        if for_ever { with_permanent(world, 100, down) } else { with_fault(world, 100, 500, down) };
     let mut setup = with_clients(world, 2, CLOSED, answers);
     setup.reply_within = Some(ms(within));
     simulate(setup).0
@@ -318,7 +318,7 @@ fn requests_must_be_answered_in_time_after_the_last_fault() {
 fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
     let mut setup =
-        with_clients(with_lasting(world(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
+        with_clients(with_permanent(world(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
     setup.world.clients.timeout = ms(1_500);
     setup.reply_within = Some(ms(1_000));
     let violation = simulate(setup).0.violation().cloned().unwrap();
@@ -329,7 +329,7 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
 #[test]
 fn an_answer_before_the_last_fault_does_not_count() {
     let down = FaultKind::Crash { seats: (0..3).map(sim_core::Seat).collect(), mid_step: false };
-    let mut setup = test_setup(1, &with_lasting(world(3, ms(1), 4_000), 100, down), answers);
+    let mut setup = test_setup(1, &with_permanent(world(3, ms(1), 4_000), 100, down), answers);
     setup.script = vec![request(1, 0, 7)];
     setup.reply_within = Some(ms(1_000));
     let run = simulate(setup).0;
@@ -367,7 +367,7 @@ fn an_answer_after_it_was_due_is_a_violation() {
 }
 
 #[test]
-fn replies_are_not_judged_if_the_run_ends_before_they_are_due() {
+fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
     let run = outage(true, 5_000);
     assert_eq!(run.violation(), None);
     assert_eq!(run.judged_goals().count(), 0, "and the property does not count as judged");
@@ -393,9 +393,9 @@ fn remembers(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn goal(within: u64, lasting: bool, until: u64) -> (Option<Violation>, usize) {
     let mut world = world(1, ms(1), until);
-    world = with_lasting(world, 200, FaultKind::Heal);
+    world = with_permanent(world, 200, FaultKind::Heal);
     let mut setup = test_setup(1, &world, remembers);
-    let goal = Remembered { what: 1, since: None, lasting };
+    let goal = ValueStored { what: 1, since: None, lasting };
     setup.goals.push(("remembered", ms(within), Box::new(goal)));
     let run = simulate(setup).0;
     (run.violation().cloned(), run.judged_goals().count())
@@ -416,13 +416,13 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
 }
 
 #[test]
-fn under_a_fault_that_stays_a_goal_must_hold_at_the_end_too() {
+fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[1]) };
     let judged = |kind: &FaultKind, heals_at: Option<u64>, within, until| {
-        let mut world = with_lasting(world(2, ms(1), until), 200, kind.clone());
+        let mut world = with_permanent(world(2, ms(1), until), 200, kind.clone());
         world.faults[0].until = heals_at.map(at);
         let mut setup = test_setup(1, &world, remembers);
-        let goal = Remembered { what: 1, since: None, lasting: false };
+        let goal = ValueStored { what: 1, since: None, lasting: false };
         setup.goals.push(("remembered", ms(within), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.message.clone())
     };
@@ -438,14 +438,14 @@ fn under_a_fault_that_stays_a_goal_must_hold_at_the_end_too() {
     let never =
         Some("not satisfied within 300ms of the last fault: no node has stored 1".to_owned());
     assert_eq!(judged(&cut, None, 300, 500), never, "both windows end with the run");
-    let (seats, ails) = (vec![sim_core::Seat(1)], Ailment::Slow { fsync: ms(10).into() });
+    let (seats, ails) = (vec![sim_core::Seat(1)], DiskFault::Slow { fsync: ms(10).into() });
     for kind in [FaultKind::Leave { seats: seats.clone() }, FaultKind::Disk { seats, ails }] {
         assert_eq!(judged(&kind, None, 500, 2_000), lost("500ms"), "{kind:?}");
     }
 }
 
 #[test]
-fn a_goal_that_must_last_is_judged_at_the_end() {
+fn a_goal_that_must_last_is_checked_at_the_end() {
     assert_eq!(goal(500, true, 850), (None, 1), "it lasts from 600 ms on");
     let (lost, _) = goal(500, true, 2_000);
     assert_eq!(lost.unwrap().property, "remembered", "it was lost at 900 ms");
@@ -456,9 +456,9 @@ fn a_goal_that_must_last_is_judged_at_the_end() {
 #[test]
 fn a_goal_is_notified_of_crashes() {
     let lost = |crashes_at| {
-        let world = with_lasting(world(1, ms(1), 850), crashes_at, crash(0));
+        let world = with_permanent(world(1, ms(1), 850), crashes_at, crash(0));
         let mut setup = test_setup(1, &world, remembers);
-        let goal = Remembered { what: 1, since: None, lasting: true };
+        let goal = ValueStored { what: 1, since: None, lasting: true };
         setup.goals.push(("remembered", ms(100), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.property)
     };

@@ -63,8 +63,8 @@ fn an_offset_moves_the_wall_clock_only() {
 #[test]
 fn a_jump_moves_the_wall_clock_but_no_timer() {
     let jump = |by_nanos| FaultKind::Jump { seats: vec![Seat(0)], by_nanos };
-    let world = with_lasting(world(1, ms(1), 1_050), 250, jump(1_000_000_000));
-    let readings = readings(&with_lasting(world, 550, jump(-1_300_000_000)));
+    let world = with_permanent(world(1, ms(1), 1_050), 250, jump(1_000_000_000));
+    let readings = readings(&with_permanent(world, 550, jump(-1_300_000_000)));
     let expected = |time: u64| match time {
         0..250_000 => time,
         250_000..550_000 => time + 1_000_000,
@@ -96,7 +96,7 @@ fn timers_wait_while_their_clock_is_stopped() {
     let down = with_fault(world(1, ms(1), 650), 110, 120, crash(0));
     let log = log_of(1, &with_fault(down.clone(), 100, 200, stops()), restarts);
     assert_eq!(log.when("s0 timer 1"), [20_000, 220_000]);
-    let log = log_of(1, &with_lasting(down, 100, stops()), restarts);
+    let log = log_of(1, &with_permanent(down, 100, stops()), restarts);
     assert_eq!(log.when("s0 timer 1"), [20_000]);
 }
 

@@ -6,10 +6,10 @@ use std::rc::Rc;
 
 use sim_core::check::{Goal, Invariant, Step};
 use sim_core::client::{Client, OneReply, Scripted};
-use sim_core::fault::{Ailment, Fault, FaultKind};
+use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
-use sim_core::protocol::{Cluster, DiskDone, Found, Recovered};
-use sim_core::trace::{Cause, Happening, Trace};
+use sim_core::protocol::{Cluster, DiskDone, Recovered, RecoveredEntry};
+use sim_core::trace::{Cause, Trace, TraceEvent};
 use sim_core::world::{Endpoint, LinkSettings, World};
 use sim_core::{Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
 
@@ -31,7 +31,7 @@ pub(crate) struct TestNode {
     pub(crate) me: NodeId,
     handler: Handler,
     /// The records that were recovered from disk at startup.
-    pub(crate) found: Vec<Found<u64>>,
+    pub(crate) found: Vec<RecoveredEntry<u64>>,
     /// Volatile memory, for whatever the test stores there.
     pub(crate) memory: Vec<u64>,
 }
@@ -150,7 +150,7 @@ impl fmt::Debug for EventLog {
 }
 
 impl<P: Protocol, C: Client<P>> Trace<P, C> for EventLog {
-    fn happened(&mut self, time: Time, what: &Happening<'_, P, C>) {
+    fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.lines.borrow_mut().push((time, describe(what)));
     }
 
@@ -161,13 +161,13 @@ impl<P: Protocol, C: Client<P>> Trace<P, C> for EventLog {
 
 /// Formats an event. `s1 <- s0 7` is a message, `s1: …` is an effect, and `s1! …` is a change to the process or its
 /// disk.
-fn describe<P: Protocol, C: Client<P>>(what: &Happening<'_, P, C>) -> String {
+fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
     let named = |endpoint: &Endpoint| match endpoint {
         Endpoint::Seat(Seat(seat)) => format!("s{seat}"),
         Endpoint::Client(client) => client.to_string(),
     };
     match what {
-        Happening::Input { seat: Seat(me), cause, .. } => match cause {
+        TraceEvent::Input { seat: Seat(me), cause, .. } => match cause {
             Cause::Start { found: None } => format!("s{me}! starts"),
             Cause::Start { found: Some(_) } => format!("s{me}! restarts"),
             Cause::Message { from: Seat(from), message } => format!("s{me} <- s{from} {message:?}"),
@@ -175,30 +175,30 @@ fn describe<P: Protocol, C: Client<P>>(what: &Happening<'_, P, C>) -> String {
             Cause::Request { id, request } => format!("s{me} <= {id} {request:?}"),
             Cause::Disk { done } => format!("s{me} disk {done:?}"),
         },
-        Happening::Effect { seat: Seat(me), effect } => format!("s{me}: {effect:?}"),
-        Happening::Fate { to, fate } => format!("fate to {}: {fate:?}", named(to)),
-        Happening::Durable { seat: Seat(me) } => format!("s{me}! durable"),
-        Happening::Stepped { seat: Seat(me), .. } => format!("s{me}! stepped"),
-        Happening::Undelivered { to, from, why } => {
+        TraceEvent::Effect { seat: Seat(me), effect } => format!("s{me}: {effect:?}"),
+        TraceEvent::Fate { to, fate } => format!("fate to {}: {fate:?}", named(to)),
+        TraceEvent::Durable { seat: Seat(me) } => format!("s{me}! durable"),
+        TraceEvent::Stepped { seat: Seat(me), .. } => format!("s{me}! stepped"),
+        TraceEvent::Undelivered { to, from, why } => {
             format!("undelivered {} -> {} {why:?}", named(from), named(to))
         }
-        Happening::FaultBegins { fault } => format!("{} begins", fault.kind.family().name()),
-        Happening::FaultEnds { fault } => format!("{} ends", fault.kind.family().name()),
-        Happening::Sprung { seat: Seat(me), .. } => format!("s{me}! springs a trap"),
-        Happening::Tampered => "tampered".to_owned(),
-        Happening::Lied { seat: Seat(me), honest, lied } => {
+        TraceEvent::FaultBegins { fault } => format!("{} begins", fault.kind.family().name()),
+        TraceEvent::FaultEnds { fault } => format!("{} ends", fault.kind.family().name()),
+        TraceEvent::Sprung { seat: Seat(me), .. } => format!("s{me}! springs a trap"),
+        TraceEvent::Tampered => "tampered".to_owned(),
+        TraceEvent::Lied { seat: Seat(me), honest, lied } => {
             format!("s{me}! forges {lied:?} instead of {honest:?}")
         }
-        Happening::Crashed { seat: Seat(me), cut: None } => format!("s{me}! crashes"),
-        Happening::Crashed { seat: Seat(me), cut: Some((done, of)) } => {
+        TraceEvent::Crashed { seat: Seat(me), cut: None } => format!("s{me}! crashes"),
+        TraceEvent::Crashed { seat: Seat(me), cut: Some((done, of)) } => {
             format!("s{me}! crashes after {done} of {of}")
         }
-        Happening::DiskLost { seat: Seat(me), writes } => format!("s{me}! loses {writes:?}"),
-        Happening::Invoked { id, asked } => format!("{id} invokes {asked:?}"),
-        Happening::Asked { id, to, .. } => format!("{id} -> {to}"),
-        Happening::Answered { from, id, answer, .. } => format!("{id} <- {from} {answer:?}"),
-        Happening::Completed { id, outcome, .. } => format!("{id} ends {outcome}"),
-        Happening::Violated { violation } => {
+        TraceEvent::DiskLost { seat: Seat(me), writes } => format!("s{me}! loses {writes:?}"),
+        TraceEvent::Invoked { id, asked } => format!("{id} invokes {asked:?}"),
+        TraceEvent::Asked { id, to, .. } => format!("{id} -> {to}"),
+        TraceEvent::Answered { from, id, answer, .. } => format!("{id} <- {from} {answer:?}"),
+        TraceEvent::Completed { id, outcome, .. } => format!("{id} ends {outcome}"),
+        TraceEvent::Violated { violation } => {
             format!("violated {}: {}", violation.property, violation.message)
         }
     }
@@ -214,13 +214,13 @@ impl<P: Protocol, F: FnMut(&Step<'_, P>) -> Result<(), String>> Invariant<P> for
 }
 
 /// A liveness property that is met when a node has the given value in memory.
-pub(crate) struct Remembered {
+pub(crate) struct ValueStored {
     pub(crate) what: u64,
     pub(crate) since: Option<Time>,
     pub(crate) lasting: bool,
 }
 
-impl Goal<TestNode> for Remembered {
+impl Goal<TestNode> for ValueStored {
     fn observe(&mut self, step: &Step<'_, TestNode>) {
         let there = step.state.is_some_and(|node| node.memory.contains(&self.what));
         self.since = there.then(|| self.since.unwrap_or(step.time));
@@ -274,7 +274,7 @@ pub(crate) fn with_fault(mut world: World, from: u64, until: u64, kind: FaultKin
 }
 
 /// Adds a permanent fault that starts at `from` milliseconds.
-pub(crate) fn with_lasting(mut world: World, from: u64, kind: FaultKind) -> World {
+pub(crate) fn with_permanent(mut world: World, from: u64, kind: FaultKind) -> World {
     world.faults.push(Fault { at: at(from), until: None, kind });
     world
 }
@@ -283,7 +283,7 @@ pub(crate) fn crash(seat: u32) -> FaultKind {
     FaultKind::Crash { seats: vec![Seat(seat)], mid_step: false }
 }
 
-pub(crate) fn sick_disk(seat: u32, ails: Ailment) -> FaultKind {
+pub(crate) fn disk_fault(seat: u32, ails: DiskFault) -> FaultKind {
     FaultKind::Disk { seats: vec![Seat(seat)], ails }
 }
 

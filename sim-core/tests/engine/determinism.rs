@@ -5,14 +5,15 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use crate::common::*;
-use sim_core::adversary::How;
+use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{Chance, Delay};
 use sim_core::fault::FaultKind;
 use sim_core::protocol::{Cluster, DiskDone, Tag};
 use sim_core::rng::Keys;
 use sim_core::sim::Reseed;
 use sim_core::swarm::{
-    Aim, AtMost, Clogs, Decay, Disks, Liars, Outages, Partitions, Priorities, Shape, Swarm, Traps,
+    AtMost, ByzantineNodes, Clogs, DataLoss, Disks, OutageTarget, Outages, Partitions, Priorities,
+    Shape, Swarm, Traps,
 };
 use sim_core::trap::Trigger;
 use sim_core::world::{Pace, World};
@@ -76,7 +77,7 @@ fn drawn(seed: u64) -> World {
         lasting: (ms(10), ms(200)),
         at_most,
         mid_step: Chance::from_percent(50),
-        aims: Aim::ALL.map(|(_, aim)| aim).to_vec(),
+        aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
         for_ever: Chance::from_percent(5),
     };
     let swarm = Swarm {
@@ -107,8 +108,8 @@ fn drawn(seed: u64) -> World {
             full: Some(outages(AtMost::Minority)),
             slow: Some(outages(AtMost::Any)),
             slow_fsync: (ms(20), ms(90)),
-            rots: Some(Decay { every: (ms(100), ms(400)), at_most: AtMost::Minority }),
-            forgets: Some(Decay { every: (ms(100), ms(400)), at_most: AtMost::One }),
+            rots: Some(DataLoss { every: (ms(100), ms(400)), at_most: AtMost::Minority }),
+            forgets: Some(DataLoss { every: (ms(100), ms(400)), at_most: AtMost::One }),
             torn_write: ppm(50),
             lose_unsynced: ppm(100),
         },
@@ -116,10 +117,13 @@ fn drawn(seed: u64) -> World {
         think: span(5, 50),
         keys: vec![1, 9],
         some_operations: true,
-        corrupt: Some(Liars {
+        corrupt: Some(ByzantineNodes {
             at_most: vec![(3, 1), (4, 1), (7, 2)],
             at_least: 0,
-            how: How::PLAIN.into_iter().chain([How::Late(ms(50))]).collect(),
+            how: ByzantineBehaviour::PLAIN
+                .into_iter()
+                .chain([ByzantineBehaviour::Late(ms(50))])
+                .collect(),
             late: (ms(1), ms(100)),
         }),
         priorities: Some(Priorities { latency: (ms(1), ms(50)), changes: 2 }),
@@ -143,7 +147,7 @@ fn drawn(seed: u64) -> World {
     if seed.is_multiple_of(3) {
         world.twins = vec![NodeId(1)];
         world.late = vec![NodeId(2)];
-        world = with_lasting(world, 300, FaultKind::Start { seats: vec![Seat(2)] });
+        world = with_permanent(world, 300, FaultKind::Start { seats: vec![Seat(2)] });
         let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1, 2]) };
         world = with_fault(world, 50, 700, clog);
     }

@@ -2,8 +2,8 @@
 
 use crate::common::*;
 use sim_core::chance::{Chance, Delay};
-use sim_core::fault::{Ailment, FaultKind};
-use sim_core::protocol::{Found, Tag};
+use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::protocol::{RecoveredEntry, Tag};
 use sim_core::world::World;
 use sim_core::{Context, NodeId, Seat};
 
@@ -37,7 +37,9 @@ fn found_after_a_crash(seed: u64, at: u64) -> Vec<u64> {
     let world = with_fault(disk(ms(5)), at, at + 1, crash(0));
     let (run, _) = simulate(test_setup(seed, &world, saves));
     let found = run.process(Seat(0)).unwrap().found.iter();
-    found.map(|found| if let Found::Record(record) = found { *record } else { 0 }).collect()
+    found
+        .map(|found| if let RecoveredEntry::Record(record) = found { *record } else { 0 })
+        .collect()
 }
 
 #[test]
@@ -101,7 +103,7 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
     world.disk.torn_write = Chance::from_percent(30);
     let torn = |seed: &u64| {
         let (run, _) = simulate(test_setup(*seed, &world, saves));
-        run.process(Seat(0)).unwrap().found == [Found::Torn]
+        run.process(Seat(0)).unwrap().found == [RecoveredEntry::Torn]
     };
     let torn = (0..1_000).filter(torn).count();
     // Expect 300 with σ = 14.5, and allow 5σ.
@@ -110,35 +112,35 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
 
 #[test]
 fn a_failing_disk_reports_the_failed_sync_and_drops_its_writes() {
-    let broken = sick_disk(0, Ailment::Fails);
+    let broken = disk_fault(0, DiskFault::Fails);
     let world = with_fault(disk(ms(5)), 12, 18, broken);
     let (run, log) = simulate(test_setup(1, &with_fault(world, 50, 51, crash(0)), saves));
     assert_eq!(log.when("s0 disk Failed(Tag(1))"), [15_000]);
     assert_eq!(log.when("s0 disk Synced(Tag(2))"), [25_000], "it works again");
     assert!(!log.has("s0! crashes after 1 of 2"));
     let found = &run.process(Seat(0)).unwrap().found;
-    assert_eq!(*found, [30, 31, 4].map(Found::Record));
-    let only_two = with_fault(disk(ms(5)), 12, 18, sick_disk(0, Ailment::Fails));
+    assert_eq!(*found, [30, 31, 4].map(RecoveredEntry::Record));
+    let only_two = with_fault(disk(ms(5)), 12, 18, disk_fault(0, DiskFault::Fails));
     let (run, _) = simulate(test_setup(1, &with_fault(only_two, 28, 29, crash(0)), saves));
     assert_eq!(
         run.process(Seat(0)).unwrap().found,
-        [Found::Record(2)],
+        [RecoveredEntry::Record(2)],
         "the next sync does not bring it back"
     );
 }
 
 #[test]
 fn a_process_that_crashed_on_a_failing_disk_restarts_when_the_disk_works_again() {
-    let broken = sick_disk(0, Ailment::Fails);
+    let broken = disk_fault(0, DiskFault::Fails);
     let (run, log) = simulate(test_setup(1, &with_fault(disk(ms(5)), 38, 90, broken), saves));
     assert_eq!(log.when("s0! crashes after 1 of 2"), [45_000]);
     assert_eq!(log.when("s0! restarts"), [90_000]);
-    assert_eq!(run.process(Seat(0)).unwrap().found, [30, 31].map(Found::Record));
+    assert_eq!(run.process(Seat(0)).unwrap().found, [30, 31].map(RecoveredEntry::Record));
 }
 
 #[test]
 fn overlapping_disk_failures_end_with_the_last_one() {
-    let broken = || sick_disk(0, Ailment::Fails);
+    let broken = || disk_fault(0, DiskFault::Fails);
     let world = with_fault(disk(ms(5)), 38, 60, broken());
     let log = log_of(1, &with_fault(world, 50, 90, broken()), saves);
     assert_eq!(log.when("s0! restarts"), [90_000]);
@@ -169,7 +171,7 @@ fn a_disk_belongs_to_its_seat() {
 
 #[test]
 fn a_slow_disk_is_slow_for_a_while() {
-    let slow = sick_disk(0, Ailment::Slow { fsync: ms(12).into() });
+    let slow = disk_fault(0, DiskFault::Slow { fsync: ms(12).into() });
     let log = log_of(1, &with_fault(disk(ms(5)), 15, 25, slow), saves);
     assert_eq!(log.when("s0 disk Synced(Tag(1))"), [15_000], "begun before");
     assert_eq!(log.when("s0 disk Synced(Tag(2))"), [32_000]);
@@ -178,24 +180,27 @@ fn a_slow_disk_is_slow_for_a_while() {
 
 #[test]
 fn a_full_disk_accepts_a_checkpoint_that_needs_no_more_room() {
-    let full = sick_disk(0, Ailment::Full);
+    let full = disk_fault(0, DiskFault::Full);
     let (run, log) = simulate(test_setup(1, &with_fault(disk(ms(5)), 26, 60, full), saves));
     assert!(log.has("s0 disk Synced(Tag(3))"), "two records in the place of two");
     assert_eq!(log.when("s0! crashes after 1 of 2"), [45_000], "no room for a third");
     assert_eq!(log.when("s0! restarts"), [60_000]);
-    assert_eq!(run.process(Seat(0)).unwrap().found, [30, 31].map(Found::Record));
+    assert_eq!(run.process(Seat(0)).unwrap().found, [30, 31].map(RecoveredEntry::Record));
 }
 
 #[test]
 fn bit_rot_leaves_a_corrupt_record_and_a_lost_disk_is_found_empty() {
     let found = |ails| {
-        let world = with_lasting(disk(ms(5)), 50, sick_disk(0, ails));
+        let world = with_permanent(disk(ms(5)), 50, disk_fault(0, ails));
         let (run, _) = simulate(test_setup(1, &with_fault(world, 60, 61, crash(0)), saves));
         run.process(Seat(0)).unwrap().found.clone()
     };
-    let rotten = found(Ailment::Rots { place: Chance::from_percent(50) });
-    assert_eq!(rotten, [Found::Record(30), Found::Corrupt, Found::Record(4)]);
-    assert_eq!(found(Ailment::Forgets), []);
+    let rotten = found(DiskFault::Rots { place: Chance::from_percent(50) });
+    assert_eq!(
+        rotten,
+        [RecoveredEntry::Record(30), RecoveredEntry::Corrupt, RecoveredEntry::Record(4)]
+    );
+    assert_eq!(found(DiskFault::Forgets), []);
 }
 
 #[test]
@@ -207,7 +212,7 @@ fn writes_of_a_failed_sync_may_still_reach_the_disk() {
             cx.sync(Tag(1));
         }
     }
-    let mut world = with_fault(disk(ms(5)), 1, 9, sick_disk(0, Ailment::Fails));
+    let mut world = with_fault(disk(ms(5)), 1, 9, disk_fault(0, DiskFault::Fails));
     world.disk.lose_unsynced = Chance::NEVER;
     let world = with_fault(world, 20, 21, crash(0));
     let found = |seed| {
@@ -238,10 +243,10 @@ fn a_halted_process_is_down_until_a_restart() {
         }
     }
     let restart = FaultKind::Restart { seats: vec![Seat(0)] };
-    let mut world = with_lasting(disk(ms(0)), 50, restart);
+    let mut world = with_permanent(disk(ms(0)), 50, restart);
     world.nodes = 2;
     let (run, log) = simulate(test_setup(1, &world, halts));
     assert!(log.has("s0: -> * 1") && !log.has("s0: -> * 2"));
     assert_eq!(log.when("s0! restarts"), [50_000]);
-    assert_eq!(run.process(Seat(0)).unwrap().found, [Found::Record(1)]);
+    assert_eq!(run.process(Seat(0)).unwrap().found, [RecoveredEntry::Record(1)]);
 }

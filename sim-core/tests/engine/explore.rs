@@ -11,8 +11,8 @@ use sim_core::check::{Invariant, Step, builtin};
 use sim_core::client::{NoClient, OneReply, Scripted};
 use sim_core::context::Effect;
 use sim_core::explore::{
-    Alone, Budget, Counterexample, Crew, Ending, Explorable, Exploration, Found, Limits, Model,
-    Unexplorable,
+    Budget, Counterexample, Explorable, Exploration, Limits, Model, SearchResult, SingleThread,
+    StopReason, Unexplorable, Workers,
 };
 use sim_core::protocol::{Never, Recovered, Tag};
 use sim_core::schedule::Schedule;
@@ -21,7 +21,7 @@ use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Setup, S
 
 /// The behaviour of the nodes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Plan {
+enum Behaviour {
     /// n0 broadcasts a message.
     Broadcast,
     /// Each node makes a two-way choice and then a three-way choice.
@@ -42,7 +42,7 @@ enum Plan {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Node {
-    plan: Plan,
+    plan: Behaviour,
     received: Vec<u32>,
     written: Vec<u32>,
     chosen: u64,
@@ -50,17 +50,17 @@ struct Node {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-struct Again(u8);
+struct RetryTimer(u8);
 
 impl Protocol for Node {
-    type Config = Plan;
+    type Config = Behaviour;
     type Message = u32;
-    type Timer = Again;
+    type Timer = RetryTimer;
     type Request = u32;
     type Reply = ();
     type Record = u32;
 
-    fn new(me: NodeId, cluster: &Cluster<Plan>) -> Self {
+    fn new(me: NodeId, cluster: &Cluster<Behaviour>) -> Self {
         let (received, written) = (Vec::new(), Vec::new());
         Self { plan: *cluster.config(me), received, written, chosen: 0, waits: None }
     }
@@ -71,34 +71,34 @@ impl Protocol for Node {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         match self.plan {
-            Plan::Broadcast | Plan::Panic if cx.me() == NodeId(0) => cx.broadcast(7),
-            Plan::Choose => {
+            Behaviour::Broadcast | Behaviour::Panic if cx.me() == NodeId(0) => cx.broadcast(7),
+            Behaviour::Choose => {
                 self.chosen = u64::from(cx.chance(Chance::from_percent(1))) * 10 + cx.choose(3);
             }
-            Plan::Clock => self.chosen = cx.now().as_nanos(),
-            Plan::Roll => self.chosen = cx.choose(1 << 40),
-            _ => cx.set_timer(Again(3), Duration::from_millis(5)),
+            Behaviour::Clock => self.chosen = cx.now().as_nanos(),
+            Behaviour::Roll => self.chosen = cx.choose(1 << 40),
+            _ => cx.set_timer(RetryTimer(3), Duration::from_millis(5)),
         }
     }
 
     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, message: u32) {
-        assert!(self.plan != Plan::Panic, "an unexpected message");
+        assert!(self.plan != Behaviour::Panic, "an unexpected message");
         self.received.push(message);
     }
 
-    fn on_timer(&mut self, cx: &mut Context<Self>, _: Again) {
+    fn on_timer(&mut self, cx: &mut Context<Self>, _: RetryTimer) {
         cx.broadcast(9);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: u32) {
         self.written.push(request);
         match self.plan {
-            Plan::SendFirst => {
+            Behaviour::SendFirst => {
                 cx.broadcast(request);
                 cx.persist(request);
                 cx.reply(id, ());
             }
-            Plan::Sync => {
+            Behaviour::Sync => {
                 cx.write(request);
                 cx.sync(Tag(1));
                 self.waits = Some(id);
@@ -119,12 +119,12 @@ impl Protocol for Node {
     }
 }
 
-fn model(plan: Plan, nodes: usize) -> Model<Node, OneReply<Node>> {
+fn model(plan: Behaviour, nodes: usize) -> Model<Node, OneReply<Node>> {
     Model::new(Cluster::new(vec![plan; nodes]))
 }
 
 /// Like `model`, but with one request to each node in `through`.
-fn asking(plan: Plan, nodes: usize, through: &[u32]) -> Model<Node, OneReply<Node>> {
+fn asking(plan: Behaviour, nodes: usize, through: &[u32]) -> Model<Node, OneReply<Node>> {
     let mut model = model(plan, nodes);
     let line = |(task, &node): (u32, &u32)| Scripted {
         at: Time::ZERO,
@@ -136,18 +136,18 @@ fn asking(plan: Plan, nodes: usize, through: &[u32]) -> Model<Node, OneReply<Nod
     model
 }
 
-fn search(model: Model<Node, OneReply<Node>>) -> Found {
-    search_by(model, &Alone)
+fn search(model: Model<Node, OneReply<Node>>) -> SearchResult {
+    search_by(model, &SingleThread)
 }
 
-fn search_by(model: Model<Node, OneReply<Node>>, crew: &impl Crew) -> Found {
+fn search_by(model: Model<Node, OneReply<Node>>, workers: &impl Workers) -> SearchResult {
     let go_on = |_: &_| ControlFlow::Continue(());
-    Exploration::of(model).run(&Limits::default(), crew, go_on).expect("it can be searched")
+    Exploration::of(model).run(&Limits::default(), workers, go_on).expect("the model is explorable")
 }
 
 fn complete(model: Model<Node, OneReply<Node>>) -> (u64, u64) {
     let found = search(model);
-    assert_eq!(found.ending, Ending::Complete);
+    assert_eq!(found.ending, StopReason::Complete);
     (found.states, found.transitions)
 }
 
@@ -155,12 +155,12 @@ fn complete(model: Model<Node, OneReply<Node>>) -> (u64, u64) {
 fn messages_in_flight_arrive_in_any_order() {
     // Startup has four states, with zero to three nodes up. After that, each of three messages has either arrived or
     // not, which gives eight states with one transition per message in flight.
-    assert_eq!(complete(model(Plan::Broadcast, 4)), (4 + 8, 4 + 12));
+    assert_eq!(complete(model(Behaviour::Broadcast, 4)), (4 + 8, 4 + 12));
 }
 
 #[test]
 fn a_copy_arrives_later_or_never() {
-    let mut model = model(Plan::Broadcast, 2);
+    let mut model = model(Behaviour::Broadcast, 2);
     model.budget.copies = 1;
     // Startup has two states. After that, the message is in flight, delivered, delivered with a duplicate in flight, or
     // delivered twice.
@@ -169,8 +169,8 @@ fn a_copy_arrives_later_or_never() {
 
 #[test]
 fn a_timer_fires_as_often_as_its_budget_allows() {
-    let mut model = model(Plan::Write, 1);
-    model.budget.timers = vec![("Again".into(), 1)];
+    let mut model = model(Behaviour::Write, 1);
+    model.budget.timers = vec![("RetryTimer".into(), 1)];
     // The three states are: down, up with the timer set, and up after it has fired.
     assert_eq!(complete(model), (3, 2));
 }
@@ -178,12 +178,12 @@ fn a_timer_fires_as_often_as_its_budget_allows() {
 #[test]
 fn every_outcome_of_every_choice_is_explored() {
     // One state before startup, and 2 × 3 combinations of choices.
-    assert_eq!(complete(model(Plan::Choose, 1)), (1 + 6, 6));
+    assert_eq!(complete(model(Behaviour::Choose, 1)), (1 + 6, 6));
 }
 
 #[test]
 fn a_process_crashes_between_any_two_effects() {
-    let mut crashing = asking(Plan::Write, 1, &[0]);
+    let mut crashing = asking(Behaviour::Write, 1, &[0]);
     crashing.budget.crashes = 1;
     // There are three states without a crash (down, up, request handled), and three more with a crash before the
     // request. A crash between the flush and the reply adds two (down and up, with the client waiting forever). A crash
@@ -232,12 +232,12 @@ impl Invariant<Node> for NeverReceived {
 fn violation_replays_in_a_run(
     make: impl Fn() -> Model<Node, OneReply<Node>>,
     property: &'static str,
-    make_invariant: impl Fn() -> Box<dyn sim_core::check::Remembers<Node>>,
-) -> Found {
+    make_invariant: impl Fn() -> Box<dyn sim_core::check::ExplorableInvariant<Node>>,
+) -> SearchResult {
     let mut model = make();
     model.invariants.push((property, make_invariant()));
     let found = search(model);
-    let Ending::Violated(example) = &found.ending else { panic!("{found:?}") };
+    let StopReason::Violated(example) = &found.ending else { panic!("{found:?}") };
     let Counterexample { decisions, crashes, asked, end, message, .. } = &**example;
     assert_eq!(example.property, property);
     let Model { cluster, script, .. } = make();
@@ -258,7 +258,7 @@ fn violation_replays_in_a_run(
     found
 }
 
-fn never(received: &[u32]) -> Box<dyn sim_core::check::Remembers<Node>> {
+fn never(received: &[u32]) -> Box<dyn sim_core::check::ExplorableInvariant<Node>> {
     Box::new(NeverReceived(received.to_vec()))
 }
 
@@ -266,7 +266,7 @@ fn never(received: &[u32]) -> Box<dyn sim_core::check::Remembers<Node>> {
 fn the_shortest_counterexample_is_found_and_replays_in_a_run() {
     let orders = [(vec![1, 2], 2 + 4), (vec![2, 1], 2 + 4)];
     for (received, steps) in orders {
-        let make = || asking(Plan::Write, 2, &[0, 0]);
+        let make = || asking(Behaviour::Write, 2, &[0, 0]);
         let found = violation_replays_in_a_run(make, "never_heard", || never(&received));
         assert_eq!(found.depth, steps, "two starts, two requests and two messages");
     }
@@ -275,45 +275,50 @@ fn the_shortest_counterexample_is_found_and_replays_in_a_run() {
 #[test]
 fn copies_timers_syncs_and_crashes_replay_in_a_run() {
     let copied = || {
-        let mut model = asking(Plan::Write, 3, &[0]);
+        let mut model = asking(Behaviour::Write, 3, &[0]);
         model.budget.copies = 1;
         model
     };
     violation_replays_in_a_run(copied, "never_heard", || never(&[1, 1]));
-    let rings = || {
-        let mut model = asking(Plan::Write, 3, &[1, 0]);
-        model.budget.timers = vec![("Again".into(), 2)];
+    let with_timers = || {
+        let mut model = asking(Behaviour::Write, 3, &[1, 0]);
+        model.budget.timers = vec![("RetryTimer".into(), 2)];
         model
     };
-    violation_replays_in_a_run(rings, "never_heard", || never(&[9, 1, 9, 2]));
-    violation_replays_in_a_run(|| asking(Plan::Sync, 2, &[0, 1]), "never_heard", || never(&[8]));
+    violation_replays_in_a_run(with_timers, "never_heard", || never(&[9, 1, 9, 2]));
+    violation_replays_in_a_run(
+        || asking(Behaviour::Sync, 2, &[0, 1]),
+        "never_heard",
+        || never(&[8]),
+    );
     let crashes = |crashes| {
         move || {
-            let mut model = asking(Plan::SendFirst, 3, &[0, 0, 1]);
+            let mut model = asking(Behaviour::SendFirst, 3, &[0, 0, 1]);
             model.budget.crashes = crashes;
             model
         }
     };
-    let written =
-        || -> Box<dyn sim_core::check::Remembers<Node>> { Box::<SentIsWritten>::default() };
+    let written = || -> Box<dyn sim_core::check::ExplorableInvariant<Node>> {
+        Box::<SentIsWritten>::default()
+    };
     violation_replays_in_a_run(crashes(1), "sent_is_written", written);
     let mut correct = crashes(0)();
     correct.invariants.push(("sent_is_written", written()));
     assert_eq!(
         search(correct).ending,
-        Ending::Complete,
+        StopReason::Complete,
         "without a crash the write follows at once"
     );
-    let mut correct = asking(Plan::Write, 3, &[0, 0, 1]);
+    let mut correct = asking(Behaviour::Write, 3, &[0, 0, 1]);
     correct.budget.crashes = 2;
     correct.invariants.push(("sent_is_written", written()));
-    assert_eq!(search(correct).ending, Ending::Complete);
+    assert_eq!(search(correct).ending, StopReason::Complete);
 }
 
 #[test]
 fn a_panic_is_a_violation() {
-    let found = search(model(Plan::Panic, 2));
-    let Ending::Violated(example) = found.ending else { panic!("{found:?}") };
+    let found = search(model(Behaviour::Panic, 2));
+    let StopReason::Violated(example) = found.ending else { panic!("{found:?}") };
     assert_eq!((example.property, found.depth), (builtin::NO_PANIC, 3));
     assert_eq!(example.message, "a handler panicked: an unexpected message");
 }
@@ -322,38 +327,41 @@ fn a_panic_is_a_violation() {
 fn protocols_that_cannot_be_explored_are_rejected() {
     let run = |plan| {
         let go_on = |_: &_| ControlFlow::Continue(());
-        Exploration::of(model(plan, 2)).run(&Limits::default(), &Alone, go_on)
+        Exploration::of(model(plan, 2)).run(&Limits::default(), &SingleThread, go_on)
     };
     let node = NodeId(0);
-    assert_eq!(run(Plan::Clock), Err(Unexplorable::GoesByTime { node }));
-    assert_eq!(run(Plan::Roll), Err(Unexplorable::Chooses { node, of: 1 << 40 }));
+    assert_eq!(run(Behaviour::Clock), Err(Unexplorable::GoesByTime { node }));
+    assert_eq!(run(Behaviour::Roll), Err(Unexplorable::Chooses { node, of: 1 << 40 }));
 }
 
 #[test]
 fn an_exploration_stops_at_its_limits() {
     let run = |limits: Limits, enough: u64| {
-        Exploration::of(model(Plan::Broadcast, 8)).run(&limits, &Alone, |at| {
+        Exploration::of(model(Behaviour::Broadcast, 8)).run(&limits, &SingleThread, |at| {
             if at.states >= enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })
     };
-    let ending = |limits, enough| run(limits, enough).expect("it can be searched").ending;
+    let ending = |limits, enough| run(limits, enough).expect("the model is explorable").ending;
     let limits = Limits::default();
-    assert_eq!(ending(limits, u64::MAX), Ending::Complete);
-    assert_eq!(ending(Limits { depth: 9, ..limits }, u64::MAX), Ending::TooDeep);
-    assert_eq!(ending(Limits { memory: 1, ..limits }, u64::MAX), Ending::OutOfMemory);
-    assert_eq!(ending(limits, 5), Ending::Stopped);
+    assert_eq!(ending(limits, u64::MAX), StopReason::Complete);
+    assert_eq!(ending(Limits { depth: 9, ..limits }, u64::MAX), StopReason::TooDeep);
+    assert_eq!(ending(Limits { memory: 1, ..limits }, u64::MAX), StopReason::OutOfMemory);
+    assert_eq!(ending(limits, 5), StopReason::Stopped);
 }
 
 /// Runs each part of the work in a thread of its own.
 struct Threads;
 
-impl Crew for Threads {
+impl Workers for Threads {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         let run = &run;
         thread::scope(|scope| {
             let threads: Vec<_> =
                 work.into_iter().map(|part| scope.spawn(move || run(part))).collect();
-            threads.into_iter().map(|thread| thread.join().expect("it does not panic")).collect()
+            threads
+                .into_iter()
+                .map(|thread| thread.join().expect("the worker does not panic"))
+                .collect()
         })
     }
 }
@@ -362,14 +370,14 @@ impl Crew for Threads {
 fn the_result_does_not_depend_on_the_number_of_threads() {
     for received in [vec![2, 1, 2], vec![4]] {
         let make = || {
-            let mut model = asking(Plan::Write, 3, &[0, 1]);
-            model.budget = Budget { crashes: 1, copies: 1, timers: vec![("Again".into(), 1)] };
+            let mut model = asking(Behaviour::Write, 3, &[0, 1]);
+            model.budget = Budget { crashes: 1, copies: 1, timers: vec![("RetryTimer".into(), 1)] };
             model.invariants.push(("never_heard", never(&received)));
             model
         };
         let (alone, parallel) = (search(make()), search_by(make(), &Threads));
         assert_eq!(alone, parallel);
-        assert_eq!(matches!(alone.ending, Ending::Complete), received == [4]);
+        assert_eq!(matches!(alone.ending, StopReason::Complete), received == [4]);
     }
 }
 
@@ -382,14 +390,15 @@ fn protocols_without_clients_are_explorable_too() {
         Model::new(Cluster::new(vec![P::Config::default()]))
     }
     let go_on = |_: &_| ControlFlow::Continue(());
-    let found = Exploration::of(explorable::<Quiet>()).run(&Limits::default(), &Alone, go_on);
-    assert_eq!(found.expect("it can be searched").states, 2);
+    let found =
+        Exploration::of(explorable::<IdleNode>()).run(&Limits::default(), &SingleThread, go_on);
+    assert_eq!(found.expect("the model is explorable").states, 2);
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Quiet;
+struct IdleNode;
 
-impl Protocol for Quiet {
+impl Protocol for IdleNode {
     type Config = ();
     type Message = Never;
     type Timer = Never;

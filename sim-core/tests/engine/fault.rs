@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use sim_core::check::builtin;
-use sim_core::fault::{Ailment, Family, FaultKind};
+use sim_core::fault::{DiskFault, Family, FaultKind};
 use sim_core::world::World;
 use sim_core::{Context, NodeId, Seat, Status};
 
@@ -56,7 +56,7 @@ fn a_crashed_process_sends_and_receives_nothing_until_it_restarts() {
 
 #[test]
 fn the_end_of_one_outage_does_not_end_another() {
-    let disk = sick_disk(0, Ailment::Fails);
+    let disk = disk_fault(0, DiskFault::Fails);
     let world = with_fault(two(100), 35, 75, crash(0));
     let world = with_fault(with_fault(world, 40, 50, crash(0)), 45, 60, disk);
     let (run, log) = simulate(test_setup(1, &world, beats));
@@ -80,7 +80,7 @@ fn overlapping_pauses_end_with_the_last_one() {
 
 #[test]
 fn a_crash_without_an_end_lasts_until_a_restart() {
-    let world = with_lasting(with_lasting(two(100), 35, crash(0)), 71, at_seat(0, restart));
+    let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_seat(0, restart));
     let (run, log) = simulate(test_setup(1, &world, beats));
     assert_eq!(log.when("s0! restarts"), [71_000]);
     assert_eq!(run.status(Seat(0)), Status::Up);
@@ -91,7 +91,7 @@ fn a_crash_without_an_end_lasts_until_a_restart() {
 fn restarting_a_running_process_changes_nothing() {
     let calm = log_of(1, &two(100), beats);
     for fault in [at_seat(0, restart), at_seat(0, start), at_seat(0, resume)] {
-        let (run, log) = simulate(test_setup(1, &with_lasting(two(100), 35, fault), beats));
+        let (run, log) = simulate(test_setup(1, &with_permanent(two(100), 35, fault), beats));
         assert_eq!(log.starting("s1 <- s0"), calm.starting("s1 <- s0"));
         assert_eq!(run.counters().faults.iter().sum::<u64>(), 0, "it did not count");
     }
@@ -99,7 +99,7 @@ fn restarting_a_running_process_changes_nothing() {
 
 #[test]
 fn the_end_of_a_crash_does_not_restart_a_running_process() {
-    let world = with_lasting(with_fault(two(100), 35, 75, crash(0)), 45, at_seat(0, restart));
+    let world = with_permanent(with_fault(two(100), 35, 75, crash(0)), 45, at_seat(0, restart));
     let log = log_of(1, &world, beats);
     assert_eq!(log.when("s0! restarts"), [45_000]);
 }
@@ -134,9 +134,10 @@ fn a_paused_process_does_nothing_and_its_inputs_wait_in_order() {
 
 #[test]
 fn a_pause_without_an_end_lasts_until_it_is_resumed() {
-    let world = with_lasting(with_lasting(two(100), 15, at_seat(0, pause)), 45, at_seat(0, resume));
+    let world =
+        with_permanent(with_permanent(two(100), 15, at_seat(0, pause)), 45, at_seat(0, resume));
     assert_eq!(log_of(1, &world, beats).when("s0 timer 1")[1], 45_000);
-    let forever = with_lasting(two(100), 15, at_seat(0, pause));
+    let forever = with_permanent(two(100), 15, at_seat(0, pause));
     let (run, log) = simulate(test_setup(1, &forever, beats));
     assert_eq!((log.when("s0 timer 1").len(), run.status(Seat(0))), (1, Status::Paused));
 }
@@ -160,8 +161,9 @@ fn the_end_of_a_pause_cut_short_by_a_crash_does_not_end_a_later_pause() {
 
 #[test]
 fn a_node_that_left_never_returns() {
-    let world = with_lasting(two(100), 35, at_seat(0, leave));
-    let world = with_lasting(with_lasting(world, 50, at_seat(0, restart)), 60, at_seat(0, start));
+    let world = with_permanent(two(100), 35, at_seat(0, leave));
+    let world =
+        with_permanent(with_permanent(world, 50, at_seat(0, restart)), 60, at_seat(0, start));
     let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), beats));
     assert_eq!(run.status(Seat(0)), Status::Left);
     assert_eq!(log.timed("s1 <- s0").len(), 3);
@@ -170,14 +172,14 @@ fn a_node_that_left_never_returns() {
 
 #[test]
 fn a_crashed_node_can_leave_too() {
-    let world = with_lasting(with_fault(two(100), 35, 80, crash(0)), 50, at_seat(0, leave));
+    let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_seat(0, leave));
     let (run, log) = simulate(test_setup(1, &world, beats));
     assert_eq!(run.status(Seat(0)), Status::Left);
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
 }
 
 /// Like `beats`, with 100 added to each number.
-fn beats_anew(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+fn upgraded_beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     if matches!(input, Input::Timer(_)) {
         me.memory.push(0);
         cx.broadcast(100 + me.memory.len() as u64);
@@ -187,10 +189,10 @@ fn beats_anew(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-/// A run of two nodes that start with `beats` and can be upgraded to `beats_anew`.
+/// A run of two nodes that start with `beats` and can be upgraded to `upgraded_beats`.
 fn upgraded(world: &World) -> (TestSimulation, EventLog) {
     let mut setup = test_setup(1, world, beats);
-    setup.upgrades = vec![beats_anew];
+    setup.upgrades = vec![upgraded_beats];
     simulate(setup)
 }
 
@@ -217,7 +219,7 @@ fn an_upgraded_node_restarts_with_the_new_version_and_keeps_it() {
 
 #[test]
 fn an_upgrade_without_an_end_is_over_at_once() {
-    let (_, log) = upgraded(&with_lasting(two(100), 35, upgrade()));
+    let (_, log) = upgraded(&with_permanent(two(100), 35, upgrade()));
     assert_eq!(log.when("s0! restarts"), [35_000]);
     assert_eq!(log.when("s1 <- s0 101"), [46_000]);
 }
@@ -225,17 +227,17 @@ fn an_upgrade_without_an_end_is_over_at_once() {
 #[test]
 fn an_upgrade_of_a_crashed_node_takes_effect_at_its_restart() {
     let world = with_fault(two(100), 15, 45, crash(0));
-    let (_, log) = upgraded(&with_lasting(world, 25, upgrade()));
+    let (_, log) = upgraded(&with_permanent(world, 25, upgrade()));
     assert_eq!(log.when("s0! restarts"), [45_000]);
     assert_eq!(log.when("s1 <- s0 101"), [56_000]);
 }
 
 #[test]
 fn the_next_run_starts_with_the_old_version_again() {
-    let world = with_lasting(two(100), 35, upgrade());
+    let world = with_permanent(two(100), 35, upgrade());
     let setup = || {
         let mut setup = test_setup(1, &world, beats);
-        setup.upgrades = vec![beats_anew];
+        setup.upgrades = vec![upgraded_beats];
         setup
     };
     let (mut simulation, _) = simulate(setup());
@@ -259,7 +261,7 @@ fn a_mid_step_crash_waits_for_a_step_with_effects() {
     }
     // n0 receives a message every ten milliseconds, without any effect; its timer fires at 40 ms.
     let (run, log) =
-        simulate(test_setup(1, &with_lasting(two(100), 15, crash_mid_step(0)), handler));
+        simulate(test_setup(1, &with_permanent(two(100), 15, crash_mid_step(0)), handler));
     assert_eq!(log.timed("s0! crashes after").len(), 1);
     assert_eq!(log.timed("s0! crashes after")[0].0, at(40).as_nanos());
     assert_eq!(run.counters().cut_steps, 1);

@@ -6,8 +6,8 @@ use std::ops::ControlFlow;
 use sim_core::chance::Chance;
 use sim_core::check::{Invariant, Step};
 use sim_core::client::{NoClient, Scripted};
-use sim_core::explore::{Alone, Budget, Ending, Exploration, Limits, Model};
-use sim_core::fault::{Ailment, Fault, FaultKind};
+use sim_core::explore::{Budget, Exploration, Limits, Model, SingleThread, StopReason};
+use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::files::{Call, Files, SECTOR};
 use sim_core::protocol::{DiskDone, Medium, Never, Recovered, Tag};
 use sim_core::world::World;
@@ -116,7 +116,7 @@ fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
 
 #[test]
 fn a_failing_disk_may_keep_some_of_the_writes() {
-    let kind = FaultKind::Disk { seats: vec![Seat(0)], ails: Ailment::Fails };
+    let kind = FaultKind::Disk { seats: vec![Seat(0)], ails: DiskFault::Fails };
     let refuses = Fault { at: ms(1), until: Some(ms(10)), kind };
     let some = [None, Some(0), Some(14), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 50, &[refuses]), some, "but none of them torn");
@@ -128,8 +128,8 @@ fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
         let kind = FaultKind::Disk { seats: vec![Seat(0)], ails };
         Fault { at: ms(at), until, kind }
     };
-    assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), Ailment::Full)]), [None].into());
-    let rots = disk(20, None, Ailment::Rots { place: Chance::ALWAYS });
+    assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), DiskFault::Full)]), [None].into());
+    let rots = disk(20, None, DiskFault::Rots { place: Chance::ALWAYS });
     let rotten = usize::from(!7_u8) * 2 + 14;
     assert_eq!(all_found(EVERYTHING, 50, &[rots]), [Some(rotten)].into());
 }
@@ -148,17 +148,17 @@ impl Invariant<Writer> for InOrder {
     }
 }
 
-fn searched(syncs: &'static [&'static str]) -> Ending {
+fn searched(syncs: &'static [&'static str]) -> StopReason {
     let mut model = Model::<Writer, NoClient>::new(Cluster::new(vec![syncs]));
     model.budget = Budget { crashes: 1, ..Budget::default() };
     model.invariants.push(("in_order", Box::new(InOrder)));
     let go_on = |_: &_| ControlFlow::Continue(());
-    Exploration::of(model).run(&Limits::default(), &Alone, go_on).unwrap().ending
+    Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap().ending
 }
 
 #[test]
 fn an_exploration_tries_every_disk_content_after_a_crash() {
-    let Ending::Violated(example) = searched(EVERYTHING) else {
+    let StopReason::Violated(example) = searched(EVERYTHING) else {
         panic!("a crash during the sync violates the order")
     };
     assert_eq!(example.message, "the second sector alone");

@@ -20,6 +20,6 @@ mod open_load;
 mod preconditions;
 mod process;
 mod schedule;
+mod sketches;
 mod symmetry;
-mod throwaway;
 mod trap;

@@ -268,9 +268,9 @@ fn healing_ends_every_fault_of_the_network() {
     ];
     let faulty = faults
         .into_iter()
-        .fold(world(3, us(100), 60), |world, fault| with_lasting(world, 10, fault));
+        .fold(world(3, us(100), 60), |world, fault| with_permanent(world, 10, fault));
     assert_eq!(links(&faulty, 10, 60), BTreeSet::new());
-    let healed = with_lasting(faulty, 30, FaultKind::Heal);
+    let healed = with_permanent(faulty, 30, FaultKind::Heal);
     assert_eq!(links(&healed, 11, 29), BTreeSet::new());
     assert_eq!(links(&healed, 30, 60), all_but(3, &[]));
     let log = log_of(1, &healed, beats);

@@ -18,9 +18,9 @@ fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 /// A client whose requests must queue rather than go to an extra client, as with a transactional client.
-struct Patient;
+struct SequentialClient;
 
-impl Client<TestNode> for Patient {
+impl Client<TestNode> for SequentialClient {
     type Task = u64;
     type Asked = u64;
     type Told = u64;
@@ -73,7 +73,7 @@ fn arrivals<C: Client<TestNode>>(run: &Simulation<TestNode, C>) -> Vec<Time> {
 }
 
 #[test]
-fn a_request_is_sent_when_it_arrives_by_a_further_client() {
+fn an_extra_client_sends_the_request_as_soon_as_it_arrives() {
     let run = ran(busy::<OneReply<TestNode>>());
     let operations = run.history().operations();
     // Expect 10 s / 10 ms = 1,000 with σ = 32, and allow 5σ.
@@ -88,14 +88,14 @@ fn a_request_is_sent_when_it_arrives_by_a_further_client() {
 
 #[test]
 fn a_request_that_waits_for_its_client_counts_from_its_arrival() {
-    let mut setup = busy::<Patient>();
+    let mut setup = busy::<SequentialClient>();
     setup.reply_within = Some(ms(1_000));
     let run = ran(setup);
     let violation = run.violation().expect("one request in 100 ms is answered, and ten arrive");
     assert_eq!(violation.property, builtin::REPLY);
     assert!(violation.message.contains("was answered only after 10"), "{violation:?}");
 
-    let run = ran(busy::<Patient>());
+    let run = ran(busy::<SequentialClient>());
     let operations = run.history().operations();
     assert!((98..=100).contains(&operations.len()), "one after another");
     assert!(arrivals(&run).is_sorted());

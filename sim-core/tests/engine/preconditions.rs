@@ -96,5 +96,5 @@ fn a_history_knows_when_the_faults_ended() {
     let calm = || world(1, ms(1), 1_000);
     assert_eq!(ended(calm()), Some(Time::ZERO));
     assert_eq!(ended(with_fault(calm(), 100, 300, crash(0))), Some(at(300)));
-    assert_eq!(ended(with_lasting(calm(), 100, crash(0))), None);
+    assert_eq!(ended(with_permanent(calm(), 100, crash(0))), None);
 }

@@ -7,35 +7,35 @@ use std::pin::Pin;
 use std::rc::Rc;
 
 use crate::common::{
-    EventLog, at, crash, crash_mid_step, ms, sick_disk, us, with_fault, with_lasting, world,
+    EventLog, at, crash, crash_mid_step, disk_fault, ms, us, with_fault, with_permanent, world,
 };
 use futures_util::future::{join, join_all};
 use futures_util::{FutureExt, join, select, select_biased};
 use sim_core::chance::Chance;
 use sim_core::check::builtin;
 use sim_core::client::{OneReply, Scripted};
-use sim_core::fault::Ailment;
+use sim_core::fault::DiskFault;
 use sim_core::process::{DiskFailed, Either, Node, Process, Program, channel, race};
 use sim_core::world::World;
 use sim_core::{Cluster, NodeId, Seat, Setup, Simulation};
 
-type Running = Pin<Box<dyn Future<Output = ()>>>;
+type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
 /// A program that a test writes as a closure.
 struct TestProgram;
 
 /// The program of one node.
 #[derive(Clone, Copy)]
-struct Act(fn(Node<TestProgram>) -> Running);
+struct ProgramFn(fn(Node<TestProgram>) -> BoxedFuture);
 
-impl fmt::Debug for Act {
+impl fmt::Debug for ProgramFn {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Act")
+        f.write_str("ProgramFn")
     }
 }
 
 impl Program for TestProgram {
-    type Config = Act;
+    type Config = ProgramFn;
     type Message = u64;
     type Request = u64;
     type Reply = u64;
@@ -52,9 +52,9 @@ type Run = Simulation<Process<TestProgram>, OneReply<Process<TestProgram>>>;
 fn setup(
     seed: u64,
     world: World,
-    act: fn(Node<TestProgram>) -> Running,
+    act: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> Setup<Process<TestProgram>, OneReply<Process<TestProgram>>> {
-    let cluster = Cluster::new(vec![Act(act); world.nodes as usize]);
+    let cluster = Cluster::new(vec![ProgramFn(act); world.nodes as usize]);
     Setup::new(seed, world, cluster)
 }
 
@@ -67,18 +67,18 @@ fn finished(setup: Setup<Process<TestProgram>, OneReply<Process<TestProgram>>>) 
 }
 
 /// Runs a program and asserts that there is no violation.
-fn play(seed: u64, world: World, act: fn(Node<TestProgram>) -> Running) -> (Run, EventLog) {
+fn play(seed: u64, world: World, act: fn(Node<TestProgram>) -> BoxedFuture) -> (Run, EventLog) {
     let (run, log) = finished(setup(seed, world, act));
     assert_eq!(run.violation(), None, "{log:?}");
     (run, log)
 }
 
 fn state(run: &Run, seat: u32) -> Vec<u64> {
-    run.process(Seat(seat)).expect("it is up").state().clone()
+    run.process(Seat(seat)).expect("the node is up").state().clone()
 }
 
 /// Exercises most of the `Node` API.
-fn everything(node: Node<TestProgram>) -> Running {
+fn everything(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
         node.publish(node.recover().records().collect());
         let (sender, receiver) = channel();
@@ -171,7 +171,7 @@ impl Drop for Guard {
 }
 
 /// Writes 1, 2, 3, …, and publishes each number once it is durable.
-fn durable_log(node: Node<TestProgram>) -> Running {
+fn durable_log(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
         let _guard = Guard::new(&node);
         let found: Vec<u64> = node.recover().records().collect();
@@ -185,7 +185,7 @@ fn durable_log(node: Node<TestProgram>) -> Running {
         for number in next.. {
             node.sleep(us(300)).await;
             node.write(number);
-            node.sync().await.expect("a disk in order");
+            node.sync().await.expect("the disk is healthy");
             node.update(|durable| durable.push(number));
         }
     })
@@ -228,7 +228,7 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
 }
 
 #[test]
-fn a_receive_that_is_dropped_takes_no_message_with_it() {
+fn receive_is_cancel_safe() {
     let (run, _) = play(1, world(2, ms(1), 300), |node| {
         Box::pin(async move {
             if node.me() == NodeId(0) {
@@ -280,7 +280,7 @@ fn select_and_join_of_futures_wait_for_messages_and_sleeps() {
 }
 
 #[test]
-fn sleeps_end_in_the_order_of_their_deadlines_and_then_in_that_of_their_beginnings() {
+fn sleeps_end_in_deadline_order_and_then_in_creation_order() {
     let (run, log) = play(1, world(1, ms(1), 100), |node| {
         Box::pin(async move {
             for (number, millis) in (0..).zip([30, 10, 20, 10, 30, 0, 10]) {
@@ -346,7 +346,7 @@ fn a_panic_in_a_task_is_a_violation_of_its_node() {
 }
 
 #[test]
-fn a_task_that_never_waits_for_the_world_is_reported() {
+fn a_busy_looping_task_is_reported() {
     let (run, _) = finished(setup(1, world(1, ms(1), 100), |node| {
         Box::pin(async move {
             let waker = std::future::poll_fn(|cx| std::task::Poll::Ready(cx.waker().clone())).await;
@@ -362,7 +362,7 @@ fn a_task_that_never_waits_for_the_world_is_reported() {
             }
         })
     }));
-    let violation = run.violation().expect("it never ends");
+    let violation = run.violation().expect("the task loops forever");
     assert_eq!(violation.seat, Some(Seat(0)));
     assert!(
         violation.message.contains("a task is looping without waiting"),
@@ -386,7 +386,7 @@ fn a_node_that_acts_through_the_handle_of_another_is_reported() {
             }
         })
     }));
-    let violation = run.violation().expect("n1 speaks as n0");
+    let violation = run.violation().expect("n1 used the handle of n0");
     assert_eq!(violation.seat, Some(Seat(1)));
     assert!(violation.message.contains("the handle of n0"), "{}", violation.message);
 }
@@ -417,9 +417,9 @@ fn a_task_can_be_awaited_cancelled_and_left_alone() {
 }
 
 #[test]
-fn a_disk_that_refuses_is_an_error_of_sync_and_the_end_of_a_process_that_persists() {
-    let world = with_lasting(world(2, ms(1), 50), 5, sick_disk(0, Ailment::Fails));
-    let (run, log) = play(1, with_lasting(world, 5, sick_disk(1, Ailment::Fails)), |node| {
+fn on_a_failing_disk_sync_returns_an_error_and_persist_crashes() {
+    let world = with_permanent(world(2, ms(1), 50), 5, disk_fault(0, DiskFault::Fails));
+    let (run, log) = play(1, with_permanent(world, 5, disk_fault(1, DiskFault::Fails)), |node| {
         Box::pin(async move {
             node.persist(1).await;
             node.sleep(ms(10)).await;
@@ -442,7 +442,7 @@ fn a_disk_that_refuses_is_an_error_of_sync_and_the_end_of_a_process_that_persist
 fn a_process_whose_persist_failed_restarts_when_its_disk_works_again() {
     let mut world = world(1, ms(1), 50);
     let at = |millis| sim_core::Time::ZERO + ms(millis);
-    let kind = sick_disk(0, Ailment::Fails);
+    let kind = disk_fault(0, DiskFault::Fails);
     world.faults.push(sim_core::fault::Fault { at: at(5), until: Some(at(20)), kind });
     let (run, log) = play(1, world, |node| {
         Box::pin(async move {
@@ -473,6 +473,6 @@ fn tasks_that_share_a_channel_across_nodes_are_reported() {
             }
         })
     }));
-    let violation = run.violation().expect("the nodes talk past the network");
+    let violation = run.violation().expect("the nodes bypass the network");
     assert!(violation.message.contains("must not share channels"), "{}", violation.message);
 }

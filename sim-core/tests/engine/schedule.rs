@@ -9,7 +9,7 @@ use sim_core::decide::{Decider, Left, MidStepCrash, Parcel, Sent};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
 use sim_core::protocol::Kind;
-use sim_core::schedule::{Chosen, ChosenFate, Schedule, StepName};
+use sim_core::schedule::{Schedule, ScheduledDecision, ScheduledFate, StepName};
 use sim_core::world::{Endpoint, LinkSettings, Pace, World};
 use sim_core::{Context, Duration, Fate, NodeId, Seat};
 
@@ -36,7 +36,10 @@ fn two() -> World {
     with_link(world(2, ms(1), 100), LinkSettings { latency, ..LinkSettings::default() })
 }
 
-fn scheduled(world: &World, decisions: &[Chosen]) -> (TestSimulation, EventLog, Vec<bool>) {
+fn scheduled(
+    world: &World,
+    decisions: &[ScheduledDecision],
+) -> (TestSimulation, EventLog, Vec<bool>) {
     let schedule = Rc::new(RefCell::new(Schedule::new(decisions)));
     let mut setup = test_setup(3, world, beats);
     setup.decider = Some(schedule.clone());
@@ -45,9 +48,13 @@ fn scheduled(world: &World, decisions: &[Chosen]) -> (TestSimulation, EventLog, 
     (run, log, taken)
 }
 
-fn message(nth: u64, fate: ChosenFate) -> Chosen {
+fn message(nth: u64, fate: ScheduledFate) -> ScheduledDecision {
     let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
-    Chosen::Message { sent: Sent { from, to, what: Parcel::Message(Kind(0)) }, nth, fate }
+    ScheduledDecision::Message {
+        sent: Sent { from, to, what: Parcel::Message(Kind(0)) },
+        nth,
+        fate,
+    }
 }
 
 /// The messages that n1 received from n0, with their times.
@@ -65,19 +72,19 @@ fn an_empty_schedule_changes_nothing() {
 #[test]
 fn a_decision_loses_delays_or_duplicates_one_message_and_no_other() {
     let usual = received(&scheduled(&two(), &[]).1);
-    let (_, log, taken) = scheduled(&two(), &[message(3, ChosenFate::Lost)]);
+    let (_, log, taken) = scheduled(&two(), &[message(3, ScheduledFate::Lost)]);
     let mut without = usual.clone();
     let third = without.remove(2);
     assert_eq!((received(&log), taken), (without.clone(), vec![true]));
 
-    let late = ChosenFate::Arrives { after: Some(ms(5)), copy: None };
+    let late = ScheduledFate::Arrives { after: Some(ms(5)), copy: None };
     let (_, log, _) = scheduled(&two(), &[message(3, late)]);
     let sent = log.when_nanos("s0 timer 1")[2];
     let mut expected = without;
     expected.insert(2, (sent + 5_000_000, third.1.clone()));
     assert_eq!(received(&log), expected);
 
-    let twice = ChosenFate::Arrives { after: None, copy: Some(ms(6)) };
+    let twice = ScheduledFate::Arrives { after: None, copy: Some(ms(6)) };
     let (_, log, _) = scheduled(&two(), &[message(3, twice)]);
     let mut expected = usual;
     expected.insert(3, (sent + 6_000_000, third.1));
@@ -88,8 +95,8 @@ fn a_decision_loses_delays_or_duplicates_one_message_and_no_other() {
 fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
     let mut world = two();
     world.network.link.loss = Chance::ALWAYS;
-    let arrives = ChosenFate::Arrives { after: Some(ms(3)), copy: None };
-    let copied = ChosenFate::Arrives { after: None, copy: Some(ms(4)) };
+    let arrives = ScheduledFate::Arrives { after: Some(ms(3)), copy: None };
+    let copied = ScheduledFate::Arrives { after: None, copy: Some(ms(4)) };
     let (_, log, taken) = scheduled(&world, &[message(1, arrives), message(2, copied)]);
     assert_eq!((received(&log).len(), taken), (2, vec![true, true]));
 }
@@ -98,15 +105,15 @@ fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
 fn a_cut_link_stays_cut_and_the_decision_is_not_taken() {
     let groups = vec![seats(&[0]), seats(&[1])];
     let world = with_fault(two(), 0, 200, FaultKind::Partition { groups });
-    let late = ChosenFate::Arrives { after: Some(ms(5)), copy: None };
+    let late = ScheduledFate::Arrives { after: Some(ms(5)), copy: None };
     let (_, log, taken) = scheduled(&world, &[message(1, late)]);
     assert_eq!((received(&log).len(), taken), (0, vec![false]));
 }
 
 #[test]
 fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
-    let timer = |nth, is| Chosen::Timer { seat: Seat(0), timer: "1".into(), nth, is };
-    let choice = |nth, is| Chosen::Choice { seat: Seat(0), nth, is };
+    let timer = |nth, is| ScheduledDecision::Timer { seat: Seat(0), timer: "1".into(), nth, is };
+    let choice = |nth, is| ScheduledDecision::Choice { seat: Seat(0), nth, is };
     let decisions = [timer(2, ms(20)), choice(2, 7), choice(3, 1_000), timer(99, ms(1))];
     let (_, log, taken) = scheduled(&two(), &decisions);
     assert_eq!(log.when("s0 timer 1")[..2], [10_000, 30_000]);
@@ -120,7 +127,7 @@ fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
 
 #[test]
 fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
-    let sync = |nth, is| Chosen::Sync { seat: Seat(1), nth, is };
+    let sync = |nth, is| ScheduledDecision::Sync { seat: Seat(1), nth, is };
     let mut world = two();
     world.disk.fsync = ms(1).into();
     let (_, log, taken) = scheduled(&world, &[sync(2, ms(5)), sync(99, ms(5))]);
@@ -131,7 +138,7 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
 
     world.clients.count = 1;
     world.clients.pace = Pace::Open { every: ms(10) };
-    let gap = |nth, is| Chosen::Gap { client: ClientId(0), nth, is };
+    let gap = |nth, is| ScheduledDecision::Gap { client: ClientId(0), nth, is };
     let decisions = [gap(1, ms(30)), gap(2, ms(7)), gap(3, Duration::MAX)];
     let schedule = Rc::new(RefCell::new(Schedule::new(&decisions)));
     let mut setup = test_setup(3, &world, beats);
@@ -145,7 +152,7 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
 
 #[test]
 fn a_crash_happens_between_the_chosen_effects() {
-    let crash = |after, lasting| Chosen::Crash {
+    let crash = |after, lasting| ScheduledDecision::Crash {
         seat: Seat(1),
         step: StepName::Message(Kind(0)),
         nth: 3,
@@ -162,7 +169,7 @@ fn a_crash_happens_between_the_chosen_effects() {
 
     let (_, log, _) = scheduled(&world, &[crash(0, None)]);
     assert_eq!(log.when("s1! crashes after 0 of 3").len(), 1);
-    assert!(!log.has("s1! restarts"), "for ever");
+    assert!(!log.has("s1! restarts"), "the fault is permanent");
     let (_, log, taken) = scheduled(&world, &[crash(4, None)]);
     assert_eq!((taken, log.starting("s1! crashes").len()), (vec![false], 0));
 }
@@ -170,12 +177,12 @@ fn a_crash_happens_between_the_chosen_effects() {
 #[test]
 fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
     let goal = |setup: &mut TestSetup| {
-        let goal = Remembered { what: 5, since: None, lasting: false };
+        let goal = ValueStored { what: 5, since: None, lasting: false };
         setup.goals.push(("five", ms(30), Box::new(goal)));
-        let choice = Chosen::Choice { seat: Seat(0), nth: 4, is: 5 };
+        let choice = ScheduledDecision::Choice { seat: Seat(0), nth: 4, is: 5 };
         let step = StepName::Message(Kind(0));
         let crash = MidStepCrash { after: 1, lasting: Some(ms(1)) };
-        let crash = Chosen::Crash { seat: Seat(1), step, nth: 2, crash };
+        let crash = ScheduledDecision::Crash { seat: Seat(1), step, nth: 2, crash };
         let schedule = Schedule::new(&[choice, crash]);
         setup.decider = Some(Rc::new(RefCell::new(schedule)));
     };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use sim_core::client::NoClient;
-use sim_core::explore::{Alone, Ending, Exploration, Found, Limits, Model};
+use sim_core::explore::{Exploration, Limits, Model, SearchResult, SingleThread, StopReason};
 use sim_core::hash::Unordered;
 use sim_core::id::NodeSet;
 use sim_core::protocol::Never;
@@ -13,14 +13,14 @@ use sim_core::{Cluster, Context, NodeId, Protocol};
 
 /// The nodes that answered n0, in different representations.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-enum Notes {
+enum Responders {
     Set(NodeSet),
     Table(Unordered<BTreeMap<NodeId, u32>>),
     /// A vector indexed by node, which the engine cannot permute.
     Places(Vec<bool>),
 }
 
-impl Notes {
+impl Responders {
     fn note(&mut self, node: NodeId) {
         match self {
             Self::Set(nodes) => {
@@ -34,17 +34,17 @@ impl Notes {
 
 /// n0 sends a message to all other nodes, and notes which of them answer.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Poll(Notes);
+struct Poll(Responders);
 
 impl Protocol for Poll {
-    type Config = Notes;
+    type Config = Responders;
     type Message = ();
     type Timer = Never;
     type Request = Never;
     type Reply = Never;
     type Record = Never;
 
-    fn new(me: NodeId, cluster: &Cluster<Notes>) -> Self {
+    fn new(me: NodeId, cluster: &Cluster<Responders>) -> Self {
         Self(cluster.config(me).clone())
     }
 
@@ -60,18 +60,18 @@ impl Protocol for Poll {
 }
 
 /// Whether two nodes are declared interchangeable.
-type Alike = fn(&Cluster<Notes>, NodeId, NodeId) -> bool;
+type SymmetryRelation = fn(&Cluster<Responders>, NodeId, NodeId) -> bool;
 
-const ASKED: Alike = |_, one, other| one != NodeId(0) && other != NodeId(0);
+const ASKED: SymmetryRelation = |_, one, other| one != NodeId(0) && other != NodeId(0);
 
 /// Explores all runs of four nodes.
-fn search(notes: Notes, alike: Alike) -> Found {
+fn search(notes: Responders, alike: SymmetryRelation) -> SearchResult {
     let mut model = Model::<Poll, NoClient>::new(Cluster::new(vec![notes; 4]));
     model.alike = alike;
     let go_on = |_: &_| ControlFlow::Continue(());
-    let found = Exploration::of(model).run(&Limits::default(), &Alone, go_on);
-    let found = found.expect("it can be searched");
-    assert_eq!(found.ending, Ending::Complete);
+    let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on);
+    let found = found.expect("the model is explorable");
+    assert_eq!(found.ending, StopReason::Complete);
     found
 }
 
@@ -84,7 +84,7 @@ const DIFFERENT: u64 = 4 + 10;
 
 #[test]
 fn states_that_differ_in_names_alone_are_searched_once() {
-    for notes in [Notes::Set(NodeSet::new()), Notes::Table(Unordered::default())] {
+    for notes in [Responders::Set(NodeSet::new()), Responders::Table(Unordered::default())] {
         let without = search(notes.clone(), |_, _, _| false);
         assert_eq!((without.states, without.stand_for, without.namings), (ALL, ALL, 1));
         let with = search(notes, ASKED);
@@ -95,8 +95,8 @@ fn states_that_differ_in_names_alone_are_searched_once() {
 
 #[test]
 fn a_wrongly_declared_symmetry_changes_the_count() {
-    let by_place = search(Notes::Places(vec![false; 4]), ASKED);
+    let by_place = search(Responders::Places(vec![false; 4]), ASKED);
     assert_ne!(by_place.stand_for, ALL, "the engine cannot rename a place in a list");
-    let too_many = search(Notes::Set(NodeSet::new()), |_, _, _| true);
+    let too_many = search(Responders::Set(NodeSet::new()), |_, _, _| true);
     assert_ne!(too_many.stand_for, ALL, "n0 behaves unlike the other nodes");
 }

@@ -118,7 +118,7 @@ fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
 }
 
 #[test]
-fn a_trap_obeys_its_limit_its_rest_and_its_window() {
+fn a_trap_respects_its_limit_cooldown_and_window() {
     let sprung = |trap: Trap| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
     let pause = FaultKind::Pause { seats: vec![Seat(1)] };
     let set = Trap::set(started(), Blow::Fault(pause), at(1_000));
@@ -149,7 +149,7 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
     world.faults = vec![Fault { at: at(40), until: None, kind }];
     let (run, log) = simulate(test_setup(3, &world, sends));
     assert_eq!(log.starting("s1! crashes").len(), 1);
-    assert_eq!(run.status(Seat(1)), Status::Paused, "for ever");
+    assert_eq!(run.status(Seat(1)), Status::Paused, "the fault is permanent");
 }
 
 #[test]

@@ -7,7 +7,7 @@ fn appends(length: u64) -> Vec<Transaction> {
     let transaction = |position: u64| {
         let (list, from) = (list(position), 20 * (position / 10) + position % 10);
         let operations = vec![Operation::Append(list, position)];
-        Transaction { operations, end: End::Committed, from, to: from + 10 }
+        Transaction { operations, end: Completion::Committed, from, to: from + 10 }
     };
     (0..length).map(transaction).collect()
 }
@@ -17,7 +17,7 @@ fn list(position: u64) -> char {
 }
 
 fn assert_two_are_shown(level: Level, transactions: &[Transaction]) {
-    let judgement = judged(level, transactions);
+    let judgement = check(level, transactions);
     let is_it = matches!(&judgement, Judgement::Violated(why) if why.starts_with("these 2 "));
     assert!(is_it, "{level:?}, {} transactions: {judgement:?}", transactions.len());
 }
@@ -40,7 +40,7 @@ fn a_lost_update_is_found_wherever_it_is() {
 #[test]
 fn appends_that_no_read_shows_do_not_exhaust_the_search() {
     let mut transactions = appends(10_000);
-    LEVELS.iter().for_each(|level| assert_eq!(judged(*level, &transactions), Judgement::Holds));
+    LEVELS.iter().for_each(|level| assert_eq!(check(*level, &transactions), Judgement::Holds));
     // Make two concurrent transactions append to different lists and miss each other's append.
     for (position, missed, list) in [(5_003, 'x', 'y'), (5_007, 'y', 'x')] {
         let skewed = [Operation::Read(missed, Vec::new()), Operation::Append(list, 1)];

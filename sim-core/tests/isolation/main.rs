@@ -5,9 +5,9 @@
 //! instead of building a dependency graph. It is simple enough to verify by inspection, but too slow for more than five
 //! transactions.
 
-mod by_hand;
-mod by_the_thousand;
+mod cases;
 mod long;
+mod randomised;
 mod reference;
 mod text;
 
@@ -21,6 +21,6 @@ const LEVELS: [Level; 4] =
     [Level::Snapshot, Level::StrongSnapshot, Level::Serializable, Level::StrictSerializable];
 
 /// Runs the checker under test.
-fn judged(level: Level, transactions: &[Transaction]) -> Judgement {
+fn check(level: Level, transactions: &[Transaction]) -> Judgement {
     Isolation::new(level, reading).judge(&history(transactions))
 }

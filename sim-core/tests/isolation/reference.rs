@@ -19,10 +19,10 @@ use super::*;
 /// Whether some order explains the results of the transactions.
 pub(crate) fn allows(level: Level, transactions: &[Transaction]) -> bool {
     let phases = vec![Phase::Waiting; transactions.len()];
-    World { level, transactions, phases, committed: Vec::new() }.can_go_on()
+    Search { level, transactions, phases, committed: Vec::new() }.can_go_on()
 }
 
-struct World<'a> {
+struct Search<'a> {
     level: Level,
     transactions: &'a [Transaction],
     phases: Vec<Phase>,
@@ -38,10 +38,10 @@ enum Phase {
     Committed,
 }
 
-impl World<'_> {
+impl Search<'_> {
     fn can_go_on(&mut self) -> bool {
         let must_commit = |(transaction, phase): (&Transaction, &Phase)| {
-            transaction.end == End::Committed && *phase != Phase::Committed
+            transaction.end == Completion::Committed && *phase != Phase::Committed
         };
         if !self.transactions.iter().zip(&self.phases).any(must_commit) {
             return true;
@@ -68,15 +68,15 @@ impl World<'_> {
     fn may_start(&self, one: usize) -> bool {
         let Transaction { end, from, .. } = self.transactions[one];
         let in_time = self.transactions.iter().zip(&self.phases).all(|(other, phase)| {
-            *phase == Phase::Committed || other.end != End::Committed || other.to >= from
+            *phase == Phase::Committed || other.end != Completion::Committed || other.to >= from
         });
         let alone = !self.phases.iter().any(|phase| matches!(phase, Phase::Started(_)));
         match end {
-            End::Refused | End::Declined => false,
-            End::Unknown | End::Committed => {
+            Completion::Refused | Completion::Declined => false,
+            Completion::Unknown | Completion::Committed => {
                 (in_time || matches!(self.level, Level::Snapshot | Level::Serializable))
                     && (alone || matches!(self.level, Level::Snapshot | Level::StrongSnapshot))
-                    && (end == End::Unknown || self.reads_the_snapshot(one))
+                    && (end == Completion::Unknown || self.reads_the_snapshot(one))
             }
         }
     }

@@ -15,7 +15,7 @@ pub(crate) enum Operation {
 
 /// How a transaction ended.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum End {
+pub(crate) enum Completion {
     Committed,
     /// The client was told that the transaction did not run.
     Refused,
@@ -28,7 +28,7 @@ pub(crate) enum End {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Transaction {
     pub(crate) operations: Vec<Operation>,
-    pub(crate) end: End,
+    pub(crate) end: Completion,
     /// The invocation and return times.
     pub(crate) from: u64,
     pub(crate) to: u64,
@@ -41,7 +41,8 @@ pub(crate) fn parse(text: &str) -> Vec<Transaction> {
 }
 
 fn transaction(text: &str) -> Transaction {
-    let mut found = Transaction { operations: Vec::new(), end: End::Committed, from: 0, to: 1_000 };
+    let mut found =
+        Transaction { operations: Vec::new(), end: Completion::Committed, from: 0, to: 1_000 };
     let mut words = text.split([' ', ',', '\n']).filter(|word| !word.is_empty());
     let list = |word: Option<&str>| word.and_then(|word| word.chars().next()).expect("a list");
     while let Some(word) = words.next() {
@@ -64,9 +65,9 @@ fn transaction(text: &str) -> Transaction {
                     .operations
                     .push(Operation::Append(list, number(words.next().expect("a value"))));
             }
-            "refused" => found.end = End::Refused,
-            "declined" => found.end = End::Declined,
-            "unknown" => found.end = End::Unknown,
+            "refused" => found.end = Completion::Refused,
+            "declined" => found.end = Completion::Declined,
+            "unknown" => found.end = Completion::Unknown,
             _ => {
                 let (from, to) = word.split_once("..").expect("an interval");
                 (found.from, found.to) = (number(from), number(to));
@@ -81,12 +82,12 @@ fn number(text: &str) -> u64 {
 }
 
 /// A request. The results in its reads are ignored.
-pub(crate) type Asked = Vec<Operation>;
+pub(crate) type Request = Vec<Operation>;
 
 /// A reply: the lists that were read, or `None` if the transaction was declined.
-pub(crate) type Told = Option<Vec<Vec<u64>>>;
+pub(crate) type Reply = Option<Vec<Vec<u64>>>;
 
-pub(crate) fn history(transactions: &[Transaction]) -> History<Asked, Told> {
+pub(crate) fn history(transactions: &[Transaction]) -> History<Request, Reply> {
     let mut events = Vec::new();
     for (client, transaction) in (0..).map(ClientId).zip(transactions) {
         // Invocations sort before simultaneous returns, so intervals that touch count as concurrent.
@@ -107,18 +108,18 @@ pub(crate) fn history(transactions: &[Transaction]) -> History<Asked, Told> {
             Operation::Append(..) => None,
         });
         let outcome = match end {
-            End::Committed => Outcome::Ok(Some(seen.collect())),
-            End::Declined => Outcome::Ok(None),
-            End::Refused => Outcome::Refused,
-            End::Unknown => Outcome::Unknown,
+            Completion::Committed => Outcome::Ok(Some(seen.collect())),
+            Completion::Declined => Outcome::Ok(None),
+            Completion::Refused => Outcome::Refused,
+            Completion::Unknown => Outcome::Unknown,
         };
         history.complete(client, outcome, time);
     }
     history
 }
 
-pub(crate) fn reading(_: RequestId, asked: &Asked, told: Option<&Told>) -> Option<Reading> {
-    let mut seen = told.and_then(Option::as_ref).into_iter().flatten();
+pub(crate) fn reading(_: RequestId, asked: &Request, reply: Option<&Reply>) -> Option<Reading> {
+    let mut seen = reply.and_then(Option::as_ref).into_iter().flatten();
     let name = |list: &char| Value::Name(list.to_string());
     let values = |seen: &Vec<u64>| Value::List(seen.iter().copied().map(Value::Number).collect());
     let access = |operation: &Operation| match operation {
@@ -134,7 +135,7 @@ pub(crate) fn reading(_: RequestId, asked: &Asked, told: Option<&Told>) -> Optio
         object: None,
         given: Value::Nil,
         found: None,
-        declined: told.is_some_and(Option::is_none),
+        declined: reply.is_some_and(Option::is_none),
         accesses: Some(asked.iter().map(access).collect()),
     })
 }
@@ -153,7 +154,7 @@ impl fmt::Display for Transaction {
             }
         }
         match self.end {
-            End::Committed => Ok(()),
+            Completion::Committed => Ok(()),
             end => write!(f, " {}", format!("{end:?}").to_lowercase()),
         }
     }

@@ -3,9 +3,9 @@
 //! The reference checker (`reference.rs`) follows the definition literally, trying all orders without partitioning,
 //! caching or pruning. It is simple enough to verify by inspection, but too slow for more than ten operations.
 
-mod by_hand;
-mod by_the_thousand;
+mod cases;
 mod models;
+mod randomised;
 mod reference;
 mod sizes;
 mod text;

@@ -3,7 +3,7 @@
 use super::*;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Ask {
+pub(crate) enum Request {
     Put(char, u64),
     Get(char),
     Delete(char),
@@ -11,7 +11,7 @@ pub(crate) enum Ask {
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Told {
+pub(crate) enum Reply {
     Done,
     Value(Option<u64>),
     Swapped(bool),
@@ -21,14 +21,17 @@ pub(crate) enum Told {
 pub(crate) struct Registers;
 
 impl Model for Registers {
-    type Operation = Ask;
-    type Result = Told;
+    type Operation = Request;
+    type Result = Reply;
     type Key = char;
     type State = Option<u64>;
 
-    fn key(operation: &Ask) -> char {
+    fn key(operation: &Request) -> char {
         match *operation {
-            Ask::Put(key, _) | Ask::Get(key) | Ask::Delete(key) | Ask::Cas(key, ..) => key,
+            Request::Put(key, _)
+            | Request::Get(key)
+            | Request::Delete(key)
+            | Request::Cas(key, ..) => key,
         }
     }
 
@@ -36,35 +39,35 @@ impl Model for Registers {
         None
     }
 
-    fn apply(state: &Option<u64>, operation: &Ask) -> (Option<u64>, Told) {
+    fn apply(state: &Option<u64>, operation: &Request) -> (Option<u64>, Reply) {
         match *operation {
-            Ask::Put(_, value) => (Some(value), Told::Done),
-            Ask::Get(_) => (*state, Told::Value(*state)),
-            Ask::Delete(_) => (None, Told::Done),
-            Ask::Cas(_, old, new) if *state == Some(old) => (Some(new), Told::Swapped(true)),
-            Ask::Cas(..) => (*state, Told::Swapped(false)),
+            Request::Put(_, value) => (Some(value), Reply::Done),
+            Request::Get(_) => (*state, Reply::Value(*state)),
+            Request::Delete(_) => (None, Reply::Done),
+            Request::Cas(_, old, new) if *state == Some(old) => (Some(new), Reply::Swapped(true)),
+            Request::Cas(..) => (*state, Reply::Swapped(false)),
         }
     }
 
-    fn is_read(operation: &Ask) -> bool {
-        matches!(operation, Ask::Get(_))
+    fn is_read(operation: &Request) -> bool {
+        matches!(operation, Request::Get(_))
     }
 
-    fn overwrites(operation: &Ask) -> bool {
-        matches!(operation, Ask::Put(..) | Ask::Delete(_))
+    fn overwrites(operation: &Request) -> bool {
+        matches!(operation, Request::Put(..) | Request::Delete(_))
     }
 }
 
 /// Like `Registers`, but without the optional hints to the checker.
-pub(crate) struct Unhinted;
+pub(crate) struct UnhintedRegisters;
 
-impl Model for Unhinted {
-    type Operation = Ask;
-    type Result = Told;
+impl Model for UnhintedRegisters {
+    type Operation = Request;
+    type Result = Reply;
     type Key = char;
     type State = Option<u64>;
 
-    fn key(operation: &Ask) -> char {
+    fn key(operation: &Request) -> char {
         Registers::key(operation)
     }
 
@@ -72,7 +75,7 @@ impl Model for Unhinted {
         Registers::initial(key)
     }
 
-    fn apply(state: &Option<u64>, operation: &Ask) -> (Option<u64>, Told) {
+    fn apply(state: &Option<u64>, operation: &Request) -> (Option<u64>, Reply) {
         Registers::apply(state, operation)
     }
 }
@@ -82,26 +85,26 @@ impl Model for Unhinted {
 pub(crate) struct List;
 
 impl Model for List {
-    type Operation = Ask;
-    type Result = Told;
+    type Operation = Request;
+    type Result = Reply;
     type Key = ();
     type State = Vec<u64>;
 
-    fn key(_: &Ask) {}
+    fn key(_: &Request) {}
 
     fn initial((): &()) -> Vec<u64> {
         Vec::new()
     }
 
-    fn apply(state: &Vec<u64>, operation: &Ask) -> (Vec<u64>, Told) {
+    fn apply(state: &Vec<u64>, operation: &Request) -> (Vec<u64>, Reply) {
         let mut after = state.clone();
-        let told = match *operation {
-            Ask::Put(_, value) | Ask::Cas(_, _, value) => {
+        let reply = match *operation {
+            Request::Put(_, value) | Request::Cas(_, _, value) => {
                 after.push(value);
                 after.len() as u64
             }
-            Ask::Get(_) | Ask::Delete(_) => state.iter().sum(),
+            Request::Get(_) | Request::Delete(_) => state.iter().sum(),
         };
-        (after, Told::Value(Some(told)))
+        (after, Reply::Value(Some(reply)))
     }
 }

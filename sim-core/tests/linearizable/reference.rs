@@ -2,26 +2,29 @@
 
 use super::*;
 
-pub(crate) struct Item<'a, M: Model> {
+pub(crate) struct OperationInterval<'a, M: Model> {
     asked: &'a M::Operation,
     /// The operation's result, if known.
-    told: Option<&'a M::Result>,
+    reply: Option<&'a M::Result>,
     invoked: u64,
     /// When the operation returned, which is the latest point at which it can have taken effect.
     returned: Option<u64>,
 }
 
-impl<M: Model> Clone for Item<'_, M> {
+impl<M: Model> Clone for OperationInterval<'_, M> {
     fn clone(&self) -> Self {
         Self { ..*self }
     }
 }
 
-pub(crate) type Keys<M> = BTreeMap<<M as Model>::Key, <M as Model>::State>;
+pub(crate) type StateByKey<M> = BTreeMap<<M as Model>::Key, <M as Model>::State>;
 
 /// The definition of linearizability: whether all completed operations, plus any subset of the pending ones, can be
 /// ordered consistently with the model and with real time.
-pub(crate) fn orderable<M: Model>(rest: &mut Vec<Item<'_, M>>, states: &Keys<M>) -> bool {
+pub(crate) fn orderable<M: Model>(
+    rest: &mut Vec<OperationInterval<'_, M>>,
+    states: &StateByKey<M>,
+) -> bool {
     if rest.iter().all(|item| item.returned.is_none()) {
         return true;
     }
@@ -36,7 +39,7 @@ pub(crate) fn orderable<M: Model>(rest: &mut Vec<Item<'_, M>>, states: &Keys<M>)
         let (after, result) = M::apply(&state, item.asked);
         let mut states = states.clone();
         states.insert(key, after);
-        let fits = item.told.is_none_or(|told| *told == result) && orderable(rest, &states);
+        let fits = item.reply.is_none_or(|reply| *reply == result) && orderable(rest, &states);
         rest.insert(position, item);
         fits
     })
@@ -44,14 +47,14 @@ pub(crate) fn orderable<M: Model>(rest: &mut Vec<Item<'_, M>>, states: &Keys<M>)
 
 pub(crate) fn item<M: Model>(
     operation: &Operation<M::Operation, M::Result>,
-) -> Option<Item<'_, M>> {
+) -> Option<OperationInterval<'_, M>> {
     let (asked, invoked) = (&operation.asked, operation.invoked.order);
     match &operation.outcome {
         Outcome::Refused => None,
-        Outcome::Unknown => Some(Item { asked, told: None, invoked, returned: None }),
-        Outcome::Ok(told) => {
+        Outcome::Unknown => Some(OperationInterval { asked, reply: None, invoked, returned: None }),
+        Outcome::Ok(reply) => {
             let returned = operation.ended.map(|moment| moment.order);
-            Some(Item { asked, told: Some(told), invoked, returned })
+            Some(OperationInterval { asked, reply: Some(reply), invoked, returned })
         }
     }
 }
@@ -83,7 +86,7 @@ pub(crate) fn contradictory<M: Model>(
             continue;
         }
         if !window.contains(&position) {
-            (item.told, item.returned) = (None, None);
+            (item.reply, item.returned) = (None, None);
         } else if item.returned.is_some_and(|returned| returned > end) {
             item.returned = None;
         }
@@ -119,5 +122,9 @@ pub(crate) fn window<O: Debug, R: Debug>(
     found: &Counterexample,
 ) -> Vec<usize> {
     let place = |moment| history.operations().iter().position(|op| op.invoked == moment);
-    found.window.iter().map(|entry| place(entry.invoked).expect("it is in the history")).collect()
+    found
+        .window
+        .iter()
+        .map(|entry| place(entry.invoked).expect("the entry comes from the history"))
+        .collect()
 }

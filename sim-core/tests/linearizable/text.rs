@@ -4,28 +4,28 @@ use super::*;
 
 /// Parses one operation per line, such as `1..4 c2 cas x 1 2 yes`. The interval is in milliseconds. The outcome is
 /// `ok`, a value, `nil`, `yes`, `no`, `refused` or `?` (unknown, for which the end time is optional).
-pub(crate) fn history(text: &str) -> History<Ask, Told> {
+pub(crate) fn history(text: &str) -> History<Request, Reply> {
     let mut events = Vec::new();
     let lines = text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
     for words in lines.filter(|words| !words.is_empty()) {
         let (from, to) = words[0].split_once("..").expect("an interval");
         let client = ClientId(number(&words[1][1..]) as u32 - 1);
         let key = words[3].chars().next().expect("a key");
-        let (asked, told) = match (words[2], &words[4..]) {
-            ("put", [value, told]) => (Ask::Put(key, number(value)), told),
-            ("get", [told]) => (Ask::Get(key), told),
-            ("delete", [told]) => (Ask::Delete(key), told),
-            ("cas", [old, new, told]) => (Ask::Cas(key, number(old), number(new)), told),
+        let (asked, reply) = match (words[2], &words[4..]) {
+            ("put", [value, reply]) => (Request::Put(key, number(value)), reply),
+            ("get", [reply]) => (Request::Get(key), reply),
+            ("delete", [reply]) => (Request::Delete(key), reply),
+            ("cas", [old, new, reply]) => (Request::Cas(key, number(old), number(new)), reply),
             _ => panic!("not an operation: {words:?}"),
         };
-        let outcome = match *told {
-            "ok" => Outcome::Ok(Told::Done),
-            "yes" => Outcome::Ok(Told::Swapped(true)),
-            "no" => Outcome::Ok(Told::Swapped(false)),
-            "nil" => Outcome::Ok(Told::Value(None)),
+        let outcome = match *reply {
+            "ok" => Outcome::Ok(Reply::Done),
+            "yes" => Outcome::Ok(Reply::Swapped(true)),
+            "no" => Outcome::Ok(Reply::Swapped(false)),
+            "nil" => Outcome::Ok(Reply::Value(None)),
             "refused" => Outcome::Refused,
             "?" => Outcome::Unknown,
-            value => Outcome::Ok(Told::Value(Some(number(value)))),
+            value => Outcome::Ok(Reply::Value(Some(number(value)))),
         };
         events.push((number(from), client, Event::Invoke(asked)));
         if !to.is_empty() {
@@ -37,13 +37,13 @@ pub(crate) fn history(text: &str) -> History<Ask, Told> {
 }
 
 pub(crate) enum Event {
-    Invoke(Ask),
-    Complete(Outcome<Told>),
+    Invoke(Request),
+    Complete(Outcome<Reply>),
 }
 
 pub(crate) fn record(
     events: impl IntoIterator<Item = (u64, ClientId, Event)>,
-) -> History<Ask, Told> {
+) -> History<Request, Reply> {
     let mut history = History::default();
     let mut numbers = BTreeMap::new();
     for (millis, client, event) in events {
@@ -76,7 +76,7 @@ pub(crate) fn good(text: &str) {
     let history = history(text);
     assert!(linearizable::<Registers>(&history), "the reference disagrees with the test");
     assert_eq!(check::<Registers>(&history), Verdict::Linearizable);
-    assert_eq!(check::<Unhinted>(&history), Verdict::Linearizable);
+    assert_eq!(check::<UnhintedRegisters>(&history), Verdict::Linearizable);
 }
 
 /// Asserts that a history is not linearizable. `expected` lists the IDs of the conflicting operations.

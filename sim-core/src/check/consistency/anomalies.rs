@@ -1,9 +1,11 @@
 //! Lists all anomalies in a history, rather than stopping at the first.
 
+use super::budget::WorkBudget;
 use super::choices::Choices;
-use super::effort::Effort;
 use super::reads::Versions;
-use super::{Finding, Keeps, Level, Transactions, Verdict, cycle, dependencies, inference, proof};
+use super::{
+    Finding, Level, RequiredOrder, Transactions, Verdict, cycle, dependencies, inference, proof,
+};
 
 impl Transactions {
     /// Returns all anomalies that the model forbids: every invalid read, and one short cycle of each kind from each
@@ -11,7 +13,7 @@ impl Transactions {
     /// `goes_on`.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, Fate, Keeps, Level, Transactions};
+    /// use sim_core::check::consistency::{Access, Fate, RequiredOrder, Level, Transactions};
     ///
     /// // Two pairs of transactions each miss the write of the other one.
     /// let mut history = Transactions::default();
@@ -20,7 +22,7 @@ impl Transactions {
     ///         [Access::Read { object: read, value: None }, Access::Write { object: written, value: 7 }];
     ///     history.add(session, Fate::Committed, 0..9, &accesses);
     /// }
-    /// let found = history.anomalies(Level::Serializable, Keeps::Nothing, 1_000, &|| true);
+    /// let found = history.anomalies(Level::Serializable, RequiredOrder::Nothing, 1_000, &|| true);
     /// let among: Vec<Vec<u32>> = found.into_iter().map(|found| found.among).collect();
     /// assert_eq!(among, [[0, 1], [2, 3]]);
     /// ```
@@ -28,12 +30,12 @@ impl Transactions {
     pub fn anomalies(
         &self,
         level: Level,
-        keeps: Keeps,
+        keeps: RequiredOrder,
         budget: u64,
         goes_on: &dyn Fn() -> bool,
     ) -> Vec<Finding> {
-        let effort = Effort::new(budget, goes_on);
-        let mut found: Vec<Finding> = self.reads.oddities(level).cloned().collect();
+        let effort = WorkBudget::new(budget, goes_on);
+        let mut found: Vec<Finding> = self.reads.direct_anomalies(level).cloned().collect();
         let sources = self.reads.sources();
         let (versions, wrong) = sources.all_versions(&Choices::new(&sources, &self.transactions));
         found.extend(wrong.into_iter().filter_map(|verdict| match verdict {
@@ -57,7 +59,7 @@ impl Transactions {
     pub(super) fn shortest_cycle(
         &self,
         level: Level,
-        keeps: Keeps,
+        keeps: RequiredOrder,
         budget: u64,
     ) -> Option<Finding> {
         let sources = self.reads.sources();
@@ -65,7 +67,13 @@ impl Transactions {
         let versions = versions.filter(|_| level >= Level::Snapshot)?;
         let edges = dependencies::known(&self.transactions, &versions, level, keeps);
         let found = cycle::of_any_kind(&edges, &versions)?;
-        Some(proof::reduced(self, &versions, found, Effort::new(budget, &|| true), (level, keeps)))
+        Some(proof::reduced(
+            self,
+            &versions,
+            found,
+            WorkBudget::new(budget, &|| true),
+            (level, keeps),
+        ))
     }
 
     /// Returns the cycles among the known and inferred dependencies. If there are none, falls back on searching for an
@@ -74,12 +82,12 @@ impl Transactions {
         &self,
         versions: &Versions,
         level: Level,
-        keeps: Keeps,
-        effort: Effort<'_>,
+        keeps: RequiredOrder,
+        effort: WorkBudget<'_>,
     ) -> Vec<Finding> {
         let mut found: Vec<Finding> = Vec::new();
         if level >= Level::Snapshot {
-            found.extend(cycle::lost_updates(versions).take(cycle::MOST));
+            found.extend(cycle::lost_updates(versions).take(cycle::MAX_CYCLES));
             let mut edges = dependencies::known(&self.transactions, versions, level, keeps);
             if !edges.has_cycle() {
                 self.infer(versions, &mut edges, effort);
@@ -92,7 +100,7 @@ impl Transactions {
             found.extend(all.err().map_or_else(Vec::new, |edges| cycle::all(&edges, versions)));
         }
         if found.is_empty()
-            && let Verdict::Violated(one) = self.judge_versions(versions, level, keeps, effort)
+            && let Verdict::Violated(one) = self.check_versions(versions, level, keeps, effort)
         {
             found.push(one);
         }

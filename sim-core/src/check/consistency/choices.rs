@@ -20,16 +20,16 @@ struct Choice {
 impl Choices {
     pub(super) fn new(sources: &Sources<'_>, transactions: &[Transaction]) -> Self {
         let mut choices = Vec::new();
-        for (place, read) in sources.reads() {
+        for (index, read) in sources.reads() {
             let is_initial = sources.may_be_initial(read);
             // In the common case, the value has a single source.
-            if sources.is_written_once(place) && !is_initial || !sources.is_written(place) {
+            if sources.is_written_once(index) && !is_initial || !sources.is_written(index) {
                 continue;
             }
             let returned = transactions[read.transaction as usize].returned;
             let initial = is_initial.then_some(None);
             let mut found: Vec<Option<u32>> =
-                initial.into_iter().chain(sources.writers(place).map(Some)).collect();
+                initial.into_iter().chain(sources.writers(index).map(Some)).collect();
             if found.is_empty() {
                 continue;
             }
@@ -38,7 +38,7 @@ impl Choices {
                 let is_late = invoked > returned;
                 (is_late, if is_late { invoked } else { u64::MAX - invoked })
             });
-            choices.push(Choice { read: place, sources: found, chosen: 0 });
+            choices.push(Choice { read: index, sources: found, chosen: 0 });
         }
         Self(choices)
     }

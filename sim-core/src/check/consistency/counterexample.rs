@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::list_append::{Lists, Record, values};
-use super::{Anomaly, Dependency, Fate, Finding, Keeps, Kind};
+use super::{Anomaly, Dependency, Fate, Finding, Kind, RequiredOrder};
 use crate::check::rows::{Columns, Row};
 use crate::observe::history::{Access, Operation, Outcome, Value};
 
@@ -14,7 +14,7 @@ pub(super) struct Counterexample<'a> {
     pub(super) records: &'a [Record],
     pub(super) lists: &'a Lists<'a>,
     pub(super) found: Finding,
-    pub(super) keeps: Keeps,
+    pub(super) keeps: RequiredOrder,
 }
 
 impl<'a> Counterexample<'a> {
@@ -26,8 +26,8 @@ impl<'a> Counterexample<'a> {
             Some((reader, list)) => (vec![reader], vec![self.read_ahead(reader, list)]),
             None => (self.found.among.clone(), self.reasons()),
         };
-        let row = |place: u32| {
-            let Operation { id, asked, invoked, ended, outcome } = &operations[place as usize];
+        let row = |index: u32| {
+            let Operation { id, asked, invoked, ended, outcome } = &operations[index as usize];
             let ended = ended.filter(|_| matches!(outcome, Outcome::Ok(_)));
             Row::new(*id, *invoked, ended, format!("{asked:?}"), format!("returned {outcome}"))
         };
@@ -64,7 +64,7 @@ impl<'a> Counterexample<'a> {
         let (Some(&first), Some(&last)) = (among.first(), among.last()) else {
             return vec!["no order of the transactions explains all of their reads".to_owned()];
         };
-        let [writer, reader] = [first, last].map(|place| self.record(place).id);
+        let [writer, reader] = [first, last].map(|index| self.record(index).id);
         let list = self.lists.name(*object);
         let read = |what: String| format!("{reader} read {list} and saw {what}");
         vec![match anomaly {
@@ -101,7 +101,7 @@ impl<'a> Counterexample<'a> {
     }
 
     fn sentence(&self, kind: Kind, earlier: u32, later: u32, list: &Value) -> String {
-        let [from, to] = [earlier, later].map(|place| self.record(place).id);
+        let [from, to] = [earlier, later].map(|index| self.record(index).id);
         let mut among = self.found.among.iter();
         let witness = among.find(|&&reader| self.sees(reader, earlier, list));
         match (kind, witness) {
@@ -149,8 +149,8 @@ impl<'a> Counterexample<'a> {
     /// Describes the most direct dependency of `later` on `earlier`, if there is one.
     fn dependency(&self, earlier: u32, later: u32) -> Option<String> {
         let (one, other) = (self.record(earlier), self.record(later));
-        let is_kept = self.keeps == Keeps::Time
-            || self.keeps == Keeps::Sessions && one.id.client == other.id.client;
+        let is_kept = self.keeps == RequiredOrder::Time
+            || self.keeps == RequiredOrder::Sessions && one.id.client == other.id.client;
         let seen = self.appends(earlier).find(|(list, _)| self.sees(later, earlier, list));
         let missed =
             self.appends(later).find(|(list, _)| self.misses(earlier, later, list) == Some(true));
@@ -163,13 +163,13 @@ impl<'a> Counterexample<'a> {
         Some(self.sentence(kind, earlier, later, list))
     }
 
-    fn record(&self, place: u32) -> &'a Record {
-        &self.records[place as usize]
+    fn record(&self, index: u32) -> &'a Record {
+        &self.records[index as usize]
     }
 
     /// Yields a transaction's appends as (list, value) pairs.
-    fn appends(&self, place: u32) -> impl Iterator<Item = (&'a Value, &'a Value)> + use<'a> {
-        self.record(place).accesses.iter().flatten().filter_map(|access| match access {
+    fn appends(&self, index: u32) -> impl Iterator<Item = (&'a Value, &'a Value)> + use<'a> {
+        self.record(index).accesses.iter().flatten().filter_map(|access| match access {
             Access::Append { object, value } => Some((object, value)),
             _ => None,
         })

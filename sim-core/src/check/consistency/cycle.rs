@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::graph::{Dependency, Edge, Edges, Graph, Kind, NONE, Point};
+use super::graph::{Dependency, Edge, Edges, Graph, Kind, NONE, Vertex};
 use super::reads::Versions;
 use super::{Finding, witnesses};
 
@@ -121,7 +121,7 @@ impl Finding {
 
     /// Reports a cycle, including the transactions whose reads establish the order of its writes.
     fn of_cycle(mut cycle: Vec<Dependency>) -> Self {
-        let first = (0..cycle.len()).min_by_key(|&place| cycle[place].from).unwrap_or(0);
+        let first = (0..cycle.len()).min_by_key(|&index| cycle[index].from).unwrap_or(0);
         cycle.rotate_left(first);
         let concerned =
             cycle.iter().flat_map(|dependency| [Some(dependency.from), dependency.since]);
@@ -160,7 +160,7 @@ pub(super) fn lost_updates(versions: &Versions) -> impl Iterator<Item = Finding>
 
 /// Returns a shortest cycle of the most severe kind, with its witnesses. The graph must have a cycle.
 pub(super) fn find(edges: &Edges, versions: &Versions) -> Finding {
-    let (found, cycle) = gravest(edges, versions);
+    let (found, cycle) = most_severe(edges, versions);
     Finding { among: witnesses::of(edges, versions, &cycle), ..found }
 }
 
@@ -172,7 +172,7 @@ pub(super) fn of_any_kind(edges: &Edges, versions: &Versions) -> Option<Finding>
 }
 
 /// Returns a shortest cycle of the most severe kind, and the indexes of its edges.
-pub(super) fn gravest(edges: &Edges, versions: &Versions) -> (Finding, Vec<u32>) {
+pub(super) fn most_severe(edges: &Edges, versions: &Versions) -> (Finding, Vec<u32>) {
     let mut cycles =
         KINDS.iter().filter_map(|counts| shortest(edges, &edges.graph(|edge| counts(edge.kind))));
     let cycle = cycles.next().unwrap_or_default();
@@ -184,7 +184,7 @@ pub(super) fn all(edges: &Edges, versions: &Versions) -> Vec<Finding> {
     let mut found: Vec<Finding> = Vec::new();
     for counts in KINDS {
         let mut is_done = vec![false; edges.count as usize];
-        for _ in 0..MOST {
+        for _ in 0..MAX_CYCLES {
             let is_new = |edge: &Edge| {
                 counts(edge.kind) && !is_done[edge.from as usize] && !is_done[edge.to as usize]
             };
@@ -206,7 +206,7 @@ pub(super) fn all(edges: &Edges, versions: &Versions) -> Vec<Finding> {
 }
 
 /// The maximum number of cycles to report for each kind.
-pub(super) const MOST: usize = 100;
+pub(super) const MAX_CYCLES: usize = 100;
 
 /// The edge filter for each kind of cycle, most severe first: write-write only, then also write-read, then everything
 /// except anti-dependencies, then all edges.
@@ -218,12 +218,12 @@ const KINDS: [fn(Option<Kind>) -> bool; 4] = [
 ];
 
 /// Marks the vertices that are reachable from `begin`.
-fn reached(all: &Edges, graph: &Graph, begin: Point) -> Vec<bool> {
+fn reached(all: &Edges, graph: &Graph, begin: Vertex) -> Vec<bool> {
     let mut reached = vec![false; all.count as usize];
     let mut open = vec![begin];
-    while let Some(point) = open.pop() {
-        if !std::mem::replace(&mut reached[point as usize], true) {
-            open.extend(graph.after(point).iter().map(|(_, to)| *to));
+    while let Some(vertex) = open.pop() {
+        if !std::mem::replace(&mut reached[vertex as usize], true) {
+            open.extend(graph.after(vertex).iter().map(|(_, to)| *to));
         }
     }
     reached
@@ -232,10 +232,10 @@ fn reached(all: &Edges, graph: &Graph, begin: Point) -> Vec<bool> {
 /// Returns the edges of the shortest cycle that a bounded search finds, or `None` if the graph is acyclic.
 fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     let mut is_open = vec![true; all.count as usize];
-    for point in graph.order(all) {
-        is_open[point as usize] = false;
+    for vertex in graph.order(all) {
+        is_open[vertex as usize] = false;
     }
-    let open: Vec<Point> = (0..all.count).filter(|&point| is_open[point as usize]).collect();
+    let open: Vec<Vertex> = (0..all.count).filter(|&vertex| is_open[vertex as usize]).collect();
     if open.is_empty() {
         return None;
     }
@@ -243,30 +243,30 @@ fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     let mut steps = 0;
     // For each vertex: the last search that reached it, the edge that it used, and the distance.
     let mut came = vec![(0, NONE, 0_u32); all.count as usize];
-    let mut queue: Vec<Point> = Vec::new();
+    let mut queue: Vec<Vertex> = Vec::new();
     for (walk, &begin) in (1_u32..).zip(&open) {
         let bound =
             best.as_ref().map_or(u32::MAX, |best| u32::try_from(best.len()).unwrap_or(u32::MAX));
-        if bound <= 2 || steps > EFFORT && best.is_some() {
+        if bound <= 2 || steps > MAX_EDGE_VISITS && best.is_some() {
             break;
         }
         queue.clear();
         queue.push(begin);
         let mut next = 0;
-        'walk: while let Some(&point) = queue.get(next) {
+        'walk: while let Some(&vertex) = queue.get(next) {
             next += 1;
-            let far = if point == begin { 0 } else { came[point as usize].2 };
+            let far = if vertex == begin { 0 } else { came[vertex as usize].2 };
             if far + 1 >= bound {
                 break;
             }
-            for &(edge, to) in graph.after(point) {
+            for &(edge, to) in graph.after(vertex) {
                 steps += 1;
                 if !is_open[to as usize] || came[to as usize].0 == walk {
                     continue;
                 }
                 came[to as usize] = (walk, edge, far + 1);
                 if to == begin {
-                    best = Some(way_back(all, &came, begin));
+                    best = Some(trace_back(all, &came, begin));
                     break 'walk;
                 }
                 queue.push(to);
@@ -276,20 +276,20 @@ fn shortest(all: &Edges, graph: &Graph) -> Option<Vec<u32>> {
     best
 }
 
-fn way_back(all: &Edges, came: &[(u32, u32, u32)], begin: Point) -> Vec<u32> {
-    let mut way = vec![came[begin as usize].1];
+fn trace_back(all: &Edges, came: &[(u32, u32, u32)], begin: Vertex) -> Vec<u32> {
+    let mut path = vec![came[begin as usize].1];
     loop {
-        let from = all.edges[way[way.len() - 1] as usize].from;
+        let from = all.edges[path[path.len() - 1] as usize].from;
         if from == begin {
-            way.reverse();
-            return way;
+            path.reverse();
+            return path;
         }
-        way.push(came[from as usize].1);
+        path.push(came[from as usize].1);
     }
 }
 
 /// The number of edges to visit while looking for a shorter cycle. This takes a fraction of a second.
-const EFFORT: u64 = 20_000_000;
+const MAX_EDGE_VISITS: u64 = 20_000_000;
 
 /// Converts a cycle of edges into dependencies between transactions, skipping relay vertices.
 fn dependencies(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<Dependency> {
@@ -327,9 +327,9 @@ fn name(cycle: &[Dependency]) -> Anomaly {
         (1, _) => Anomaly::ReadSkew,
         (2, 2) => Anomaly::WriteSkew,
         _ => {
-            let next = |place: usize| &cycle[(place + 1) % cycle.len()];
+            let next = |index: usize| &cycle[(index + 1) % cycle.len()];
             let is_adjacent =
-                (0..cycle.len()).any(|place| is_miss(&cycle[place]) && is_miss(next(place)));
+                (0..cycle.len()).any(|index| is_miss(&cycle[index]) && is_miss(next(index)));
             let alternates =
                 misses == 2 && cycle.len() == 4 && has(Kind::Read) && !has(Kind::Overwrote);
             match is_adjacent {

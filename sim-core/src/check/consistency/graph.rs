@@ -39,14 +39,14 @@ pub enum Kind {
 ///
 /// ```
 /// use sim_core::check::consistency::{
-///     Access, Dependency, Fate, Keeps, Kind, Level, Transactions, Verdict,
+///     Access, Dependency, Fate, RequiredOrder, Kind, Level, Transactions, Verdict,
 /// };
 ///
 /// // A stale read: the write had returned before the read was invoked, and the read missed it.
 /// let mut history = Transactions::default();
 /// history.add(0, Fate::Committed, 0..1, &[Access::Write { object: 5, value: 7 }]);
 /// history.add(1, Fate::Committed, 2..3, &[Access::Read { object: 5, value: None }]);
-/// let verdict = history.judge_keeping(Level::Serializable, Keeps::Time, 1_000);
+/// let verdict = history.judge_keeping(Level::Serializable, RequiredOrder::Time, 1_000);
 /// let Verdict::Violated(found) = verdict else { panic!() };
 /// let time = Dependency { from: 0, to: 1, kind: Kind::Time, object: None, since: None };
 /// let missed = Dependency { from: 1, to: 0, kind: Kind::Missed, object: Some(5), since: None };
@@ -68,36 +68,36 @@ pub struct Dependency {
 }
 
 /// The index of a vertex, which is a whole transaction, its start, its commit or a relay.
-pub(super) type Point = u32;
+pub(super) type Vertex = u32;
 
 /// Maps between transactions and their vertices.
 #[derive(Clone, Copy)]
-pub(super) struct Points {
+pub(super) struct VertexLayout {
     /// Whether each transaction has separate start and commit vertices.
-    pub(super) are_two: bool,
+    pub(super) is_split: bool,
 }
 
-impl Points {
+impl VertexLayout {
     /// Returns the vertex at which a transaction reads.
-    pub(super) const fn start(self, transaction: u32) -> Point {
-        if self.are_two { 2 * transaction } else { transaction }
+    pub(super) const fn start(self, transaction: u32) -> Vertex {
+        if self.is_split { 2 * transaction } else { transaction }
     }
 
     /// Returns the vertex at which a transaction writes.
-    pub(super) const fn commit(self, transaction: u32) -> Point {
-        if self.are_two { 2 * transaction + 1 } else { transaction }
+    pub(super) const fn commit(self, transaction: u32) -> Vertex {
+        if self.is_split { 2 * transaction + 1 } else { transaction }
     }
 
-    pub(super) const fn transaction(self, point: Point) -> u32 {
-        if self.are_two { point / 2 } else { point }
+    pub(super) const fn transaction(self, vertex: Vertex) -> u32 {
+        if self.is_split { vertex / 2 } else { vertex }
     }
 }
 
 /// A constraint that `from` is ordered before `to`.
 #[derive(Clone, Copy)]
 pub(super) struct Edge {
-    pub(super) from: Point,
-    pub(super) to: Point,
+    pub(super) from: Vertex,
+    pub(super) to: Vertex,
     /// `None` for the edge from a transaction's start to its commit.
     pub(super) kind: Option<Kind>,
     /// The index of the object that causes the dependency, or `NONE`.
@@ -111,7 +111,7 @@ pub(super) const NONE: u32 = u32::MAX;
 
 /// The dependency graph as a list of edges.
 pub(super) struct Edges {
-    pub(super) points: Points,
+    pub(super) layout: VertexLayout,
     pub(super) transactions: u32,
     /// The number of vertices, including relays.
     pub(super) count: u32,
@@ -119,17 +119,17 @@ pub(super) struct Edges {
 }
 
 impl Edges {
-    pub(super) fn relay(&mut self) -> Point {
+    pub(super) fn relay(&mut self) -> Vertex {
         self.count += 1;
         self.count - 1
     }
 
     /// Returns the transaction that a vertex belongs to, or `None` for a relay.
-    pub(super) fn transaction(&self, point: Point) -> Option<u32> {
-        Some(self.points.transaction(point)).filter(|&transaction| transaction < self.transactions)
+    pub(super) fn transaction(&self, vertex: Vertex) -> Option<u32> {
+        Some(self.layout.transaction(vertex)).filter(|&transaction| transaction < self.transactions)
     }
 
-    pub(super) fn add(&mut self, from: Point, to: Point, kind: Kind, object: u32) {
+    pub(super) fn add(&mut self, from: Vertex, to: Vertex, kind: Kind, object: u32) {
         self.edges.push(Edge { from, to, kind: Some(kind), object, since: NONE });
     }
 
@@ -150,39 +150,39 @@ impl Edges {
     fn sorted(
         &self,
         counts: impl Fn(&Edge) -> bool + Copy,
-        ends: impl Fn(&Edge) -> (Point, Point) + Copy,
+        ends: impl Fn(&Edge) -> (Vertex, Vertex) + Copy,
     ) -> Graph {
         let counted = (0..).zip(&self.edges).filter(|(_, edge)| counts(edge));
-        let rows = counted.map(|(place, edge)| {
-            let (point, other) = ends(edge);
-            (point, (place, other))
+        let rows = counted.map(|(index, edge)| {
+            let (vertex, other) = ends(edge);
+            (vertex, (index, other))
         });
         Graph(Table::new(self.count as usize, rows))
     }
 }
 
 /// Adjacency lists of (edge index, neighbour) pairs.
-pub(super) struct Graph(Table<(u32, Point)>);
+pub(super) struct Graph(Table<(u32, Vertex)>);
 
 impl Graph {
-    pub(super) fn after(&self, point: Point) -> &[(u32, Point)] {
-        self.0.of(point)
+    pub(super) fn after(&self, vertex: Vertex) -> &[(u32, Vertex)] {
+        self.0.of(vertex)
     }
 
     /// Sorts the vertices topologically. Vertices that are on a cycle, or reachable from one, are left out.
-    pub(super) fn order(&self, all: &Edges) -> Vec<Point> {
+    pub(super) fn order(&self, all: &Edges) -> Vec<Vertex> {
         let mut missing = vec![0_u32; all.count as usize];
-        for point in 0..all.count {
-            for &(_, to) in self.after(point) {
+        for vertex in 0..all.count {
+            for &(_, to) in self.after(vertex) {
                 missing[to as usize] += 1;
             }
         }
-        let mut order: Vec<Point> = Vec::with_capacity(missing.len());
-        order.extend((0..all.count).filter(|&point| missing[point as usize] == 0));
+        let mut order: Vec<Vertex> = Vec::with_capacity(missing.len());
+        order.extend((0..all.count).filter(|&vertex| missing[vertex as usize] == 0));
         let mut next = 0;
-        while let Some(&point) = order.get(next) {
+        while let Some(&vertex) = order.get(next) {
             next += 1;
-            for &(_, to) in self.after(point) {
+            for &(_, to) in self.after(vertex) {
                 missing[to as usize] -= 1;
                 if missing[to as usize] == 0 {
                     order.push(to);

@@ -9,9 +9,9 @@
 //! imply others, and if `u` follows `w`, then `t` has an anti-dependency on `u`. Inference is repeated until it reaches
 //! a fixed point.
 
-use super::effort::Effort;
-use super::graph::{Edge, Edges, Kind, NONE, Point};
-use super::reach::Reach;
+use super::budget::WorkBudget;
+use super::graph::{Edge, Edges, Kind, NONE, Vertex};
+use super::reach::Reachability;
 use super::reads::{Object, Versions};
 use super::table::Table;
 use super::{Fate, Level, Transaction};
@@ -23,7 +23,7 @@ pub(super) fn infer(
     versions: &Versions,
     mut edges: Edges,
     level: Level,
-    effort: Effort<'_>,
+    effort: WorkBudget<'_>,
 ) -> Result<(Edges, bool), Edges> {
     match level {
         // Writes may take effect out of session order, but nothing can be read before it is written.
@@ -49,7 +49,7 @@ pub(super) fn infer(
             if order.len() < edges.count as usize {
                 return Err(edges);
             }
-            let Some(reach) = Reach::new(versions, &edges, &graph, &order, effort) else {
+            let Some(reach) = Reachability::new(versions, &edges, &graph, &order, effort) else {
                 return Ok((edges, false));
             };
             let found = implied(versions, &edges, &reach, false);
@@ -64,7 +64,7 @@ pub(super) fn infer(
 }
 
 /// Whether list reads already determine every relevant write order, so that no search is needed.
-pub(super) fn is_told(versions: &Versions, level: Level) -> bool {
+pub(super) fn is_fully_ordered(versions: &Versions, level: Level) -> bool {
     versions.objects.iter().all(|object: &Object| {
         let unread = object.writers.len() - object.ordered;
         object.writers.is_empty() || object.is_list && (level == Level::Serializable || unread < 2)
@@ -73,29 +73,38 @@ pub(super) fn is_told(versions: &Versions, level: Level) -> bool {
 
 /// Returns the new edges that the graph implies under snapshot isolation or serializability, or `None` if computing
 /// them would need too much memory.
-pub(super) fn follows(versions: &Versions, edges: &Edges, effort: Effort<'_>) -> Option<Vec<Edge>> {
+pub(super) fn follows(
+    versions: &Versions,
+    edges: &Edges,
+    effort: WorkBudget<'_>,
+) -> Option<Vec<Edge>> {
     let graph = edges.graph(|_| true);
     let order = graph.order(edges);
-    let reach = Reach::new(versions, edges, &graph, &order, effort)?;
+    let reach = Reachability::new(versions, edges, &graph, &order, effort)?;
     Some(implied(versions, edges, &reach, true))
 }
 
 /// Returns the edges implied by each read, given which writers precede it.
-fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool) -> Vec<Edge> {
-    let points = edges.points;
+fn implied(
+    versions: &Versions,
+    edges: &Edges,
+    reach: &Reachability,
+    with_misses: bool,
+) -> Vec<Edge> {
+    let layout = edges.layout;
     let mut found = Vec::new();
     // The current object's writers, sorted by chain, and the end index of each chain.
     let mut writers: Vec<(u32, u32, u32)> = Vec::new();
     let mut ends: Vec<usize> = Vec::new();
-    for (place, object) in (0..).zip(&versions.objects) {
+    for (position, object) in (0..).zip(&versions.objects) {
         // Reads reveal the order of all appends to this list, so there is nothing to infer.
         if object.is_list && object.writers.len() == object.ordered && with_misses {
             continue;
         }
         writers.clear();
         writers.extend(object.writers.iter().map(|&writer| {
-            let (chain, place) = reach.place(points.commit(writer));
-            (chain, place, writer)
+            let (chain, position) = reach.position(layout.commit(writer));
+            (chain, position, writer)
         }));
         writers.sort_unstable();
         ends.clear();
@@ -103,44 +112,44 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
             *end += chain.len();
             Some(*end)
         }));
-        let edge = |from: Point, to: Point, kind: Kind, since: u32| Edge {
+        let edge = |from: Vertex, to: Vertex, kind: Kind, since: u32| Edge {
             from,
             to,
             kind: Some(kind),
-            object: place,
+            object: position,
             since,
         };
         for &(reader, source) in &object.reads {
-            let start = points.start(reader);
+            let start = layout.start(reader);
             let seen_by_reader = reach.before(start);
-            let seen_by_source = source.map(|source| reach.before(points.start(source)));
+            let seen_by_source = source.map(|source| reach.before(layout.start(source)));
             let mut begins = 0;
             for &end in &ends {
                 let chain = &writers[std::mem::replace(&mut begins, end)..end];
                 // Find the last writer in the chain that precedes the read.
                 let number = chain[0].0 as usize;
                 let before = seen_by_reader[number];
-                let mut seen = chain.partition_point(|&(_, place, _)| place < before);
+                let mut seen = chain.partition_point(|&(_, position, _)| position < before);
                 if seen > 0 && chain[seen - 1].2 == reader {
                     seen -= 1;
                 }
-                if let Some(&(_, place, seen)) = seen.checked_sub(1).map(|last| &chain[last]) {
+                if let Some(&(_, position, seen)) = seen.checked_sub(1).map(|last| &chain[last]) {
                     match source {
                         Some(source) if source == seen => {}
                         // Usually the source is already known to follow this writer.
-                        _ if seen_by_source.is_some_and(|before| before[number] > place) => {}
+                        _ if seen_by_source.is_some_and(|before| before[number] > position) => {}
                         // The reader missed a write that it should have seen.
                         Some(source)
-                            if reach.is_before(points.commit(source), points.commit(seen)) =>
+                            if reach.is_before(layout.commit(source), layout.commit(seen)) =>
                         {
-                            found.push(edge(start, points.commit(seen), Kind::Missed, NONE));
+                            found.push(edge(start, layout.commit(seen), Kind::Missed, NONE));
                         }
                         Some(source) => {
-                            let (from, to) = (points.commit(seen), points.start(source));
+                            let (from, to) = (layout.commit(seen), layout.start(source));
                             found.push(edge(from, to, Kind::Overwrote, reader));
                         }
                         None => {
-                            found.push(edge(start, points.commit(seen), Kind::Missed, NONE));
+                            found.push(edge(start, layout.commit(seen), Kind::Missed, NONE));
                         }
                     }
                 }
@@ -150,13 +159,13 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
                 // Find the first writer in the chain that follows the version that was read.
                 let is_later = |writer: u32| {
                     source.is_none_or(|source| {
-                        reach.is_before(points.commit(source), points.commit(writer))
+                        reach.is_before(layout.commit(source), layout.commit(writer))
                     })
                 };
                 let first = chain.partition_point(|&(_, _, writer)| !is_later(writer));
                 let missed = chain[first..].iter().find(|(_, _, writer)| *writer != reader);
                 if let Some(&(_, _, missed)) = missed {
-                    let to = points.commit(missed);
+                    let to = layout.commit(missed);
                     if !reach.is_before(start, to) {
                         found.push(edge(start, to, Kind::Missed, NONE));
                     }
@@ -172,22 +181,23 @@ fn implied(versions: &Versions, edges: &Edges, reach: &Reach, with_misses: bool)
 fn seen_directly(transactions: &[Transaction], versions: &Versions, edges: &Edges) -> Vec<Edge> {
     let objects = || (0..).zip(&versions.objects);
     // Index the reads (with their writers) and the writes by transaction. Both are sorted by object.
-    let reads = objects().flat_map(|(place, object)| {
-        object.reads.iter().map(move |&(reader, source)| (reader, (place, source)))
+    let reads = objects().flat_map(|(position, object)| {
+        object.reads.iter().map(move |&(reader, source)| (reader, (position, source)))
     });
     let reads: Table<(u32, Option<u32>)> = Table::new(transactions.len(), reads);
-    let writes = objects()
-        .flat_map(|(place, object)| object.writers.iter().map(move |&writer| (writer, place)));
+    let writes = objects().flat_map(|(position, object)| {
+        object.writers.iter().map(move |&writer| (writer, position))
+    });
     let writes: Table<u32> = Table::new(transactions.len(), writes);
-    let points = edges.points;
+    let layout = edges.layout;
     let mut found = Vec::new();
     let mut sees = |seen: u32, reader: u32, (object, source): (u32, Option<u32>)| {
         if source == Some(seen) || seen == reader {
             return;
         }
         let (from, to, kind, since) = match source {
-            Some(source) => (points.commit(seen), points.start(source), Kind::Overwrote, reader),
-            None => (points.start(reader), points.commit(seen), Kind::Missed, NONE),
+            Some(source) => (layout.commit(seen), layout.start(source), Kind::Overwrote, reader),
+            None => (layout.start(reader), layout.commit(seen), Kind::Missed, NONE),
         };
         found.push(Edge { from, to, kind: Some(kind), object, since });
     };
@@ -209,8 +219,9 @@ fn seen_directly(transactions: &[Transaction], versions: &Versions, edges: &Edge
     // For each object, the most recently visited (session, writer).
     let mut last = vec![(NONE, NONE); versions.objects.len()];
     let count = transactions.iter().map(|transaction| transaction.session as usize + 1).max();
-    let happened = (0..).zip(transactions).filter(|(place, _)| versions.happened[*place as usize]);
-    let of_session = happened.map(|(place, transaction)| (transaction.session, place));
+    let happened =
+        (0..).zip(transactions).filter(|(position, _)| versions.happened[*position as usize]);
+    let of_session = happened.map(|(position, transaction)| (transaction.session, position));
     let sessions: Table<u32> = Table::new(count.unwrap_or(0), of_session);
     for session in (0..).take(count.unwrap_or(0)) {
         for &transaction in sessions.of(session) {

@@ -5,7 +5,7 @@ use std::fmt;
 use std::ops::Range;
 
 use super::counterexample::Counterexample;
-use super::{Access, Fate, Keeps, Level, Transactions, Verdict};
+use super::{Access, Fate, Level, RequiredOrder, Transactions, Verdict};
 use crate::check::{Judge, Judgement};
 use crate::observe::history::{self, History, Operation, Outcome, Reading, Value};
 use crate::values::id::RequestId;
@@ -22,7 +22,7 @@ pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 /// Each client is a session, and transactions that were *declined* or refused count as aborted.
 ///
 /// ```
-/// use sim_core::check::consistency::{Keeps, Level, ListAppend};
+/// use sim_core::check::consistency::{RequiredOrder, Level, ListAppend};
 /// use sim_core::check::{Judge, Judgement};
 /// use sim_core::history::{Access, History, Outcome, Reading, Value};
 /// use sim_core::id::RequestId;
@@ -51,21 +51,21 @@ pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
 /// for client in [0, 1].map(ClientId) {
 ///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
 /// }
-/// let judged = |level| ListAppend::new(level, Keeps::Time, reading).judge(&history);
+/// let judged = |level| ListAppend::new(level, RequiredOrder::Time, reading).judge(&history);
 /// assert_eq!(judged(Level::Snapshot), Judgement::Holds);
 /// assert!(matches!(judged(Level::Serializable), Judgement::Violated(_)));
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct ListAppend<O, R> {
     level: Level,
-    keeps: Keeps,
+    keeps: RequiredOrder,
     reading: ReadingOf<O, R>,
 }
 
 impl<O, R> ListAppend<O, R> {
     /// Creates a checker for the given model. `reading` extracts the reads and appends from an operation.
     #[must_use]
-    pub const fn new(level: Level, keeps: Keeps, reading: ReadingOf<O, R>) -> Self {
+    pub const fn new(level: Level, keeps: RequiredOrder, reading: ReadingOf<O, R>) -> Self {
         Self { level, keeps, reading }
     }
 }
@@ -138,12 +138,12 @@ struct List<'a> {
 }
 
 impl<'a> Lists<'a> {
-    fn judge(&mut self, records: &'a [Record], level: Level, keeps: Keeps) -> Verdict {
+    fn judge(&mut self, records: &'a [Record], level: Level, keeps: RequiredOrder) -> Verdict {
         let mut history = Transactions::default();
         for record in records {
             if let Err(why) = self.add(record, &mut history) {
                 // An invalid read that was already found is a violation, even if the rest cannot be checked.
-                let wrong = history.reads.oddities(level).next().cloned();
+                let wrong = history.reads.direct_anomalies(level).next().cloned();
                 let unknown = || Verdict::Unknown(format!("{} {why}", record.id));
                 return wrong.map_or_else(unknown, Verdict::Violated);
             }

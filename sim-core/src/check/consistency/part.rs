@@ -4,7 +4,7 @@ use super::reads::{Object, Reads, Versions};
 use super::{Dependency, Fate, Finding, Transaction, Transactions};
 
 /// A subset of a history's transactions, renumbered from zero.
-pub(super) struct Part {
+pub(super) struct SubHistory {
     pub(super) history: Transactions,
     pub(super) versions: Versions,
     /// Each transaction's index in the full history.
@@ -16,29 +16,29 @@ pub(super) struct Part {
 /// A read, as (reader's index in the subset, writer's index in the full history).
 type Read = (u32, Option<u32>);
 
-impl Part {
+impl SubHistory {
     /// Extracts the transactions at the given indexes, which must be sorted.
-    pub(super) fn of(whole: &Transactions, versions: &Versions, places: &[u32]) -> Self {
+    pub(super) fn of(whole: &Transactions, versions: &Versions, indexes: &[u32]) -> Self {
         let transactions: Vec<Transaction> =
-            places.iter().map(|place| whole.transactions[*place as usize]).collect();
+            indexes.iter().map(|index| whole.transactions[*index as usize]).collect();
         let happened = transactions.iter().map(|it| it.fate == Fate::Committed).collect();
         let mut part = Self {
             history: Transactions { transactions, reads: Reads::default() },
             versions: Versions { objects: Vec::new(), happened },
-            names: places.to_vec(),
-            count: places.len(),
+            names: indexes.to_vec(),
+            count: indexes.len(),
         };
-        let place = |transaction: u32| -> Option<u32> {
-            let found = places.binary_search(&transaction).ok()?;
-            Some(u32::try_from(found).expect("no more than in the whole"))
+        let index = |transaction: u32| -> Option<u32> {
+            let found = indexes.binary_search(&transaction).ok()?;
+            Some(u32::try_from(found).expect("fewer than 2^32 transactions"))
         };
         for object in &versions.objects {
-            let read = |&(reader, source): &Read| Some((place(reader)?, source));
+            let read = |&(reader, source): &Read| Some((index(reader)?, source));
             let reads: Vec<Read> = object.reads.iter().filter_map(read).collect();
             let object = if object.is_list {
-                part.list(object, reads, place)
+                part.list(object, reads, index)
             } else {
-                part.register(object, reads, place)
+                part.register(object, reads, index)
             };
             if !object.reads.is_empty() || !object.writers.is_empty() {
                 part.versions.objects.push(object);
@@ -60,7 +60,7 @@ impl Part {
         &mut self,
         whole: &Object,
         mut reads: Vec<Read>,
-        place: impl Fn(u32) -> Option<u32>,
+        index: impl Fn(u32) -> Option<u32>,
     ) -> Object {
         let (chain, rest) = whole.writers.split_at(whole.ordered);
         // Each writer's one-based position in the list.
@@ -75,7 +75,7 @@ impl Part {
         };
         let longest = reads.iter().filter_map(|(_, source)| length(*source)).max().unwrap_or(0);
         let kept: Vec<(usize, u32)> =
-            (1..).zip(chain).filter_map(|(length, it)| Some((length, place(*it)?))).collect();
+            (1..).zip(chain).filter_map(|(length, it)| Some((length, index(*it)?))).collect();
         let within = |length: usize| kept.partition_point(|(other, _)| *other <= length);
         for (_, source) in &mut reads {
             *source = within(length(*source).unwrap_or(0)).checked_sub(1).map(|last| kept[last].1);
@@ -84,7 +84,7 @@ impl Part {
         for (_, writer) in &kept[..ordered] {
             self.versions.happened[*writer as usize] = true;
         }
-        let unread = rest.iter().filter_map(|writer| place(*writer));
+        let unread = rest.iter().filter_map(|writer| index(*writer));
         let writers = kept.iter().map(|(_, writer)| *writer).chain(unread).collect();
         Object { name: whole.name, writers, ordered, is_list: true, reads }
     }
@@ -95,13 +95,13 @@ impl Part {
         &mut self,
         whole: &Object,
         mut reads: Vec<Read>,
-        place: impl Fn(u32) -> Option<u32>,
+        index: impl Fn(u32) -> Option<u32>,
     ) -> Object {
-        let mut writers: Vec<u32> = whole.writers.iter().filter_map(|it| place(*it)).collect();
+        let mut writers: Vec<u32> = whole.writers.iter().filter_map(|it| index(*it)).collect();
         let own = self.names.len();
         for (_, source) in &mut reads {
             let Some(writer) = *source else { continue };
-            let known = place(writer).or_else(|| {
+            let known = index(writer).or_else(|| {
                 let others = (0..).zip(&self.names).skip(own);
                 others.filter(|(_, name)| **name == writer).map(|(other, _)| other).next()
             });
@@ -124,7 +124,7 @@ impl Part {
         transactions.push(Transaction { session, fate, invoked, returned });
         self.versions.happened.push(true);
         self.names.push(writer);
-        u32::try_from(self.names.len() - 1).expect("no more than two for each of the whole")
+        u32::try_from(self.names.len() - 1).expect("fewer than 2^32 transactions")
     }
 
     /// Like [`named`](Self::named), but lists all selected transactions as involved, along with those in the cycle.
@@ -137,13 +137,13 @@ impl Part {
 
     /// Translates the transaction indexes in a finding back to the full history.
     pub(super) fn named(&self, found: Finding) -> Finding {
-        let name = |place: u32| self.names[place as usize];
+        let name = |index: u32| self.names[index as usize];
         let dependency = |it: Dependency| {
             let (from, to, since) = (name(it.from), name(it.to), it.since.map(name));
             Dependency { from, to, since, ..it }
         };
         let mut cycle: Vec<Dependency> = found.cycle.into_iter().map(dependency).collect();
-        let first = (0..cycle.len()).min_by_key(|&place| cycle[place].from).unwrap_or(0);
+        let first = (0..cycle.len()).min_by_key(|&index| cycle[index].from).unwrap_or(0);
         cycle.rotate_left(first);
         let mut among: Vec<u32> = found.among.into_iter().map(name).collect();
         among.sort_unstable();

@@ -4,10 +4,10 @@
 //! and one transaction may see another only transitively. Subsets of the history are therefore rechecked until no
 //! transaction can be removed.
 
-use super::effort::Effort;
-use super::part::Part;
+use super::budget::WorkBudget;
+use super::part::SubHistory;
 use super::reads::Versions;
-use super::{Anomaly, Fate, Finding, Keeps, Level, Transactions, Verdict};
+use super::{Anomaly, Fate, Finding, Level, RequiredOrder, Transactions, Verdict};
 use crate::check::minimal;
 
 /// Returns a minimal proof of the anomaly, or `found` unchanged if shrinking takes too long.
@@ -15,27 +15,27 @@ pub(super) fn reduced(
     history: &Transactions,
     versions: &Versions,
     found: Finding,
-    effort: Effort<'_>,
-    (level, keeps): (Level, Keeps),
+    effort: WorkBudget<'_>,
+    (level, keeps): (Level, RequiredOrder),
 ) -> Finding {
-    let mut left = effort.at_most(EXPLANATION);
+    let mut left = effort.at_most(PROOF_STEPS);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
-        let near = Part::of(history, versions, candidates);
+        let near = SubHistory::of(history, versions, candidates);
         // Returns a subset's anomaly, if it has one. The outer `None` means that the budget is exhausted.
-        let mut judged = |places: &[u32]| {
-            let part = Part::of(&near.history, &near.versions, places);
-            left.spend(STEPS * (1 + places.len() as u64))?;
-            let effort = left.at_most(HARD);
-            Some(match part.history.judge_versions(&part.versions, level, keeps, effort) {
+        let mut judged = |indexes: &[u32]| {
+            let part = SubHistory::of(&near.history, &near.versions, indexes);
+            left.spend(STEPS * (1 + indexes.len() as u64))?;
+            let effort = left.at_most(SUBSET_STEPS);
+            Some(match part.history.check_versions(&part.versions, level, keeps, effort) {
                 Verdict::Violated(it) => Some(part.whole(it)),
                 _ => None,
             })
         };
-        let places: Vec<u32> = (0..).zip(candidates).map(|(place, _)| place).collect();
-        let anomaly = anomaly.or_else(|| Some(judged(&places)??.anomaly))?;
+        let indexes: Vec<u32> = (0..).zip(candidates).map(|(index, _)| index).collect();
+        let anomaly = anomaly.or_else(|| Some(judged(&indexes)??.anomaly))?;
         let is_it = |found: Option<Finding>| found.is_some_and(|found| found.anomaly == anomaly);
         // Once the budget is exhausted, accept every subset so that the search ends quickly.
-        let kept = minimal::part(&places, |places| judged(places).is_none_or(is_it));
+        let kept = minimal::part(&indexes, |indexes| judged(indexes).is_none_or(is_it));
         judged(&kept).flatten().map(|proof| near.named(proof))
     };
     // These transactions may show a different anomaly of equal severity, which is also acceptable.
@@ -46,8 +46,8 @@ pub(super) fn reduced(
 
 /// The step limits for a whole proof (a few seconds) and for one subset. A subset that exceeds its limit does not count
 /// as a proof.
-const EXPLANATION: u64 = 1 << 28;
-const HARD: u64 = 1 << 22;
+const PROOF_STEPS: u64 = 1 << 28;
+const SUBSET_STEPS: u64 = 1 << 22;
 
 /// The approximate number of steps needed to check one transaction in a subset.
 const STEPS: u64 = 64;
@@ -55,7 +55,7 @@ const STEPS: u64 = 64;
 /// Extends `among` with the readers of transactions whose outcome is unknown, since only a read proves that they
 /// committed.
 fn with_readers(history: &Transactions, versions: &Versions, among: &[u32]) -> Vec<u32> {
-    let is_open = |place: &u32| history.transactions[*place as usize].fate == Fate::Unknown;
+    let is_open = |index: &u32| history.transactions[*index as usize].fate == Fate::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();
     let mut all = among.to_vec();
     for object in versions.objects.iter().filter(|_| !open.is_empty()) {
@@ -64,7 +64,7 @@ fn with_readers(history: &Transactions, versions: &Versions, among: &[u32]) -> V
         }
         let is_read = |source: &Option<u32>| source.is_some_and(|source| open.contains(&source));
         let readers = object.reads.iter().filter(|(_, source)| is_read(source));
-        all.extend(readers.take(FEW).map(|(reader, _)| *reader));
+        all.extend(readers.take(MAX_READERS).map(|(reader, _)| *reader));
     }
     all.sort_unstable();
     all.dedup();
@@ -72,4 +72,4 @@ fn with_readers(history: &Transactions, versions: &Versions, among: &[u32]) -> V
 }
 
 /// The maximum number of readers to include for each object.
-const FEW: usize = 100;
+const MAX_READERS: usize = 100;

@@ -17,11 +17,11 @@ pub(super) struct Reads {
     fates: Vec<Fate>,
     lists: Vec<List>,
     /// Maps an object to its index in `lists`.
-    places: BTreeMap<u32, usize>,
+    indexes: BTreeMap<u32, usize>,
     /// The initial values that were set explicitly.
     begins: BTreeMap<u32, Option<u32>>,
     /// Anomalies that were detected while adding transactions, without needing the dependency graph.
-    oddities: Vec<Finding>,
+    direct_anomalies: Vec<Finding>,
     /// Scratch space for sorting the current transaction's accesses by object.
     order: Vec<(u32, usize)>,
     own: Vec<u32>,
@@ -59,10 +59,10 @@ impl Reads {
         self.fates.push(fate);
         let mut order = std::mem::take(&mut self.order);
         order.clear();
-        order.extend(accesses.iter().enumerate().map(|(place, access)| (access.object(), place)));
+        order.extend(accesses.iter().enumerate().map(|(index, access)| (access.object(), index)));
         order.sort_unstable();
         for group in order.chunk_by(|one, other| one.0 == other.0) {
-            let accesses = group.iter().map(|&(_, place)| &accesses[place]);
+            let accesses = group.iter().map(|&(_, index)| &accesses[index]);
             self.add_object(transaction, fate, group[0].0, accesses);
         }
         self.order = order;
@@ -94,7 +94,7 @@ impl Reads {
                 Access::Read { value, .. } => match self.own.last() {
                     Some(own) if Some(*own) == value => continue,
                     Some(_) => {
-                        self.odd(Anomaly::Internal, &[transaction], object, value);
+                        self.report(Anomaly::Internal, &[transaction], object, value);
                         continue;
                     }
                     None => value,
@@ -106,14 +106,14 @@ impl Reads {
                     }
                     None => {
                         let value = values.last().copied();
-                        self.odd(Anomaly::Internal, &[transaction], object, value);
+                        self.report(Anomaly::Internal, &[transaction], object, value);
                         continue;
                     }
                 },
             };
             match found.replace(value) {
                 Some(before) if before == value => continue,
-                Some(_) => self.odd(Anomaly::NonRepeatableRead, &[transaction], object, value),
+                Some(_) => self.report(Anomaly::NonRepeatableRead, &[transaction], object, value),
                 None => {}
             }
             self.reads.push(Read { transaction, object, value });
@@ -122,25 +122,25 @@ impl Reads {
 
     /// Checks that a read agrees with the longest version of the list so far, and extends that version if possible.
     fn add_list(&mut self, reader: u32, object: u32, values: &[u32]) {
-        let place = *self.places.entry(object).or_insert_with(|| {
+        let index = *self.indexes.entry(object).or_insert_with(|| {
             self.lists.push(List { object, values: Vec::new(), reader });
             self.lists.len() - 1
         });
-        let longest = &mut self.lists[place];
+        let longest = &mut self.lists[index];
         let common = values.len().min(longest.values.len());
         if values[..common] != longest.values[..common] {
             let among = [longest.reader, reader];
             let value = values.iter().zip(&longest.values).find(|(one, other)| one != other);
             let value = value.map(|(one, _)| *one);
-            self.odd(Anomaly::IncompatibleOrder, &among, object, value);
+            self.report(Anomaly::IncompatibleOrder, &among, object, value);
         } else if values.len() > common {
             longest.values.extend(&values[common..]);
             longest.reader = reader;
         }
     }
 
-    fn odd(&mut self, anomaly: Anomaly, among: &[u32], object: u32, value: Option<u32>) {
-        self.oddities.push(Finding::of(anomaly, among, object, value));
+    fn report(&mut self, anomaly: Anomaly, among: &[u32], object: u32, value: Option<u32>) {
+        self.direct_anomalies.push(Finding::of(anomaly, among, object, value));
     }
 
     /// Sets an object's initial value.
@@ -149,27 +149,29 @@ impl Reads {
     }
 
     /// Returns the anomalies that were detected while adding transactions and that `level` forbids.
-    pub(super) fn oddities(&self, level: Level) -> impl Iterator<Item = &Finding> {
+    pub(super) fn direct_anomalies(&self, level: Level) -> impl Iterator<Item = &Finding> {
         let repeats = level >= Level::ReadAtomic;
-        self.oddities.iter().filter(move |it| repeats || it.anomaly != Anomaly::NonRepeatableRead)
+        self.direct_anomalies
+            .iter()
+            .filter(move |it| repeats || it.anomaly != Anomaly::NonRepeatableRead)
     }
 
     /// Indexes the writes so that the possible writers of each read can be looked up.
     pub(super) fn sources(&self) -> Sources<'_> {
-        let written = Written::new(self.writes.clone());
-        let places: Vec<(usize, usize)> =
+        let written = WriteIndex::new(self.writes.clone());
+        let indexes: Vec<(usize, usize)> =
             self.reads.iter().map(|read| written.find(read)).collect();
-        let initial = self.initial(&places);
-        Sources { reads: self, written, places, initial }
+        let initial = self.initial(&indexes);
+        Sources { reads: self, written, indexes, initial }
     }
 
     /// Infers the initial values that were not set explicitly, since a history may start with existing data. If exactly
     /// one value is read from a register without being written, it is taken to be the initial value.
-    fn initial(&self, places: &[(usize, usize)]) -> BTreeMap<u32, Option<u32>> {
+    fn initial(&self, indexes: &[(usize, usize)]) -> BTreeMap<u32, Option<u32>> {
         let mut initial = self.begins.clone();
-        for (Read { object, value, .. }, (_, write)) in self.reads.iter().zip(places) {
-            let is_open = !self.places.contains_key(object) && !self.begins.contains_key(object);
-            if *write == NOWHERE && is_open {
+        for (Read { object, value, .. }, (_, write)) in self.reads.iter().zip(indexes) {
+            let is_open = !self.indexes.contains_key(object) && !self.begins.contains_key(object);
+            if *write == NOT_FOUND && is_open {
                 let known = initial.entry(*object).or_insert(*value);
                 // Two different unwritten values cannot both be initial, so assume that the register started empty.
                 if *known != *value {
@@ -184,9 +186,9 @@ impl Reads {
 /// The reads of a history, with all writes that each may have seen.
 pub(super) struct Sources<'a> {
     reads: &'a Reads,
-    written: Written,
+    written: WriteIndex,
     /// For each read, the index of its object and of the first write of its value.
-    places: Vec<(usize, usize)>,
+    indexes: Vec<(usize, usize)>,
     /// The initial value of each register, where known.
     initial: BTreeMap<u32, Option<u32>>,
 }
@@ -222,25 +224,25 @@ impl Sources<'_> {
     }
 
     /// Yields the transactions whose write the given read may have observed.
-    pub(super) fn writers(&self, place: usize) -> impl Iterator<Item = u32> {
-        let reader = self.reads.reads[place].transaction;
+    pub(super) fn writers(&self, index: usize) -> impl Iterator<Item = u32> {
+        let reader = self.reads.reads[index].transaction;
         let could = move |write: &&Write| {
             write.is_last
                 && write.transaction != reader
                 && self.fate(write.transaction) != Fate::Undone
         };
-        let writes = self.written.same(self.places[place].1).iter();
+        let writes = self.written.same(self.indexes[index].1).iter();
         writes.filter(could).map(|write| write.transaction)
     }
 
     /// Whether any transaction wrote the value that the given read returned.
-    pub(super) fn is_written(&self, place: usize) -> bool {
-        self.places[place].1 != NOWHERE
+    pub(super) fn is_written(&self, index: usize) -> bool {
+        self.indexes[index].1 != NOT_FOUND
     }
 
     /// Whether the value that the given read returned was written exactly once.
-    pub(super) fn is_written_once(&self, place: usize) -> bool {
-        self.written.same(self.places[place].1).len() == 1
+    pub(super) fn is_written_once(&self, index: usize) -> bool {
+        self.written.same(self.indexes[index].1).len() == 1
     }
 
     /// Matches every read to its writer, using `choices` for ambiguous reads. Fails on the first invalid read.
@@ -259,12 +261,12 @@ impl Sources<'_> {
             self.reads.fates.iter().map(|fate| *fate == Fate::Committed).collect();
         let mut objects: Vec<Object> = written.objects.iter().map(|it| Object::new(it.0)).collect();
         let mut choices = choices.iter().peekable();
-        for ((number, read), &(place, write)) in self.reads().zip(&self.places) {
+        for ((number, read), &(index, write)) in self.reads().zip(&self.indexes) {
             let Read { transaction, object, value } = *read;
             let chosen = choices.next_if(|(chosen, _)| *chosen == number);
             let source = match (chosen, value) {
                 (Some((_, chosen)), _) => chosen,
-                (None, Some(_)) if write == NOWHERE && self.may_be_initial(read) => None,
+                (None, Some(_)) if write == NOT_FOUND && self.may_be_initial(read) => None,
                 (None, Some(value)) => {
                     let found = written.same(write);
                     match self.reads.writer(found, transaction, object, value) {
@@ -281,40 +283,40 @@ impl Sources<'_> {
                 happened[writer as usize] = true;
             }
             // Reads of an object that was never written create no dependencies.
-            if let Some(object) = objects.get_mut(place) {
+            if let Some(object) = objects.get_mut(index) {
                 object.reads.push((transaction, source));
             }
         }
         // Contradictory reads do not establish any order.
         let contradicts = |odd: &&Finding| odd.anomaly == Anomaly::IncompatibleOrder;
-        for odd in self.reads.oddities(Level::Serializable).filter(contradicts) {
-            let place = odd.object.map_or(NOWHERE, |object| written.object(object));
-            if let Some(object) = objects.get_mut(place) {
+        for odd in self.reads.direct_anomalies(Level::Serializable).filter(contradicts) {
+            let index = odd.object.map_or(NOT_FOUND, |object| written.object(object));
+            if let Some(object) = objects.get_mut(index) {
                 object.reads.clear();
             }
         }
         // The writers of each list that was read, sorted.
         let mut listed: Vec<Vec<u32>> = vec![Vec::new(); objects.len()];
         for list in &self.reads.lists {
-            let place = written.object(list.object);
+            let index = written.object(list.object);
             let chain = match self.chain(list, &mut happened) {
                 Ok(chain) => chain,
                 Err(verdict) => {
                     wrong.push(verdict);
-                    if let Some(object) = objects.get_mut(place) {
+                    if let Some(object) = objects.get_mut(index) {
                         object.reads.clear();
                     }
                     continue;
                 }
             };
-            if let Some(object) = objects.get_mut(place) {
-                listed[place].clone_from(&chain);
-                listed[place].sort_unstable();
+            if let Some(object) = objects.get_mut(index) {
+                listed[index].clone_from(&chain);
+                listed[index].sort_unstable();
                 (object.is_list, object.ordered, object.writers) = (true, chain.len(), chain);
             }
         }
-        for (place, (object, listed)) in objects.iter_mut().zip(&listed).enumerate() {
-            let last = written.to(place).iter().filter(|write| write.is_last);
+        for (index, (object, listed)) in objects.iter_mut().zip(&listed).enumerate() {
+            let last = written.to(index).iter().filter(|write| write.is_last);
             let others = last.map(|write| write.transaction).filter(|writer| {
                 happened[*writer as usize] && listed.binary_search(writer).is_err()
             });
@@ -326,7 +328,7 @@ impl Sources<'_> {
 
     /// Returns the transactions that appended to a list, in order, and marks them as having taken effect.
     fn chain(&self, list: &List, happened: &mut [bool]) -> Result<Vec<u32>, Verdict> {
-        let place = self.written.object(list.object);
+        let index = self.written.object(list.object);
         let mut chain: Vec<u32> = Vec::new();
         let mut before: Option<Write> = None;
         let torn = |writer: u32, value: Option<u32>| {
@@ -334,7 +336,7 @@ impl Sources<'_> {
             Verdict::Violated(Finding::of(Anomaly::TornAppends, &among, list.object, value))
         };
         for &value in &list.values {
-            let found = self.written.same(self.written.value(place, value));
+            let found = self.written.same(self.written.value(index, value));
             let writer = self.reads.appender(found, list.reader, list.object, value)?;
             let Some(writer) = follower(found, before, writer) else {
                 let first = before.filter(|before| !before.is_last).unwrap_or(writer);
@@ -415,22 +417,22 @@ pub(super) const AMBIGUOUS: &str =
     "the same value was written more than once, so it is unclear which write a read observed";
 
 /// All writes, sorted by object and value.
-struct Written {
+struct WriteIndex {
     writes: Vec<Write>,
     /// Each written object, with the index of its first write.
     objects: Vec<(u32, usize)>,
 }
 
 /// The sentinel index for an object or value that was never written.
-const NOWHERE: usize = usize::MAX;
+const NOT_FOUND: usize = usize::MAX;
 
-impl Written {
+impl WriteIndex {
     fn new(mut writes: Vec<Write>) -> Self {
         writes.sort_unstable();
         let mut objects = Vec::new();
-        for (place, write) in writes.iter().enumerate() {
+        for (index, write) in writes.iter().enumerate() {
             if objects.last().is_none_or(|(object, _)| *object != write.object) {
-                objects.push((write.object, place));
+                objects.push((write.object, index));
             }
         }
         Self { writes, objects }
@@ -438,28 +440,28 @@ impl Written {
 
     /// Returns the index of an object.
     fn object(&self, name: u32) -> usize {
-        self.objects.binary_search_by_key(&name, |(object, _)| *object).unwrap_or(NOWHERE)
+        self.objects.binary_search_by_key(&name, |(object, _)| *object).unwrap_or(NOT_FOUND)
     }
 
     /// Returns all writes to the object at the given index.
-    fn to(&self, place: usize) -> &[Write] {
-        let Some(&(_, from)) = self.objects.get(place) else { return &[] };
-        let to = self.objects.get(place + 1).map_or(self.writes.len(), |(_, next)| *next);
+    fn to(&self, index: usize) -> &[Write] {
+        let Some(&(_, from)) = self.objects.get(index) else { return &[] };
+        let to = self.objects.get(index + 1).map_or(self.writes.len(), |(_, next)| *next);
         &self.writes[from..to]
     }
 
     /// Returns the index of the first write of `value` to the object at the given index.
-    fn value(&self, place: usize, value: u32) -> usize {
-        let writes = self.to(place);
+    fn value(&self, index: usize, value: u32) -> usize {
+        let writes = self.to(index);
         let found = writes.partition_point(|write| write.value < value);
         let is_it = writes.get(found).is_some_and(|write| write.value == value);
-        if is_it { self.objects[place].1 + found } else { NOWHERE }
+        if is_it { self.objects[index].1 + found } else { NOT_FOUND }
     }
 
     /// Returns the indexes of a read's object and of the first write of its value.
     fn find(&self, read: &Read) -> (usize, usize) {
-        let place = self.object(read.object);
-        (place, read.value.map_or(NOWHERE, |value| self.value(place, value)))
+        let index = self.object(read.object);
+        (index, read.value.map_or(NOT_FOUND, |value| self.value(index, value)))
     }
 
     /// Returns all writes with the same object and value as the write at index `first`.
@@ -481,8 +483,8 @@ fn follower(found: &[Write], before: Option<Write>, writer: Write) -> Option<Wri
         Some(before) if !before.is_last => before.nth + 1,
         _ => 0,
     };
-    let place = found.binary_search_by_key(&nth, |write| write.nth).ok()?;
-    Some(found[place])
+    let index = found.binary_search_by_key(&nth, |write| write.nth).ok()?;
+    Some(found[index])
 }
 
 impl Access<'_> {

@@ -12,24 +12,24 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
-use super::effort::Effort;
-use super::graph::{Edges, Graph, NONE, Point};
+use super::budget::WorkBudget;
+use super::graph::{Edges, Graph, NONE, Vertex};
 use super::reads::Versions;
 use super::table::Table;
 use super::{Finding, Transaction, Verdict};
 
 /// Whether the heuristic finds a valid order close to the order in which the transactions returned.
-pub(super) fn is_as_returned(
+pub(super) fn follows_return_order(
     transactions: &[Transaction],
     versions: &Versions,
     edges: &Edges,
-    effort: Effort<'_>,
+    effort: WorkBudget<'_>,
 ) -> bool {
-    Schedule::new(versions, edges).goes_on_as_returned(transactions, effort)
+    Schedule::new(versions, edges).try_return_order(transactions, effort)
 }
 
 /// Searches exhaustively for a valid order that respects all edges.
-pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: Effort<'_>) -> Verdict {
+pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: WorkBudget<'_>) -> Verdict {
     match Schedule::new(versions, edges).exists(&mut effort) {
         Some(true) => Verdict::Holds,
         None => Verdict::Exhausted,
@@ -38,7 +38,7 @@ pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: Effort<'_>)
 }
 
 /// The minimum number of vertices to undo when the heuristic is stuck.
-const NEAR: usize = 32;
+const MIN_BACKTRACK: usize = 32;
 
 /// Identifies a version. The versions of all objects share one index space.
 type Version = u32;
@@ -51,10 +51,10 @@ struct Schedule<'a> {
     writes: Table<(u32, Version)>,
     /// The number of unscheduled predecessors of each vertex.
     missing: Vec<u32>,
-    has_come: Vec<bool>,
-    come: usize,
+    is_scheduled: Vec<bool>,
+    scheduled: usize,
     /// The position of each scheduled vertex in the order.
-    came: Vec<usize>,
+    positions: Vec<usize>,
     /// The current version of each object, and the number of outstanding reads of each version.
     current: Vec<Version>,
     unread: Vec<u32>,
@@ -63,37 +63,37 @@ struct Schedule<'a> {
     /// For each object, the writer that has started but not yet committed, or `NONE`.
     held: Vec<u32>,
     /// The unscheduled vertices whose predecessors are all scheduled.
-    open: BTreeSet<Point>,
+    open: BTreeSet<Vertex>,
     /// Extra predecessors that the heuristic has imposed on each vertex.
-    sooner: BTreeMap<Point, Vec<Point>>,
+    sooner: BTreeMap<Vertex, Vec<Vertex>>,
     /// The extra constraints that have been tried so far.
-    tried: BTreeSet<(Point, Point)>,
+    tried: BTreeSet<(Vertex, Vertex)>,
 }
 
 /// The reason why a vertex cannot be scheduled yet.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Waits {
+enum Blocker {
     /// This version must become current first.
-    For(Version),
+    NotCurrent(Version),
     /// All readers of this version must be scheduled first.
     Unread(Version),
     /// This transaction must commit first.
     Held(u32),
     /// This vertex must be scheduled first, because the opposite order led to a dead end.
-    Point(Point),
+    Vertex(Vertex),
 }
 
 /// A change to the constraints that may resolve a deadlock.
 #[derive(Clone, Copy)]
-enum Way {
+enum Repair {
     /// Reverse the current order of two vertices, so that the first precedes the second.
-    Otherwise(Point, Point),
+    Swap(Vertex, Vertex),
     /// Undo an earlier reversal that did not help.
-    AsBefore(Point, Point),
+    Undo(Vertex, Vertex),
 }
 
 /// Reverse indexes, used to find out why no vertex can be scheduled.
-struct Back {
+struct ReverseIndex {
     /// The incoming edges of each vertex.
     graph: Graph,
     /// The writer of each version, and its readers.
@@ -101,7 +101,7 @@ struct Back {
     readers: Table<u32>,
 }
 
-impl Back {
+impl ReverseIndex {
     fn new(schedule: &Schedule<'_>) -> Self {
         let edges = schedule.edges;
         let mut writers = vec![NONE; schedule.unread.len()];
@@ -118,60 +118,62 @@ impl Back {
     }
 
     /// Finds a cycle of vertices that wait for each other, and returns a repair that breaks it.
-    fn circle(&self, schedule: &Schedule<'_>, effort: &mut Effort<'_>) -> Option<Way> {
-        let points = schedule.edges.points;
-        let mut seen: BTreeMap<Point, usize> = BTreeMap::new();
+    fn find_repair(&self, schedule: &Schedule<'_>, effort: &mut WorkBudget<'_>) -> Option<Repair> {
+        let layout = schedule.edges.layout;
+        let mut seen: BTreeMap<Vertex, usize> = BTreeMap::new();
         // For each vertex on the path, the repair that would stop it from waiting for the next.
-        let mut choices: Vec<Option<Way>> = Vec::new();
-        let mut point = *schedule.open.first()?;
+        let mut choices: Vec<Option<Repair>> = Vec::new();
+        let mut vertex = *schedule.open.first()?;
         let begins = loop {
             effort.spend(1)?;
-            if let Some(&begins) = seen.get(&point) {
+            if let Some(&begins) = seen.get(&vertex) {
                 break begins;
             }
-            seen.insert(point, choices.len());
-            let has_come = |point: Point| schedule.has_come[point as usize];
-            if schedule.missing[point as usize] > 0 {
-                let mut before = self.graph.after(point).iter().map(|&(_, from)| from);
+            seen.insert(vertex, choices.len());
+            let is_scheduled = |vertex: Vertex| schedule.is_scheduled[vertex as usize];
+            if schedule.missing[vertex as usize] > 0 {
+                let mut before = self.graph.after(vertex).iter().map(|&(_, from)| from);
                 choices.push(None);
-                point = before.find(|before| !has_come(*before))?;
+                vertex = before.find(|before| !is_scheduled(*before))?;
                 continue;
             }
-            let (next, choice) = match schedule.waits(point)? {
-                Waits::For(version) => (points.commit(self.writers[version as usize]), None),
-                Waits::Point(next) => (next, Some(Way::AsBefore(next, point))),
-                Waits::Held(holder) => {
-                    let start = points.start(schedule.edges.points.transaction(point));
-                    (points.commit(holder), Some(Way::Otherwise(start, points.start(holder))))
+            let (next, choice) = match schedule.blocker(vertex)? {
+                Blocker::NotCurrent(version) => {
+                    (layout.commit(self.writers[version as usize]), None)
                 }
-                Waits::Unread(version) => {
+                Blocker::Vertex(next) => (next, Some(Repair::Undo(next, vertex))),
+                Blocker::Held(holder) => {
+                    let start = layout.start(schedule.edges.layout.transaction(vertex));
+                    (layout.commit(holder), Some(Repair::Swap(start, layout.start(holder))))
+                }
+                Blocker::Unread(version) => {
                     let readers =
-                        self.readers.of(version).iter().map(|reader| points.start(*reader));
+                        self.readers.of(version).iter().map(|reader| layout.start(*reader));
                     let next = readers
                         .into_iter()
-                        .find(|reader| !has_come(*reader) && *reader != point)?;
+                        .find(|reader| !is_scheduled(*reader) && *reader != vertex)?;
                     let writer = self.writers[version as usize];
                     let choice =
-                        (writer != NONE).then(|| Way::Otherwise(point, points.commit(writer)));
+                        (writer != NONE).then(|| Repair::Swap(vertex, layout.commit(writer)));
                     (next, choice)
                 }
             };
             choices.push(choice);
-            point = next;
+            vertex = next;
         };
         let choices = || choices[begins..].iter().flatten();
         // Prefer the untried reversal that needs the least backtracking.
-        let new = choices().filter(|way| {
-            matches!(way, Way::Otherwise(sooner, later)
-                if schedule.has_come[*later as usize] && !schedule.tried.contains(&(*sooner, *later)))
+        let new = choices().filter(|repair| {
+            matches!(repair, Repair::Swap(sooner, later)
+                if schedule.is_scheduled[*later as usize] && !schedule.tried.contains(&(*sooner, *later)))
         });
-        let latest = new.max_by_key(|way| match way {
-            Way::Otherwise(_, later) | Way::AsBefore(_, later) => schedule.came[*later as usize],
+        let latest = new.max_by_key(|repair| match repair {
+            Repair::Swap(_, later) | Repair::Undo(_, later) => schedule.positions[*later as usize],
         });
         if latest.is_some() {
             return latest.copied();
         }
-        choices().find(|way| matches!(way, Way::AsBefore(..))).copied()
+        choices().find(|repair| matches!(repair, Repair::Undo(..))).copied()
     }
 }
 
@@ -182,49 +184,50 @@ impl<'a> Schedule<'a> {
         let mut current = Vec::with_capacity(versions.objects.len());
         let mut next: Version = 0;
         let (mut unread, mut is_contested) = (Vec::new(), Vec::new());
-        for (place, object) in (0..).zip(&versions.objects) {
+        for (index, object) in (0..).zip(&versions.objects) {
             current.push(next);
-            let mut places: Vec<(u32, Version)> = (next + 1..)
+            let mut indexes: Vec<(u32, Version)> = (next + 1..)
                 .zip(&object.writers)
                 .map(|(version, &writer)| (writer, version))
                 .collect();
             writes.extend(
-                places
+                indexes
                     .iter()
                     .filter(|it| takes_part(it.0))
-                    .map(|&(writer, version)| (writer, (place, version))),
+                    .map(|&(writer, version)| (writer, (index, version))),
             );
-            unread.resize(next as usize + 1 + places.len(), 0);
+            unread.resize(next as usize + 1 + indexes.len(), 0);
             is_contested.resize(next as usize + 1 + object.ordered, false);
-            is_contested.resize(unread.len(), places.len() > object.ordered + 1);
-            places.sort_unstable();
+            is_contested.resize(unread.len(), indexes.len() > object.ordered + 1);
+            indexes.sort_unstable();
             for &(reader, source) in &object.reads {
                 let version = match source {
                     None => next,
                     Some(source) if !takes_part(source) => continue,
                     Some(source) => {
-                        let found = places.binary_search_by_key(&source, |(writer, _)| *writer);
-                        found.map_or(next, |found| places[found].1)
+                        let found = indexes.binary_search_by_key(&source, |(writer, _)| *writer);
+                        found.map_or(next, |found| indexes[found].1)
                     }
                 };
                 if takes_part(reader) {
                     unread[version as usize] += 1;
-                    reads.push((reader, (place, version)));
+                    reads.push((reader, (index, version)));
                 }
             }
-            next += u32::try_from(places.len()).expect("fewer than 2^32 versions") + 1;
+            next += u32::try_from(indexes.len()).expect("fewer than 2^32 versions") + 1;
         }
-        let is_among = |point: Point| edges.transaction(point).is_none_or(&takes_part);
+        let is_among = |vertex: Vertex| edges.transaction(vertex).is_none_or(&takes_part);
         let graph = edges.graph(|edge| is_among(edge.from) && is_among(edge.to));
         let count = edges.transactions as usize;
         let mut missing = vec![0; edges.count as usize];
-        for point in 0..edges.count {
-            for &(_, to) in graph.after(point) {
+        for vertex in 0..edges.count {
+            for &(_, to) in graph.after(vertex) {
                 missing[to as usize] += 1;
             }
         }
-        let has_come: Vec<bool> = (0..edges.count).map(|point| !is_among(point)).collect();
-        let is_open = |point: &Point| missing[*point as usize] == 0 && !has_come[*point as usize];
+        let is_scheduled: Vec<bool> = (0..edges.count).map(|vertex| !is_among(vertex)).collect();
+        let is_open =
+            |vertex: &Vertex| missing[*vertex as usize] == 0 && !is_scheduled[*vertex as usize];
         Self {
             edges,
             open: (0..edges.count).filter(is_open).collect(),
@@ -232,9 +235,9 @@ impl<'a> Schedule<'a> {
             reads: Table::new(count, reads.into_iter()),
             writes: Table::new(count, writes.into_iter()),
             missing,
-            come: has_come.iter().filter(|has_come| **has_come).count(),
-            came: vec![0; has_come.len()],
-            has_come,
+            scheduled: is_scheduled.iter().filter(|is_scheduled| **is_scheduled).count(),
+            positions: vec![0; is_scheduled.len()],
+            is_scheduled,
             held: vec![NONE; current.len()],
             current,
             unread,
@@ -245,63 +248,64 @@ impl<'a> Schedule<'a> {
     }
 
     /// Returns why a vertex cannot be scheduled yet, ignoring its incoming edges.
-    fn waits(&self, point: Point) -> Option<Waits> {
+    fn blocker(&self, vertex: Vertex) -> Option<Blocker> {
         if !self.sooner.is_empty() {
-            let sooner = self.sooner.get(&point).into_iter().flatten();
-            if let Some(&next) = sooner.into_iter().find(|next| !self.has_come[**next as usize]) {
-                return Some(Waits::Point(next));
+            let sooner = self.sooner.get(&vertex).into_iter().flatten();
+            if let Some(&next) = sooner.into_iter().find(|next| !self.is_scheduled[**next as usize])
+            {
+                return Some(Blocker::Vertex(next));
             }
         }
-        let transaction = self.edges.transaction(point)?;
-        let points = self.edges.points;
+        let transaction = self.edges.transaction(vertex)?;
+        let layout = self.edges.layout;
         let (reads, writes) = (self.reads.of(transaction), self.writes.of(transaction));
-        if point == points.start(transaction) {
+        if vertex == layout.start(transaction) {
             for &(object, version) in reads {
                 if self.current[object as usize] != version {
-                    return Some(Waits::For(version));
+                    return Some(Blocker::NotCurrent(version));
                 }
             }
-            if points.are_two {
+            if layout.is_split {
                 let holder = writes.iter().map(|(object, _)| self.held[*object as usize]);
-                return holder.filter(|holder| *holder != NONE).map(Waits::Held).next();
+                return holder.filter(|holder| *holder != NONE).map(Blocker::Held).next();
             }
         }
         for &(object, _) in writes {
             let version = self.current[object as usize];
-            let own = !points.are_two && reads.contains(&(object, version));
+            let own = !layout.is_split && reads.contains(&(object, version));
             if self.unread[version as usize] > u32::from(own) {
-                return Some(Waits::Unread(version));
+                return Some(Blocker::Unread(version));
             }
         }
         None
     }
 
     /// Schedules an unblocked vertex. Returns the versions that it replaced, so that it can be undone.
-    fn come(&mut self, point: Point) -> Vec<Version> {
+    fn append(&mut self, vertex: Vertex) -> Vec<Version> {
         let mut before = Vec::new();
-        self.has_come[point as usize] = true;
-        self.came[point as usize] = self.come;
-        self.come += 1;
-        self.open.remove(&point);
-        for &(_, to) in self.graph.after(point) {
+        self.is_scheduled[vertex as usize] = true;
+        self.positions[vertex as usize] = self.scheduled;
+        self.scheduled += 1;
+        self.open.remove(&vertex);
+        for &(_, to) in self.graph.after(vertex) {
             self.missing[to as usize] -= 1;
             if self.missing[to as usize] == 0 {
                 self.open.insert(to);
             }
         }
-        let Some(transaction) = self.edges.transaction(point) else { return before };
-        let points = self.edges.points;
-        if point == points.start(transaction) {
+        let Some(transaction) = self.edges.transaction(vertex) else { return before };
+        let layout = self.edges.layout;
+        if vertex == layout.start(transaction) {
             for &(_, version) in self.reads.of(transaction) {
                 self.unread[version as usize] -= 1;
             }
-            if points.are_two {
+            if layout.is_split {
                 for &(object, _) in self.writes.of(transaction) {
                     self.held[object as usize] = transaction;
                 }
             }
         }
-        if point == points.commit(transaction) {
+        if vertex == layout.commit(transaction) {
             for &(object, version) in self.writes.of(transaction) {
                 before.push(std::mem::replace(&mut self.current[object as usize], version));
                 self.held[object as usize] = NONE;
@@ -310,23 +314,23 @@ impl<'a> Schedule<'a> {
         before
     }
 
-    fn go_back(&mut self, point: Point, before: &[Version]) {
-        self.has_come[point as usize] = false;
-        self.come -= 1;
-        self.open.insert(point);
-        for &(_, to) in self.graph.after(point) {
+    fn unschedule(&mut self, vertex: Vertex, before: &[Version]) {
+        self.is_scheduled[vertex as usize] = false;
+        self.scheduled -= 1;
+        self.open.insert(vertex);
+        for &(_, to) in self.graph.after(vertex) {
             self.missing[to as usize] += 1;
             self.open.remove(&to);
         }
-        let Some(transaction) = self.edges.transaction(point) else { return };
-        let points = self.edges.points;
-        if point == points.commit(transaction) {
+        let Some(transaction) = self.edges.transaction(vertex) else { return };
+        let layout = self.edges.layout;
+        if vertex == layout.commit(transaction) {
             for (&(object, _), &version) in self.writes.of(transaction).iter().zip(before) {
                 self.current[object as usize] = version;
-                self.held[object as usize] = if points.are_two { transaction } else { NONE };
+                self.held[object as usize] = if layout.is_split { transaction } else { NONE };
             }
         }
-        if point == points.start(transaction) {
+        if vertex == layout.start(transaction) {
             for &(_, version) in self.reads.of(transaction) {
                 self.unread[version as usize] += 1;
             }
@@ -337,7 +341,7 @@ impl<'a> Schedule<'a> {
     }
 
     fn is_complete(&self) -> bool {
-        self.come == self.has_come.len()
+        self.scheduled == self.is_scheduled.len()
     }
 
     /// Tries to schedule all transactions in roughly the order in which they returned.
@@ -345,85 +349,85 @@ impl<'a> Schedule<'a> {
     /// At a dead end, some vertices wait for each other in a cycle. Some of these waits are avoidable: a writer that
     /// waits for the previous version to be read could instead have gone before that version. The search then
     /// backtracks and imposes that order.
-    fn goes_on_as_returned(
+    fn try_return_order(
         &mut self,
         transactions: &[Transaction],
-        mut effort: Effort<'_>,
+        mut effort: WorkBudget<'_>,
     ) -> bool {
         // The number of restarts so far, and the position up to which the order is shuffled.
-        let (mut shakes, mut until) = (0, 0);
-        let rank = |schedule: &Self, point: Point, shakes: usize| {
-            let (writes, returned, point) = schedule.rank(transactions, point);
-            let mixed = (u64::from(point) + 1)
-                .wrapping_mul(shakes as u64)
+        let (mut restarts, mut until) = (0, 0);
+        let rank = |schedule: &Self, vertex: Vertex, restarts: usize| {
+            let (writes, returned, vertex) = schedule.rank(transactions, vertex);
+            let mixed = (u64::from(vertex) + 1)
+                .wrapping_mul(restarts as u64)
                 .wrapping_mul(0x9E37_79B9_7F4A_7C15);
-            (writes, if shakes == 0 { returned } else { mixed }, point)
+            (writes, if restarts == 0 { returned } else { mixed }, vertex)
         };
         let mut ready = BinaryHeap::new();
-        ready.extend(self.open.iter().map(|&point| Reverse(rank(self, point, 0))));
-        let mut waiting: BTreeMap<Waits, Vec<Point>> = BTreeMap::new();
-        let mut come: Vec<(Point, Vec<Version>)> = Vec::new();
+        ready.extend(self.open.iter().map(|&vertex| Reverse(rank(self, vertex, 0))));
+        let mut waiting: BTreeMap<Blocker, Vec<Vertex>> = BTreeMap::new();
+        let mut scheduled: Vec<(Vertex, Vec<Version>)> = Vec::new();
         let mut back = None;
         loop {
-            while let Some(Reverse((_, _, point))) = ready.pop() {
-                if let Some(waits) = self.waits(point) {
-                    waiting.entry(waits).or_default().push(point);
+            while let Some(Reverse((_, _, vertex))) = ready.pop() {
+                if let Some(blocker) = self.blocker(vertex) {
+                    waiting.entry(blocker).or_default().push(vertex);
                     continue;
                 }
-                come.push((point, self.come(point)));
+                scheduled.push((vertex, self.append(vertex)));
                 let mut woken = Vec::new();
                 if !waiting.is_empty() {
-                    self.wakes(point, |waits| {
-                        woken.extend(waiting.remove(&waits).unwrap_or_default())
+                    self.wakes(vertex, |blocker| {
+                        woken.extend(waiting.remove(&blocker).unwrap_or_default())
                     });
                 }
-                for &(_, to) in self.graph.after(point) {
+                for &(_, to) in self.graph.after(vertex) {
                     if self.missing[to as usize] == 0 {
                         woken.push(to);
                     }
                 }
                 woken.sort_unstable();
                 woken.dedup();
-                let salt = if self.come < until { shakes } else { 0 };
-                for point in woken {
-                    ready.push(Reverse(rank(self, point, salt)));
+                let salt = if self.scheduled < until { restarts } else { 0 };
+                for vertex in woken {
+                    ready.push(Reverse(rank(self, vertex, salt)));
                 }
             }
             if self.is_complete() {
                 return true;
             }
-            let back = back.get_or_insert_with(|| Back::new(self));
-            let Some(way) = back.circle(self, &mut effort) else {
+            let back = back.get_or_insert_with(|| ReverseIndex::new(self));
+            let Some(repair) = back.find_repair(self, &mut effort) else {
                 // Every repair for this cycle has failed. Backtrack, and reschedule that stretch in a shuffled order.
-                shakes += 1;
-                until = until.max(self.come + NEAR);
+                restarts += 1;
+                until = until.max(self.scheduled + MIN_BACKTRACK);
                 self.sooner.clear();
                 self.tried.clear();
-                for _ in 0..NEAR << (shakes % 6) {
-                    let Some((point, before)) = come.pop() else { break };
-                    self.go_back(point, &before);
+                for _ in 0..MIN_BACKTRACK << (restarts % 6) {
+                    let Some((vertex, before)) = scheduled.pop() else { break };
+                    self.unschedule(vertex, &before);
                 }
-                if effort.spend((NEAR << (shakes % 6)) as u64).is_none() {
+                if effort.spend((MIN_BACKTRACK << (restarts % 6)) as u64).is_none() {
                     return false;
                 }
                 waiting.clear();
-                ready.extend(self.open.iter().map(|&point| Reverse(rank(self, point, shakes))));
+                ready.extend(self.open.iter().map(|&vertex| Reverse(rank(self, vertex, restarts))));
                 continue;
             };
-            let later = match way {
-                Way::Otherwise(sooner, later) => {
+            let later = match repair {
+                Repair::Swap(sooner, later) => {
                     self.sooner.entry(later).or_default().push(sooner);
                     self.tried.insert((sooner, later));
                     later
                 }
-                Way::AsBefore(sooner, later) => {
+                Repair::Undo(sooner, later) => {
                     self.sooner.entry(later).or_default().retain(|other| *other != sooner);
                     later
                 }
             };
-            while self.has_come[later as usize] {
-                let Some((point, before)) = come.pop() else { return false };
-                self.go_back(point, &before);
+            while self.is_scheduled[later as usize] {
+                let Some((vertex, before)) = scheduled.pop() else { return false };
+                self.unschedule(vertex, &before);
                 if effort.spend(1).is_none() {
                     return false;
                 }
@@ -432,73 +436,73 @@ impl<'a> Schedule<'a> {
                 return false;
             }
             waiting.clear();
-            let salt = if self.come < until { shakes } else { 0 };
-            ready.extend(self.open.iter().map(|&point| Reverse(rank(self, point, salt))));
+            let salt = if self.scheduled < until { restarts } else { 0 };
+            ready.extend(self.open.iter().map(|&vertex| Reverse(rank(self, vertex, salt))));
         }
     }
 
     /// Returns a vertex's priority: read-only transactions go first, then those that returned earliest.
-    fn rank(&self, transactions: &[Transaction], point: Point) -> (bool, u64, Point) {
-        let Some(transaction) = self.edges.transaction(point) else { return (false, 0, point) };
+    fn rank(&self, transactions: &[Transaction], vertex: Vertex) -> (bool, u64, Vertex) {
+        let Some(transaction) = self.edges.transaction(vertex) else { return (false, 0, vertex) };
         let writes = !self.writes.of(transaction).is_empty();
-        (writes, transactions[transaction as usize].returned, point)
+        (writes, transactions[transaction as usize].returned, vertex)
     }
 
     /// Calls `wake` with each condition that may have been satisfied by scheduling the given vertex.
-    fn wakes(&self, point: Point, mut wake: impl FnMut(Waits)) {
-        wake(Waits::Point(point));
-        let Some(transaction) = self.edges.transaction(point) else { return };
+    fn wakes(&self, vertex: Vertex, mut wake: impl FnMut(Blocker)) {
+        wake(Blocker::Vertex(vertex));
+        let Some(transaction) = self.edges.transaction(vertex) else { return };
         for (_, version) in self.reads.of(transaction) {
             if self.unread[*version as usize] <= 1 {
-                wake(Waits::Unread(*version));
+                wake(Blocker::Unread(*version));
             }
         }
-        if point == self.edges.points.commit(transaction) {
+        if vertex == self.edges.layout.commit(transaction) {
             for (_, version) in self.writes.of(transaction) {
-                wake(Waits::For(*version));
+                wake(Blocker::NotCurrent(*version));
             }
-            wake(Waits::Held(transaction));
+            wake(Blocker::Held(transaction));
         }
     }
 
     /// Returns whether any valid order exists, or `None` if the budget runs out.
-    fn exists(&mut self, effort: &mut Effort<'_>) -> Option<bool> {
+    fn exists(&mut self, effort: &mut WorkBudget<'_>) -> Option<bool> {
         let mut seen = BTreeSet::new();
         // The scheduled vertices with the versions they replaced, and the untried alternatives at each branch.
-        let mut come: Vec<(Point, Vec<Version>)> = Vec::new();
-        let mut choices: Vec<(usize, Vec<Point>)> = Vec::new();
+        let mut scheduled: Vec<(Vertex, Vec<Version>)> = Vec::new();
+        let mut choices: Vec<(usize, Vec<Vertex>)> = Vec::new();
         while !self.is_complete() {
-            let mut can_come: Vec<Point> = Vec::new();
+            let mut candidates: Vec<Vertex> = Vec::new();
             let mut no_choice = None;
-            for &point in &self.open {
+            for &vertex in &self.open {
                 effort.spend(4)?;
-                match self.waits(point) {
+                match self.blocker(vertex) {
                     Some(_) => {}
-                    None if self.leaves_a_choice(point) => can_come.push(point),
+                    None if self.leaves_a_choice(vertex) => candidates.push(vertex),
                     None => {
-                        no_choice = Some(point);
+                        no_choice = Some(vertex);
                         break;
                     }
                 }
             }
-            if let Some(point) = no_choice {
-                come.push((point, self.come(point)));
+            if let Some(vertex) = no_choice {
+                scheduled.push((vertex, self.append(vertex)));
                 continue;
             }
             effort.spend(u64::from(self.edges.count))?;
             // The set of scheduled vertices identifies the state, because a version with outstanding reads is never
             // overwritten.
-            if seen.insert(self.has_come.clone()) {
-                choices.push((come.len(), can_come));
+            if seen.insert(self.is_scheduled.clone()) {
+                choices.push((scheduled.len(), candidates));
             }
             loop {
                 let Some((length, left)) = choices.last_mut() else { return Some(false) };
-                while come.len() > *length {
-                    let Some((point, before)) = come.pop() else { break };
-                    self.go_back(point, &before);
+                while scheduled.len() > *length {
+                    let Some((vertex, before)) = scheduled.pop() else { break };
+                    self.unschedule(vertex, &before);
                 }
-                if let Some(point) = left.pop() {
-                    come.push((point, self.come(point)));
+                if let Some(vertex) = left.pop() {
+                    scheduled.push((vertex, self.append(vertex)));
                     break;
                 }
                 choices.pop();
@@ -509,18 +513,18 @@ impl<'a> Schedule<'a> {
 
     /// Whether scheduling this unblocked vertex next could rule out a valid order. If not, any valid order stays valid
     /// when the vertex is moved to the front.
-    fn leaves_a_choice(&self, point: Point) -> bool {
-        let points = self.edges.points;
+    fn leaves_a_choice(&self, vertex: Vertex) -> bool {
+        let layout = self.edges.layout;
         // Conflicting writers have been blocked since the transaction started, so a commit never rules out an order.
-        let starts = |transaction: &u32| point == points.start(*transaction);
-        let Some(transaction) = self.edges.transaction(point).filter(starts) else { return false };
+        let starts = |transaction: &u32| vertex == layout.start(*transaction);
+        let Some(transaction) = self.edges.transaction(vertex).filter(starts) else { return false };
         let (reads, writes) = (self.reads.of(transaction), self.writes.of(transaction));
         let commits_at_once = || {
             let is_free = |&(object, _): &(u32, Version)| {
                 let version = self.current[object as usize];
                 self.unread[version as usize] <= u32::from(reads.contains(&(object, version)))
             };
-            self.missing[points.commit(transaction) as usize] <= 1 && writes.iter().all(is_free)
+            self.missing[layout.commit(transaction) as usize] <= 1 && writes.iter().all(is_free)
         };
         // Other writers wait for the commit, and then for the readers of the new version.
         let mut contested =

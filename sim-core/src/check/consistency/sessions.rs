@@ -5,14 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use super::graph::{Dependency, Edge, Edges, Kind, NONE, Points};
+use super::graph::{Dependency, Edge, Edges, Kind, NONE, VertexLayout};
 use super::reads::Versions;
 use super::table::Table;
 use super::{Anomaly, Fate, Finding, Level, Transaction, cycle, dependencies};
 
 /// A session's accesses to one object so far.
 #[derive(Default)]
-struct Past {
+struct SessionState {
     /// The session's writers, each with a relay vertex that follows all earlier ones.
     wrote: Vec<(u32, Option<u32>)>,
     /// The session's most recent read, as (reader, writer).
@@ -26,12 +26,12 @@ pub(super) fn judge(
     level: Level,
 ) -> Option<Finding> {
     // Index the accesses by transaction, as (object, is a write, writer observed). Reads come before writes.
-    let accesses = (0..).zip(&versions.objects).flat_map(|(place, object)| {
-        let reads = object.reads.iter().map(move |&(reader, it)| (reader, (place, false, it)));
-        reads.chain(object.writers.iter().map(move |&writer| (writer, (place, true, None))))
+    let accesses = (0..).zip(&versions.objects).flat_map(|(index, object)| {
+        let reads = object.reads.iter().map(move |&(reader, it)| (reader, (index, false, it)));
+        reads.chain(object.writers.iter().map(move |&writer| (writer, (index, true, None))))
     });
     let accesses: Table<(u32, bool, Option<u32>)> = Table::new(transactions.len(), accesses);
-    let mut pasts: BTreeMap<(u32, u32), Past> = BTreeMap::new();
+    let mut pasts: BTreeMap<(u32, u32), SessionState> = BTreeMap::new();
     let mut orders: Vec<Edge> = Vec::new();
     let count = u32::try_from(transactions.len()).expect("fewer than 2^32 transactions");
     let mut relays = count;
@@ -98,29 +98,35 @@ pub(super) fn judge(
                     comes_before(Some(seen), source, transaction)
                 }
                 (Some((reader, seen)), None) => {
-                    return Some(gone(versions, object, seen, reader, transaction));
+                    return Some(stale_read(versions, object, seen, reader, transaction));
                 }
                 (None, _) => {}
             }
             past.read = Some((transaction, source));
         }
     }
-    for (place, object) in (0..).zip(&versions.objects).filter(|(_, object)| object.is_list) {
+    for (index, object) in (0..).zip(&versions.objects).filter(|(_, object)| object.is_list) {
         let (chain, rest) = object.writers.split_at(object.ordered);
         let last =
             chain.last().into_iter().flat_map(|last| rest.iter().map(move |next| [*last, *next]));
         for [from, to] in chain.windows(2).map(|pair| [pair[0], pair[1]]).chain(last) {
-            orders.push(Edge { from, to, kind: Some(Kind::Overwrote), object: place, since: NONE });
+            orders.push(Edge { from, to, kind: Some(Kind::Overwrote), object: index, since: NONE });
         }
     }
     orders.sort_by_key(|edge| edge.object);
     orders
         .chunk_by(|one, other| one.object == other.object)
-        .find_map(|edges| circle(versions, edges, count))
+        .find_map(|edges| find_cycle(versions, edges, count))
 }
 
 /// Reports a session that reads the initial version after it has already written or read a later one.
-fn gone(versions: &Versions, object: u32, writer: u32, reader: Option<u32>, finds: u32) -> Finding {
+fn stale_read(
+    versions: &Versions,
+    object: u32,
+    writer: u32,
+    reader: Option<u32>,
+    finds: u32,
+) -> Finding {
     let name = Some(versions.objects[object as usize].name);
     let dependency = |from, to, kind, object| Dependency { from, to, kind, object, since: None };
     let mut cycle = Vec::new();
@@ -139,28 +145,28 @@ fn gone(versions: &Versions, object: u32, writer: u32, reader: Option<u32>, find
 }
 
 /// The maximum number of readers to include as witnesses.
-const FEW: usize = 100;
+const MAX_READERS: usize = 100;
 
 /// Finds a cycle in the ordering constraints on one object's writes.
-fn circle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Finding> {
+fn find_cycle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Finding> {
     let mut writers: Vec<u32> = orders.iter().flat_map(|edge| [edge.from, edge.to]).collect();
     writers.sort_unstable();
     writers.dedup();
-    let place = |writer: u32| {
-        let found = writers.binary_search(&writer).expect("it is one of them");
+    let index = |writer: u32| {
+        let found = writers.binary_search(&writer).expect("the transaction is in the list");
         u32::try_from(found).expect("fewer than 2^32 writers")
     };
     let count = u32::try_from(writers.len()).expect("fewer than 2^32 writers");
     let transactions = writers.partition_point(|writer| *writer < transactions);
     let transactions = u32::try_from(transactions).expect("fewer than 2^32 writers");
-    let local = |edge: &Edge| Edge { from: place(edge.from), to: place(edge.to), ..*edge };
+    let local = |edge: &Edge| Edge { from: index(edge.from), to: index(edge.to), ..*edge };
     let edges = orders.iter().map(local).collect();
-    let points = Points { are_two: false };
-    let edges = Edges { points, transactions, count, edges };
+    let layout = VertexLayout { is_split: false };
+    let edges = Edges { layout, transactions, count, edges };
     if !edges.has_cycle() {
         return None;
     }
-    let (mut found, _) = cycle::gravest(&edges, versions);
+    let (mut found, _) = cycle::most_severe(&edges, versions);
     found.anomaly = Anomaly::ConflictingOrders;
     for dependency in &mut found.cycle {
         dependency.from = writers[dependency.from as usize];
@@ -172,7 +178,7 @@ fn circle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Fin
     let object = &versions.objects[orders.first()?.object as usize];
     let is_read = |source: Option<u32>| found.cycle.iter().any(|it| Some(it.from) == source);
     let reads = object.reads.iter().filter(|(_, source)| is_read(*source));
-    let readers: Vec<u32> = reads.take(FEW).map(|(reader, _)| *reader).collect();
+    let readers: Vec<u32> = reads.take(MAX_READERS).map(|(reader, _)| *reader).collect();
     found.among.extend(readers.into_iter().chain(object.longest_reader()));
     found.among.sort_unstable();
     found.among.dedup();

@@ -6,31 +6,31 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::effort::Effort;
+use super::budget::WorkBudget;
 use super::reads::Sources;
-use super::{Fate, Finding, Keeps, Transaction, Verdict};
+use super::{Fate, Finding, RequiredOrder, Transaction, Verdict};
 use crate::check::minimal;
 
 /// Searches for a serial order of transactions on registers.
 pub(super) fn search(
     transactions: &[Transaction],
     sources: &Sources<'_>,
-    keeps: Keeps,
-    mut effort: Effort<'_>,
+    keeps: RequiredOrder,
+    mut effort: WorkBudget<'_>,
 ) -> Verdict {
-    let mut left = effort.at_most(EXPLANATION);
+    let mut left = effort.at_most(PROOF_STEPS);
     let all = vec![true; transactions.len()];
     match Search::new(transactions, sources, keeps, &all).exists(&mut effort) {
         Some(true) => Verdict::Holds,
         None => Verdict::Exhausted,
         Some(false) => {
-            let places: Vec<u32> = (0..).zip(transactions).map(|(place, _)| place).collect();
-            let among = minimal::part(&places, |part| {
-                if left.spend(places.len() as u64).is_none() {
+            let indexes: Vec<u32> = (0..).zip(transactions).map(|(index, _)| index).collect();
+            let among = minimal::part(&indexes, |part| {
+                if left.spend(indexes.len() as u64).is_none() {
                     return false;
                 }
-                let mut among = vec![false; places.len()];
-                part.iter().for_each(|&place| among[place as usize] = true);
+                let mut among = vec![false; indexes.len()];
+                part.iter().for_each(|&index| among[index as usize] = true);
                 Search::new(transactions, sources, keeps, &among).exists(&mut left) == Some(false)
             });
             Verdict::Violated(Finding::of_no_order(among))
@@ -39,7 +39,7 @@ pub(super) fn search(
 }
 
 /// The step limit for minimising a counterexample, which amounts to a few seconds.
-const EXPLANATION: u64 = 1 << 24;
+const PROOF_STEPS: u64 = 1 << 24;
 
 /// A transaction's reads and final writes, as (object index, value) pairs.
 #[derive(Clone, Default)]
@@ -54,7 +54,7 @@ struct Step {
 struct Search {
     steps: Vec<Step>,
     /// The committed transactions, grouped into sequences that must each be applied in order.
-    rows: Vec<Vec<usize>>,
+    sequences: Vec<Vec<usize>>,
     /// Transactions with an unknown outcome, as (transaction, sequence, position that it must follow).
     optional: Vec<(usize, usize, usize)>,
     keeps_time: bool,
@@ -71,12 +71,12 @@ impl Search {
     fn new(
         transactions: &[Transaction],
         sources: &Sources<'_>,
-        keeps: Keeps,
+        keeps: RequiredOrder,
         among: &[bool],
     ) -> Self {
         let mut objects: BTreeMap<u32, usize> = BTreeMap::new();
         let mut initial = Vec::new();
-        let mut place = |object: u32| {
+        let mut index = |object: u32| {
             *objects.entry(object).or_insert_with(|| {
                 initial.push(sources.initial(object));
                 initial.len() - 1
@@ -93,74 +93,77 @@ impl Search {
             .collect();
         for (number, read) in sources.reads() {
             if is_among(read.transaction) && sources.writers(number).all(is_among) {
-                steps[read.transaction as usize].reads.push((place(read.object), read.value));
+                steps[read.transaction as usize].reads.push((index(read.object), read.value));
             }
         }
         for write in sources.writes().filter(|write| is_among(write.transaction)) {
-            steps[write.transaction as usize].writes.push((place(write.object), write.value));
+            steps[write.transaction as usize].writes.push((index(write.object), write.value));
         }
-        let mut rows: Vec<Vec<usize>> = Vec::new();
+        let mut sequences: Vec<Vec<usize>> = Vec::new();
         let mut optional = Vec::new();
         let mut sessions: BTreeMap<u32, usize> = BTreeMap::new();
         for (number, transaction) in (0..).zip(transactions).filter(|(number, _)| is_among(*number))
         {
-            let row = match keeps {
-                Keeps::Nothing => rows.len(),
-                _ => *sessions.entry(transaction.session).or_insert(rows.len()),
+            let sequence = match keeps {
+                RequiredOrder::Nothing => sequences.len(),
+                _ => *sessions.entry(transaction.session).or_insert(sequences.len()),
             };
-            if row == rows.len() {
-                rows.push(Vec::new());
+            if sequence == sequences.len() {
+                sequences.push(Vec::new());
             }
             match transaction.fate {
-                Fate::Committed => rows[row].push(number as usize),
-                Fate::Unknown => optional.push((number as usize, row, rows[row].len())),
+                Fate::Committed => sequences[sequence].push(number as usize),
+                Fate::Unknown => {
+                    optional.push((number as usize, sequence, sequences[sequence].len()))
+                }
                 Fate::Undone => {}
             }
         }
-        for row in &rows {
+        for sequence in &sequences {
             let mut earliest = u64::MAX;
-            for &number in row.iter().rev() {
+            for &number in sequence.iter().rev() {
                 earliest = earliest.min(steps[number].returned);
                 steps[number].returned = earliest;
             }
         }
-        Self { steps, rows, optional, keeps_time: keeps == Keeps::Time, initial }
+        Self { steps, sequences, optional, keeps_time: keeps == RequiredOrder::Time, initial }
     }
 
     /// Returns whether a valid order exists, or `None` if the budget runs out.
-    fn exists(&self, effort: &mut Effort<'_>) -> Option<bool> {
+    fn exists(&self, effort: &mut WorkBudget<'_>) -> Option<bool> {
         let begins: State =
-            (vec![0; self.rows.len()], vec![false; self.optional.len()], self.initial.clone());
+            (vec![0; self.sequences.len()], vec![false; self.optional.len()], self.initial.clone());
         let mut seen: BTreeSet<State> = BTreeSet::new();
         let mut left = vec![begins];
         while let Some(mut state) = left.pop() {
-            effort.spend(1 + (self.rows.len() + self.optional.len()) as u64)?;
-            while self.reads_on(&mut state) {
-                effort.spend(self.rows.len() as u64)?;
+            effort.spend(1 + (self.sequences.len() + self.optional.len()) as u64)?;
+            while self.apply_read_only(&mut state) {
+                effort.spend(self.sequences.len() as u64)?;
             }
-            if state.0.iter().zip(&self.rows).all(|(next, row)| *next == row.len()) {
+            if state.0.iter().zip(&self.sequences).all(|(next, sequence)| *next == sequence.len()) {
                 return Some(true);
             }
             if !seen.insert(state.clone()) {
                 continue;
             }
             let earliest = self.earliest(&state);
-            for row in 0..self.rows.len() {
-                if let Some(step) = self.next(&state, row, earliest) {
+            for sequence in 0..self.sequences.len() {
+                if let Some(step) = self.next(&state, sequence, earliest) {
                     let mut after = state.clone();
-                    after.0[row] += 1;
+                    after.0[sequence] += 1;
                     step.writes.iter().for_each(|&(object, value)| after.2[object] = Some(value));
                     left.push(after);
                 }
             }
-            for (place, &(number, row, from)) in self.optional.iter().enumerate() {
+            for (index, &(number, sequence, from)) in self.optional.iter().enumerate() {
                 let step = &self.steps[number];
-                let can_come = !state.1[place] && state.0[row] >= from && step.invoked <= earliest;
+                let can_come =
+                    !state.1[index] && state.0[sequence] >= from && step.invoked <= earliest;
                 if can_come
                     && step.writes.iter().any(|&(object, value)| state.2[object] != Some(value))
                 {
                     let mut after = state.clone();
-                    after.1[place] = true;
+                    after.1[index] = true;
                     step.writes.iter().for_each(|&(object, value)| after.2[object] = Some(value));
                     left.push(after);
                 }
@@ -170,14 +173,14 @@ impl Search {
     }
 
     /// Applies one read-only transaction. Returns `false` if none can be applied.
-    fn reads_on(&self, state: &mut State) -> bool {
+    fn apply_read_only(&self, state: &mut State) -> bool {
         let earliest = self.earliest(state);
-        let only_reads = |row: &usize| {
-            self.next(state, *row, earliest).is_some_and(|step| step.writes.is_empty())
+        let only_reads = |sequence: &usize| {
+            self.next(state, *sequence, earliest).is_some_and(|step| step.writes.is_empty())
         };
-        let found = (0..self.rows.len()).find(only_reads);
-        if let Some(row) = found {
-            state.0[row] += 1;
+        let found = (0..self.sequences.len()).find(only_reads);
+        if let Some(sequence) = found {
+            state.0[sequence] += 1;
         }
         found.is_some()
     }
@@ -187,13 +190,14 @@ impl Search {
         if !self.keeps_time {
             return u64::MAX;
         }
-        let heads = next.iter().zip(&self.rows).filter_map(|(next, row)| row.get(*next));
+        let heads =
+            next.iter().zip(&self.sequences).filter_map(|(next, sequence)| sequence.get(*next));
         heads.map(|head| self.steps[*head].returned).min().unwrap_or(u64::MAX)
     }
 
     /// Returns the next transaction in a sequence, if it can be applied now.
-    fn next(&self, (next, _, values): &State, row: usize, earliest: u64) -> Option<&Step> {
-        let step = &self.steps[*self.rows[row].get(next[row])?];
+    fn next(&self, (next, _, values): &State, sequence: usize, earliest: u64) -> Option<&Step> {
+        let step = &self.steps[*self.sequences[sequence].get(next[sequence])?];
         let finds = step.reads.iter().all(|&(object, value)| values[object] == value);
         (finds && step.invoked <= earliest).then_some(step)
     }

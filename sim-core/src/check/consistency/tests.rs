@@ -4,7 +4,7 @@ use super::*;
 use crate::values::rng::{Draw, Key};
 
 #[derive(Clone, Debug)]
-struct Sample {
+struct TestTransaction {
     session: u32,
     fate: Fate,
     open: Range<u64>,
@@ -22,7 +22,7 @@ enum Operation {
 /// The values of each object. A register is a list of at most one value.
 type State = Vec<Vec<u32>>;
 
-impl Sample {
+impl TestTransaction {
     /// Applies the transaction to `state`. Returns `false` if it committed and one of its reads does not match.
     fn runs(&self, state: &mut State) -> bool {
         self.operations.iter().all(|operation| match operation {
@@ -62,9 +62,9 @@ fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
         return vec![Vec::new()];
     }
     let mut all = Vec::new();
-    for place in 0..items.len() {
+    for index in 0..items.len() {
         let mut rest = items.to_vec();
-        let first = rest.remove(place);
+        let first = rest.remove(index);
         for mut order in orders(&rest) {
             order.insert(0, first.clone());
             all.push(order);
@@ -74,14 +74,14 @@ fn orders<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
 }
 
 /// Whether `order` respects session order or real-time order, as required.
-fn keeps(order: &[usize], samples: &[Sample], keeps: Keeps) -> bool {
+fn keeps(order: &[usize], samples: &[TestTransaction], keeps: RequiredOrder) -> bool {
     let comes_first = |one: usize, other: usize| {
         let (first, second) = (&samples[one], &samples[other]);
         let returned = first.fate == Fate::Committed;
         match keeps {
-            Keeps::Nothing => false,
-            Keeps::Sessions => returned && first.session == second.session && one < other,
-            Keeps::Time => {
+            RequiredOrder::Nothing => false,
+            RequiredOrder::Sessions => returned && first.session == second.session && one < other,
+            RequiredOrder::Time => {
                 returned
                     && (first.open.end < second.open.start
                         || first.session == second.session && one < other)
@@ -92,23 +92,33 @@ fn keeps(order: &[usize], samples: &[Sample], keeps: Keeps) -> bool {
     pairs.into_iter().all(|(earlier, later)| !comes_first(order[later], order[earlier]))
 }
 
-fn is_serializable(samples: &[Sample], present: &[usize], included: Keeps, begins: &State) -> bool {
+fn is_serializable(
+    samples: &[TestTransaction],
+    present: &[usize],
+    included: RequiredOrder,
+    begins: &State,
+) -> bool {
     orders(present).iter().any(|order| {
         let mut state = begins.clone();
         keeps(order, samples, included)
-            && order.iter().all(|&place| samples[place].runs(&mut state))
+            && order.iter().all(|&index| samples[index].runs(&mut state))
     })
 }
 
-fn is_snapshot(samples: &[Sample], present: &[usize], included: Keeps, begins: &State) -> bool {
+fn is_snapshot(
+    samples: &[TestTransaction],
+    present: &[usize],
+    included: RequiredOrder,
+    begins: &State,
+) -> bool {
     /// Tries every way to start or commit another transaction from this state.
     fn goes_on(
-        samples: &[Sample],
+        samples: &[TestTransaction],
         left: &[usize],
         running: &[usize],
         committed: &[usize],
         state: &State,
-        included: Keeps,
+        included: RequiredOrder,
     ) -> bool {
         if left.is_empty() && running.is_empty() {
             return true;
@@ -143,7 +153,7 @@ fn is_snapshot(samples: &[Sample], present: &[usize], included: Keeps, begins: &
 }
 
 /// The version of an object that a transaction read.
-struct Found {
+struct ObservedRead {
     object: u32,
     /// The writer, or `None` for the initial version.
     source: Option<usize>,
@@ -153,12 +163,12 @@ struct Found {
 
 /// Matches a transaction's reads to their writers. Returns `None` if any read is invalid.
 fn sources(
-    samples: &[Sample],
+    samples: &[TestTransaction],
     present: &[usize],
     reader: usize,
     repeatable: bool,
-) -> Option<Vec<Found>> {
-    let mut found: Vec<(Found, Option<u32>)> = Vec::new();
+) -> Option<Vec<ObservedRead>> {
+    let mut found: Vec<(ObservedRead, Option<u32>)> = Vec::new();
     let mut own: State = vec![Vec::new(); 4];
     for operation in &samples[reader].operations {
         let (object, value, list) = match operation {
@@ -193,17 +203,17 @@ fn sources(
             None => None,
             Some(_) => Some(*present.iter().find(left_it)?),
         };
-        found.push((Found { object, source, list }, value));
+        found.push((ObservedRead { object, source, list }, value));
     }
     Some(found.into_iter().map(|(found, _)| found).collect())
 }
 
 /// Checks the models weaker than snapshot isolation, using Biswas & Enea's definitions over a total commit order.
-fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
-    let committed = |place: &usize| samples[*place].fate == Fate::Committed;
+fn satisfies_weak_model(samples: &[TestTransaction], present: &[usize], level: Level) -> bool {
+    let committed = |index: &usize| samples[*index].fate == Fate::Committed;
     let repeatable = level > Level::ReadCommitted;
     let mut reads = Vec::new();
-    for &reader in present.iter().filter(|place| committed(place)) {
+    for &reader in present.iter().filter(|index| committed(index)) {
         let Some(sources) = sources(samples, present, reader, repeatable) else { return false };
         reads.push((reader, sources));
     }
@@ -218,7 +228,7 @@ fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
     if level > Level::ReadCommitted {
         for &one in present {
             for &other in present {
-                sees[one][other] |= !keeps(&[other, one], samples, Keeps::Sessions);
+                sees[one][other] |= !keeps(&[other, one], samples, RequiredOrder::Sessions);
             }
         }
     }
@@ -234,25 +244,26 @@ fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
     }
     // Nothing is read before it is written, whatever the order of writes.
     let is_late = |order: &&Vec<usize>| {
-        let place = |transaction: usize| order.iter().position(|it| *it == transaction);
-        keeps(order, samples, Keeps::Sessions)
+        let index = |transaction: usize| order.iter().position(|it| *it == transaction);
+        keeps(order, samples, RequiredOrder::Sessions)
             && reads.iter().all(|(reader, found)| {
                 found
                     .iter()
-                    .all(|found| found.source.is_none_or(|source| place(source) < place(*reader)))
+                    .all(|found| found.source.is_none_or(|source| index(source) < index(*reader)))
             })
     };
     let all = orders(present);
     all.iter().any(|order| is_late(&order))
         && all.iter().any(|order| {
-            let place = |transaction: usize| order.iter().position(|it| *it == transaction);
+            let index = |transaction: usize| order.iter().position(|it| *it == transaction);
             let agrees = present.iter().all(|&one| {
-                present.iter().all(|&other| !direct[one][other] || place(one) < place(other))
+                present.iter().all(|&other| !direct[one][other] || index(one) < index(other))
             });
             // Lists show the order of their writers.
             let lists = reads.iter().all(|(reader, found)| {
-                found.iter().all(|Found { object, source, list }| {
-                    let until = source.map_or(0, |source| place(source).expect("it is there") + 1);
+                found.iter().all(|ObservedRead { object, source, list }| {
+                    let until = source
+                        .map_or(0, |source| index(source).expect("the writer is in the order") + 1);
                     let mut state = vec![Vec::new(); 4];
                     for &writer in order[..until].iter().filter(|writer| *writer != reader) {
                         samples[writer].unread().runs(&mut state);
@@ -262,13 +273,13 @@ fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
             });
             let newest = level == Level::ReadCommitted
                 || reads.iter().all(|(reader, sources)| {
-                    sources.iter().all(|Found { object, source, .. }| {
+                    sources.iter().all(|ObservedRead { object, source, .. }| {
                         present.iter().all(|&other| {
                             !sees[other][*reader]
                                 || Some(other) == *source
                                 || other == *reader
                                 || !samples[other].writes().contains(object)
-                                || source.is_some_and(|source| place(other) < place(source))
+                                || source.is_some_and(|source| index(other) < index(source))
                         })
                     })
                 });
@@ -277,9 +288,13 @@ fn is_weakly(samples: &[Sample], present: &[usize], level: Level) -> bool {
 }
 
 /// Checks a session guarantee: each object must have a write order that agrees with what every session saw.
-fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
+fn satisfies_session_guarantee(
+    samples: &[TestTransaction],
+    present: &[usize],
+    level: Level,
+) -> bool {
     let mut reads = Vec::new();
-    for &reader in present.iter().filter(|place| samples[**place].fate == Fate::Committed) {
+    for &reader in present.iter().filter(|index| samples[**index].fate == Fate::Committed) {
         let Some(found) = sources(samples, present, reader, false) else { return false };
         reads.push((reader, found));
     }
@@ -287,7 +302,7 @@ fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
         let writers: Vec<usize> =
             present.iter().copied().filter(|&it| samples[it].writes().contains(&object)).collect();
         orders(&writers).iter().any(|order| {
-            let place = |writer: usize| order.iter().position(|it| *it == writer);
+            let index = |writer: usize| order.iter().position(|it| *it == writer);
             let mut fits = true;
             // Each transaction is compared with the earlier ones of its session.
             for &one in present {
@@ -308,7 +323,9 @@ fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
                     .flat_map(|(reader, _)| of(*reader).filter_map(|found| found.source))
                     .collect();
                 for found in of(one) {
-                    let at = found.source.map(|source| place(source).expect("it wrote"));
+                    let at = found
+                        .source
+                        .map(|source| index(source).expect("the source wrote to this object"));
                     if let Some(list) = &found.list {
                         let mut state = vec![Vec::new(); 4];
                         let until = at.map_or(0, |at| at + 1);
@@ -318,7 +335,7 @@ fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
                         fits &= *list == state[object as usize];
                     }
                     let seen = if level == Level::ReadYourWrites { &wrote } else { &saw };
-                    fits &= seen.iter().all(|&writer| place(writer) <= at);
+                    fits &= seen.iter().all(|&writer| index(writer) <= at);
                     saw.extend(found.source);
                 }
                 if writers.contains(&one) {
@@ -327,7 +344,7 @@ fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
                         Level::WritesFollowReads => &saw,
                         _ => continue,
                     };
-                    fits &= before.iter().all(|&writer| place(writer) < place(one));
+                    fits &= before.iter().all(|&writer| index(writer) < index(one));
                 }
             }
             fits
@@ -336,15 +353,23 @@ fn is_in_sessions(samples: &[Sample], present: &[usize], level: Level) -> bool {
 }
 
 /// Checks a history by brute force, trying every subset of the transactions with an unknown outcome.
-fn is_as_promised(samples: &[Sample], level: Level, included: Keeps, begins: &State) -> bool {
+fn satisfies(
+    samples: &[TestTransaction],
+    level: Level,
+    included: RequiredOrder,
+    begins: &State,
+) -> bool {
     let unknown: Vec<usize> =
         (0..samples.len()).filter(|&it| samples[it].fate == Fate::Unknown).collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
-        let takes_part = |place: &usize| match samples[*place].fate {
+        let takes_part = |index: &usize| match samples[*index].fate {
             Fate::Committed => true,
             Fate::Undone => false,
             Fate::Unknown => {
-                let bit = unknown.iter().position(|it| it == place).expect("it is one of them");
+                let bit = unknown
+                    .iter()
+                    .position(|it| it == index)
+                    .expect("the transaction is in the list");
                 chosen >> bit & 1 == 1
             }
         };
@@ -352,17 +377,19 @@ fn is_as_promised(samples: &[Sample], level: Level, included: Keeps, begins: &St
         match level {
             Level::Serializable => is_serializable(samples, &present, included, begins),
             Level::Snapshot => is_snapshot(samples, &present, included, begins),
-            _ if level < Level::ReadCommitted => is_in_sessions(samples, &present, level),
-            _ => is_weakly(samples, &present, level),
+            _ if level < Level::ReadCommitted => {
+                satisfies_session_guarantee(samples, &present, level)
+            }
+            _ => satisfies_weak_model(samples, &present, level),
         }
     })
 }
 
 /// Generates a random history in which most reads are plausible.
-fn draw(rng: &mut Draw, lists: bool) -> Vec<Sample> {
+fn draw(rng: &mut Draw, lists: bool) -> Vec<TestTransaction> {
     let count = 2 + rng.below(3);
     let mut value = 0;
-    let mut samples: Vec<Sample> = Vec::new();
+    let mut samples: Vec<TestTransaction> = Vec::new();
     let mut time = 0;
     for _ in 0..count {
         time += 1 + rng.below(4);
@@ -388,22 +415,27 @@ fn draw(rng: &mut Draw, lists: bool) -> Vec<Sample> {
             }
         });
         let operations = operations.collect();
-        samples.push(Sample { session, fate, open: time..time + rng.below(8), operations });
+        samples.push(TestTransaction {
+            session,
+            fate,
+            open: time..time + rng.below(8),
+            operations,
+        });
     }
     // Each read returns an intermediate state of one serial execution, plus its own transaction's writes.
-    let places: Vec<usize> = (0..samples.len()).collect();
-    let all = orders(&places);
+    let indexes: Vec<usize> = (0..samples.len()).collect();
+    let all = orders(&indexes);
     let order = &all[usize::try_from(rng.below(all.len() as u64)).unwrap()];
     let mut states = vec![vec![Vec::new(); 4]];
-    for &place in order {
+    for &index in order {
         let mut state: State = states[states.len() - 1].clone();
-        if samples[place].fate != Fate::Undone || rng.below(8) == 0 {
-            samples[place].unread().runs(&mut state);
+        if samples[index].fate != Fate::Undone || rng.below(8) == 0 {
+            samples[index].unread().runs(&mut state);
         }
         states.push(state);
     }
-    for (place, sample) in samples.iter_mut().enumerate() {
-        let at = order.iter().position(|it| *it == place).unwrap();
+    for (index, sample) in samples.iter_mut().enumerate() {
+        let at = order.iter().position(|it| *it == index).unwrap();
         let mut snapshot = states[at].clone();
         let spread = rng.below(3) == 0;
         for operation in &mut sample.operations {
@@ -426,7 +458,7 @@ fn draw(rng: &mut Draw, lists: bool) -> Vec<Sample> {
     samples
 }
 
-fn transactions(samples: &[Sample]) -> Transactions {
+fn transactions(samples: &[TestTransaction]) -> Transactions {
     let mut history = Transactions::default();
     for sample in samples {
         let accesses: Vec<Access<'_>> = sample
@@ -452,10 +484,11 @@ fn rounds() -> u32 {
 }
 
 /// Returns all consistency models.
-fn levels() -> Vec<(Level, Keeps)> {
+fn levels() -> Vec<(Level, RequiredOrder)> {
     let strong = [Level::Snapshot, Level::Serializable];
     let strong = strong.into_iter().flat_map(|level| {
-        [Keeps::Nothing, Keeps::Sessions, Keeps::Time].map(|keeps| (level, keeps))
+        [RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time]
+            .map(|keeps| (level, keeps))
     });
     let weak = [
         Level::ReadYourWrites,
@@ -466,11 +499,11 @@ fn levels() -> Vec<(Level, Keeps)> {
         Level::ReadAtomic,
         Level::Causal,
     ];
-    weak.map(|level| (level, Keeps::Nothing)).into_iter().chain(strong).collect()
+    weak.map(|level| (level, RequiredOrder::Nothing)).into_iter().chain(strong).collect()
 }
 
 #[test]
-fn verdicts_are_those_of_the_definitions() {
+fn verdicts_match_the_definitions() {
     let mut rng = Key::new(7).draw();
     let levels = levels();
     let mut counts = vec![[0; 2]; levels.len()];
@@ -478,7 +511,7 @@ fn verdicts_are_those_of_the_definitions() {
         let samples = draw(&mut rng, round % 2 == 0);
         let history = transactions(&samples);
         for (&(level, included), count) in levels.iter().zip(&mut counts) {
-            let expected = is_as_promised(&samples, level, included, &vec![Vec::new(); 4]);
+            let expected = satisfies(&samples, level, included, &vec![Vec::new(); 4]);
             let found = history.judge_keeping(level, included, 1_000_000);
             let told = match &found {
                 Verdict::Holds => true,
@@ -494,7 +527,7 @@ fn verdicts_are_those_of_the_definitions() {
 
 /// The heuristics find most valid orders, so they would mask a bug in the exhaustive search.
 #[test]
-fn the_search_through_all_orders_decides_by_itself() {
+fn the_exhaustive_search_is_correct_without_heuristics() {
     let mut rng = Key::new(11).draw();
     let mut counts = [0; 2];
     for round in 0..rounds() {
@@ -503,13 +536,13 @@ fn the_search_through_all_orders_decides_by_itself() {
         let sources = history.reads.sources();
         let choices = Choices::new(&sources, &history.transactions);
         let Ok(versions) = sources.versions(&choices) else { continue };
-        if !choices.is_empty() || history.reads.oddities(Level::Snapshot).next().is_some() {
+        if !choices.is_empty() || history.reads.direct_anomalies(Level::Snapshot).next().is_some() {
             continue;
         }
         for (level, included) in levels().into_iter().filter(|it| it.0 >= Level::Snapshot) {
             let edges = dependencies::known(&history.transactions, &versions, level, included);
-            let found = schedule::search(&versions, &edges, Effort::new(1_000_000, &|| true));
-            let expected = is_as_promised(&samples, level, included, &vec![Vec::new(); 4]);
+            let found = schedule::search(&versions, &edges, WorkBudget::new(1_000_000, &|| true));
+            let expected = satisfies(&samples, level, included, &vec![Vec::new(); 4]);
             assert_eq!(found == Verdict::Holds, expected, "{level:?} {included:?}\n{samples:#?}");
             counts[usize::from(expected)] += 1;
         }
@@ -519,9 +552,9 @@ fn the_search_through_all_orders_decides_by_itself() {
 
 /// Extracts the given transactions as a history of their own. List reads keep only the values that they appended. Any
 /// other register value that they read gets a concurrent placeholder writer.
-fn alone(samples: &[Sample], among: &[u32]) -> Vec<Sample> {
-    let mut part: Vec<Sample> =
-        among.iter().map(|&place| samples[place as usize].clone()).collect();
+fn alone(samples: &[TestTransaction], among: &[u32]) -> Vec<TestTransaction> {
+    let mut part: Vec<TestTransaction> =
+        among.iter().map(|&index| samples[index as usize].clone()).collect();
     let written: Vec<u32> = part
         .iter()
         .flat_map(|sample| &sample.operations)
@@ -545,7 +578,7 @@ fn alone(samples: &[Sample], among: &[u32]) -> Vec<Sample> {
     }
     for (session, other) in (10..).zip(others) {
         let (fate, open, operations) = (Fate::Committed, 0..u64::MAX, vec![other]);
-        part.push(Sample { session, fate, open, operations });
+        part.push(TestTransaction { session, fate, open, operations });
     }
     part
 }
@@ -566,7 +599,7 @@ fn a_proof_suffices_by_itself() {
             }
             let part = alone(&samples, &found.among);
             let begins = vec![Vec::new(); 4];
-            let holds = is_as_promised(&part, level, included, &begins);
+            let holds = satisfies(&part, level, included, &begins);
             assert!(!holds, "{round}: {level:?} {included:?} {found:?}\n{samples:#?}");
             proofs += 1;
         }
@@ -577,7 +610,7 @@ fn a_proof_suffices_by_itself() {
 #[test]
 fn values_may_be_written_more_than_once() {
     let mut rng = Key::new(11).draw();
-    let all = [Keeps::Nothing, Keeps::Sessions, Keeps::Time];
+    let all = [RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time];
     let mut counts = [[0; 2]; 2];
     for _ in 0..rounds() {
         let mut samples = draw(&mut rng, false);
@@ -594,7 +627,7 @@ fn values_may_be_written_more_than_once() {
         let begins = vec![vec![0]; 4];
         for (level, counts) in [Level::Snapshot, Level::Serializable].into_iter().zip(&mut counts) {
             for included in all {
-                let expected = is_as_promised(&samples, level, included, &begins);
+                let expected = satisfies(&samples, level, included, &begins);
                 let found = history.judge_keeping(level, included, 1_000_000);
                 let told = match &found {
                     Verdict::Holds => true,
@@ -617,7 +650,9 @@ fn serial(rng: &mut Draw, length: usize, clients: usize) -> Transactions {
     let mut free: Vec<usize> = (0..clients).collect();
     let mut state = std::collections::BTreeMap::new();
     let (mut time, mut value) = (0, 0);
-    let mut below = |bound: usize| usize::try_from(rng.below(bound as u64)).expect("it is small");
+    let mut below = |bound: usize| {
+        usize::try_from(rng.below(bound as u64)).expect("the value is below a small bound")
+    };
     while history.len() < length || !open.is_empty() {
         time += 1;
         if history.len() < length && !free.is_empty() && (open.is_empty() || below(2) == 0) {
@@ -627,16 +662,17 @@ fn serial(rng: &mut Draw, length: usize, clients: usize) -> Transactions {
             continue;
         }
         let next = below(open.len());
-        let (place, has_run, _) = open[next];
+        let (index, has_run, _) = open[next];
         if has_run {
-            history[place].2 = time;
-            free.push(history[place].0);
+            history[index].2 = time;
+            free.push(history[index].0);
             open.swap_remove(next);
             continue;
         }
         open[next].1 = true;
         for _ in 0..1 + below(4) {
-            let object = u32::try_from(place / 100 + below(10)).expect("it is small");
+            let object =
+                u32::try_from(index / 100 + below(10)).expect("the value is below a small bound");
             let access = if below(2) == 0 {
                 Access::Read { object, value: state.get(&object).copied() }
             } else {
@@ -644,12 +680,12 @@ fn serial(rng: &mut Draw, length: usize, clients: usize) -> Transactions {
                 state.insert(object, value);
                 Access::Write { object, value }
             };
-            history[place].3.push(access);
+            history[index].3.push(access);
         }
     }
     let mut transactions = Transactions::default();
     for (client, invoked, returned, accesses) in history {
-        let session = u32::try_from(client).expect("it is small");
+        let session = u32::try_from(client).expect("the value is below a small bound");
         transactions.add(session, Fate::Committed, invoked..returned, &accesses);
     }
     transactions
@@ -661,10 +697,10 @@ fn an_order_of_registers_is_found_in_long_histories() {
     for clients in [2, 5, 20] {
         let history = serial(&mut rng, 5_000, clients);
         for (level, keeps) in [
-            (Level::Serializable, Keeps::Time),
-            (Level::Serializable, Keeps::Nothing),
-            (Level::Snapshot, Keeps::Time),
-            (Level::Causal, Keeps::Sessions),
+            (Level::Serializable, RequiredOrder::Time),
+            (Level::Serializable, RequiredOrder::Nothing),
+            (Level::Snapshot, RequiredOrder::Time),
+            (Level::Causal, RequiredOrder::Sessions),
         ] {
             let verdict = history.judge_keeping(level, keeps, 1 << 20);
             assert_eq!(verdict, Verdict::Holds, "{clients} clients, {level:?}, {keeps:?}");
@@ -685,12 +721,13 @@ fn a_violation_in_a_long_history_is_a_short_cycle() {
         let time = 1_000_000 + u64::from(session) * 2;
         history.add(session, Fate::Committed, time..time + 1, &[access]);
     }
-    let Verdict::Violated(found) = history.judge_keeping(Level::Serializable, Keeps::Time, 1 << 20)
+    let Verdict::Violated(found) =
+        history.judge_keeping(Level::Serializable, RequiredOrder::Time, 1 << 20)
     else {
         panic!("2 replaced 1 before the read")
     };
     assert_eq!((found.anomaly, &*found.among), (Anomaly::StaleRead, &[5_000, 5_001, 5_002][..]));
-    for keeps in [Keeps::Nothing, Keeps::Sessions] {
+    for keeps in [RequiredOrder::Nothing, RequiredOrder::Sessions] {
         let verdict = history.judge_keeping(Level::Serializable, keeps, 1 << 20);
         assert_eq!(verdict, Verdict::Holds, "only time tells that the read is stale");
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::graph::{Edges, Graph, Kind, NONE, Point};
+use super::graph::{Edges, Graph, Kind, NONE, Vertex};
 use super::reads::Versions;
 
 /// Returns the transactions in a cycle and those that justify its edges. The result is not necessarily minimal.
@@ -10,7 +10,8 @@ use super::reads::Versions;
 /// A list's order is justified by its longest read. An inferred edge is justified by a path of earlier edges, which may
 /// themselves be inferred.
 pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
-    let mut ways = Ways { all, graph: None, came: Vec::new(), walk: 0, left: EFFORT };
+    let mut paths =
+        PathFinder { all, graph: None, came: Vec::new(), walk: 0, left: MAX_EDGE_VISITS };
     let mut found: Vec<u32> = Vec::new();
     let mut seen: BTreeSet<u32> = BTreeSet::new();
     let mut open = cycle.to_vec();
@@ -24,22 +25,22 @@ pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
         {
             continue;
         }
-        found.extend([edge.from, edge.to].into_iter().filter_map(|point| all.transaction(point)));
+        found.extend([edge.from, edge.to].into_iter().filter_map(|vertex| all.transaction(vertex)));
         let Some(object) = versions.objects.get(edge.object as usize) else { continue };
         if object.is_list && edge.kind != Some(Kind::Read) {
             found.extend(object.longest_reader());
         }
         if edge.since != NONE {
             found.push(edge.since);
-            open.extend(ways.before(number, edge.from, all.points.start(edge.since)));
+            open.extend(paths.before(number, edge.from, all.layout.start(edge.since)));
         } else if edge.kind == Some(Kind::Missed) && !object.is_list {
             // Show that the version that was read precedes the one that was missed, which in turn precedes the read.
             let reader = all.transaction(edge.from);
             let read = object.reads.iter().find(|(it, _)| Some(*it) == reader);
             if let Some(source) = read.and_then(|(_, source)| *source) {
                 found.push(source);
-                open.extend(ways.before(number, all.points.commit(source), edge.to));
-                open.extend(ways.before(number, edge.to, edge.from));
+                open.extend(paths.before(number, all.layout.commit(source), edge.to));
+                open.extend(paths.before(number, edge.to, edge.from));
             }
         }
     }
@@ -49,7 +50,7 @@ pub(super) fn of(all: &Edges, versions: &Versions, cycle: &[u32]) -> Vec<u32> {
 }
 
 /// Finds shortest paths in the dependency graph by breadth-first search.
-struct Ways<'a> {
+struct PathFinder<'a> {
     all: &'a Edges,
     graph: Option<Graph>,
     /// For each vertex, the edge by which it was last reached and the search that reached it.
@@ -60,19 +61,19 @@ struct Ways<'a> {
 }
 
 /// The total number of edges to visit. This takes a fraction of a second.
-const EFFORT: u64 = 20_000_000;
+const MAX_EDGE_VISITS: u64 = 20_000_000;
 
-impl Ways<'_> {
+impl PathFinder<'_> {
     /// Returns a shortest path that uses only edges added before edge `number`, or an empty path if there is none.
-    fn before(&mut self, number: u32, from: Point, to: Point) -> Vec<u32> {
+    fn before(&mut self, number: u32, from: Vertex, to: Vertex) -> Vec<u32> {
         let graph = self.graph.get_or_insert_with(|| self.all.graph(|_| true));
         self.came.resize(self.all.count as usize, (NONE, 0));
         self.walk += 1;
         let mut queue = vec![from];
         let mut next = 0;
-        while let Some(&point) = queue.get(next) {
+        while let Some(&vertex) = queue.get(next) {
             next += 1;
-            for &(edge, after) in graph.after(point) {
+            for &(edge, after) in graph.after(vertex) {
                 if edge >= number || self.came[after as usize].1 == self.walk {
                     continue;
                 }
@@ -89,14 +90,14 @@ impl Ways<'_> {
     }
 
     /// Reconstructs the path by walking backwards from `to`.
-    fn back(&self, from: Point, to: Point) -> Vec<u32> {
-        let mut way = Vec::new();
-        let mut point = to;
-        while point != from || way.is_empty() {
-            let (edge, _) = self.came[point as usize];
-            way.push(edge);
-            point = self.all.edges[edge as usize].from;
+    fn back(&self, from: Vertex, to: Vertex) -> Vec<u32> {
+        let mut path = Vec::new();
+        let mut vertex = to;
+        while vertex != from || path.is_empty() {
+            let (edge, _) = self.came[vertex as usize];
+            path.push(edge);
+            vertex = self.all.edges[edge as usize].from;
         }
-        way
+        path
     }
 }

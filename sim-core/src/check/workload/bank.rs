@@ -77,7 +77,7 @@ impl Bank {
             let may_vanish = *balance == Some(0) || self.active.contains(account);
             balance.is_none() || !may_vanish && appearances[account] < self.reads.len()
         };
-        for (place, read) in (0..).zip(&self.reads) {
+        for (index, read) in (0..).zip(&self.reads) {
             let is_complete = read.iter().all(|(_, balance)| balance.is_some());
             let overdrawn = read.iter().find_map(|(account, balance)| {
                 balance.filter(|balance| *balance < 0).map(|balance| (*account, balance))
@@ -85,7 +85,7 @@ impl Bank {
             let anomaly = match (read.iter().find(is_wrong), overdrawn) {
                 _ if is_complete && total(read) != expected => {
                     let [found, expected] = [total(read), expected].map(clamped);
-                    let among = self.total.is_none().then_some(0).into_iter().chain([place]);
+                    let among = self.total.is_none().then_some(0).into_iter().chain([index]);
                     let anomaly = Anomaly::WrongTotal { found, expected };
                     report.violations.push(Finding::new(anomaly, among));
                     continue;
@@ -96,7 +96,7 @@ impl Bank {
                 }
                 _ => continue,
             };
-            report.violations.push(Finding::new(anomaly, [place]));
+            report.violations.push(Finding::new(anomaly, [index]));
         }
         report
     }

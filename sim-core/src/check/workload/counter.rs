@@ -38,7 +38,7 @@ struct Add {
 
 #[derive(Clone, Copy, Debug)]
 struct Read {
-    place: u32,
+    index: u32,
     invoked: u64,
     returned: u64,
     value: i64,
@@ -59,7 +59,7 @@ impl Counter {
     /// Records a successful read. `is_final` marks the reads made at the end of the test.
     pub fn read(&mut self, open: Range<u64>, value: i64, is_final: bool) {
         let Range { start: invoked, end: returned } = open;
-        self.reads.push(Read { place: self.operations, invoked, returned, value, is_final });
+        self.reads.push(Read { index: self.operations, invoked, returned, value, is_final });
         self.operations += 1;
     }
 
@@ -75,7 +75,7 @@ impl Counter {
         let mut returned: Vec<(u64, i64)> = certain.map(|add| (add.returned, add.amount)).collect();
         invoked.sort_unstable();
         returned.sort_unstable();
-        let (invoked, returned) = (Sums::new(&invoked), Sums::new(&returned));
+        let (invoked, returned) = (PrefixSums::new(&invoked), PrefixSums::new(&returned));
         let mut violations = Vec::new();
         for read in &self.reads {
             let [lower_then, upper_then] = returned.before(read.invoked);
@@ -102,7 +102,7 @@ impl Counter {
             let amount = Sum::from(add.amount);
             let others = sums.iter().map(|(from, to)| (from + amount, to + amount));
             sums = joined(sums.iter().copied().chain(others).collect());
-            if sums.len() > MOST {
+            if sums.len() > MAX_RANGES {
                 report.untested = Some(
                     "so many additions have an unknown outcome that the possible sums cannot be listed",
                 );
@@ -126,11 +126,11 @@ impl Counter {
 fn out_of_bounds(read: &Read, least: Sum, most: Sum) -> Finding {
     let [least, most] = [least, most]
         .map(|sum| i64::try_from(sum).unwrap_or(if sum < 0 { i64::MIN } else { i64::MAX }));
-    Finding::new(Anomaly::OutOfBounds { found: read.value, least, most }, [read.place])
+    Finding::new(Anomaly::OutOfBounds { found: read.value, least, most }, [read.index])
 }
 
 /// The number of disjoint ranges of possible sums at which the checker gives up.
-const MOST: usize = 100_000;
+const MAX_RANGES: usize = 100_000;
 
 /// Sorts inclusive ranges, and merges those that overlap or are adjacent.
 fn joined(mut ranges: Vec<(Sum, Sum)>) -> Vec<(Sum, Sum)> {
@@ -146,9 +146,9 @@ fn joined(mut ranges: Vec<(Sum, Sum)>) -> Vec<(Sum, Sum)> {
 }
 
 /// Running totals over time, kept separately for negative and positive amounts.
-struct Sums(Vec<(u64, [Sum; 2])>);
+struct PrefixSums(Vec<(u64, [Sum; 2])>);
 
-impl Sums {
+impl PrefixSums {
     fn new(amounts: &[(u64, i64)]) -> Self {
         let mut sums = [0, 0];
         let sum = |&(moment, amount): &(u64, i64)| {

@@ -35,7 +35,7 @@ pub struct Elements {
 
 #[derive(Clone, Copy, Debug)]
 struct Add {
-    place: u32,
+    index: u32,
     element: u32,
     fate: Fate,
     invoked: u64,
@@ -44,7 +44,7 @@ struct Add {
 
 #[derive(Clone, Debug)]
 struct Read {
-    place: u32,
+    index: u32,
     invoked: u64,
     returned: u64,
     is_final: bool,
@@ -53,7 +53,7 @@ struct Read {
 
 /// A summary of what the history shows about one element.
 #[derive(Clone, Copy)]
-struct Known {
+struct ElementSummary {
     element: u32,
     /// When the element was first known to be present, and the operation that showed this.
     since: Option<(u64, u32)>,
@@ -67,7 +67,7 @@ impl Elements {
     /// Records an attempt to add an element. `open` is the interval from its invocation to its return.
     pub fn add(&mut self, fate: Fate, open: Range<u64>, element: u32) {
         let Range { start: invoked, end: returned } = open;
-        self.adds.push(Add { place: self.operations, element, fate, invoked, returned });
+        self.adds.push(Add { index: self.operations, element, fate, invoked, returned });
         self.operations += 1;
     }
 
@@ -77,7 +77,7 @@ impl Elements {
         let from = self.found.len();
         self.found.extend_from_slice(elements);
         let found = from..self.found.len();
-        self.reads.push(Read { place: self.operations, invoked, returned, is_final, found });
+        self.reads.push(Read { index: self.operations, invoked, returned, is_final, found });
         self.operations += 1;
     }
 
@@ -95,7 +95,7 @@ impl Elements {
             }
         }
         self.add_missing_at_last(&known, &mut report);
-        let is_stable = |known: &Known| known.is_read && known.found_by > 0;
+        let is_stable = |known: &ElementSummary| known.is_read && known.found_by > 0;
         if reads.is_empty() {
             report.untested = Some("the set was never read");
         } else if report.violations.is_empty() && !known.iter().any(is_stable) {
@@ -105,41 +105,41 @@ impl Elements {
     }
 
     /// Summarises each element that a client tried to add, and reports unexpected and duplicate elements.
-    fn known(&self, reads: &[&Read], report: &mut Report) -> Vec<Known> {
-        let mut places: BTreeMap<u32, usize> = BTreeMap::new();
-        let mut known: Vec<Known> = Vec::new();
-        for &Add { place, element, fate, returned, .. } in &self.adds {
-            let at = *places.entry(element).or_insert(known.len());
+    fn known(&self, reads: &[&Read], report: &mut Report) -> Vec<ElementSummary> {
+        let mut indexes: BTreeMap<u32, usize> = BTreeMap::new();
+        let mut known: Vec<ElementSummary> = Vec::new();
+        for &Add { index, element, fate, returned, .. } in &self.adds {
+            let at = *indexes.entry(element).or_insert(known.len());
             if at == known.len() {
-                known.push(Known { element, since: None, found_by: 0, is_read: false });
+                known.push(ElementSummary { element, since: None, found_by: 0, is_read: false });
             }
             if fate == Fate::Committed {
-                see(&mut known[at].since, returned, place);
+                see(&mut known[at].since, returned, index);
             }
         }
-        let mut strangers: BTreeMap<u32, u32> = BTreeMap::new();
+        let mut unexpected: BTreeMap<u32, u32> = BTreeMap::new();
         let mut repeated: BTreeMap<u32, u32> = BTreeMap::new();
         // The last read that contained each element, used to detect duplicates within a read.
         let mut seen_by = vec![usize::MAX; known.len()];
         for (number, read) in reads.iter().enumerate() {
             for element in &self.found[read.found.clone()] {
-                let Some(&at) = places.get(element) else {
-                    strangers.insert(*element, read.place);
+                let Some(&at) = indexes.get(element) else {
+                    unexpected.insert(*element, read.index);
                     continue;
                 };
                 if std::mem::replace(&mut seen_by[at], number) == number {
-                    repeated.insert(*element, read.place);
+                    repeated.insert(*element, read.index);
                     continue;
                 }
                 let known = &mut known[at];
                 known.is_read = true;
                 known.found_by += usize::from(known.found_by == number);
-                see(&mut known.since, read.returned, read.place);
+                see(&mut known.since, read.returned, read.index);
             }
         }
-        let strangers = strangers.into_iter();
+        let unexpected = unexpected.into_iter();
         report.violations.extend(
-            strangers.map(|(value, reader)| Finding::new(Anomaly::Unexpected { value }, [reader])),
+            unexpected.map(|(value, reader)| Finding::new(Anomaly::Unexpected { value }, [reader])),
         );
         let repeated = repeated.into_iter();
         report.notes.extend(
@@ -149,7 +149,7 @@ impl Elements {
     }
 
     /// Checks that each final read contains all elements that were known to be present before it started.
-    fn add_missing_at_last(&self, known: &[Known], report: &mut Report) {
+    fn add_missing_at_last(&self, known: &[ElementSummary], report: &mut Report) {
         let lost: BTreeSet<u32> = report
             .violations
             .iter()
@@ -162,7 +162,7 @@ impl Elements {
         for read in self.reads.iter().filter(|read| read.is_final) {
             let mut found = self.found[read.found.clone()].to_vec();
             found.sort_unstable();
-            for Known { element, since, .. } in known {
+            for ElementSummary { element, since, .. } in known {
                 let Some((_, witness)) = since.filter(|(since, _)| *since < read.invoked) else {
                     continue;
                 };
@@ -170,7 +170,7 @@ impl Elements {
                     let anomaly = Anomaly::MissingAtLast { value: *element };
                     missing
                         .entry(*element)
-                        .or_insert_with(|| Finding::new(anomaly, [witness, read.place]));
+                        .or_insert_with(|| Finding::new(anomaly, [witness, read.index]));
                 }
             }
         }
@@ -211,7 +211,7 @@ impl Elements {
                 .find(|add| found.binary_search(&add.element).is_err());
             if let Some(missing) = missing {
                 let (value, seen) = (missing.element, latest.element);
-                let among = [missing.place, latest.place, read.place];
+                let among = [missing.index, latest.index, read.index];
                 report.violations.push(Finding::new(Anomaly::OutOfOrder { value, seen }, among));
             }
         }
@@ -230,15 +230,15 @@ fn see(since: &mut Option<(u64, u32)>, when: u64, by: u32) {
 }
 
 /// Returns an element's anomaly, if any, and whether it is only a note. `reads` must be sorted from newest to oldest.
-fn outcome(known: &Known, reads: &[&Read]) -> Option<(bool, Finding)> {
-    let Known { element: value, since, found_by, is_read } = *known;
+fn outcome(known: &ElementSummary, reads: &[&Read]) -> Option<(bool, Finding)> {
+    let ElementSummary { element: value, since, found_by, is_read } = *known;
     let (since, witness) = since?;
     let absent = reads.get(found_by)?;
     // A concurrent read may have taken effect before the addition.
     if absent.invoked <= since {
         return (!is_read).then(|| (true, Finding::new(Anomaly::NeverRead { value }, [witness])));
     }
-    let among = [witness, absent.place];
+    let among = [witness, absent.index];
     Some(match found_by {
         0 => (false, Finding::new(Anomaly::Lost { value }, among)),
         _ => (true, Finding::new(Anomaly::Stale { value }, among)),

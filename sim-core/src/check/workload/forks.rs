@@ -34,15 +34,15 @@ impl Forks {
     pub fn report(&self) -> Report {
         let mut report = Report::default();
         let mut groups: BTreeMap<Vec<u32>, Vec<u32>> = BTreeMap::new();
-        for (place, read) in (0..).zip(&self.reads) {
+        for (index, read) in (0..).zip(&self.reads) {
             let registers = read.iter().map(|(register, _)| *register).collect();
-            groups.entry(registers).or_default().push(place);
+            groups.entry(registers).or_default().push(index);
         }
         for reads in groups.values_mut() {
-            let of = |place: u32| &self.reads[place as usize];
-            let count = |place: u32| of(place).iter().filter(|(_, value)| value.is_some()).count();
+            let of = |index: u32| &self.reads[index as usize];
+            let count = |index: u32| of(index).iter().filter(|(_, value)| value.is_some()).count();
             // If the writes are totally ordered, each read is a superset of every read that saw fewer writes.
-            reads.sort_by_key(|place| count(*place));
+            reads.sort_by_key(|index| count(*index));
             for pair in reads.windows(2) {
                 let both = || of(pair[0]).iter().zip(of(pair[1]));
                 if both()

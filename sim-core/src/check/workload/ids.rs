@@ -27,10 +27,10 @@ impl Ids {
     pub fn report(&self) -> Report {
         let mut first: BTreeMap<u32, u32> = BTreeMap::new();
         let mut twice: BTreeMap<u32, Finding> = BTreeMap::new();
-        for (place, &value) in (0..).zip(&self.0) {
-            let before = *first.entry(value).or_insert(place);
-            if before != place {
-                let finding = || Finding::new(Anomaly::Repeated { value }, [before, place]);
+        for (index, &value) in (0..).zip(&self.0) {
+            let before = *first.entry(value).or_insert(index);
+            if before != index {
+                let finding = || Finding::new(Anomaly::Repeated { value }, [before, index]);
                 twice.entry(value).or_insert_with(finding);
             }
         }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::{Access, Fate, Keeps, Level, Transactions, Verdict};
+use crate::check::consistency::{Access, Fate, Level, RequiredOrder, Transactions, Verdict};
 
 /// Checks producers and consumers, like the `kafka` workloads in Jepsen and Maelstrom.
 ///
@@ -69,19 +69,19 @@ struct Partition {
     offsets: BTreeMap<u64, Vec<(u32, u32)>>,
     /// Each message's position, ignoring gaps in the offsets. A duplicated message has different first and last
     /// positions.
-    places: BTreeMap<u32, Places>,
+    indexes: BTreeMap<u32, PositionRange>,
 }
 
-struct Places {
+struct PositionRange {
     first: usize,
     last: usize,
 }
 
 /// Identifies a message by (partition, content).
-type Name = (u32, u32);
+type MessageId = (u32, u32);
 
 /// Which operation sent each message.
-type Senders = BTreeMap<Name, u32>;
+type Senders = BTreeMap<MessageId, u32>;
 
 impl Log {
     /// Records an operation, with the messages that it sent and polled in order.
@@ -126,7 +126,7 @@ impl Log {
         self.find_wrong_reads(&senders, &mut report.violations);
         self.find_lost(&partitions, &seen, &mut report.violations);
         self.find_jumps(&partitions, &mut report);
-        self.find_circle(&senders, &mut report.violations);
+        self.find_cycle(&senders, &mut report.violations);
         let is_tested =
             self.operations.iter().any(|it| it.fate == Fate::Committed && !it.polled.is_empty());
         if !is_tested && report.violations.is_empty() {
@@ -140,22 +140,22 @@ impl Log {
     }
 
     fn senders(&self) -> Senders {
-        let sent = |(place, operation): (u32, &Operation)| {
-            let names: Vec<(Name, u32)> =
-                operation.sent.iter().map(|it| ((it.key, it.value), place)).collect();
+        let sent = |(index, operation): (u32, &Operation)| {
+            let names: Vec<(MessageId, u32)> =
+                operation.sent.iter().map(|it| ((it.key, it.value), index)).collect();
             names
         };
         self.numbered().flat_map(sent).collect()
     }
 
     /// Returns the messages that were polled by successful operations.
-    fn seen(&self) -> BTreeSet<Name> {
+    fn seen(&self) -> BTreeSet<MessageId> {
         let answered = self.operations.iter().filter(|it| it.fate == Fate::Committed);
         answered.flat_map(|it| it.polled.iter().map(|it| (it.key, it.value))).collect()
     }
 
     /// Whether an operation is known to have taken effect.
-    fn has_happened(operation: &Operation, seen: &BTreeSet<Name>) -> bool {
+    fn has_happened(operation: &Operation, seen: &BTreeSet<MessageId>) -> bool {
         match operation.fate {
             Fate::Committed => true,
             Fate::Undone => false,
@@ -165,26 +165,29 @@ impl Log {
 
     /// Reconstructs the order of each partition. Polls count even if their operation failed, because consumers only
     /// receive committed messages.
-    fn partitions(&self, seen: &BTreeSet<Name>) -> BTreeMap<u32, Partition> {
+    fn partitions(&self, seen: &BTreeSet<MessageId>) -> BTreeMap<u32, Partition> {
         let mut partitions: BTreeMap<u32, Partition> = BTreeMap::new();
-        for (place, operation) in self.numbered() {
+        for (index, operation) in self.numbered() {
             let sent = operation.sent.iter().filter(|_| Self::has_happened(operation, seen));
             for &Message { key, offset, value } in sent.chain(&operation.polled) {
                 let Some(offset) = offset else { continue };
                 let partition = partitions.entry(key).or_default();
                 let there = partition.offsets.entry(offset).or_default();
                 if there.iter().all(|(other, _)| *other != value) {
-                    there.push((value, place));
+                    there.push((value, index));
                 }
             }
         }
-        for Partition { offsets, places } in partitions.values_mut() {
-            for (place, (message, _)) in offsets
+        for Partition { offsets, indexes } in partitions.values_mut() {
+            for (index, (message, _)) in offsets
                 .values()
                 .enumerate()
-                .flat_map(|(place, it)| it.iter().map(move |it| (place, it)))
+                .flat_map(|(index, it)| it.iter().map(move |it| (index, it)))
             {
-                places.entry(*message).or_insert(Places { first: place, last: place }).last = place;
+                indexes
+                    .entry(*message)
+                    .or_insert(PositionRange { first: index, last: index })
+                    .last = index;
             }
         }
         partitions
@@ -192,18 +195,18 @@ impl Log {
 
     /// Finds messages that were polled although they had not been committed.
     fn find_wrong_reads(&self, senders: &Senders, violations: &mut Vec<Finding>) {
-        for (place, operation) in self.numbered() {
+        for (index, operation) in self.numbered() {
             for &Message { key, value, .. } in &operation.polled {
                 let sender = senders.get(&(key, value)).copied();
                 let anomaly = match sender.map(|sender| &self.operations[sender as usize]) {
                     None => Anomaly::Unexpected { value },
-                    Some(_) if sender == Some(place) => Anomaly::Uncommitted { key, value },
+                    Some(_) if sender == Some(index) => Anomaly::Uncommitted { key, value },
                     Some(it) if it.fate == Fate::Undone && operation.fate == Fate::Committed => {
                         Anomaly::Aborted { key, value }
                     }
                     Some(_) => continue,
                 };
-                let mut among: Vec<u32> = sender.into_iter().chain([place]).collect();
+                let mut among: Vec<u32> = sender.into_iter().chain([index]).collect();
                 among.dedup();
                 violations.push(Finding::new(anomaly, among));
             }
@@ -214,21 +217,21 @@ impl Log {
     fn find_lost(
         &self,
         partitions: &BTreeMap<u32, Partition>,
-        seen: &BTreeSet<Name>,
+        seen: &BTreeSet<MessageId>,
         violations: &mut Vec<Finding>,
     ) {
         // The furthest position that was polled in each partition, and the operation that polled it.
         let mut read: BTreeMap<u32, (usize, u32)> = BTreeMap::new();
-        for (place, operation) in self.numbered().filter(|(_, it)| it.fate == Fate::Committed) {
+        for (index, operation) in self.numbered().filter(|(_, it)| it.fate == Fate::Committed) {
             for message in &operation.polled {
-                let of = partitions.get(&message.key).and_then(|of| of.places.get(&message.value));
-                if let Some(Places { first, .. }) = of {
-                    let last = read.entry(message.key).or_insert((*first, place));
-                    *last = (*last).max((*first, place));
+                let of = partitions.get(&message.key).and_then(|of| of.indexes.get(&message.value));
+                if let Some(PositionRange { first, .. }) = of {
+                    let last = read.entry(message.key).or_insert((*first, index));
+                    *last = (*last).max((*first, index));
                 }
             }
         }
-        for (place, operation) in self.numbered() {
+        for (index, operation) in self.numbered() {
             if !Self::has_happened(operation, seen) {
                 continue;
             }
@@ -236,14 +239,14 @@ impl Log {
                 if seen.contains(&(key, value)) {
                     continue;
                 }
-                let of = partitions.get(&key).and_then(|of| of.places.get(&value));
+                let of = partitions.get(&key).and_then(|of| of.indexes.get(&value));
                 let is_passed = |until: usize| of.is_some_and(|of| of.last <= until);
                 let later = read.get(&key).filter(|(until, _)| is_passed(*until));
                 if let Some((_, reader)) = later {
                     let anomaly = Anomaly::Skipped { key, value };
-                    violations.push(Finding::new(anomaly, [place, *reader]));
+                    violations.push(Finding::new(anomaly, [index, *reader]));
                 } else if operation.fate == Fate::Committed {
-                    violations.push(Finding::new(Anomaly::Unseen { key, value }, [place]));
+                    violations.push(Finding::new(Anomaly::Unseen { key, value }, [index]));
                 }
             }
         }
@@ -255,11 +258,11 @@ impl Log {
         let mut polled: BTreeMap<(u32, u32), (u32, u32)> = BTreeMap::new();
         let mut sent: BTreeMap<(u32, u32), (u32, u32)> = BTreeMap::new();
         let step = |key: u32, from: u32, to: u32| {
-            let places = &partitions.get(&key)?.places;
-            let [from, to] = [from, to].map(|value| i64::try_from(places.get(&value)?.last).ok());
+            let indexes = &partitions.get(&key)?.indexes;
+            let [from, to] = [from, to].map(|value| i64::try_from(indexes.get(&value)?.last).ok());
             Some(to? - from?)
         };
-        for (place, operation) in self.numbered() {
+        for (index, operation) in self.numbered() {
             let client = operation.client;
             if let Some(keys) = &operation.assigned {
                 let stays = |(of, key): &(u32, u32)| *of != client || keys.contains(key);
@@ -270,7 +273,7 @@ impl Log {
             let mut within: BTreeMap<u32, u32> = BTreeMap::new();
             for &Message { key, value: to, .. } in &operation.polled {
                 let (from, before) = match within.insert(key, to) {
-                    Some(from) => (from, place),
+                    Some(from) => (from, index),
                     None => match polled.get(&(client, key)) {
                         Some(last) => *last,
                         None => continue,
@@ -280,28 +283,28 @@ impl Log {
                     Some(1) | None => continue,
                     Some(step) => step < 1,
                 };
-                if before == place && operation.rebalanced.contains(&key) {
+                if before == index && operation.rebalanced.contains(&key) {
                     continue;
                 }
-                let mut among = vec![before, place];
+                let mut among = vec![before, index];
                 among.dedup();
                 let finding = Finding::new(Anomaly::Polled { key, from, to, is_back }, among);
                 // The group may have given the partition to another consumer and back.
-                let is_allowed = self.is_subscribed && before != place;
+                let is_allowed = self.is_subscribed && before != index;
                 if is_allowed { &mut report.notes } else { &mut report.violations }.push(finding);
             }
             // A failed operation does not advance the consumer's position.
             if operation.fate == Fate::Committed {
-                polled.extend(within.into_iter().map(|(key, last)| ((client, key), (last, place))));
+                polled.extend(within.into_iter().map(|(key, last)| ((client, key), (last, index))));
             }
             if operation.fate == Fate::Undone {
                 continue;
             }
             for &Message { key, value: to, .. } in &operation.sent {
-                if let Some((from, before)) = sent.insert((client, key), (to, place))
+                if let Some((from, before)) = sent.insert((client, key), (to, index))
                     && step(key, from, to).is_some_and(|step| step < 1)
                 {
-                    let mut among = vec![before, place];
+                    let mut among = vec![before, index];
                     among.dedup();
                     let finding = Finding::new(Anomaly::SentBack { key, from, to }, among);
                     report.violations.push(finding);
@@ -311,8 +314,8 @@ impl Log {
     }
 
     /// Finds messages that were polled before they were sent, and cycles of sends and polls.
-    fn find_circle(&self, senders: &Senders, violations: &mut Vec<Finding>) {
-        let mut names: BTreeMap<Name, u32> = BTreeMap::new();
+    fn find_cycle(&self, senders: &Senders, violations: &mut Vec<Finding>) {
+        let mut names: BTreeMap<MessageId, u32> = BTreeMap::new();
         let mut name = |message: &Message| {
             let next = u32::try_from(names.len()).expect("fewer than 2^32 messages");
             *names.entry((message.key, message.value)).or_insert(next)
@@ -337,9 +340,9 @@ impl Log {
             let accesses: Vec<Access<'_>> = polled.chain(sent).collect();
             history.add(operation.client, operation.fate, operation.open.clone(), &accesses);
         }
-        let verdict = history.judge_keeping(Level::ReadCommitted, Keeps::Time, 1 << 20);
+        let verdict = history.judge_keeping(Level::ReadCommitted, RequiredOrder::Time, 1 << 20);
         if let Verdict::Violated(found) = verdict {
-            let among = found.among.iter().map(|place| operations[*place as usize].0);
+            let among = found.among.iter().map(|index| operations[*index as usize].0);
             violations.push(Finding::new(Anomaly::Circle, among));
         }
     }
@@ -350,16 +353,16 @@ fn find_offsets(partitions: &BTreeMap<u32, Partition>, violations: &mut Vec<Find
     for (&key, partition) in partitions {
         let mut first: BTreeMap<u32, (u64, u32)> = BTreeMap::new();
         for (&offset, messages) in &partition.offsets {
-            if let [(one, place), (other, other_place), ..] = messages[..] {
+            if let [(one, index), (other, other_place), ..] = messages[..] {
                 let anomaly = Anomaly::SameOffset { key, offset, values: [one, other] };
-                violations.push(Finding::new(anomaly, [place, other_place]));
+                violations.push(Finding::new(anomaly, [index, other_place]));
             }
-            for &(value, place) in messages {
-                let (before, of) = *first.entry(value).or_insert((offset, place));
+            for &(value, index) in messages {
+                let (before, of) = *first.entry(value).or_insert((offset, index));
                 if before != offset {
                     let offsets = [before, offset];
                     let anomaly = Anomaly::SeveralOffsets { key, value, offsets };
-                    violations.push(Finding::new(anomaly, [of, place]));
+                    violations.push(Finding::new(anomaly, [of, index]));
                 }
             }
         }

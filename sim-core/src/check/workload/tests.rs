@@ -24,7 +24,7 @@ fn rounds() -> u32 {
 }
 
 fn small(draw: &mut Draw, bound: u64) -> u32 {
-    u32::try_from(draw.below(bound)).expect("it is small")
+    u32::try_from(draw.below(bound)).expect("the value is below a small bound")
 }
 
 fn fate(draw: &mut Draw) -> Fate {
@@ -84,7 +84,7 @@ fn elements_are_lost_if_no_later_read_finds_them() {
 }
 
 #[test]
-fn a_set_tells_more_than_what_it_lost() {
+fn each_set_anomaly_is_reported() {
     let set = |reads: &[(u64, &[u32], bool)]| {
         let mut set = Elements::default();
         set.add(Fate::Committed, 0..1, 1);
@@ -166,7 +166,7 @@ fn a_queue_gives_back_what_was_put_in_before_it_was_drained() {
 }
 
 #[test]
-fn a_counter_has_a_sum_of_what_was_added() {
+fn counter_verdicts_match_brute_force() {
     let mut draw = Key::new(3).draw();
     let mut counts = [[0; 2]; 2];
     for _ in 0..rounds() {
@@ -225,7 +225,7 @@ fn a_bank_neither_makes_nor_loses_money() {
 }
 
 #[test]
-fn a_long_fork_is_two_reads_of_which_neither_has_all_of_the_other() {
+fn a_long_fork_is_two_incomparable_reads() {
     let mut draw = Key::new(4).draw();
     let mut counts = [0; 2];
     for _ in 0..rounds() {
@@ -333,10 +333,10 @@ fn a_log_that_works_has_no_anomalies() {
                 let next = &mut read[client as usize][key as usize];
                 let until =
                     if step < 50 { partition.len().min(*next + 2) } else { partition.len() };
-                let message = |place: usize| Message {
+                let message = |index: usize| Message {
                     key,
-                    offset: Some(2 * (place as u64 + 1)),
-                    value: partition[place],
+                    offset: Some(2 * (index as u64 + 1)),
+                    value: partition[index],
                 };
                 polled.extend((*next..until).map(message));
                 *next = until;

@@ -39,7 +39,7 @@ use super::mailbox::Mailbox;
 /// # let mut run: Simulation<Process<Adder>> =
 /// #     Simulation::new(Setup::new(1, World::calm(1, Time::ZERO), Cluster::new(vec![()])));
 /// # run.run();
-/// # assert_eq!(*run.process(Seat(0)).expect("it is up").state(), 6);
+/// # assert_eq!(*run.process(Seat(0)).expect("the node is up").state(), 6);
 /// ```
 #[must_use]
 pub fn channel<T>() -> (Sender<T>, Receiver<T>) {

@@ -11,14 +11,14 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 pub(super) struct Mailbox<T> {
-    inside: RefCell<Inside<T>>,
+    inner: RefCell<Inner<T>>,
 }
 
-struct Inside<T> {
+struct Inner<T> {
     items: VecDeque<T>,
     /// The ID and waker of each waiter, oldest first.
     waiting: VecDeque<(u64, Waker)>,
-    numbered: u64,
+    last_id: u64,
     /// Whether the mailbox is closed, so that no more items will arrive.
     closed: bool,
 }
@@ -26,32 +26,30 @@ struct Inside<T> {
 impl<T> Mailbox<T> {
     pub(super) fn new() -> Rc<Self> {
         let (items, waiting) = (VecDeque::new(), VecDeque::new());
-        Rc::new(Self {
-            inside: RefCell::new(Inside { items, waiting, numbered: 0, closed: false }),
-        })
+        Rc::new(Self { inner: RefCell::new(Inner { items, waiting, last_id: 0, closed: false }) })
     }
 
     pub(super) fn put(&self, item: T) {
-        let mut inside = self.inside.borrow_mut();
-        inside.items.push_back(item);
-        let next = inside.next_in_line();
-        drop(inside);
+        let mut inner = self.inner.borrow_mut();
+        inner.items.push_back(item);
+        let next = inner.next_in_line();
+        drop(inner);
         next.into_iter().for_each(Waker::wake);
     }
 
     pub(super) fn close(&self) {
-        self.inside.borrow_mut().closed = true;
-        let waiting = std::mem::take(&mut self.inside.borrow_mut().waiting);
+        self.inner.borrow_mut().closed = true;
+        let waiting = std::mem::take(&mut self.inner.borrow_mut().waiting);
         waiting.into_iter().for_each(|(_, waker)| waker.wake());
     }
 
     /// Waits for the next item. Returns `None` once the mailbox is closed and empty.
-    pub(super) fn take(self: &Rc<Self>) -> Taking<T> {
-        Taking { mailbox: Rc::clone(self), number: None }
+    pub(super) fn take(self: &Rc<Self>) -> ReceiveFuture<T> {
+        ReceiveFuture { mailbox: Rc::clone(self), number: None }
     }
 }
 
-impl<T> Inside<T> {
+impl<T> Inner<T> {
     /// Dequeues the oldest waiter if an item is available. The caller must release the borrow before waking it.
     fn next_in_line(&mut self) -> Option<Waker> {
         if self.items.is_empty() {
@@ -76,47 +74,47 @@ impl<T> Inside<T> {
             waiting.clone_from(waker);
             return *number;
         }
-        self.numbered += 1;
-        self.waiting.push_back((self.numbered, waker.clone()));
-        self.numbered
+        self.last_id += 1;
+        self.waiting.push_back((self.last_id, waker.clone()));
+        self.last_id
     }
 }
 
 /// The future returned by [`Mailbox::take`].
-pub(super) struct Taking<T> {
+pub(super) struct ReceiveFuture<T> {
     mailbox: Rc<Mailbox<T>>,
     /// The waiter's ID, assigned when it first has to wait.
     number: Option<u64>,
 }
 
-impl<T> Future for Taking<T> {
+impl<T> Future for ReceiveFuture<T> {
     type Output = Option<T>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<T>> {
         let Self { mailbox, number } = self.get_mut();
-        let mut inside = mailbox.inside.borrow_mut();
-        let item = inside.items.pop_front();
-        if item.is_none() && !inside.closed {
-            *number = Some(inside.wait(*number, cx.waker()));
+        let mut inner = mailbox.inner.borrow_mut();
+        let item = inner.items.pop_front();
+        if item.is_none() && !inner.closed {
+            *number = Some(inner.wait(*number, cx.waker()));
             return Poll::Pending;
         }
         if let Some(number) = number.take() {
-            inside.leave(number);
+            inner.leave(number);
         }
-        let next = inside.next_in_line();
-        drop(inside);
+        let next = inner.next_in_line();
+        drop(inner);
         next.into_iter().for_each(Waker::wake);
         Poll::Ready(item)
     }
 }
 
-impl<T> Drop for Taking<T> {
+impl<T> Drop for ReceiveFuture<T> {
     fn drop(&mut self) {
         let Some(number) = self.number else { return };
-        let mut inside = self.mailbox.inside.borrow_mut();
-        let was_woken = inside.leave(number);
-        let next = if was_woken { inside.next_in_line() } else { None };
-        drop(inside);
+        let mut inner = self.mailbox.inner.borrow_mut();
+        let was_woken = inner.leave(number);
+        let next = if was_woken { inner.next_in_line() } else { None };
+        drop(inner);
         next.into_iter().for_each(Waker::wake);
     }
 }

@@ -10,10 +10,10 @@ use rand_chacha::ChaCha8Rng;
 
 use super::Program;
 use super::host::TASK_DELAY;
-use super::mailbox::Taking;
+use super::mailbox::ReceiveFuture;
 use super::shared::Shared;
-use super::sleepers::Sleeping;
-use super::syncs::{DiskFailed, Syncing};
+use super::sleepers::SleepFuture;
+use super::syncs::{DiskFailed, SyncFuture};
 use super::tasks::Task;
 use crate::contract::protocol::Recovered;
 use crate::contract::signed::Signed;
@@ -32,7 +32,7 @@ use crate::values::time::{Duration, Time};
 /// use sim_core::process::{Either, Node, Program, race};
 /// use sim_core::protocol::Never;
 ///
-/// /// A counter that clients raise, and that other nodes ask for.
+/// /// A counter that clients increase and other nodes can query.
 /// struct Counter;
 ///
 /// impl Program for Counter {
@@ -137,13 +137,13 @@ impl<A: Program> Node<A> {
 impl<A: Program> Node<A> {
     /// Waits for the next message and returns it with its sender. Messages are queued in arrival order.
     pub fn receive(&self) -> impl Future<Output = (NodeId, A::Message)> + Unpin + use<A> {
-        Next(self.shared.messages.take())
+        NextItem(self.shared.messages.take())
     }
 
     /// Waits for the next client request. It can be answered at any later time, with [`reply`](Self::reply) or
     /// [`redirect`](Self::redirect).
     pub fn request(&self) -> impl Future<Output = (RequestId, A::Request)> + Unpin + use<A> {
-        Next(self.shared.requests.take())
+        NextItem(self.shared.requests.take())
     }
 
     /// Sleeps for `delay`, as measured by the node's own clock. If `delay` is a range, a random duration is chosen from
@@ -163,7 +163,7 @@ impl<A: Program> Node<A> {
     /// Sleeps until the node's own clock reaches `end`.
     #[track_caller]
     pub fn sleep_until(&self, end: Time) -> impl Future<Output = ()> + Unpin + use<A> {
-        Sleeping::until(&self.shared.sleepers, end)
+        SleepFuture::until(&self.shared.sleepers, end)
     }
 
     /// Waits for `future` for at most `delay`. On timeout, drops the future and returns `None`.
@@ -204,7 +204,7 @@ impl<A: Program> Node<A> {
     /// progress.
     #[track_caller]
     pub fn sync(&self) -> impl Future<Output = Result<(), DiskFailed>> + Unpin + use<A> {
-        let sync = Syncing::new(&self.shared.syncs);
+        let sync = SyncFuture::new(&self.shared.syncs);
         self.shared.cx().sync(sync.tag());
         sync
     }
@@ -284,7 +284,7 @@ impl<A: Program> Node<A> {
 
     /// Spawns a concurrent task, which runs until it returns or is [cancelled](Task::cancel).
     pub fn spawn<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> Task<T> {
-        self.shared.orders.spawn(task)
+        self.shared.commands.spawn(task)
     }
 }
 
@@ -350,9 +350,9 @@ impl<A: Program> fmt::Debug for Node<A> {
 }
 
 /// A future for the next item in a mailbox that is never closed.
-struct Next<T>(Taking<T>);
+struct NextItem<T>(ReceiveFuture<T>);
 
-impl<T> Future for Next<T> {
+impl<T> Future for NextItem<T> {
     type Output = T;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut std::task::Context<'_>) -> Poll<T> {

@@ -29,7 +29,7 @@ pub enum Either<L, R> {
 /// use sim_core::Duration;
 /// use sim_core::process::{Either, Node, Program, race};
 ///
-/// /// Waits for a message, but no longer than for a request.
+/// /// Waits for a message, unless a request arrives first.
 /// async fn message_first<A: Program>(node: Node<A>) -> Option<A::Message> {
 ///     match race(node.receive(), node.request()).await {
 ///         Either::Left((_, message)) => Some(message),

@@ -4,9 +4,9 @@ use std::cell::{Cell, RefCell, RefMut};
 use std::rc::Rc;
 
 use super::mailbox::Mailbox;
-use super::sleepers::Sleepers;
+use super::sleepers::{Sleepers, TimerUpdate};
 use super::syncs::Syncs;
-use super::tasks::Orders;
+use super::tasks::CommandQueue;
 use super::{Process, Program, Sleep};
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::{Cluster, Recovered};
@@ -28,7 +28,7 @@ pub(super) struct Shared<A: Program> {
     pub(super) requests: Rc<Mailbox<(RequestId, A::Request)>>,
     pub(super) sleepers: Rc<RefCell<Sleepers>>,
     pub(super) syncs: Rc<RefCell<Syncs>>,
-    pub(super) orders: Rc<Orders>,
+    pub(super) commands: Rc<CommandQueue>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -36,7 +36,7 @@ enum Phase {
     BetweenSteps,
     InStep,
     /// The process is being dropped. Destructors may still record effects, but these are discarded.
-    Over,
+    Dropping,
 }
 
 impl<A: Program> Shared<A> {
@@ -54,7 +54,7 @@ impl<A: Program> Shared<A> {
             requests: Mailbox::new(),
             sleepers: Rc::default(),
             syncs: Rc::default(),
-            orders: Rc::default(),
+            commands: Rc::default(),
         })
     }
 
@@ -69,8 +69,8 @@ impl<A: Program> Shared<A> {
         let mut own = self.cx.borrow_mut();
         match self.sleepers.borrow_mut().rearm() {
             None => {}
-            Some(None) => own.cancel_timer(Sleep),
-            Some(Some((end, line))) => {
+            Some(TimerUpdate::Cancel) => own.cancel_timer(Sleep),
+            Some(TimerUpdate::Set(end, line)) => {
                 let delay = Delay::Fixed(end.since(own.now()));
                 own.record_at(line, Effect::SetTimer { timer: Sleep, delay });
             }
@@ -81,7 +81,7 @@ impl<A: Program> Shared<A> {
     }
 
     pub(super) fn end(&self) {
-        self.phase.set(Phase::Over);
+        self.phase.set(Phase::Dropping);
     }
 
     pub(super) fn has_halted(&self) -> bool {

@@ -14,22 +14,28 @@ use crate::contract::context::Line;
 use crate::values::time::Time;
 
 /// A sleep's deadline on the node's own clock, and a sequence number that breaks ties in creation order.
-type Place = (Time, u64);
+type SleepKey = (Time, u64);
 
 #[derive(Default)]
 pub(super) struct Sleepers {
     /// The sleeps that have not yet expired.
-    asleep: BTreeMap<Place, Asleep>,
-    numbered: u64,
+    asleep: BTreeMap<SleepKey, PendingSleep>,
+    last_id: u64,
     /// The deadline that the timer is currently set to, if any.
     armed: Option<Time>,
 }
 
-struct Asleep {
+struct PendingSleep {
     /// The source location that started the sleep.
     line: Line,
     /// The waker of the waiting task, once the sleep has been polled.
     task: Option<Waker>,
+}
+
+pub(super) enum TimerUpdate {
+    /// Set the timer to this deadline, on behalf of the sleep at this source location.
+    Set(Time, Line),
+    Cancel,
 }
 
 impl Sleepers {
@@ -52,47 +58,47 @@ impl Sleepers {
     }
 
     /// Returns the change that brings the timer in line with the earliest deadline, or `None` if it is up to date.
-    pub(super) fn rearm(&mut self) -> Option<Option<(Time, Line)>> {
+    pub(super) fn rearm(&mut self) -> Option<TimerUpdate> {
         let first = self.asleep.first_key_value().map(|(place, asleep)| (place.0, asleep.line));
         let end = first.map(|(end, _)| end);
         (end != self.armed).then(|| {
             self.armed = end;
-            first
+            first.map_or(TimerUpdate::Cancel, |(end, line)| TimerUpdate::Set(end, line))
         })
     }
 }
 
 /// A future that completes at a deadline.
-pub(super) struct Sleeping {
+pub(super) struct SleepFuture {
     sleepers: Rc<RefCell<Sleepers>>,
-    place: Place,
+    place: SleepKey,
 }
 
-impl Sleeping {
+impl SleepFuture {
     #[track_caller]
     pub(super) fn until(sleepers: &Rc<RefCell<Sleepers>>, end: Time) -> Self {
-        let mut inside = sleepers.borrow_mut();
-        inside.numbered += 1;
-        let place = (end, inside.numbered);
-        inside.asleep.insert(place, Asleep { line: Location::caller(), task: None });
+        let mut inner = sleepers.borrow_mut();
+        inner.last_id += 1;
+        let place = (end, inner.last_id);
+        inner.asleep.insert(place, PendingSleep { line: Location::caller(), task: None });
         Self { sleepers: Rc::clone(sleepers), place }
     }
 }
 
-impl Future for Sleeping {
+impl Future for SleepFuture {
     type Output = ();
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         match self.sleepers.borrow_mut().asleep.get_mut(&self.place) {
             None => return Poll::Ready(()),
-            Some(Asleep { task: Some(waker), .. }) => waker.clone_from(cx.waker()),
+            Some(PendingSleep { task: Some(waker), .. }) => waker.clone_from(cx.waker()),
             Some(asleep) => asleep.task = Some(cx.waker().clone()),
         }
         Poll::Pending
     }
 }
 
-impl Drop for Sleeping {
+impl Drop for SleepFuture {
     fn drop(&mut self) {
         let asleep = self.sleepers.borrow_mut().asleep.remove(&self.place);
         drop(asleep);

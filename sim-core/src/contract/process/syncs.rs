@@ -38,14 +38,14 @@ impl std::error::Error for DiskFailed {}
 #[derive(Default)]
 pub(super) struct Syncs {
     /// The state of each sync whose future is still alive, keyed by tag.
-    open: BTreeMap<u64, State>,
-    numbered: u64,
+    open: BTreeMap<u64, SyncState>,
+    last_id: u64,
 }
 
-enum State {
+enum SyncState {
     /// The sync is in progress. Holds the waker of the waiting task, if any.
-    Runs(Option<Waker>),
-    Over(Result<(), DiskFailed>),
+    InProgress(Option<Waker>),
+    Done(Result<(), DiskFailed>),
 }
 
 impl Syncs {
@@ -59,25 +59,25 @@ impl Syncs {
             .borrow_mut()
             .open
             .get_mut(&number)
-            .map(|state| std::mem::replace(state, State::Over(result)));
-        if let Some(State::Runs(Some(waker))) = before {
+            .map(|state| std::mem::replace(state, SyncState::Done(result)));
+        if let Some(SyncState::InProgress(Some(waker))) = before {
             waker.wake();
         }
     }
 }
 
 /// A future that resolves to the result of a sync.
-pub(super) struct Syncing {
+pub(super) struct SyncFuture {
     syncs: Rc<RefCell<Syncs>>,
     number: u64,
 }
 
-impl Syncing {
+impl SyncFuture {
     pub(super) fn new(syncs: &Rc<RefCell<Syncs>>) -> Self {
-        let mut inside = syncs.borrow_mut();
-        inside.numbered += 1;
-        let number = inside.numbered;
-        inside.open.insert(number, State::Runs(None));
+        let mut inner = syncs.borrow_mut();
+        inner.last_id += 1;
+        let number = inner.last_id;
+        inner.open.insert(number, SyncState::InProgress(None));
         Self { syncs: Rc::clone(syncs), number }
     }
 
@@ -86,22 +86,22 @@ impl Syncing {
     }
 }
 
-impl Future for Syncing {
+impl Future for SyncFuture {
     type Output = Result<(), DiskFailed>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<(), DiskFailed>> {
-        match self.syncs.borrow_mut().open.get_mut(&self.number) {
-            Some(State::Over(result)) => Poll::Ready(*result),
-            Some(State::Runs(waker)) => {
+        let mut syncs = self.syncs.borrow_mut();
+        match syncs.open.get_mut(&self.number).expect("the entry lives as long as this future") {
+            SyncState::Done(result) => Poll::Ready(*result),
+            SyncState::InProgress(waker) => {
                 *waker = Some(cx.waker().clone());
                 Poll::Pending
             }
-            None => unreachable!("it stays until this future is dropped"),
         }
     }
 }
 
-impl Drop for Syncing {
+impl Drop for SyncFuture {
     fn drop(&mut self) {
         self.syncs.borrow_mut().open.remove(&self.number);
     }

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll, Wake, Waker};
 
-use super::mailbox::{Mailbox, Taking};
+use super::mailbox::{Mailbox, ReceiveFuture};
 
 /// A step that needs this many polls is assumed to be a busy loop, in which simulated time would never advance.
 const POLLS_IN_ONE_STEP: u32 = 1_000_000;
@@ -24,17 +24,17 @@ thread_local! {
     static WOKEN: RefCell<VecDeque<u64>> = const { RefCell::new(VecDeque::new()) };
 }
 
-type Job = Pin<Box<dyn Future<Output = ()>>>;
+type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
 /// Owns the tasks of one process, so that dropping the process drops them and everything they hold.
-pub(super) struct Tasks {
-    tasks: BTreeMap<u64, Running>,
+pub(super) struct Executor {
+    tasks: BTreeMap<u64, TaskEntry>,
     owner: Arc<Owner>,
 }
 
-struct Running {
-    job: Job,
-    alert: Arc<Alert>,
+struct TaskEntry {
+    job: BoxedFuture,
+    task_waker: Arc<TaskWaker>,
     waker: Waker,
 }
 
@@ -43,25 +43,25 @@ struct Owner {
     /// The process ID, which is unique across all threads.
     number: u64,
     /// Whether a task was woken while the process was not running.
-    strayed: AtomicBool,
+    woken_outside_step: AtomicBool,
 }
 
 /// Wakes one task.
-struct Alert {
+struct TaskWaker {
     task: u64,
     owner: Arc<Owner>,
     /// Whether the task is already in the ready queue.
     is_ready: AtomicBool,
 }
 
-impl Wake for Alert {
+impl Wake for TaskWaker {
     fn wake(self: Arc<Self>) {
         self.wake_by_ref();
     }
 
     fn wake_by_ref(self: &Arc<Self>) {
         if IN_STEP.get() != self.owner.number {
-            self.owner.strayed.store(true, Ordering::Relaxed);
+            self.owner.woken_outside_step.store(true, Ordering::Relaxed);
         } else if !self.is_ready.load(Ordering::Relaxed) {
             self.is_ready.store(true, Ordering::Relaxed);
             WOKEN.with_borrow_mut(|woken| woken.push_back(self.task));
@@ -70,19 +70,19 @@ impl Wake for Alert {
 }
 
 /// A guard that marks a step as running. Tasks may only be woken while it is alive.
-pub(super) struct InStep(());
+pub(super) struct StepGuard(());
 
-impl Drop for InStep {
+impl Drop for StepGuard {
     fn drop(&mut self) {
         IN_STEP.set(0);
     }
 }
 
-impl Tasks {
+impl Executor {
     pub(super) fn new() -> Self {
         static PROCESSES: AtomicU64 = AtomicU64::new(1);
         let number = PROCESSES.fetch_add(1, Ordering::Relaxed);
-        let owner = Arc::new(Owner { number, strayed: AtomicBool::new(false) });
+        let owner = Arc::new(Owner { number, woken_outside_step: AtomicBool::new(false) });
         Self { tasks: BTreeMap::new(), owner }
     }
 
@@ -91,27 +91,27 @@ impl Tasks {
     }
 
     /// Whether a task was woken while this process was not running.
-    pub(super) fn have_strayed(&self) -> bool {
-        self.owner.strayed.load(Ordering::Relaxed)
+    pub(super) fn was_woken_outside_step(&self) -> bool {
+        self.owner.woken_outside_step.load(Ordering::Relaxed)
     }
 
-    pub(super) fn begin_step(&self) -> InStep {
+    pub(super) fn begin_step(&self) -> StepGuard {
         // The queue may have stale entries if the previous step panicked or halted.
         WOKEN.with_borrow_mut(VecDeque::clear);
         IN_STEP.set(self.owner.number);
-        InStep(())
+        StepGuard(())
     }
 
     /// Polls tasks until all of them are blocked or the process halts.
-    pub(super) fn run(&mut self, orders: &Orders, has_ended: impl Fn() -> bool) {
+    pub(super) fn run(&mut self, commands: &CommandQueue, has_ended: impl Fn() -> bool) {
         let mut polls = 0;
         loop {
-            if !orders.is_empty() {
-                self.obey(orders);
+            if !commands.is_empty() {
+                self.apply_commands(commands);
             }
             let Some(task) = WOKEN.with_borrow_mut(VecDeque::pop_front) else { return };
             let Some(running) = self.tasks.get_mut(&task) else { continue };
-            running.alert.is_ready.store(false, Ordering::Relaxed);
+            running.task_waker.is_ready.store(false, Ordering::Relaxed);
             let mut cx = Context::from_waker(&running.waker);
             if running.job.as_mut().poll(&mut cx).is_ready() {
                 self.tasks.remove(&task);
@@ -129,73 +129,73 @@ impl Tasks {
     }
 
     /// Adds newly spawned tasks and drops cancelled ones.
-    fn obey(&mut self, orders: &Orders) {
+    fn apply_commands(&mut self, commands: &CommandQueue) {
         // Dropping a task runs destructors, which may queue further commands.
-        while let Some(order) = orders.next() {
-            match order {
-                Order::Spawn(task, job) => {
+        while let Some(command) = commands.next() {
+            match command {
+                Command::Spawn(task, job) => {
                     let (owner, is_ready) = (Arc::clone(&self.owner), AtomicBool::new(false));
-                    let alert = Arc::new(Alert { task, owner, is_ready });
-                    let waker = Waker::from(Arc::clone(&alert));
-                    alert.wake_by_ref();
-                    self.tasks.insert(task, Running { job, alert, waker });
+                    let task_waker = Arc::new(TaskWaker { task, owner, is_ready });
+                    let waker = Waker::from(Arc::clone(&task_waker));
+                    task_waker.wake_by_ref();
+                    self.tasks.insert(task, TaskEntry { job, task_waker, waker });
                 }
-                Order::Cancel(task) => drop(self.tasks.remove(&task)),
+                Command::Cancel(task) => drop(self.tasks.remove(&task)),
             }
         }
     }
 
     /// Drops all tasks, the oldest first.
-    pub(super) fn clear(&mut self, orders: &Orders) {
+    pub(super) fn clear(&mut self, commands: &CommandQueue) {
         while let Some((_, task)) = self.tasks.pop_first() {
             drop(task);
         }
-        while let Some(order) = orders.next() {
-            drop(order);
+        while let Some(command) = commands.next() {
+            drop(command);
         }
     }
 }
 
 /// Requests to spawn or cancel tasks. They are applied when the current task yields.
 #[derive(Default)]
-pub(super) struct Orders {
-    inside: RefCell<Pending>,
+pub(super) struct CommandQueue {
+    inner: RefCell<QueueState>,
 }
 
 #[derive(Default)]
-struct Pending {
-    orders: VecDeque<Order>,
+struct QueueState {
+    commands: VecDeque<Command>,
     /// The number of tasks spawned so far.
     spawned: u64,
 }
 
-enum Order {
-    Spawn(u64, Job),
+enum Command {
+    Spawn(u64, BoxedFuture),
     Cancel(u64),
 }
 
-impl Orders {
+impl CommandQueue {
     /// Queues a new task, which can start once the current task yields.
     pub(super) fn spawn<T: 'static>(
         self: &Rc<Self>,
         future: impl Future<Output = T> + 'static,
     ) -> Task<T> {
         let result = Mailbox::new();
-        let mut inside = self.inside.borrow_mut();
-        inside.spawned += 1;
-        let number = inside.spawned;
+        let mut inner = self.inner.borrow_mut();
+        inner.spawned += 1;
+        let number = inner.spawned;
         let output = result.take();
         let job = Box::pin(async move { result.put(future.await) });
-        inside.orders.push_back(Order::Spawn(number, job));
-        Task { orders: Rc::clone(self), number, output }
+        inner.commands.push_back(Command::Spawn(number, job));
+        Task { commands: Rc::clone(self), number, output }
     }
 
     fn is_empty(&self) -> bool {
-        self.inside.borrow().orders.is_empty()
+        self.inner.borrow().commands.is_empty()
     }
 
-    fn next(&self) -> Option<Order> {
-        self.inside.borrow_mut().orders.pop_front()
+    fn next(&self) -> Option<Command> {
+        self.inner.borrow_mut().commands.pop_front()
     }
 }
 
@@ -221,15 +221,15 @@ impl Orders {
 /// }
 /// ```
 pub struct Task<T> {
-    orders: Rc<Orders>,
+    commands: Rc<CommandQueue>,
     number: u64,
-    output: Taking<T>,
+    output: ReceiveFuture<T>,
 }
 
 impl<T> Task<T> {
     /// Cancels the task by dropping it as soon as the calling task yields.
     pub fn cancel(self) {
-        self.orders.inside.borrow_mut().orders.push_back(Order::Cancel(self.number));
+        self.commands.inner.borrow_mut().commands.push_back(Command::Cancel(self.number));
     }
 }
 

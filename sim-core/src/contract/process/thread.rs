@@ -7,20 +7,20 @@
 use std::sync::OnceLock;
 
 /// Runs a closure on a new thread and waits for it to finish.
-type Call = fn(&mut dyn FnMut());
+type ThreadHook = fn(&mut dyn FnMut());
 
-static CALL: OnceLock<Call> = OnceLock::new();
+static HOOK: OnceLock<ThreadHook> = OnceLock::new();
 
 /// Installs the hook that gives each run of a service its own thread. `call` should run its argument on a new thread
 /// and wait for it to finish. Only the first call to this function has any effect.
 ///
 /// ```
-/// // All runs on the same thread, as without this call:
+/// // This hook keeps every run on the calling thread, which is the default.
 /// sim_core::process::give_threads(|run| run());
 /// ```
-pub fn give_threads(call: Call) {
+pub fn give_threads(call: ThreadHook) {
     // All callers install the same hook, so a repeated call can be ignored.
-    let _ = CALL.set(call);
+    let _ = HOOK.set(call);
 }
 
 /// Calls `run` on a new thread if a [hook](give_threads) is installed, and on the current thread otherwise.
@@ -33,7 +33,7 @@ pub fn give_threads(call: Call) {
 /// assert_eq!(runs, 1);
 /// ```
 pub fn on_own_thread(run: &mut dyn FnMut()) {
-    match CALL.get() {
+    match HOOK.get() {
         Some(call) => call(run),
         None => run(),
     }

@@ -1,7 +1,7 @@
 //! Chooses how many nodes are Byzantine in a swarm run, and how each one behaves.
 
 use super::{Span, Swarm, between, pick, u32_below};
-use crate::environment::adversary::{How, Lie};
+use crate::environment::adversary::{Attack, ByzantineBehaviour};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::World;
 use crate::values::id::{NodeId, NodeSet, Seat};
@@ -11,15 +11,15 @@ use crate::values::time::{Duration, Time};
 /// Settings for nodes that are Byzantine for the whole run.
 ///
 /// ```
-/// use sim_core::adversary::How;
-/// use sim_core::swarm::Liars;
+/// use sim_core::adversary::ByzantineBehaviour;
+/// use sim_core::swarm::ByzantineNodes;
 /// # use sim_core::{Duration, Time, rng::Keys};
 /// # use sim_core::{swarm::Swarm, world::World};
 ///
-/// let liars = Liars {
+/// let liars = ByzantineNodes {
 ///     at_most: vec![(4, 1), (7, 2)],
 ///     at_least: 1,
-///     how: vec![How::Mute, How::Twins],
+///     how: vec![ByzantineBehaviour::Mute, ByzantineBehaviour::Twins],
 ///     late: (Duration::ZERO, Duration::ZERO),
 /// };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
@@ -27,17 +27,17 @@ use crate::values::time::{Duration, Time};
 /// # let draw = |seed| swarm.draw(&World::calm(7, chaos), &Keys::new(seed)).faults;
 /// let counts: Vec<usize> = (0..20).map(|seed| draw(seed).len()).collect();
 /// assert!(counts.contains(&1) && counts.contains(&2));
-/// assert!(!counts.contains(&0) && !counts.contains(&3), "of seven nodes two at most");
+/// assert!(!counts.contains(&0) && !counts.contains(&3), "at most two of seven nodes");
 /// ```
-#[derive(Clone, Debug)]
-pub struct Liars {
+#[derive(Clone)]
+pub struct ByzantineNodes {
     /// The maximum number of Byzantine nodes, as (cluster size, maximum) pairs.
     pub at_most: Vec<(u32, u32)>,
     /// The minimum number of Byzantine nodes, capped by `at_most`.
     pub at_least: u32,
     /// The possible behaviours. Each Byzantine node is assigned one uniformly at random.
-    pub how: Vec<How>,
-    /// The range of delays for [`How::Late`].
+    pub how: Vec<ByzantineBehaviour>,
+    /// The range of delays for [`ByzantineBehaviour::Late`].
     pub late: Span<Duration>,
 }
 
@@ -53,7 +53,7 @@ impl Swarm {
         for _ in 0..count {
             let node = honest.swap_remove(draw.index(honest.len()));
             let how = match *pick(&liars.how, draw) {
-                How::Late(_) => How::Late(between(draw, liars.late)),
+                ByzantineBehaviour::Late(_) => ByzantineBehaviour::Late(between(draw, liars.late)),
                 how => how,
             };
             // Flip a coin to attack either all nodes or a random subset.
@@ -63,15 +63,15 @@ impl Swarm {
                     some.insert(other);
                 }
             }
-            let whole = matches!(how, How::Twins | How::Amnesia);
+            let whole = matches!(how, ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia);
             let towards = (to_some && !whole && !some.is_empty()).then_some(some);
             // Amnesia starts at a random time, because there is no data to lose at the start of the run.
             let at = match how {
-                How::Amnesia => Time::ZERO
+                ByzantineBehaviour::Amnesia => Time::ZERO
                     .saturating_add(draw.between(Duration::ZERO, self.chaos.since(Time::ZERO))),
                 _ => Time::ZERO,
             };
-            let kind = FaultKind::Corrupt { seats: vec![Seat(node)], lie: Lie { how, towards } };
+            let kind = FaultKind::Corrupt { seats: vec![Seat(node)], lie: Attack { how, towards } };
             world.faults.push(Fault { at, until: None, kind });
         }
     }

@@ -27,7 +27,7 @@ use crate::values::time::{Duration, Time};
 /// # let swarm = Swarm { clog: Some(clogs), chaos, ..Swarm::calm() };
 /// # let world = swarm.draw(&World::calm(5, Time::ZERO + secs(30)), &Keys::new(1));
 /// assert!(world.faults.iter().all(|fault| fault.kind.family() == Family::Clog));
-/// assert!(world.faults.len() > 6, "in twenty seconds, one every two or three");
+/// assert!(world.faults.len() > 6, "a clog starts every one to three seconds");
 /// ```
 #[derive(Clone, Debug)]
 pub struct Clogs {

@@ -1,7 +1,7 @@
 //! Generates disk faults, both temporary ones and permanent data loss.
 
 use super::{AtMost, Feature, Outages, Span, Swarm, between, chance_between, u32_below};
-use crate::environment::fault::{Ailment, Fault, FaultKind};
+use crate::environment::fault::{DiskFault, Fault, FaultKind};
 use crate::environment::world::World;
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::Seat;
@@ -11,23 +11,23 @@ use crate::values::time::{Duration, Time};
 /// Settings for random disk faults. Each kind is enabled independently.
 ///
 /// ```
-/// use sim_core::swarm::{AtMost, Decay, Disks};
+/// use sim_core::swarm::{AtMost, DataLoss, Disks};
 /// use sim_core::Duration;
-/// # use sim_core::fault::{Ailment, FaultKind};
+/// # use sim_core::fault::{DiskFault, FaultKind};
 /// # use sim_core::{Time, rng::Keys, swarm::Swarm, world::World};
 ///
 /// let every = (Duration::from_secs(1), Duration::from_secs(2));
-/// let disks = Disks { rots: Some(Decay { every, at_most: AtMost::Minority }), ..Disks::healthy() };
+/// let disks = Disks { rots: Some(DataLoss { every, at_most: AtMost::Minority }), ..Disks::healthy() };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
 /// # let swarm = Swarm { disks, chaos, ..Swarm::calm() };
 /// # let faults = swarm.draw(&World::calm(5, chaos), &Keys::new(1)).faults;
 /// let mut rotten: Vec<_> = faults.iter().map(|fault| match &fault.kind {
-///     FaultKind::Disk { seats, ails: Ailment::Rots { .. } } => seats[0],
+///     FaultKind::Disk { seats, ails: DiskFault::Rots { .. } } => seats[0],
 ///     other => panic!("{other:?}"),
 /// }).collect();
 /// rotten.sort();
 /// rotten.dedup();
-/// assert_eq!(rotten.len(), 2, "of five disks, again and again");
+/// assert_eq!(rotten.len(), 2, "only a minority of the five disks");
 /// ```
 #[derive(Clone, Debug)]
 pub struct Disks {
@@ -40,9 +40,9 @@ pub struct Disks {
     /// The fsync latency of a slow disk.
     pub slow_fsync: Span<Duration>,
     /// Records become corrupt.
-    pub rots: Option<Decay>,
+    pub rots: Option<DataLoss>,
     /// Disks lose all data.
-    pub forgets: Option<Decay>,
+    pub forgets: Option<DataLoss>,
     /// The probability that a crash leaves a torn record in place of the first lost one.
     pub torn_write: Option<Span<Chance>>,
     /// The probability that a crash loses all unsynced writes.
@@ -69,18 +69,18 @@ impl Disks {
 /// Settings for disk faults that lose data permanently.
 ///
 /// ```
-/// use sim_core::swarm::{AtMost, Decay};
+/// use sim_core::swarm::{AtMost, DataLoss};
 /// use sim_core::Duration;
 ///
-/// // Now and then, and never on more disks than a majority can spare.
-/// let decay = Decay {
+/// // Lose data every few seconds, but only on a minority of the disks.
+/// let decay = DataLoss {
 ///     every: (Duration::from_secs(1), Duration::from_secs(10)),
 ///     at_most: AtMost::Minority,
 /// };
 /// assert!(decay.every.0 < decay.every.1);
 /// ```
-#[derive(Clone, Debug)]
-pub struct Decay {
+#[derive(Clone)]
+pub struct DataLoss {
     /// The time from one loss to the next.
     pub every: Span<Duration>,
     /// The maximum number of nodes with permanent faults over the whole run. Data loss counts as permanent, because the
@@ -92,9 +92,9 @@ impl Swarm {
     pub(super) fn draw_disks(&self, world: &mut World, keys: &Keys) {
         let disks = &self.disks;
         let passing = [
-            (Feature::DiskFails, &disks.fails, Ailment::Fails),
-            (Feature::DiskFull, &disks.full, Ailment::Full),
-            (Feature::DiskSlow, &disks.slow, Ailment::Slow { fsync: Delay::NONE }),
+            (Feature::DiskFails, &disks.fails, DiskFault::Fails),
+            (Feature::DiskFull, &disks.full, DiskFault::Full),
+            (Feature::DiskSlow, &disks.slow, DiskFault::Slow { fsync: Delay::NONE }),
         ];
         for (feature, outages, ails) in passing {
             if let Some(outages) = outages
@@ -102,8 +102,8 @@ impl Swarm {
             {
                 self.draw_outages(world, outages, &mut draw, |seat, draw| {
                     let ails = match ails {
-                        Ailment::Slow { .. } => {
-                            Ailment::Slow { fsync: between(draw, disks.slow_fsync).into() }
+                        DiskFault::Slow { .. } => {
+                            DiskFault::Slow { fsync: between(draw, disks.slow_fsync).into() }
                         }
                         ails => ails,
                     };
@@ -121,7 +121,12 @@ impl Swarm {
         }
     }
 
-    fn draw_decay(&self, world: &mut World, (feature, decay): (Feature, &Decay), draw: &mut Draw) {
+    fn draw_decay(
+        &self,
+        world: &mut World,
+        (feature, decay): (Feature, &DataLoss),
+        draw: &mut Draw,
+    ) {
         let at_most = if world.safety_only { AtMost::Any } else { decay.at_most };
         let mut at = Time::ZERO;
         loop {
@@ -132,9 +137,9 @@ impl Swarm {
             let seat = Seat(u32_below(draw, world.nodes));
             let ails = match feature {
                 Feature::DiskRots => {
-                    Ailment::Rots { place: chance_between(draw, Chance::NEVER, Chance::ALWAYS) }
+                    DiskFault::Rots { place: chance_between(draw, Chance::NEVER, Chance::ALWAYS) }
                 }
-                _ => Ailment::Forgets,
+                _ => DiskFault::Forgets,
             };
             let others = (0..world.nodes).map(Seat).filter(|&other| other != seat);
             let damaged = others.filter(|&other| is_damaged(world, other)).count();
@@ -159,7 +164,7 @@ pub(super) fn is_damaged(world: &World, seat: Seat) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Aim;
+    use super::super::OutageTarget;
     use super::*;
 
     #[test]
@@ -170,10 +175,10 @@ mod tests {
             lasting: every,
             at_most: AtMost::Any,
             mid_step: Chance::NEVER,
-            aims: vec![Aim::Any],
+            aims: vec![OutageTarget::Any],
             for_ever: Chance::from_percent(5),
         };
-        let rots = Some(Decay { every, at_most: AtMost::Minority });
+        let rots = Some(DataLoss { every, at_most: AtMost::Minority });
         let swarm = Swarm {
             crash: Some(crash),
             disks: Disks { rots, ..Disks::healthy() },

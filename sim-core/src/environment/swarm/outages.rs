@@ -12,7 +12,7 @@ use crate::values::time::{Duration, Time};
 ///
 /// ```
 /// use sim_core::chance::Chance;
-/// use sim_core::swarm::{Aim, AtMost, Outages};
+/// use sim_core::swarm::{OutageTarget, AtMost, Outages};
 /// use sim_core::Duration;
 /// # use sim_core::{Time, fault::FaultKind, rng::Keys, swarm::Swarm, world::World};
 ///
@@ -22,7 +22,7 @@ use crate::values::time::{Duration, Time};
 ///     lasting: (ms(10), ms(500)),
 ///     at_most: AtMost::One,
 ///     mid_step: Chance::NEVER,
-///     aims: vec![Aim::Any],
+///     aims: vec![OutageTarget::Any],
 ///     for_ever: Chance::NEVER,
 /// };
 /// # let chaos = Time::ZERO + secs(20);
@@ -43,7 +43,7 @@ pub struct Outages {
     /// The probability that a crash happens in the middle of a step.
     pub mid_step: Chance,
     /// The ways to select nodes, chosen uniformly. If empty, each outage affects one random node.
-    pub aims: Vec<Aim>,
+    pub aims: Vec<OutageTarget>,
     /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
     pub for_ever: Chance,
 }
@@ -51,14 +51,14 @@ pub struct Outages {
 /// The nodes that an outage hits.
 ///
 /// ```
-/// use sim_core::swarm::Aim;
+/// use sim_core::swarm::OutageTarget;
 ///
-/// let named = |text| Aim::ALL.iter().find(|(name, _)| *name == text).map(|(_, aim)| *aim);
-/// assert_eq!(named("rolling"), Some(Aim::Rolling));
+/// let named = |text| OutageTarget::ALL.iter().find(|(name, _)| *name == text).map(|(_, aim)| *aim);
+/// assert_eq!(named("rolling"), Some(OutageTarget::Rolling));
 /// assert_eq!(named("leader"), None, "traps aim at roles");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Aim {
+pub enum OutageTarget {
     /// One node.
     Any,
     /// Fewer than half of the nodes, at once.
@@ -69,7 +69,7 @@ pub enum Aim {
     Rolling,
 }
 
-impl Aim {
+impl OutageTarget {
     /// All variants, with their names in scenarios.
     pub const ALL: [(&'static str, Self); 4] = [
         ("any", Self::Any),
@@ -135,7 +135,7 @@ impl Swarm {
 
     /// Cuts the incoming links of some paused nodes until after they resume. Such a node acts on stale state, and
     /// mistakes replies that were queued before the cut for fresh ones.
-    pub(super) fn draw_lonely_awakenings(&self, world: &mut World, draw: &mut Draw) {
+    pub(super) fn draw_isolated_resumes(&self, world: &mut World, draw: &mut Draw) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
         for fault in &world.faults {
@@ -207,7 +207,7 @@ impl Outages {
     /// Chooses the nodes that an outage affects, and the interval for each.
     fn targets(&self, nodes: u32, (at, until): (Time, Time), draw: &mut Draw) -> Vec<Outage> {
         let aim = match &self.aims[..] {
-            [] => Aim::Any,
+            [] => OutageTarget::Any,
             [one] => *one,
             several => *pick(several, draw),
         };
@@ -215,15 +215,15 @@ impl Outages {
             seats.iter().map(|&seat| Outage { seat, at, until }).collect::<Vec<Outage>>()
         };
         match aim {
-            Aim::Any => at_once(&[Seat(u32_below(draw, nodes))]),
-            Aim::Minority => {
+            OutageTarget::Any => at_once(&[Seat(u32_below(draw, nodes))]),
+            OutageTarget::Minority => {
                 let most =
-                    u32::try_from(AtMost::Minority.of(nodes)).expect("fewer than 2³²").max(1);
+                    u32::try_from(AtMost::Minority.of(nodes)).expect("fewer than 2³² nodes").max(1);
                 let many = 1 + u32_below(draw, most);
                 at_once(&shuffled(nodes, draw)[..many as usize])
             }
-            Aim::All => at_once(&shuffled(nodes, draw)),
-            Aim::Rolling => {
+            OutageTarget::All => at_once(&shuffled(nodes, draw)),
+            OutageTarget::Rolling => {
                 let lasting = until.since(at);
                 let mut begins = at;
                 let mut rolling = Vec::new();

@@ -44,9 +44,10 @@ impl Swarm {
     pub(super) fn draw_priorities(&self, world: &mut World, link: LinkSettings, draw: &mut Draw) {
         let Some(priorities) = &self.priorities else { return };
         let all = shuffled(world.nodes, draw);
-        let mut falls: Vec<Fall> = all.iter().map(|&from| (Time::ZERO, from, None)).collect();
+        let mut demotions: Vec<Demotion> =
+            all.iter().map(|&from| (Time::ZERO, from, None)).collect();
         let chaos = self.chaos.since(Time::ZERO);
-        let mut changes: Vec<Fall> = (0..priorities.changes)
+        let mut changes: Vec<Demotion> = (0..priorities.changes)
             .map(|_| {
                 let at = Time::ZERO + between(draw, (Duration::ZERO, chaos));
                 let (from, to) = (*pick(&all, draw), *pick(&all, draw));
@@ -56,9 +57,9 @@ impl Swarm {
             })
             .collect();
         changes.sort_by_cached_key(|(at, ..)| *at);
-        falls.append(&mut changes);
-        let lowest = falls.len() - 1;
-        for (place, (at, from, to)) in falls.into_iter().enumerate() {
+        demotions.append(&mut changes);
+        let lowest = demotions.len() - 1;
+        for (place, (at, from, to)) in demotions.into_iter().enumerate() {
             let latency = priorities.latency(lowest - place).into();
             let others = || all.iter().copied().filter(|&other| other != from).collect();
             let to: Vec<Seat> = to.map_or_else(others, |to| vec![to]);
@@ -72,7 +73,7 @@ impl Swarm {
 }
 
 /// A demotion to the lowest priority, as (time, sender, receiver). A receiver of `None` means all receivers.
-type Fall = (Time, Seat, Option<Seat>);
+type Demotion = (Time, Seat, Option<Seat>);
 
 impl Priorities {
     /// Returns the latency of the priority level that has `below` levels beneath it.

@@ -23,7 +23,7 @@ use crate::values::time::{Duration, Time};
 /// # let chaos = Time::ZERO + secs(20);
 /// # let swarm = Swarm { partition: Some(partitions), chaos, ..Swarm::calm() };
 /// # let world = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &Keys::new(1));
-/// // In twenty seconds, one every two or three.
+/// // A partition starts every one to three seconds, for twenty seconds.
 /// assert!((6..=20).contains(&world.faults.len()), "{} partitions", world.faults.len());
 /// assert!(world.faults.iter().all(|fault| matches!(fault.kind, FaultKind::Partition { .. })));
 /// ```
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn random_groups_are_never_one() {
+    fn a_random_partition_has_at_least_two_groups() {
         for key in 0..200 {
             let order = (0..4).map(Seat).collect();
             for kind in divide(Shape::Random, order, &mut Key::new(key).draw()) {

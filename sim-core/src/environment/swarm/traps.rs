@@ -42,7 +42,7 @@ pub struct Traps {
 
 /// The possible probabilities, in percent, that a trap fires when its trigger occurs. If traps always fired, the
 /// protocol might never make enough progress for a fault to do any damage.
-const SPRINGS: [u32; 3] = [100, 50, 10];
+const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
 impl Swarm {
     pub(super) fn draw_traps(&self, world: &mut World, draw: &mut Draw) {
@@ -50,7 +50,7 @@ impl Swarm {
         for _ in 0..=u32_below(draw, traps.count) {
             let when = pick(&traps.at, draw).clone();
             let blow = blow(draw);
-            let chance = Chance::from_percent(*pick(&SPRINGS, draw));
+            let chance = Chance::from_percent(*pick(&FIRE_PERCENTS, draw));
             let after = Delay::Uniform { from: Duration::ZERO, to: between(draw, traps.after) };
             let (from, to) = traps.lasting;
             let lasting = Some(Delay::Uniform { from, to });
@@ -62,7 +62,7 @@ impl Swarm {
 }
 
 /// The possible probabilities, in percent, that a message gets a late duplicate.
-const COPIED: [u32; 3] = [20, 5, 1];
+const DUPLICATE_PERCENTS: [u32; 3] = [20, 5, 1];
 
 impl Swarm {
     /// Delivers some messages a second time long after they were sent, for example after a restart or two elections.
@@ -71,7 +71,7 @@ impl Swarm {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
-        let chance = Chance::from_percent(*pick(&COPIED, draw));
+        let chance = Chance::from_percent(*pick(&DUPLICATE_PERCENTS, draw));
         if draw.below(2) == 0 || !may_copy {
             return;
         }
@@ -108,7 +108,7 @@ mod tests {
     use crate::values::rng::Keys;
 
     #[test]
-    fn every_blow_comes_at_every_moment() {
+    fn every_fault_is_combined_with_every_trigger() {
         let ms = Duration::from_millis;
         let at = vec![Trigger::Role("leader"), Trigger::Reached("split_vote")];
         let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));

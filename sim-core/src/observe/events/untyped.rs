@@ -6,11 +6,11 @@
 use std::fmt::Debug;
 use std::panic::Location;
 
-use super::{Effect, Event, Follower, Input, Message, Process};
+use super::{Effect, Event, Input, Message, Observer, Process};
 use crate::contract::client::{Answer, Client};
 use crate::contract::context;
 use crate::contract::protocol::Protocol;
-use crate::observe::trace::{Cause, Happening, Trace};
+use crate::observe::trace::{Cause, Trace, TraceEvent};
 use crate::values::id::Endpoint;
 use crate::values::time::Time;
 
@@ -54,16 +54,16 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
     Message { kind: P::kind(message), payload: message }
 }
 
-/// An adapter for attaching a type-erased [`Follower`] to a typed [`Simulation`](crate::Simulation).
+/// An adapter for attaching a type-erased [`Observer`] to a typed [`Simulation`](crate::Simulation).
 ///
 /// ```
-/// use sim_core::events::{Event, Follower, Untyped};
+/// use sim_core::events::{Event, Observer, Untyped};
 /// use sim_core::{Simulation, Time};
 /// # use sim_core::example::asking;
 ///
 /// struct Silent;
 ///
-/// impl Follower for Silent {
+/// impl Observer for Silent {
 ///     fn happened(&mut self, _: Time, _: &Event<'_>) {}
 /// }
 ///
@@ -77,51 +77,51 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
 #[derive(Debug)]
 pub struct Untyped<F>(pub F);
 
-impl<P: Protocol, C: Client<P>, F: Follower> Trace<P, C> for Untyped<F> {
-    fn happened(&mut self, time: Time, what: &Happening<'_, P, C>) {
+impl<P: Protocol, C: Client<P>, F: Observer> Trace<P, C> for Untyped<F> {
+    fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.0.happened(
             time,
             &match what {
-                Happening::Input { seat, cause, state } => {
+                TraceEvent::Input { seat, cause, state } => {
                     Event::Input { seat: *seat, input: cause.into(), process: process(*state) }
                 }
-                Happening::Effect { seat, effect } => {
+                TraceEvent::Effect { seat, effect } => {
                     Event::Effect { seat: *seat, effect: (*effect).into() }
                 }
-                Happening::Fate { to, fate } => Event::Fate { to: *to, fate: *fate },
-                Happening::Durable { seat } => Event::Durable { seat: *seat },
-                Happening::Stepped { seat, state } => {
+                TraceEvent::Fate { to, fate } => Event::Fate { to: *to, fate: *fate },
+                TraceEvent::Durable { seat } => Event::Durable { seat: *seat },
+                TraceEvent::Stepped { seat, state } => {
                     Event::Stepped { seat: *seat, process: process(*state) }
                 }
-                Happening::Undelivered { to, from, why } => {
+                TraceEvent::Undelivered { to, from, why } => {
                     Event::Undelivered { to: *to, from: *from, why: *why }
                 }
-                Happening::FaultBegins { fault } => Event::FaultBegins { fault },
-                Happening::FaultEnds { fault } => Event::FaultEnds { fault },
-                Happening::Sprung { seat, fault } => Event::Sprung { seat: *seat, fault },
-                Happening::Tampered => Event::Tampered,
-                Happening::Lied { seat, honest, lied } => {
+                TraceEvent::FaultBegins { fault } => Event::FaultBegins { fault },
+                TraceEvent::FaultEnds { fault } => Event::FaultEnds { fault },
+                TraceEvent::Sprung { seat, fault } => Event::Sprung { seat: *seat, fault },
+                TraceEvent::Tampered => Event::Tampered,
+                TraceEvent::Lied { seat, honest, lied } => {
                     let (honest, forged) = (all(honest), all(lied));
                     let event = Event::Lied { seat: *seat, honest: &honest, forged: &forged };
                     return self.0.happened(time, &event);
                 }
-                Happening::Crashed { seat, cut } => Event::Crashed { seat: *seat, cut: *cut },
-                Happening::DiskLost { seat, writes } => Event::DiskLost { seat: *seat, writes },
-                Happening::Invoked { id, asked } => Event::Invoked { id: *id, asked: *asked },
-                Happening::Asked { id, request, to } => {
+                TraceEvent::Crashed { seat, cut } => Event::Crashed { seat: *seat, cut: *cut },
+                TraceEvent::DiskLost { seat, writes } => Event::DiskLost { seat: *seat, writes },
+                TraceEvent::Invoked { id, asked } => Event::Invoked { id: *id, asked: *asked },
+                TraceEvent::Asked { id, request, to } => {
                     Event::Asked { id: *id, request: *request, to: *to }
                 }
-                Happening::Answered { client, from, id, answer } => {
+                TraceEvent::Answered { client, from, id, answer } => {
                     let answer: Answer<&dyn Debug> = match answer {
                         Answer::Reply(reply) => Answer::Reply(reply),
                         Answer::Redirect(to) => Answer::Redirect(*to),
                     };
                     Event::Answered { client: *client, from: *from, id: *id, answer }
                 }
-                Happening::Completed { id, asked, outcome } => {
+                TraceEvent::Completed { id, asked, outcome } => {
                     Event::Completed { id: *id, asked: *asked, outcome: outcome.untyped() }
                 }
-                Happening::Violated { violation } => Event::Violated { violation },
+                TraceEvent::Violated { violation } => Event::Violated { violation },
             },
         );
     }

@@ -4,7 +4,7 @@ use std::any::Any;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 
-use crate::contract::protocol::{Found, Kind, Recovered};
+use crate::contract::protocol::{Kind, Recovered, RecoveredEntry};
 use crate::values::hash::content;
 
 /// A message between nodes.
@@ -79,12 +79,12 @@ impl<T: Debug + Any> State for T {}
 ///
 /// ```
 /// use sim_core::events::Records;
-/// use sim_core::protocol::{Found, Recovered};
+/// use sim_core::protocol::{RecoveredEntry, Recovered};
 ///
-/// let found = Recovered::new(vec![Found::Record(7), Found::Torn]);
+/// let found = Recovered::new(vec![RecoveredEntry::Record(7), RecoveredEntry::Torn]);
 /// let records: &dyn Records = &found;
 /// assert_eq!(records.count(), 2);
-/// assert!(matches!(records.record(1), Found::Torn));
+/// assert!(matches!(records.record(1), RecoveredEntry::Torn));
 /// ```
 pub trait Records {
     /// The number of records.
@@ -94,7 +94,7 @@ pub trait Records {
     /// # Panics
     ///
     /// If the index is out of bounds.
-    fn record(&self, place: usize) -> Found<&dyn Debug>;
+    fn record(&self, index: usize) -> RecoveredEntry<&dyn Debug>;
 }
 
 impl<R: Debug> Records for Vec<R> {
@@ -102,8 +102,8 @@ impl<R: Debug> Records for Vec<R> {
         self.len()
     }
 
-    fn record(&self, place: usize) -> Found<&dyn Debug> {
-        Found::Record(&self[place])
+    fn record(&self, index: usize) -> RecoveredEntry<&dyn Debug> {
+        RecoveredEntry::Record(&self[index])
     }
 }
 
@@ -112,31 +112,31 @@ impl<R: Debug> Records for Recovered<R> {
         self.found().len()
     }
 
-    fn record(&self, place: usize) -> Found<&dyn Debug> {
-        match &self.found()[place] {
-            Found::Record(record) => Found::Record(record),
-            Found::Torn => Found::Torn,
-            Found::Corrupt => Found::Corrupt,
+    fn record(&self, index: usize) -> RecoveredEntry<&dyn Debug> {
+        match &self.found()[index] {
+            RecoveredEntry::Record(record) => RecoveredEntry::Record(record),
+            RecoveredEntry::Torn => RecoveredEntry::Torn,
+            RecoveredEntry::Corrupt => RecoveredEntry::Corrupt,
         }
     }
 }
 
 impl Debug for dyn Records + '_ {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let records = (0..self.count()).map(|place| self.record(place));
-        f.debug_list().entries(records.map(Printed)).finish()
+        let records = (0..self.count()).map(|index| self.record(index));
+        f.debug_list().entries(records.map(BareRecord)).finish()
     }
 }
 
 /// Formats an entry without the `Record(…)` wrapper.
-struct Printed<'a>(Found<&'a dyn Debug>);
+struct BareRecord<'a>(RecoveredEntry<&'a dyn Debug>);
 
-impl Debug for Printed<'_> {
+impl Debug for BareRecord<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
-            Found::Record(record) => record.fmt(f),
-            Found::Torn => f.write_str("Torn"),
-            Found::Corrupt => f.write_str("Corrupt"),
+            RecoveredEntry::Record(record) => record.fmt(f),
+            RecoveredEntry::Torn => f.write_str("Torn"),
+            RecoveredEntry::Corrupt => f.write_str("Corrupt"),
         }
     }
 }

@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bandwidth_reads_what_it_prints() {
+    fn bandwidths_round_trip() {
         for (text, bytes) in
             [("1B/s", 1), ("20kB/s", 20_000), ("1MB/s", 1_000_000), ("3GB/s", 3_000_000_000)]
         {
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mistake_says_what_is_right() {
+    fn errors_suggest_a_fix() {
         let wrong = |text: &str| text.parse::<Bandwidth>().expect_err(text).to_string();
         assert_eq!(wrong("10Mbps"), "`Mbps` is not a unit; write `10Mbit/s`");
         assert_eq!(wrong("10mb/s"), "`mb/s` is not a unit; write `10Mbit/s`");

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use sim_core::adversary::Adversary;
 use sim_core::chance::{Chance, Delay};
 use sim_core::client::Scripted;
-use sim_core::fault::{Ailment, FaultKind};
+use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::protocol::Tag;
 use sim_core::rng::Key;
@@ -129,11 +129,11 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
         crash(2),
         crash_mid_step(2),
         FaultKind::Pause { seats: vec![Seat(2)] },
-        sick_disk(2, Ailment::Fails),
-        sick_disk(2, Ailment::Full),
-        sick_disk(2, Ailment::Slow { fsync: ms(9).into() }),
-        sick_disk(2, Ailment::Rots { place: Chance::ALWAYS }),
-        sick_disk(2, Ailment::Forgets),
+        disk_fault(2, DiskFault::Fails),
+        disk_fault(2, DiskFault::Full),
+        disk_fault(2, DiskFault::Slow { fsync: ms(9).into() }),
+        disk_fault(2, DiskFault::Rots { place: Chance::ALWAYS }),
+        disk_fault(2, DiskFault::Forgets),
         FaultKind::Jump { seats: vec![Seat(2)], by_nanos: 5 },
         FaultKind::ClockStops { seats: vec![Seat(2)] },
         FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2])] },
@@ -156,7 +156,7 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
     for seed in 0..50 {
         let plan = with_fault(rough(), 30, 60, crash_mid_step(2));
         let jump = FaultKind::Jump { seats: vec![Seat(0)], by_nanos: 7 };
-        let mut behind_another = with_lasting(rough(), 10, jump);
+        let mut behind_another = with_permanent(rough(), 10, jump);
         behind_another.faults.extend(plan.faults.clone());
         assert_eq!(crashes(seed, &plan).len(), 1);
         assert_eq!(crashes(seed, &plan), crashes(seed, &behind_another), "seed {seed}");
@@ -164,7 +164,7 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
 }
 
 #[test]
-fn rule_6_a_draw_more_at_one_node_changes_no_other_node_no_timer_and_no_fsync() {
+fn rule_6_an_extra_draw_does_not_affect_other_nodes_timers_or_fsyncs() {
     for seed in 0..20 {
         let few = facts(&log_of(seed, &rough(), chatters));
         let many = facts(&log_of(seed, &rough(), chatters_and_draws));
@@ -180,7 +180,7 @@ fn rule_6_a_draw_more_at_one_node_changes_no_other_node_no_timer_and_no_fsync() 
 }
 
 #[test]
-fn rule_6_a_timer_more_changes_the_length_of_no_other() {
+fn rule_6_an_extra_timer_does_not_affect_other_timers() {
     for seed in 0..20 {
         let one = facts(&log_of(seed, &rough(), chatters));
         let mut two = facts(&log_of(seed, &rough(), chatters_with_a_second_timer));
@@ -244,9 +244,9 @@ fn rule_6_no_two_messages_share_a_draw() {
 }
 
 /// An adversary that makes random choices but leaves all messages unchanged.
-struct OnlyDraws;
+struct PassiveAdversary;
 
-impl Adversary<TestNode> for OnlyDraws {
+impl Adversary<TestNode> for PassiveAdversary {
     fn rewrite(&mut self, cx: &mut Context<TestNode>) {
         cx.choose(1_000);
         cx.chance(Chance::from_percent(50));
@@ -259,13 +259,13 @@ fn rule_6_an_adversary_draws_from_a_stream_of_its_own() {
     let mut simulation = Simulation::new(test_setup(7, &rough(), chatters));
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
-    simulation.corrupt(Seat(1), Box::new(OnlyDraws));
+    simulation.corrupt(Seat(1), Box::new(PassiveAdversary));
     simulation.run();
     assert_eq!(facts(&without), facts(&log));
 }
 
 #[test]
-fn rule_6_a_client_more_changes_no_other() {
+fn rule_6_an_extra_client_does_not_affect_other_clients() {
     fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         if let Input::Request(id, asked) = input {
             cx.reply(id, asked + 1);

@@ -61,7 +61,7 @@ fn rule_7_earlier_times_come_first_whatever_was_planned_first() {
 #[test]
 fn rule_7_at_one_instant_faults_come_before_events_planned_later() {
     // The messages would arrive at 1 ms, the instant at which their receiver crashes.
-    let world = with_lasting(world(3, ms(1), 10), 1, crash(0));
+    let world = with_permanent(world(3, ms(1), 10), 1, crash(0));
     let (run, log) = simulate(test_setup(1, &world, all_at_once));
     assert_eq!(run.counters().to_the_down, 6);
     assert!(log.starting("s0 <- ").is_empty());

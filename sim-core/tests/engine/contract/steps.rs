@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use sim_core::chance::{Chance, Delay};
-use sim_core::fault::{Ailment, FaultKind};
-use sim_core::protocol::{DiskDone, Found, Tag};
+use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::protocol::{DiskDone, RecoveredEntry, Tag};
 use sim_core::world::World;
 use sim_core::{Context, NodeId, Seat, Status, Time};
 
@@ -91,7 +91,7 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
             _ => {}
         }
     }
-    let world = with_lasting(world(2, ms(1), 100), 5, crash_mid_step(0));
+    let world = with_permanent(world(2, ms(1), 100), 5, crash_mid_step(0));
     let mut seen = [0; 5];
     for seed in 0..500 {
         let (run, log) = simulate(test_setup(seed, &world, handler));
@@ -159,7 +159,7 @@ fn rule_3_if_the_disk_fails_at_a_barrier_the_process_crashes() {
     for fsync in [0, 50] {
         let mut world = slow_disk();
         world.disk.fsync = ms(fsync).into();
-        let broken = sick_disk(0, Ailment::Fails);
+        let broken = disk_fault(0, DiskFault::Fails);
         let world = with_fault(world, 0, 80, broken);
         let (run, log) = simulate(test_setup(1, &world, persists));
         assert_eq!(log.when("s1 <- s0 1"), [1_000, 81_000], "of both processes");
@@ -187,7 +187,7 @@ fn rule_3_a_sync_that_fails_during_a_barrier_crashes_the_process() {
         }
     }
     // The sync fails at 50 ms. The flush would complete at 52 ms, after the disk has recovered.
-    let broken = sick_disk(0, Ailment::Fails);
+    let broken = disk_fault(0, DiskFault::Fails);
     let world = with_fault(slow_disk(), 49, 51, broken);
     let log = log_of(1, &world, handler);
     assert_eq!(log.when("s0! crashes after 0 of 2"), [50_000], "{log:?}");
@@ -294,7 +294,7 @@ fn rule_4_only_what_reached_the_disk_survives_a_crash() {
         let (run, log) = simulate(test_setup(seed, &world, lives_once));
         let process = run.process(Seat(0)).unwrap();
         assert_eq!(process.memory, [], "its memory is gone");
-        assert_eq!(process.found, [Found::Record(2)], "and so is what it did not sync");
+        assert_eq!(process.found, [RecoveredEntry::Record(2)], "and so is what it did not sync");
         assert_eq!(log.when("s0! crashes"), [5_000]);
         assert_eq!(log.when("s0! restarts"), [10_000]);
     }
@@ -303,7 +303,7 @@ fn rule_4_only_what_reached_the_disk_survives_a_crash() {
 #[test]
 fn rule_4_a_crashed_node_has_no_process() {
     let (run, _) =
-        simulate(test_setup(1, &with_lasting(world(1, ms(1), 100), 5, crash(0)), lives_once));
+        simulate(test_setup(1, &with_permanent(world(1, ms(1), 100), 5, crash(0)), lives_once));
     assert!(run.process(Seat(0)).is_none());
     assert_eq!(run.status(Seat(0)), Status::Down);
 }

@@ -7,7 +7,7 @@ const SNAPSHOTS: [Level; 2] = [Level::Snapshot, Level::StrongSnapshot];
 /// Returns the levels that allow a history, and asserts that the reference checker agrees.
 fn allowed(text: &str) -> Vec<Level> {
     let transactions = parse(text);
-    let holds = |level: &Level| judged(*level, &transactions) == Judgement::Holds;
+    let holds = |level: &Level| check(*level, &transactions) == Judgement::Holds;
     let levels: Vec<Level> = LEVELS.into_iter().filter(holds).collect();
     let expected = LEVELS.into_iter().filter(|level| allows(*level, &transactions));
     assert_eq!(levels, expected.collect::<Vec<_>>(), "the reference disagrees: {text}");
@@ -16,7 +16,7 @@ fn allowed(text: &str) -> Vec<Level> {
 
 /// Returns the checker's explanation of why a history violates `level`.
 fn reasons(level: Level, text: &str) -> Vec<String> {
-    let judgement = judged(level, &parse(text));
+    let judgement = check(level, &parse(text));
     let Judgement::Violated(why) = judgement else { panic!("{text}: {judgement:?}") };
     let (_, reasons) = why.split_once("because\n").expect("reasons");
     reasons.lines().map(|line| line.trim().to_owned()).collect()
@@ -104,7 +104,7 @@ fn the_order_of_two_appends_is_given_with_the_read_that_shows_it() {
 }
 
 #[test]
-fn a_short_cycle_is_shown_instead_of_a_graver_one() {
+fn a_short_cycle_is_preferred_to_a_more_severe_one() {
     let ring = "append x 1, append z 1 | append x 2, append y 2 | append y 3, append z 3";
     let lost = "r u [], append u 5 | r u [], append u 6";
     let both = format!("{ring} | r x [1 2], r y [2 3], r z [3 1] | {lost}");
@@ -174,6 +174,6 @@ fn all_reads_of_a_list_agree_on_its_order_and_show_each_append_once() {
 
 #[test]
 fn the_verdict_is_unknown_if_a_value_does_not_say_which_transaction_appended_it() {
-    let judgement = judged(Level::Snapshot, &parse("append x 1 | append x 1 | r x [1]"));
+    let judgement = check(Level::Snapshot, &parse("append x 1 | append x 1 | r x [1]"));
     assert!(matches!(judgement, Judgement::Unknown(_)), "{judgement:?}");
 }

@@ -3,7 +3,7 @@
 use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
 
-use super::drawn::Drawn;
+use super::drawn::GeneratorArgs;
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, SimulatorOf};
 use crate::check::builtin;
@@ -11,7 +11,7 @@ use crate::contract::client::{Expected, Scripted};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::World;
 use crate::explore::{Budget, Exploration, Model};
-use crate::subject::{Check, ConfigOf, NodeByName, Remark, Review, Subject, TaskOf, ToldOf};
+use crate::subject::{Check, ConfigOf, NodeByName, Remark, ResultOf, Review, Subject, TaskOf};
 use crate::values::id::NodeId;
 
 /// Parses and stores a scenario's protocol-specific values (configs, tasks and results), so that type-erased code can
@@ -25,7 +25,7 @@ use crate::values::id::NodeId;
 /// assert!(terms.task("offer 7", &|_| None).is_ok());
 /// assert_eq!(terms.task("offer it", &|_| None).unwrap_err(), "write `offer 7`");
 /// ```
-pub trait Terms {
+pub trait ValueStore {
     /// Whether the protocol runs a service: see [`Protocol::IS_SERVICE`].
     fn is_service(&self) -> bool {
         false
@@ -89,32 +89,32 @@ pub trait Terms {
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
 
-/// The implementation of [`Terms`] for the subject `S`.
+/// The implementation of [`ValueStore`] for the subject `S`.
 ///
 /// ```
-/// use sim_core::engine::{Terms, TermsOf};
+/// use sim_core::engine::{ValueStore, ValueStoreOf};
 /// # use sim_core::example::HighestNumber;
 ///
-/// let mut terms = TermsOf::<HighestNumber>::default();
+/// let mut terms = ValueStoreOf::<HighestNumber>::default();
 /// let seven = terms.task("offer 7", &|_| None)?;
 /// assert_eq!(terms.task_of(seven), &7);
 /// # Ok::<(), String>(())
 /// ```
-pub struct TermsOf<S: Subject> {
+pub struct ValueStoreOf<S: Subject> {
     configs: Vec<ConfigOf<S>>,
     /// The flaws from [`Subject::MUTANTS`] that are enabled, each with the config that it applies to.
     mutants: Vec<(ConfigId, &'static str)>,
     tasks: Vec<TaskOf<S>>,
-    results: Vec<ToldOf<S>>,
+    results: Vec<ResultOf<S>>,
 }
 
-impl<S: Subject> Default for TermsOf<S> {
+impl<S: Subject> Default for ValueStoreOf<S> {
     fn default() -> Self {
         Self { configs: Vec::new(), mutants: Vec::new(), tasks: Vec::new(), results: Vec::new() }
     }
 }
 
-impl<S: Subject> std::fmt::Debug for TermsOf<S> {
+impl<S: Subject> std::fmt::Debug for ValueStoreOf<S> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("TermsOf")
             .field("configs", &self.configs)
@@ -124,7 +124,7 @@ impl<S: Subject> std::fmt::Debug for TermsOf<S> {
     }
 }
 
-impl<S: Subject> TermsOf<S> {
+impl<S: Subject> ValueStoreOf<S> {
     /// Looks up a config by ID.
     ///
     /// # Panics
@@ -151,7 +151,7 @@ impl<S: Subject> TermsOf<S> {
     ///
     /// If an ID is not in this store.
     #[must_use]
-    pub fn scripted(&self, line: &Scripted<TaskId, ResultId>) -> Scripted<TaskOf<S>, ToldOf<S>> {
+    pub fn scripted(&self, line: &Scripted<TaskId, ResultId>) -> Scripted<TaskOf<S>, ResultOf<S>> {
         let expect = line.expect.as_ref().map(|expected| match expected {
             Expected::Ok => Expected::Ok,
             Expected::Refused => Expected::Refused,
@@ -175,7 +175,7 @@ impl<S: Subject> TermsOf<S> {
     }
 }
 
-impl<S: Subject> Terms for TermsOf<S>
+impl<S: Subject> ValueStore for ValueStoreOf<S>
 where
     ConfigOf<S>: DeserializeOwned + Default,
 {
@@ -204,7 +204,7 @@ where
     }
 
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String> {
-        let task = Drawn::repeat(text, &S::OPERATIONS)
+        let task = GeneratorArgs::repeat(text, &S::OPERATIONS)
             .unwrap_or_else(|| (S::OPERATIONS.parse)(text, node))?;
         Ok(keep(&mut self.tasks, task, TaskId))
     }

@@ -14,7 +14,7 @@ use crate::values::time::Time;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::events::{Effect, Event, Follower, Untyped};
+/// use sim_core::events::{Effect, Event, Observer, Untyped};
 /// use sim_core::{Simulation, Time};
 /// # use sim_core::example::asking;
 ///
@@ -22,7 +22,7 @@ use crate::values::time::Time;
 /// #[derive(Default)]
 /// struct Writes(Vec<String>);
 ///
-/// impl Follower for Writes {
+/// impl Observer for Writes {
 ///     fn happened(&mut self, time: Time, event: &Event<'_>) {
 ///         if let Event::Effect { seat, effect: Effect::Write { record } } = event {
 ///             self.0.push(format!("{time} {seat:?} {record:?}"));
@@ -37,7 +37,7 @@ use crate::values::time::Time;
 /// run.run();
 /// assert_eq!(writes.borrow().0[0], "0.000ms Seat(0) 7");
 /// ```
-pub trait Follower {
+pub trait Observer {
     /// Called for each event.
     fn happened(&mut self, time: Time, event: &Event<'_>);
 
@@ -54,7 +54,7 @@ pub trait Follower {
 }
 
 /// Lets the caller keep a reference to the observer and inspect it after the run.
-impl<F: Follower + ?Sized> Follower for Rc<RefCell<F>> {
+impl<F: Observer + ?Sized> Observer for Rc<RefCell<F>> {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         self.borrow_mut().happened(time, event);
     }
@@ -69,21 +69,21 @@ impl<F: Follower + ?Sized> Follower for Rc<RefCell<F>> {
 }
 
 /// Forwards each event to every observer, in order.
-impl Follower for Vec<Box<dyn Follower>> {
+impl Observer for Vec<Box<dyn Observer>> {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
-        self.iter_mut().for_each(|follower| follower.happened(time, event));
+        self.iter_mut().for_each(|observer| observer.happened(time, event));
     }
 
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
-        self.iter_mut().for_each(|follower| follower.caused_by(place, lines));
+        self.iter_mut().for_each(|observer| observer.caused_by(place, lines));
     }
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
-        self.iter_mut().for_each(|follower| follower.event_over(number, time, fingerprint));
+        self.iter_mut().for_each(|observer| observer.event_over(number, time, fingerprint));
     }
 }
 
-impl<F: Follower + ?Sized> Follower for Box<F> {
+impl<F: Observer + ?Sized> Observer for Box<F> {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         (**self).happened(time, event);
     }

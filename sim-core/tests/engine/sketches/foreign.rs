@@ -12,7 +12,7 @@ use crate::common::*;
 mod library {
     use super::Rng;
 
-    pub(crate) struct Spreader {
+    pub(crate) struct Gossiper {
         rumours: Vec<Box<str>>,
         on_news: Box<dyn FnMut(&str)>,
     }
@@ -22,7 +22,7 @@ mod library {
         fn wake_in_millis(&mut self, millis: u64);
     }
 
-    impl Spreader {
+    impl Gossiper {
         pub(crate) fn new(on_news: Box<dyn FnMut(&str)>) -> Self {
             Self { rumours: Vec::new(), on_news }
         }
@@ -43,7 +43,7 @@ mod library {
     }
 }
 
-struct Adapter(library::Spreader);
+struct Adapter(library::Gossiper);
 
 impl std::fmt::Debug for Adapter {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -72,7 +72,7 @@ impl Protocol for Adapter {
     type Record = Never;
 
     fn new(_: NodeId, _: &Cluster<()>) -> Self {
-        Self(library::Spreader::new(Box::new(|_| HEARD.set(HEARD.get() + 1))))
+        Self(library::Gossiper::new(Box::new(|_| HEARD.set(HEARD.get() + 1))))
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {

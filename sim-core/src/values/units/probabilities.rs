@@ -91,7 +91,8 @@ impl FromStr for Drift {
                 ));
             }
         };
-        let size = i32::try_from(size.parse::<Ppm>()?.0).expect("below a million");
+        let size =
+            i32::try_from(size.parse::<Ppm>()?.0).expect("a parsed drift is less than a million");
         Ok(Self(if faster { size } else { -size }))
     }
 }

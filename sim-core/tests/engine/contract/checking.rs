@@ -11,7 +11,7 @@ use crate::common::*;
 
 /// One step as an invariant saw it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Seen {
+struct ObservedStep {
     time: Time,
     seat: u32,
     incarnation: u32,
@@ -20,11 +20,11 @@ struct Seen {
 }
 
 /// The steps of a run, as an invariant observes them.
-fn judged(seed: u64, world: &World, handler: Handler) -> Vec<Seen> {
+fn judged(seed: u64, world: &World, handler: Handler) -> Vec<ObservedStep> {
     let seen = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&seen);
     let watch = InvariantFn(move |step: &Step<'_, TestNode>| {
-        notes.borrow_mut().push(Seen {
+        notes.borrow_mut().push(ObservedStep {
             time: step.time,
             seat: step.seat.0,
             incarnation: step.incarnation,
@@ -56,7 +56,7 @@ fn slow_disk() -> World {
 }
 
 #[test]
-fn rule_13_a_step_is_judged_after_its_barrier_and_not_before() {
+fn rule_13_a_step_is_checked_after_its_barrier_and_not_before() {
     let seen = judged(1, &slow_disk(), votes);
     let of_n0: Vec<_> = seen.iter().filter(|step| step.seat == 0).collect();
     assert_eq!(of_n0.len(), 1, "once");
@@ -66,7 +66,7 @@ fn rule_13_a_step_is_judged_after_its_barrier_and_not_before() {
 }
 
 #[test]
-fn rule_13_a_step_that_a_crash_cut_is_judged_without_state_and_by_what_took_place() {
+fn rule_13_a_step_that_a_crash_cut_is_checked_without_state_and_by_what_took_place() {
     let seen = judged(1, &with_fault(slow_disk(), 30, 40, crash(0)), votes);
     let first = seen.iter().find(|step| step.seat == 0).unwrap();
     assert_eq!(first.time, at(30));
@@ -93,7 +93,7 @@ fn forgets_to_save(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) 
 }
 
 #[test]
-fn rule_13_a_vote_whose_barrier_was_not_over_is_not_judged() {
+fn rule_13_a_vote_whose_barrier_was_not_over_is_not_checked() {
     let violation = |handler| {
         let mut voted = Vec::new();
         let one_vote = InvariantFn(move |step: &Step<'_, TestNode>| {
@@ -110,7 +110,7 @@ fn rule_13_a_vote_whose_barrier_was_not_over_is_not_judged() {
 }
 
 #[test]
-fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_judged() {
+fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_checked() {
     fn handler(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         match input {
             Input::Start => cx.set_timer(0, ms(10)),
@@ -124,7 +124,7 @@ fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_judged() {
         }
     }
     let all = ["-> * 1", "write 2", "flush", "-> * 3"];
-    let world = with_lasting(slow_disk(), 5, crash_mid_step(0));
+    let world = with_permanent(slow_disk(), 5, crash_mid_step(0));
     let mut lengths = [0; 5];
     for seed in 0..200 {
         let seen = judged(seed, &world, handler);

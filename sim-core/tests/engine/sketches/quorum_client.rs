@@ -77,7 +77,7 @@ fn told(up: u32) -> Vec<Outcome<u64>> {
     world.clients.until = at(500);
     world.clients.timeout = ms(50);
     for seat in up..3 {
-        world = with_lasting(world, 0, crash(seat));
+        world = with_permanent(world, 0, crash(seat));
     }
     let cluster = sim_core::protocol::Cluster::new(vec![doubles as Handler; 4]);
     let mut setup = Setup::<TestNode, QuorumClient>::new(1, world, cluster);

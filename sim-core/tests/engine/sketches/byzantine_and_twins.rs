@@ -113,7 +113,7 @@ fn twins_are_two_processes_of_one_name_that_both_receive_and_both_send() {
 fn a_partition_may_run_between_twins() {
     let apart =
         sim_core::fault::FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2, 3])] };
-    let mut world = with_lasting(world(3, ms(1), 15), 0, apart);
+    let mut world = with_permanent(world(3, ms(1), 15), 0, apart);
     world.twins = vec![NodeId(1)];
     let log = log_of(1, &world, votes);
     assert_eq!(log.starting("s0 <- s1").len(), 2);

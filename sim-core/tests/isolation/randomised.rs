@@ -22,7 +22,7 @@ fn random_transactions(draw: &mut Draw, shape: Shape) -> Vec<Transaction> {
     let many = shape.transactions;
     let mut lists = [vec![], vec![], vec![]];
     let mut snapshots = vec![None; many];
-    let blank = Transaction { operations: Vec::new(), end: End::Committed, from: 0, to: 0 };
+    let blank = Transaction { operations: Vec::new(), end: Completion::Committed, from: 0, to: 0 };
     let mut transactions = vec![blank; many];
     let mut time = 0;
     while transactions.iter().any(|transaction| transaction.to == 0) {
@@ -39,10 +39,10 @@ fn random_transactions(draw: &mut Draw, shape: Shape) -> Vec<Transaction> {
         }
         transaction.to = time;
         transaction.end = match below(12) {
-            0 => End::Refused,
-            1 => End::Declined,
-            2 | 3 => End::Unknown,
-            _ => End::Committed,
+            0 => Completion::Refused,
+            1 => Completion::Declined,
+            2 | 3 => Completion::Unknown,
+            _ => Completion::Committed,
         };
         let mut seen: [Vec<u64>; 3] = if below(6) == 0 { lists.clone() } else { snapshot };
         for serial in 1..=1 + below(shape.operations) {
@@ -57,9 +57,9 @@ fn random_transactions(draw: &mut Draw, shape: Shape) -> Vec<Transaction> {
             }
         }
         let takes_effect = match transaction.end {
-            End::Committed => below(12) > 0,
-            End::Unknown => below(2) == 0,
-            End::Refused | End::Declined => below(6) == 0,
+            Completion::Committed => below(12) > 0,
+            Completion::Unknown => below(2) == 0,
+            Completion::Refused | Completion::Declined => below(6) == 0,
         };
         if takes_effect {
             for operation in &transaction.operations {
@@ -121,7 +121,7 @@ fn the_checker_agrees_with_the_definition_of_each_level() {
         for (level, verdicts) in LEVELS.into_iter().zip(&mut verdicts) {
             let expected = allows(level, &transactions);
             let text = || format!("{level:?}, {expected}: {}", written(&transactions));
-            match judged(level, &transactions) {
+            match check(level, &transactions) {
                 Judgement::Holds => assert!(expected, "{}", text()),
                 Judgement::Violated(why) => assert!(!expected, "{}\n{why}", text()),
                 Judgement::Unknown(why) => panic!("{}\n{why}", text()),

@@ -1,7 +1,7 @@
 //! A node that joins later: it belongs to the cluster from the beginning, is up only after its
 //! start, and then asks the other nodes for the messages that it missed.
 
-use sim_core::fault::{Ailment, FaultKind};
+use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::{Context, NodeId, Seat, Status};
 
 use crate::common::*;
@@ -29,7 +29,7 @@ fn gossips(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 #[test]
 fn a_node_that_joins_later_is_down_before_and_then_catches_up() {
     let start = FaultKind::Start { seats: vec![Seat(2)] };
-    let mut world = with_lasting(world(3, ms(1), 100), 50, start);
+    let mut world = with_permanent(world(3, ms(1), 100), 50, start);
     world.late = vec![NodeId(2)];
     let (run, log) = simulate(test_setup(1, &world, gossips));
     assert_eq!(log.when("s2! starts"), [50_000], "for the first time, so nothing is restored");
@@ -42,7 +42,7 @@ fn a_node_that_joins_later_is_down_before_and_then_catches_up() {
 #[test]
 fn a_node_that_never_joins_is_absent_and_no_crash_starts_it() {
     let mut world = with_fault(world(3, ms(1), 100), 10, 20, crash(2));
-    world = with_fault(world, 30, 40, sick_disk(2, Ailment::Fails));
+    world = with_fault(world, 30, 40, disk_fault(2, DiskFault::Fails));
     world.late = vec![NodeId(2)];
     let (run, _) = simulate(test_setup(1, &world, gossips));
     assert_eq!(run.status(Seat(2)), Status::Absent);

@@ -2,14 +2,14 @@
 
 /// A budget of steps, each taking a few nanoseconds, and a callback that can cancel the search early.
 #[derive(Clone, Copy)]
-pub(super) struct Effort<'a> {
+pub(super) struct WorkBudget<'a> {
     left: u64,
     /// The number of steps since `goes_on` was last called.
     since: u64,
     goes_on: &'a dyn Fn() -> bool,
 }
 
-impl<'a> Effort<'a> {
+impl<'a> WorkBudget<'a> {
     pub(super) const fn new(steps: u64, goes_on: &'a dyn Fn() -> bool) -> Self {
         Self { left: steps, since: 0, goes_on }
     }
@@ -28,7 +28,7 @@ impl<'a> Effort<'a> {
     pub(super) fn spend(&mut self, steps: u64) -> Option<()> {
         self.left = self.left.checked_sub(steps)?;
         self.since += steps;
-        if self.since >= ASKED {
+        if self.since >= CANCEL_CHECK_INTERVAL {
             self.since = 0;
             return (self.goes_on)().then_some(());
         }
@@ -37,4 +37,4 @@ impl<'a> Effort<'a> {
 }
 
 /// The number of steps between checks for cancellation, which amounts to a few milliseconds.
-const ASKED: u64 = 1 << 18;
+const CANCEL_CHECK_INTERVAL: u64 = 1 << 18;

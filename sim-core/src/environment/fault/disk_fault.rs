@@ -7,7 +7,7 @@ use crate::values::chance::{Chance, Delay};
 ///
 /// ```
 /// use sim_core::chance::Chance;
-/// use sim_core::fault::{Ailment, Fault, FaultKind};
+/// use sim_core::fault::{DiskFault, Fault, FaultKind};
 /// use sim_core::{Duration, Seat, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
@@ -16,7 +16,7 @@ use crate::values::chance::{Chance, Delay};
 /// let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
 /// // The only record becomes corrupt. The process notices only when it restarts and reads its
 /// // disk.
-/// let rots = disk(Ailment::Rots { place: Chance::ALWAYS });
+/// let rots = disk(DiskFault::Rots { place: Chance::ALWAYS });
 /// setup.world.faults = vec![
 ///     Fault { at: at(5), until: None, kind: rots },
 ///     Fault { at: at(98), until: Some(at(99)), kind: crash },
@@ -26,7 +26,7 @@ use crate::values::chance::{Chance, Delay};
 /// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(0));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Ailment {
+pub enum DiskFault {
     /// Syncs fail. Some of the affected writes may survive, but the process cannot tell which.
     Fails,
     /// The disk cannot grow. A checkpoint with fewer records than before still succeeds.
@@ -37,7 +37,7 @@ pub enum Ailment {
         fsync: Delay,
     },
     /// Bit rot. A record no longer matches its checksum, and is recovered as
-    /// [`Corrupt`](crate::protocol::Found::Corrupt). On a disk with [files](crate::files), every bit of one sector is
+    /// [`Corrupt`](crate::protocol::RecoveredEntry::Corrupt). On a disk with [files](crate::files), every bit of one sector is
     /// silently inverted.
     Rots {
         /// The position of the record in the log, from 0% (oldest) to 100% (newest).
@@ -48,14 +48,14 @@ pub enum Ailment {
     Forgets,
 }
 
-impl Ailment {
+impl DiskFault {
     /// Returns the fault's category, which gives it its name in scenarios, traces and counters.
     ///
     /// ```
-    /// use sim_core::fault::{Ailment, Family};
+    /// use sim_core::fault::{DiskFault, Family};
     ///
-    /// assert_eq!(Ailment::Full.family(), Family::DiskFull);
-    /// assert_eq!(Ailment::Full.family().name(), "disk_full");
+    /// assert_eq!(DiskFault::Full.family(), Family::DiskFull);
+    /// assert_eq!(DiskFault::Full.family().name(), "disk_full");
     /// ```
     #[must_use]
     pub const fn family(&self) -> Family {
@@ -71,9 +71,9 @@ impl Ailment {
     /// Whether the fault is temporary. Data loss is permanent.
     ///
     /// ```
-    /// use sim_core::fault::Ailment;
+    /// use sim_core::fault::DiskFault;
     ///
-    /// assert!(Ailment::Fails.passes() && !Ailment::Forgets.passes());
+    /// assert!(DiskFault::Fails.passes() && !DiskFault::Forgets.passes());
     /// ```
     #[must_use]
     pub const fn passes(&self) -> bool {
@@ -83,9 +83,9 @@ impl Ailment {
     /// Whether the fault can make a sync fail, and so crash the process.
     ///
     /// ```
-    /// use sim_core::fault::Ailment;
+    /// use sim_core::fault::DiskFault;
     ///
-    /// assert!(Ailment::Full.may_refuse() && !Ailment::Forgets.may_refuse());
+    /// assert!(DiskFault::Full.may_refuse() && !DiskFault::Forgets.may_refuse());
     /// ```
     #[must_use]
     pub const fn may_refuse(&self) -> bool {

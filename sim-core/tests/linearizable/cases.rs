@@ -246,7 +246,7 @@ fn the_later_result_of_an_open_operation_constrains_earlier_reads() {
 }
 
 #[test]
-fn keys_are_judged_apart() {
+fn keys_are_checked_independently() {
     let found = bad(
         "1..2   c1  put x 1    ok
          3..4   c1  put y 2    ok

@@ -3,7 +3,7 @@
 //! group is refused.
 
 use sim_core::client::{Expected, OneReply, Scripted};
-use sim_core::fault::Ailment;
+use sim_core::fault::DiskFault;
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, DiskDone, Never, Recovered, Tag};
@@ -111,7 +111,7 @@ fn many_requests_share_one_fsync() {
 
 #[test]
 fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
-    let broken = sick_disk(0, Ailment::Fails);
+    let broken = disk_fault(0, DiskFault::Fails);
     let world = with_fault(world(1, us(10), 5_000), 25, 40, broken);
     let script = vec![
         request(5, 0, 100, Expected::Value(1)),
@@ -130,7 +130,7 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
 
 #[test]
 fn a_crash_before_the_fsync_is_done_loses_the_group_without_an_answer() {
-    let world = with_lasting(world(1, us(10), 100), 8, crash(0));
+    let world = with_permanent(world(1, us(10), 100), 8, crash(0));
     let (_, log) = ledger(world, vec![request(5, 0, 100, Expected::NotOk)]);
     assert!(!log.has("c1#1 ends 1"));
 }

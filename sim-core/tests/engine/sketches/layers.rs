@@ -92,12 +92,14 @@ impl Protocol for Greeter {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Greet, Delay::from(ms(25)));
-        cx.within(&mut Outward, |inner| self.detector.on_start(inner));
+        cx.within(&mut DetectorLift, |inner| self.detector.on_start(inner));
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
         match timer {
-            Timer::Detector => cx.within(&mut Outward, |inner| self.detector.on_timer(inner, ())),
+            Timer::Detector => {
+                cx.within(&mut DetectorLift, |inner| self.detector.on_timer(inner, ()))
+            }
             Timer::Greet => {
                 let alive = self.detector.alive.clone();
                 cx.multicast(alive, Message::Hello);
@@ -109,16 +111,16 @@ impl Protocol for Greeter {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         match message {
             Message::Beat(beat) => {
-                cx.within(&mut Outward, |inner| self.detector.on_message(inner, from, beat));
+                cx.within(&mut DetectorLift, |inner| self.detector.on_message(inner, from, beat));
             }
             Message::Hello => self.greeted.push(from),
         }
     }
 }
 
-struct Outward;
+struct DetectorLift;
 
-impl Lift<Detector> for Outward {
+impl Lift<Detector> for DetectorLift {
     type Outer = Greeter;
 
     fn message(&mut self, beat: Beat) -> Message {

@@ -36,23 +36,23 @@ struct Shape {
 #[derive(Clone, Copy)]
 enum ClientState {
     Idle,
-    Waiting { asked: Ask, told: Option<Told> },
+    Waiting { asked: Request, reply: Option<Reply> },
 }
 
 /// Generates a history of concurrent clients using a shared map with atomic operations.
-fn random<M>(random: &mut Random, shape: Shape) -> History<Ask, Told>
+fn random<M>(random: &mut Random, shape: Shape) -> History<Request, Reply>
 where
-    M: Model<Operation = Ask, Result = Told>,
+    M: Model<Operation = Request, Result = Reply>,
 {
-    let mut states = Keys::<M>::new();
-    let mut apply = |asked: Ask| {
+    let mut states = StateByKey::<M>::new();
+    let mut apply = |asked: Request| {
         let state = states.entry(M::key(&asked)).or_insert_with_key(M::initial);
-        let (after, told) = M::apply(state, &asked);
+        let (after, reply) = M::apply(state, &asked);
         *state = after;
-        told
+        reply
     };
     let mut clients = vec![ClientState::Idle; shape.clients as usize];
-    let mut late: Vec<Ask> = Vec::new();
+    let mut late: Vec<Request> = Vec::new();
     let mut written = vec![1];
     let mut events = Vec::new();
     let mut invoked = 0;
@@ -69,13 +69,13 @@ where
             ClientState::Idle if invoked == shape.operations => continue,
             ClientState::Idle => {
                 invoked += 1;
-                let asked = ask(random, shape, invoked);
-                if let Ask::Put(_, value) | Ask::Cas(_, _, value) = asked {
+                let asked = random_request(random, shape, invoked);
+                if let Request::Put(_, value) | Request::Cas(_, _, value) = asked {
                     written.push(value);
                 }
-                (ClientState::Waiting { asked, told: None }, Some(Event::Invoke(asked)))
+                (ClientState::Waiting { asked, reply: None }, Some(Event::Invoke(asked)))
             }
-            ClientState::Waiting { asked, told: None } if random.one_in(shape.failures) => {
+            ClientState::Waiting { asked, reply: None } if random.one_in(shape.failures) => {
                 let refused = random.one_in(3);
                 if !refused && random.one_in(2) {
                     late.push(asked);
@@ -83,16 +83,16 @@ where
                 let outcome = if refused { Outcome::Refused } else { Outcome::Unknown };
                 (ClientState::Idle, Some(Event::Complete(outcome)))
             }
-            ClientState::Waiting { asked, told: None } => {
+            ClientState::Waiting { asked, reply: None } => {
                 let wrong = shape.wrong_results.is_some_and(|one_in| random.one_in(one_in));
-                let told = if wrong { make_up(random, asked, &written) } else { apply(asked) };
-                (ClientState::Waiting { asked, told: Some(told) }, None)
+                let reply = if wrong { make_up(random, asked, &written) } else { apply(asked) };
+                (ClientState::Waiting { asked, reply: Some(reply) }, None)
             }
-            ClientState::Waiting { told: Some(_), .. } if random.one_in(2 * shape.failures) => {
+            ClientState::Waiting { reply: Some(_), .. } if random.one_in(2 * shape.failures) => {
                 (ClientState::Idle, Some(Event::Complete(Outcome::Unknown)))
             }
-            ClientState::Waiting { told: Some(told), .. } => {
-                (ClientState::Idle, Some(Event::Complete(Outcome::Ok(told))))
+            ClientState::Waiting { reply: Some(reply), .. } => {
+                (ClientState::Idle, Some(Event::Complete(Outcome::Ok(reply))))
             }
         };
         clients[client] = next;
@@ -101,26 +101,26 @@ where
     record(events)
 }
 
-fn ask(random: &mut Random, shape: Shape, serial: u64) -> Ask {
+fn random_request(random: &mut Random, shape: Shape, serial: u64) -> Request {
     let key = ['x', 'y', 'z', 'u', 'v', 'w'][random.below(shape.keys) as usize];
     let new = if shape.unique { serial } else { 1 + random.below(2) };
     let old = if shape.unique { 1 + random.below(serial) } else { 1 + random.below(2) };
     match random.below(10) {
-        0..3 => Ask::Put(key, new),
-        3..7 => Ask::Get(key),
-        7 => Ask::Delete(key),
-        _ => Ask::Cas(key, old, new),
+        0..3 => Request::Put(key, new),
+        3..7 => Request::Get(key),
+        7 => Request::Delete(key),
+        _ => Request::Cas(key, old, new),
     }
 }
 
 /// Fabricates a result without applying the operation. A write is acknowledged, and a read returns an arbitrary value
 /// that may be stale, belong to another key or never have been stored.
-fn make_up(random: &mut Random, asked: Ask, written: &[u64]) -> Told {
+fn make_up(random: &mut Random, asked: Request, written: &[u64]) -> Reply {
     match asked {
-        Ask::Put(..) | Ask::Delete(_) => Told::Done,
-        Ask::Get(_) if random.one_in(4) => Told::Value(None),
-        Ask::Get(_) => Told::Value(Some(written[random.below(written.len() as u64) as usize])),
-        Ask::Cas(..) => Told::Swapped(random.one_in(2)),
+        Request::Put(..) | Request::Delete(_) => Reply::Done,
+        Request::Get(_) if random.one_in(4) => Reply::Value(None),
+        Request::Get(_) => Reply::Value(Some(written[random.below(written.len() as u64) as usize])),
+        Request::Cas(..) => Reply::Swapped(random.one_in(2)),
     }
 }
 
@@ -152,10 +152,10 @@ fn shapes() -> Vec<Shape> {
 fn compare<M>(
     shapes: Vec<Shape>,
     seeds: u64,
-    mut judge: impl FnMut(&History<Ask, Told>, &Verdict),
+    mut judge: impl FnMut(&History<Request, Reply>, &Verdict),
 ) -> (u32, u32)
 where
-    M: Model<Operation = Ask, Result = Told>,
+    M: Model<Operation = Request, Result = Reply>,
 {
     let mut checker = Checker::<M>::new(BUDGET);
     let (mut good, mut bad) = (0, 0);
@@ -190,7 +190,7 @@ fn the_checker_agrees_with_the_definition() {
 #[test]
 fn the_checker_agrees_with_the_definition_without_hints() {
     let mut hinted = Checker::<Registers>::new(BUDGET);
-    let (good, bad) = compare::<Unhinted>(shapes(), 300, |history, verdict| {
+    let (good, bad) = compare::<UnhintedRegisters>(shapes(), 300, |history, verdict| {
         let same = hinted.check(history);
         let violated = |verdict: &Verdict| matches!(verdict, Verdict::Violated(_));
         assert_eq!(violated(&same), violated(verdict), "{history:#?}");
@@ -220,7 +220,7 @@ fn a_window_is_contradictory_and_minimal() {
     let unique = Shape { unique: true, ..calm };
     compare::<Registers>([shapes(), vec![calm, unique]].concat(), 300, |history, verdict| {
         let Verdict::Violated(found) = verdict else { return };
-        let end = found.stuck.ended.expect("it returned").order;
+        let end = found.stuck.ended.expect("the stuck operation returned").order;
         let key = found.key.chars().nth(1).expect("a quoted character");
         let window = window(history, found);
         *sizes.entry(window.len()).or_insert(0) += 1;
