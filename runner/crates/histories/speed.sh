@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Writes histories into a folder, and tells how much processor time `sim check` takes for each, with one thread.
+# Generates histories in a folder, and reports the single-threaded CPU time of `sim check` on each.
 #
 #     runner/crates/histories/speed.sh /tmp/histories
 #
-# SIM is the program, `sim` unless it is set. OPERATIONS makes the long histories longer or shorter. Programs take turns,
-# and the least time of ROUNDS counts. Where AWDIT and PORCUPINE are set, they are compared with `sim`: the first is called
-# with a file and a level, the second with files.
+# SIM is the binary to test (default: `sim`), and OPERATIONS sets the length of the long histories. The programs run
+# alternately, and the fastest of ROUNDS runs is reported. Set AWDIT or PORCUPINE to compare those checkers too. AWDIT is
+# called with a file and a level, and PORCUPINE with files.
 set -euo pipefail
 folder=$1
 sim=${SIM:-sim}
@@ -53,7 +53,7 @@ awk -v operations="$operations" 'BEGIN {
     }
 }' > "$folder/transactions.plume"
 
-# 50 clients get, put and append 1,000 texts. An operation takes effect between its invocation and its return.
+# 50 clients get, put and append 1,000 strings. An operation takes effect between its invocation and its return.
 awk -v operations="$((operations / 10))" 'BEGIN {
     srand(3)
     while (ended < operations) {
@@ -78,8 +78,8 @@ awk -v operations="$((operations / 10))" 'BEGIN {
     }
 }' > "$folder/texts.edn"
 
-# A hundred logs as Jepsen recorded them of etcd: five clients read, write and compare-and-set a register. A client goes
-# on as another process after a timeout. Every second log has stale reads.
+# A hundred logs in the style of Jepsen's etcd tests: five clients read, write and compare-and-set a register. A client
+# continues as a new process after a timeout. Every second log has stale reads.
 mkdir -p "$folder/etcd"
 for seed in {1..100}; do
     awk -v seed="$seed" 'function line(type, value) {
@@ -112,7 +112,7 @@ for seed in {1..100}; do
     }' > "$folder/etcd/$seed.log"
 done
 
-# Prints the least processor time of `sim` on files, and that of another program, where there is one.
+# Prints the best CPU time of `sim` on the given files, and of the other checker if there is one.
 TIMEFORMAT=%U
 least() { # name, other program with its arguments or nothing, -- arguments of sim
     local name=$1 other=() times others

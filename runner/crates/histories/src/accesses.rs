@@ -1,11 +1,11 @@
-//! Transactions, and operations on single registers, as reads and writes.
+//! Converts transactions and single-register operations into reads and writes.
 
-use super::calls::Misfit;
+use super::calls::CallError;
 use super::symbols::{Symbol, Symbols};
-use super::{Access, AccessKind, Call, Found, Recorded, What};
+use super::{Access, AccessKind, Call, CallBody, CallResult, RecordedHistory};
 
 impl Access {
-    /// The access in words, such as `w :x 1`.
+    /// Formats the access, for example as `w :x 1`.
     pub(crate) fn words(&self, symbols: &Symbols, show: &dyn Fn(Symbol) -> String) -> String {
         let kind = match self.kind {
             AccessKind::Read => "r",
@@ -16,18 +16,18 @@ impl Access {
     }
 }
 
-impl Recorded {
-    /// Adds the reads and writes of a call, in their order.
-    pub(crate) fn accesses_of(&self, call: &Call, into: &mut Vec<Access>) -> Result<(), Misfit> {
-        if let What::Transaction { from, to } = call.what {
+impl RecordedHistory {
+    /// Appends a call's reads and writes to `into`, in order.
+    pub(crate) fn accesses_of(&self, call: &Call, into: &mut Vec<Access>) -> Result<(), CallError> {
+        if let CallBody::Transaction { from, to } = call.what {
             into.extend_from_slice(&self.accesses[from as usize..to as usize]);
             return Ok(());
         }
         let single = self.single(call)?;
         let mut add = |kind, value| into.push(Access { kind, key: single.object, value });
         match (single.function, single.found) {
-            ("read" | "get", Found::Value(value)) => add(AccessKind::Read, value),
-            ("read" | "get", _) | (_, Found::Declined) => {}
+            ("read" | "get", CallResult::Value(value)) => add(AccessKind::Read, value),
+            ("read" | "get", _) | (_, CallResult::Declined) => {}
             ("write" | "put", _) => {
                 single.writes_as_given(&self.symbols)?;
                 add(AccessKind::Write, single.given);

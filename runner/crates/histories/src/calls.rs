@@ -1,60 +1,61 @@
-//! Calls of single functions, and all of them as checkers of linearizability take them.
+//! Decodes non-transactional calls, and converts them to the history format of the linearizability checker.
 
 use std::ops::Range;
 
 use sim_core::Time;
 use sim_core::check::consistency::Fate;
-use sim_core::history::{History, Outcome as Ending};
+use sim_core::history::{History, Outcome as CheckerOutcome};
 use sim_core::id::{ClientId, RequestId};
 
 use super::symbols::{Symbol, Symbols};
-use super::{Call, Found, Outcome, Recorded, What, Wrong};
+use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 
-/// An error in a call, and its remedy.
-pub(crate) type Misfit = (String, String);
+/// An error message about a call, and a suggested fix.
+pub(crate) type CallError = (String, String);
 
-/// The call of one function on one object.
+/// A call of one function on one object, as opposed to a transaction.
 #[derive(Clone, Copy)]
-pub(crate) struct Single<'a> {
+pub(crate) struct SingleCall<'a> {
     pub(crate) function: &'a str,
-    /// `nil` if the file names none.
+    /// The object's key, or `nil` if the file does not give one.
     pub(crate) object: Symbol,
     pub(crate) given: Symbol,
-    pub(crate) found: Found,
+    pub(crate) found: CallResult,
 }
 
-impl Recorded {
-    /// A call of one function. Its object stands beside the value, or before it in a tuple of `jepsen.independent`.
-    pub(crate) fn single(&self, call: &Call) -> Result<Single<'_>, Misfit> {
-        let What::One { function, key, given, found } = call.what else {
+impl RecordedHistory {
+    /// Decodes a non-transactional call. The key is either a separate field or the first half of a `jepsen.independent`
+    /// tuple.
+    pub(crate) fn single(&self, call: &Call) -> Result<SingleCall<'_>, CallError> {
+        let CallBody::One { function, key, given, found } = call.what else {
             let what = "this is a transaction, but other operations in the file are not";
             return Err((what.into(), "check the two kinds in separate files".into()));
         };
         let function = self.symbols.written(function);
         if key.is_some() || !self.has_tuples {
-            return Ok(Single { function, object: key.unwrap_or(Symbol::NIL), given, found });
+            return Ok(SingleCall { function, object: key.unwrap_or(Symbol::NIL), given, found });
         }
         let (object, given) = tuple(&self.symbols, given)?;
         let found = match found {
-            // To Jepsen `nil` is no result.
-            Found::Value(value) => match tuple(&self.symbols, value)?.1 {
-                Symbol::NIL => Found::Unknown,
-                value => Found::Value(value),
+            // In Jepsen, `nil` means that the result is unknown.
+            CallResult::Value(value) => match tuple(&self.symbols, value)?.1 {
+                Symbol::NIL => CallResult::Unknown,
+                value => CallResult::Value(value),
             },
             found => found,
         };
-        Ok(Single { function, object, given, found })
+        Ok(SingleCall { function, object, given, found })
     }
 }
 
-impl Single<'_> {
-    /// Checks that a function that writes returned nothing, or the value that it was called with. Where the store adds a
-    /// version to each value, reads return what no call has written.
-    pub(crate) fn writes_as_given(&self, symbols: &Symbols) -> Result<(), Misfit> {
+impl SingleCall<'_> {
+    /// Checks that a write returned either nothing or its own argument. If the store attaches a version to each value,
+    /// reads would appear to return values that were never written.
+    pub(crate) fn writes_as_given(&self, symbols: &Symbols) -> Result<(), CallError> {
         match self.found {
-            Found::Value(found)
+            CallResult::Value(found)
                 if found != self.given
-                    && [found, self.given].map(|it| symbols.has_parts(it)) == [true; 2] =>
+                    && [found, self.given].map(|it| symbols.is_collection(it)) == [true; 2] =>
             {
                 let [found, given] = [found, self.given].map(|value| symbols.brief(value));
                 let what = format!("`{} {given}` returned {found}", self.function);
@@ -67,8 +68,8 @@ impl Single<'_> {
     }
 }
 
-/// The key and the value in a tuple of `jepsen.independent`.
-fn tuple(symbols: &Symbols, value: Symbol) -> Result<(Symbol, Symbol), Misfit> {
+/// Splits a `jepsen.independent` tuple into its key and value.
+fn tuple(symbols: &Symbols, value: Symbol) -> Result<(Symbol, Symbol), CallError> {
     match symbols.items(value) {
         Some(&[key, value]) => Ok((key, value)),
         _ => {
@@ -78,69 +79,70 @@ fn tuple(symbols: &Symbols, value: Symbol) -> Result<(Symbol, Symbol), Misfit> {
     }
 }
 
-/// The operations of each call, with their results as far as these matter.
-pub(crate) struct Judged<A, T> {
+/// The model operations that the calls translate to, each with its result if known.
+pub(crate) struct TranslatedCalls<A, T> {
     pub(crate) operations: Vec<(A, Option<T>)>,
-    /// Where those of each call end.
+    /// For each call, the end of its range in `operations`.
     ends: Vec<usize>,
 }
 
-impl<A, T> Judged<A, T> {
-    /// Reads calls. An error names the line.
+impl<A, T> TranslatedCalls<A, T> {
+    /// Translates each call with `read`, adding the line number to any error.
     pub(crate) fn read(
         calls: &[Call],
-        read: impl Fn(&Call, &mut Vec<(A, Option<T>)>) -> Result<(), Misfit>,
-    ) -> Result<Self, Wrong> {
+        read: impl Fn(&Call, &mut Vec<(A, Option<T>)>) -> Result<(), CallError>,
+    ) -> Result<Self, HistoryError> {
         let mut operations = Vec::with_capacity(calls.len());
         let mut ends = Vec::with_capacity(calls.len());
         for call in calls {
-            read(call, &mut operations).map_err(|misfit| call.wrong(misfit))?;
+            read(call, &mut operations).map_err(|error| call.error(error))?;
             ends.push(operations.len());
         }
         Ok(Self { operations, ends })
     }
 
-    /// The places of the operations of a call.
-    fn places(&self, call: usize) -> Range<usize> {
+    /// Returns the indexes of a call's operations.
+    fn indexes(&self, call: usize) -> Range<usize> {
         call.checked_sub(1).map_or(0, |before| self.ends[before])..self.ends[call]
     }
 
-    /// All operations in the order of the invocations and returns, each named by the place of its call.
+    /// Builds a history in event order. Each operation's request number is the index of its call.
     pub(crate) fn in_order(self, calls: &[Call]) -> History<A, T> {
-        // Every invocation and every return has a place of its own among all.
+        // Every invocation and return has a unique position, so no sort is needed.
         let last = calls.iter().map(|call| call.invoked.max(call.ended.unwrap_or(0))).max();
-        let place = |order: u64| usize::try_from(order).expect("it fits into the memory");
-        let mut events = vec![None; place(last.unwrap_or(0)) + 1];
+        let index = |order: u64| usize::try_from(order).expect("an event position fits in usize");
+        let mut events = vec![None; index(last.unwrap_or(0)) + 1];
         for (position, call) in calls.iter().enumerate() {
-            if !self.places(position).is_empty() {
-                events[place(call.invoked)] = Some((position, false));
+            if !self.indexes(position).is_empty() {
+                events[index(call.invoked)] = Some((position, false));
                 if let Some(ended) = call.ended {
-                    events[place(ended)] = Some((position, true));
+                    events[index(ended)] = Some((position, true));
                 }
             }
         }
-        // A process may go on after an operation of unknown outcome, and one operation may stand for several. So each has a
-        // client of its own while it is open.
+        // A process may continue after an unknown outcome, and one call may translate to several operations. Each
+        // pending operation is therefore given its own client.
         let mut history = History::default();
         let mut free: Vec<ClientId> = Vec::new();
         let mut clients = 0;
         let mut open = vec![ClientId(0); self.operations.len()];
         let ends = self.ends;
-        let (asked, mut told): (Vec<A>, Vec<Option<T>>) = self.operations.into_iter().unzip();
+        let (asked, mut response): (Vec<A>, Vec<Option<T>>) = self.operations.into_iter().unzip();
         // Calls are in order of invocation.
         let mut asked = asked.into_iter();
         for (position, is_return) in events.into_iter().flatten() {
             let number = u32::try_from(position).expect("fewer than 2^32 operations");
-            let places = position.checked_sub(1).map_or(0, |before| ends[before])..ends[position];
+            let indexes = position.checked_sub(1).map_or(0, |before| ends[before])..ends[position];
             if is_return {
-                for (client, told) in open[places.clone()].iter().zip(&mut told[places]) {
-                    let outcome = told.take().map_or(Ending::Unknown, Ending::Ok);
+                for (client, response) in open[indexes.clone()].iter().zip(&mut response[indexes]) {
+                    let outcome =
+                        response.take().map_or(CheckerOutcome::Unknown, CheckerOutcome::Ok);
                     history.complete(*client, outcome, Time::ZERO);
                     free.push(*client);
                 }
                 continue;
             }
-            for (client, asked) in open[places].iter_mut().zip(&mut asked) {
+            for (client, asked) in open[indexes].iter_mut().zip(&mut asked) {
                 *client = free.pop().unwrap_or_else(|| {
                     clients += 1;
                     ClientId(clients - 1)
@@ -153,9 +155,9 @@ impl<A, T> Judged<A, T> {
 }
 
 impl Call {
-    /// An error in it, with its line.
-    pub(crate) fn wrong(&self, (what, help): Misfit) -> Wrong {
-        Wrong::whole(format!("line {}: {what}", self.lines[0]), help)
+    /// Builds an error that points to this call's line.
+    pub(crate) fn error(&self, (what, help): CallError) -> HistoryError {
+        HistoryError::whole(format!("line {}: {what}", self.lines[0]), help)
     }
 
     pub(crate) fn is_ok(&self) -> bool {
@@ -170,12 +172,12 @@ impl Call {
         }
     }
 
-    /// From its invocation to its return, or for ever.
+    /// Returns the interval from invocation to return, which is unbounded if the call never returned.
     pub(crate) fn open(&self) -> Range<u64> {
         self.invoked..self.ended.unwrap_or(u64::MAX)
     }
 
-    /// The line of its return, or else that of its invocation.
+    /// Returns the line of the completion, or of the invocation if there is no completion.
     pub(crate) fn last_line(&self) -> u64 {
         self.lines[1].max(self.lines[0])
     }

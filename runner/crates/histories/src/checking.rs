@@ -1,13 +1,14 @@
-//! The verdict of `sim check`, which never rests on a silent guess.
+//! The implementation of `sim check`, which reports every assumption behind its verdict.
 //!
-//! [`Recorded::judge`] takes a history as it is, and suits a caller that recorded it and knows that it is complete. A file
-//! from elsewhere may leave things open: initial values, a bank's total, which reads are final, the order of events with
-//! equal timestamps, or the results of some operations. [`Recorded::check`] settles each of these by convention and reports
-//! the assumption. If only an unconventional guess would let the history pass, the verdict is unknown.
+//! [`RecordedHistory::judge`] takes a history at face value, which suits a caller that recorded it and knows that it is
+//! complete. An external file may leave things unspecified: initial values, a bank's total, which reads are final, the
+//! order of events with equal timestamps, or the results of some operations. [`RecordedHistory::check`] resolves each of these
+//! by convention and reports the assumption. If the history only passes under an unconventional assumption, the verdict
+//! is unknown.
 //!
 //! - `replies`: whether each reply answers its request, what `nil` means, and whether any reply could have been wrong.
 //! - `registers`: initial values.
-//! - `totals`: banks, counters, sets, queues and logs.
+//! - `workloads`: banks, counters, sets, queues and logs.
 //! - `ties`: operations of one process with equal timestamps.
 //! - `uncommitted`: read uncommitted.
 
@@ -18,25 +19,28 @@ mod replies;
 #[cfg(test)]
 mod tests;
 mod ties;
-mod totals;
 mod uncommitted;
+mod workloads;
 
 use clap::ValueEnum;
 
-use crate::{Call, Consistency, Explanation, GoesOn, Model, Question, Recorded, Verdict, Wrong};
+use crate::{
+    Call, CheckRequest, Consistency, Explanation, HistoryError, Model, RecordedHistory,
+    ShouldContinue, Verdict,
+};
 
-/// A consistency model that [`Recorded::check`] supports.
+/// A consistency model that [`RecordedHistory::check`] supports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Guarantee {
-    /// One that [`Recorded::judge`] supports as well.
+    /// A model that [`RecordedHistory::judge`] also supports.
     Consistency(Consistency),
     /// Transactions do not overwrite each other in a cycle (Adya's PL-1).
     ReadUncommitted,
 }
 
 impl Guarantee {
-    /// All of them, in the order in which `--help` lists them.
+    /// Iterates over all guarantees, in the order in which `--help` lists them.
     pub fn all() -> impl Iterator<Item = Self> {
         Consistency::value_variants().iter().flat_map(|&one| {
             let next = (one == Consistency::ReadCommitted).then_some(Self::ReadUncommitted);
@@ -44,7 +48,7 @@ impl Guarantee {
         })
     }
 
-    /// Its name on the command line.
+    /// Returns the name used on the command line.
     #[must_use]
     pub fn name(self) -> String {
         match self {
@@ -53,7 +57,7 @@ impl Guarantee {
         }
     }
 
-    /// Whether it is defined for a model.
+    /// Whether this guarantee is defined for the given data type.
     #[must_use]
     pub const fn applies_to(self, model: Model) -> bool {
         match self {
@@ -62,7 +66,7 @@ impl Guarantee {
         }
     }
 
-    /// The common guarantees that are weaker, the strongest first.
+    /// Returns the commonly used weaker guarantees, strongest first.
     #[must_use]
     pub fn weaker(self) -> Vec<Self> {
         let Self::Consistency(consistency) = self else { return Vec::new() };
@@ -73,9 +77,9 @@ impl Guarantee {
     }
 }
 
-/// The error for a consistency model that is not defined for a model.
+/// Builds the error for a consistency model that is not defined for the given data type.
 #[must_use]
-pub fn inapplicable(consistency: &str, model: Model) -> Wrong {
+pub fn inapplicable(consistency: &str, model: Model) -> HistoryError {
     let what = format!("{consistency} does not apply to the model {}", model.name());
     let help = match model.promise() {
         Some(guarantee) => format!("omit --consistency to check that {guarantee}"),
@@ -84,7 +88,7 @@ pub fn inapplicable(consistency: &str, model: Model) -> Wrong {
             format!("choose one of {}", all.collect::<Vec<_>>().join(", "))
         }
     };
-    Wrong::whole(what, help)
+    HistoryError::whole(what, help)
 }
 
 /// What to check, and what the user knows that the history does not record.
@@ -101,14 +105,14 @@ pub struct Settings {
     pub infers_initial: bool,
     /// The amount of money in a bank.
     pub total: Option<i64>,
-    /// The limit of each search, as in [`Question::budget`].
+    /// The limit for each search. See [`CheckRequest::budget`].
     pub budget: u64,
     /// Whether to list all anomalies after a violation.
     pub lists_anomalies: bool,
 }
 
-impl From<Question> for Settings {
-    fn from(Question { model, consistency, initial, budget }: Question) -> Self {
+impl From<CheckRequest> for Settings {
+    fn from(CheckRequest { model, consistency, initial, budget }: CheckRequest) -> Self {
         Self {
             model,
             guarantee: Guarantee::Consistency(consistency),
@@ -124,20 +128,20 @@ impl From<Question> for Settings {
 /// A verdict, with everything that it depends on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub struct Checked {
+pub struct CheckReport {
     /// The verdict.
     pub verdict: Verdict,
-    /// What the checker took for granted.
+    /// The assumptions that the checker made.
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, such as stale reads of an eventually consistent set.
     pub notes: Vec<Explanation>,
-    /// All anomalies of a violation, if [`Settings::lists_anomalies`] is set.
+    /// All anomalies in a violating history, if [`Settings::lists_anomalies`] is set.
     pub anomalies: Vec<Explanation>,
-    /// Whether the verdict is unknown because the file omits results. Another file of the same test may have them.
+    /// Whether the verdict is unknown because the file omits results. Another file from the same test may have them.
     pub lacks_results: bool,
 }
 
-impl Checked {
+impl CheckReport {
     fn new(verdict: Verdict) -> Self {
         let (assumptions, notes, anomalies) = (Vec::new(), Vec::new(), Vec::new());
         Self { verdict, assumptions, notes, anomalies, lacks_results: false }
@@ -157,31 +161,31 @@ impl Checked {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Assumption {
-    /// Its kind, for programs: `initial`, `total`, `final_reads` and so on.
+    /// A machine-readable name, such as `initial`, `total` or `final_reads`.
     pub name: &'static str,
-    /// The assumption in words.
+    /// A human-readable description.
     pub text: String,
 }
 
 impl Assumption {
-    /// An assumption of this kind.
+    /// Creates an assumption.
     pub fn new(name: &'static str, text: impl Into<String>) -> Self {
         Self { name, text: text.into() }
     }
 }
 
-impl Recorded {
+impl RecordedHistory {
     /// Checks a history from an outside source, and reports the assumptions behind the verdict. The search gives up soon
     /// after `goes_on` returns `false`.
     ///
     /// ```
-    /// use sim_histories::{Question, Settings, Verdict};
+    /// use sim_histories::{CheckRequest, Settings, Verdict};
     ///
     /// // Nothing wrote the 3, so the verdict depends on the initial value.
     /// let file = "{:process 0, :type :invoke, :f :read, :value nil}
     ///             {:process 0, :type :ok, :f :read, :value 3}";
     /// let mut history = sim_histories::read(file.as_bytes(), None).expect("a Jepsen history");
-    /// let mut settings = Settings::from(Question::about(&history).expect("a register"));
+    /// let mut settings = Settings::from(CheckRequest::about(&history).expect("a register"));
     /// let checked = history.check(&settings, &|| true).expect("the settings apply");
     /// assert!(matches!(checked.verdict, Verdict::Unknown(_)));
     /// settings.initial = Some("3".into());
@@ -191,31 +195,35 @@ impl Recorded {
     ///
     /// # Errors
     /// If the operations do not belong to the model, or the settings do not apply to it.
-    pub fn check(&mut self, settings: &Settings, goes_on: GoesOn<'_>) -> Result<Checked, Wrong> {
+    pub fn check(
+        &mut self,
+        settings: &Settings,
+        goes_on: ShouldContinue<'_>,
+    ) -> Result<CheckReport, HistoryError> {
         let model = settings.model;
         match settings.guarantee {
             Guarantee::Consistency(consistency) => self.supports(model, consistency)?,
             other if other.applies_to(model) => {}
             other => return Err(inapplicable(&other.name(), model)),
         }
-        if settings.total.is_some() && !totals::is_bank(model) {
+        if settings.total.is_some() && !workloads::is_bank(model) {
             let what = format!("--total does not apply to the model {}", model.name());
-            return Err(Wrong::whole(what, "omit it, or pass --model bank"));
+            return Err(HistoryError::whole(what, "omit it, or pass --model bank"));
         }
         let (calls, nil) = replies::with_nil_resolved(self, model);
         let mut checked = self.with_calls(calls, |history| {
             let checked = ties::check(history, &|history| history.check_model(settings, goes_on))?;
-            Ok::<_, Wrong>(replies::review(history, model, checked))
+            Ok::<_, HistoryError>(replies::review(history, model, checked))
         })?;
         checked.assumptions.extend(nil);
-        if self.remarks.skipped > 0 {
+        if self.metadata.skipped > 0 {
             let text = format!(
                 "the operations marked `sim_skip` ({} in total) have no effect on the others",
-                self.remarks.skipped
+                self.metadata.skipped
             );
             checked = checked.assuming("skipped", text);
         }
-        let is_used = registers::has_registers(model) || totals::is_counter(model);
+        let is_used = registers::has_registers(model) || workloads::is_counter(model);
         if settings.initial.is_some() && !is_used {
             let text = "--initial is ignored, because this check always starts from an empty state";
             checked = checked.assuming("initial", text);
@@ -231,20 +239,24 @@ impl Recorded {
         Ok(checked)
     }
 
-    /// Runs the checker of the model.
-    fn check_model(&mut self, settings: &Settings, goes_on: GoesOn<'_>) -> Result<Checked, Wrong> {
+    /// Dispatches to the checker for the selected model.
+    fn check_model(
+        &mut self,
+        settings: &Settings,
+        goes_on: ShouldContinue<'_>,
+    ) -> Result<CheckReport, HistoryError> {
         match (settings.model, settings.model.about()) {
-            (_, Some(about)) => totals::check(self, about.workload, settings),
+            (_, Some(about)) => workloads::check(self, about.workload, settings),
             (Model::Specified(_), None) => {
-                let question = Question::of(self, settings.model);
-                let question = Question { budget: settings.budget, ..question };
-                Ok(Checked::new(self.judge_while(&question, goes_on)?))
+                let question = CheckRequest::of(self, settings.model);
+                let question = CheckRequest { budget: settings.budget, ..question };
+                Ok(CheckReport::new(self.judge_while(&question, goes_on)?))
             }
             _ => registers::check(self, settings, goes_on),
         }
     }
 
-    /// Runs a function on the history with other operations, if there are any, and then restores the recorded ones.
+    /// Calls `run` with the history's calls temporarily replaced by `calls`, if given.
     fn with_calls<T>(&mut self, calls: Option<Vec<Call>>, run: impl FnOnce(&mut Self) -> T) -> T {
         let Some(calls) = calls else { return run(self) };
         let recorded = std::mem::replace(&mut self.calls, calls);
@@ -254,7 +266,7 @@ impl Recorded {
     }
 }
 
-/// The first few items of a list, in words.
+/// Joins the first few items into an English list, ending with "and N more" if there are others.
 fn some_of(items: impl ExactSizeIterator<Item = String>) -> String {
     const SHOWN: usize = 5;
     let hidden = items.len().saturating_sub(SHOWN);

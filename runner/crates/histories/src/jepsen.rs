@@ -1,19 +1,19 @@
-//! Histories as Jepsen writes them (<https://github.com/jepsen-io/jepsen>, `jepsen.history`): a map for each invocation
-//! and each return, in EDN or as the same in JSON.
+//! Parses Jepsen histories (<https://github.com/jepsen-io/jepsen>, `jepsen.history`), which have one EDN or JSON map
+//! for each invocation and each completion.
 
 use super::notation::{Form, Kind as Node, Notation, shown};
-use super::operations::{Said, is_missing_key, is_nemesis, what, word};
-use super::pairing::{Event, Kind, Name, Pairing};
+use super::operations::{OperationFields, is_missing_key, is_nemesis, what, word};
+use super::pairing::{Event, HistoryBuilder, Kind, ProcessName};
 use super::stream::Stream;
-use super::{Format, Mark, Mistake, Outcome, Recorded, Wrong};
+use super::{Annotation, Format, HistoryError, Outcome, ParseError, RecordedHistory};
 
-/// A reader of one file.
-pub(super) struct Jepsen {
-    pairing: Pairing,
+/// The parser state for one file.
+pub(super) struct JepsenParser {
+    pairing: HistoryBuilder,
     notation: Notation,
 }
 
-/// The nodes of an operation's fields.
+/// The node indexes of an operation's fields.
 #[derive(Default)]
 struct Fields {
     kind: Option<usize>,
@@ -25,30 +25,33 @@ struct Fields {
     time: Option<usize>,
     error: Option<usize>,
     check: Option<usize>,
-    mark: Option<Mark>,
+    mark: Option<Annotation>,
 }
 
-impl Jepsen {
-    pub(super) fn read(mut stream: Stream<'_>, notation: Notation) -> Result<Recorded, Wrong> {
-        let mut reader = Self { pairing: Pairing::new(), notation };
+impl JepsenParser {
+    pub(super) fn read(
+        mut stream: Stream<'_>,
+        notation: Notation,
+    ) -> Result<RecordedHistory, HistoryError> {
+        let mut reader = Self { pairing: HistoryBuilder::new(), notation };
         reader.pairing.symbols.is_json = notation == Notation::Json;
         let mut form = Form::default();
         stream.enter(notation);
         while stream.next(&mut form, notation)? {
             let line = stream.line_of(form.span(0).start);
-            reader.event(&form, stream.text(), line).map_err(|mistake| stream.wrong(mistake))?;
+            reader.event(&form, stream.text(), line).map_err(|mistake| stream.error(mistake))?;
         }
         reader.pairing.finish(Format::Jepsen)
     }
 
-    fn event(&mut self, form: &Form, text: &[u8], line: u64) -> Result<(), Mistake> {
+    fn event(&mut self, form: &Form, text: &[u8], line: u64) -> Result<(), ParseError> {
         let example = match self.notation {
             Notation::Edn => "{:process 0, :type :invoke, :f :read, :value nil}",
             Notation::Json => r#"{"process": 0, "type": "invoke", "f": "read", "value": null}"#,
         };
         if form.kind(0) != Node::Map {
             let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
-            return Err(Mistake::at(
+            return Err(ParseError::at(
                 form.span(0),
                 what,
                 format!("an operation looks like {example}"),
@@ -57,21 +60,21 @@ impl Jepsen {
         let fields = fields(form, text);
         if let Some(node) = fields.check {
             let name = String::from_utf8_lossy(word(&text[form.span(node)]));
-            self.pairing.remarks.check = Some(name.into_owned());
+            self.pairing.metadata.check = Some(name.into_owned());
         }
         let named = fields.process.filter(|node| form.kind(*node) != Node::Nil);
-        // The nemesis injects faults. These are no operations on what is judged.
+        // The nemesis injects faults, so its events are not client operations.
         if named.is_some_and(|node| is_nemesis(&text[form.span(node)])) {
             self.pairing.has_faults = true;
             return Ok(());
         }
-        let process = named.map(|node| Name {
+        let process = named.map(|node| ProcessName {
             symbol: self.pairing.symbols.of(form, node, text),
             is_number: form.kind(node) == Node::Number,
         });
         let Some(node) = fields.kind else {
             let what = "this operation has no type";
-            return Err(Mistake::at(
+            return Err(ParseError::at(
                 form.span(0),
                 what,
                 format!("an operation looks like {example}"),
@@ -84,7 +87,7 @@ impl Jepsen {
             b"info" => Kind::Returned(Outcome::Unknown),
             other => {
                 let what = format!("`{}` is not a valid operation type", shown(other));
-                return Err(Mistake::at(
+                return Err(ParseError::at(
                     form.span(node),
                     what,
                     "the types are invoke, ok, fail and info",
@@ -99,18 +102,18 @@ impl Jepsen {
             std::str::from_utf8(&text[form.span(node)]).ok().and_then(|index| index.parse().ok())
         });
         let function = fields.function.map_or(&b"txn"[..], |node| word(&text[form.span(node)]));
-        let said = Said { function, value: fields.value, key: fields.key };
-        let what = what(&mut self.pairing, form, text, &said, kind)?;
+        let operation_fields = OperationFields { function, value: fields.value, key: fields.key };
+        let what = what(&mut self.pairing, form, text, &operation_fields, kind)?;
         self.pairing.has_missing_keys |=
             fields.error.is_some_and(|node| is_missing_key(&text[form.span(node)]));
-        let mark = fields.mark.unwrap_or(Mark::None);
+        let mark = fields.mark.unwrap_or(Annotation::None);
         let event = Event { process, kind, line, index, time, mark, what };
         let add = self.pairing.add(event);
-        add.map_err(|(what, help)| Mistake::at(form.span(0), what, help))
+        add.map_err(|(what, help)| ParseError::at(form.span(0), what, help))
     }
 
-    /// Nanoseconds. Of a time before the start, as clocks that are set back have it, no order is known.
-    fn time(&self, form: &Form, node: usize, text: &[u8]) -> Result<u64, Mistake> {
+    /// Parses a timestamp in nanoseconds. Negative times, which occur when a clock is set back, are clamped to zero.
+    fn time(&self, form: &Form, node: usize, text: &[u8]) -> Result<u64, ParseError> {
         let written = &text[form.span(node)];
         let number =
             std::str::from_utf8(written).ok().and_then(|written| written.parse::<f64>().ok());
@@ -123,7 +126,11 @@ impl Jepsen {
             Some(number) if form.kind(node) == Node::Number => Ok(number.max(0.0) as u64),
             _ => {
                 let what = format!("`{}` is not a valid time", shown(written));
-                Err(Mistake::at(form.span(node), what, "write the time as a number of nanoseconds"))
+                Err(ParseError::at(
+                    form.span(node),
+                    what,
+                    "write the time as a number of nanoseconds",
+                ))
             }
         }
     }
@@ -144,10 +151,10 @@ fn fields(form: &Form, text: &[u8]) -> Fields {
             b"time" => fields.time = value,
             b"sim-check" => fields.check = value,
             b"final?" if value.is_some_and(|node| &text[form.span(node)] == b"true") => {
-                fields.mark = Some(Mark::Final);
+                fields.mark = Some(Annotation::Final);
             }
             b"rebalance-log" if value.is_some_and(|node| form.items(node).next().is_some()) => {
-                fields.mark = Some(Mark::Rebalanced);
+                fields.mark = Some(Annotation::Rebalanced);
             }
             _ => {}
         }

@@ -1,26 +1,25 @@
 //! Reads and checks recorded histories: which operations clients invoked, and what each one returned.
 //!
-//! `sim check` is this library with a command line. A crate of its own is optimised in every build: files have millions of
-//! operations. A file is read as a stream, form by form or line by line:
+//! `sim check` is the command line interface to this library. Files can hold millions of operations, so they are
+//! streamed, and this is a separate crate so that it can be optimised in every build. The modules are:
 //!
-//! - `notation` and `stream`: text as forms of EDN or JSON, with their places.
-//! - `refused`: what people have beside a history.
-//! - `symbols`: the values in them, as numbers that can be compared.
-//! - `jepsen`, `log`, `lines`, `sessions`: forms or lines as operations, a file a format or two; `operations`: the operation in
-//!   an event of Jepsen's.
-//! - `pairing`: invocations and returns as operations, and `order`: in which order they happened.
-//! - `model`: the kinds of objects. `calls` has what all need of an operation.
-//! - `objects`: operations as those of registers, sets, queues and locks; `specification`: as those of your own objects.
-//!   `linearized` judges them, and `closed` has the proofs for locks and queues.
-//! - `accesses` and `transactions`: the same as transactions, and `initial`: what registers held before.
-//! - `workloads`: the same as those of Jepsen's and Maelstrom's workloads, which need no order of all operations.
-//! - `verdict`: what is said of a history, and the operations that prove it. `misfits` and `reasons` say why they do, of single
-//!   operations and of transactions.
+//! - `notation`, `stream`: parse EDN and JSON values, with their positions.
+//! - `unsupported`: recognises files that are commonly mistaken for a history.
+//! - `symbols`: interns values as integers.
+//! - `jepsen`, `log`, `json_lines`, `sessions`: parse the file formats. `operations` decodes the operation in a Jepsen
+//!   event.
+//! - `pairing`, `order`: match invocations with completions, and put them in order.
+//! - `model`: the supported data types. `calls` decodes operations for all of them.
+//! - `objects`, `specification`: the built-in and the user-defined sequential specifications. `linearizability` checks
+//!   against them, and `minimise` builds counterexamples for locks and queues.
+//! - `accesses`, `transactions`: convert operations for the transaction checker. `initial` infers initial values.
+//! - `workloads`: converts operations for the Jepsen and Maelstrom workload checkers.
+//! - `verdict`: the result and its evidence. `explain_operations` and `explain_transactions` write the explanations.
 //! - `checking`: the verdict of `sim check`, with the assumptions that it makes about an incomplete file.
 //! - `exported`: the check that a history from `sim replay --export` asks for.
 //!
 //! ```
-//! use sim_histories::{Question, Verdict};
+//! use sim_histories::{CheckRequest, Verdict};
 //!
 //! // Process 1 still reads 2 after process 0 has written 3.
 //! let file = "{:process 0, :type :invoke, :f :write, :value 2}
@@ -29,9 +28,9 @@
 //!             {:process 0, :type :ok, :f :write, :value 3}
 //!             {:process 1, :type :invoke, :f :read, :value nil}
 //!             {:process 1, :type :ok, :f :read, :value 2}";
-//! let mut history = sim_histories::read(file.as_bytes(), None).expect("a history of Jepsen's");
-//! let question = Question::about(&history).expect("reads and writes are known");
-//! let Verdict::Violated(found) = history.judge(&question).expect("it can be judged") else { panic!() };
+//! let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
+//! let question = CheckRequest::about(&history).expect("reads and writes are known");
+//! let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else { panic!() };
 //! assert_eq!(found.operations.len(), 2);
 //! ```
 
@@ -40,24 +39,22 @@
 mod accesses;
 mod calls;
 mod checking;
-mod closed;
+mod explain_operations;
+mod explain_transactions;
 mod exported;
 mod initial;
 mod jepsen;
-mod linearized;
-mod lines;
+mod json_lines;
+mod linearizability;
 mod log;
-mod misfits;
+mod minimise;
 mod model;
 mod notation;
 mod objects;
 mod operations;
 mod order;
 mod pairing;
-#[cfg(test)]
-mod random;
-mod reasons;
-mod refused;
+mod released;
 mod sessions;
 mod specification;
 mod stream;
@@ -65,8 +62,7 @@ mod symbols;
 #[cfg(test)]
 mod tests;
 mod transactions;
-#[cfg(test)]
-mod unsaid;
+mod unsupported;
 mod verdict;
 mod workloads;
 
@@ -74,19 +70,37 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
-pub use self::checking::{Assumption, Checked, Guarantee, Settings, inapplicable};
+pub use self::checking::{Assumption, CheckReport, Guarantee, Settings, inapplicable};
+use self::exported::ExportMetadata;
 pub use self::exported::NO_CHECK;
-use self::exported::Remarks;
-use self::jepsen::Jepsen;
+use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
-pub use self::refused::unreadable;
 pub use self::specification::{Specification, Specified, Value};
 use self::stream::Stream;
 use self::symbols::{Symbol, Symbols};
-pub use self::verdict::{Consistency, Edge, Explanation, GoesOn, Question, Shown, Verdict};
+pub use self::unsupported::unreadable;
+pub use self::verdict::{
+    CheckRequest, Consistency, Edge, Explanation, FormattedOperation, ShouldContinue, Verdict,
+};
 
-/// A format of files.
+/// The released name of [`CheckRequest`].
+#[doc(no_inline)]
+pub use CheckRequest as Question;
+/// The released name of [`FormattedOperation`].
+#[doc(no_inline)]
+pub use FormattedOperation as Shown;
+/// The released name of [`HistoryError`].
+#[doc(no_inline)]
+pub use HistoryError as Wrong;
+/// The released name of [`RecordedHistory`].
+#[doc(no_inline)]
+pub use RecordedHistory as Recorded;
+/// The released name of [`ShouldContinue`].
+#[doc(no_inline)]
+pub use ShouldContinue as GoesOn;
+
+/// A history file format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Format {
     /// Jepsen's history.edn, or its JSON equivalent: one map per invocation or completion, either one per line or all in
@@ -103,7 +117,7 @@ pub enum Format {
 }
 
 impl Format {
-    /// Its name, as it is given on the command line.
+    /// Returns the name used on the command line.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -115,128 +129,128 @@ impl Format {
         }
     }
 
-    /// Whether it tells which operations ran at the same time.
+    /// Whether the format records which operations were concurrent.
     #[must_use]
     pub const fn has_times(self) -> bool {
         !matches!(self, Self::Plume | Self::Awdit)
     }
 }
 
-/// A history, as its file has it.
-pub struct Recorded {
+/// A history that was read from a file.
+pub struct RecordedHistory {
     format: Format,
-    /// Whether it tells which operations ran at the same time.
+    /// Whether the history records which operations were concurrent.
     has_times: bool,
-    /// Whether it has several lines. The events in a single one are named by their indexes.
+    /// Whether the events are on separate lines. If not, messages refer to them by index.
     has_lines: bool,
-    /// Whether it has events of processes that inject faults.
+    /// Whether the file contains nemesis events.
     has_faults: bool,
     /// Whether an operation failed with Maelstrom's error for a key that does not exist.
     has_missing_keys: bool,
-    /// Whether values are tuples of `jepsen.independent`, a key and its value.
+    /// Whether values are `jepsen.independent` (key, value) tuples.
     has_tuples: bool,
     symbols: Symbols,
-    /// The processes, as they are named in the file.
+    /// The process names used in the file.
     processes: Vec<Symbol>,
-    /// In order of invocation.
+    /// The operations, in invocation order.
     calls: Vec<Call>,
-    /// The reads and writes of all transactions: each call has its part.
+    /// The reads and writes of all transactions. Each transaction refers to a range of this vector.
     accesses: Vec<Access>,
-    /// The request and the reply, in words, of each call that is marked as mismatched.
+    /// The formatted request and reply of each call that is marked as mismatched.
     mismatches: Vec<[String; 2]>,
-    remarks: Remarks,
+    metadata: ExportMetadata,
 }
 
-impl Recorded {
-    /// The format of its file.
+impl RecordedHistory {
+    /// Returns the format of the file.
     #[must_use]
     pub const fn format(&self) -> Format {
         self.format
     }
 
-    /// How many operations it has.
+    /// Returns the number of operations.
     #[must_use]
     pub const fn operations(&self) -> usize {
         self.calls.len()
     }
 
-    /// How many processes invoked them.
+    /// Returns the number of client processes.
     #[must_use]
     pub const fn processes(&self) -> usize {
         self.processes.len()
     }
 }
 
-impl fmt::Debug for Recorded {
+impl fmt::Debug for RecordedHistory {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Recorded").field("operations", &self.operations()).finish_non_exhaustive()
     }
 }
 
-/// An operation.
+/// A client operation: an invocation and its completion.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Call {
-    /// Its place among the processes.
+    /// The index of the calling process.
     pub(crate) process: u32,
-    /// The lines or indexes of its invocation and of its return; 0 if it has none.
+    /// The line numbers (or event indexes) of the invocation and the completion. A missing completion is 0.
     pub(crate) lines: [u64; 2],
-    /// The places of its invocation and its return among all.
+    /// The positions of the invocation and the completion in the order of all events.
     pub(crate) invoked: u64,
     pub(crate) ended: Option<u64>,
     pub(crate) outcome: Outcome,
-    pub(crate) mark: Mark,
-    pub(crate) what: What,
+    pub(crate) mark: Annotation,
+    pub(crate) what: CallBody,
 }
 
 /// How an operation ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Outcome {
     Ok,
-    /// It had no effect.
+    /// The operation had no effect.
     Failed,
-    /// It had an effect at some time from its invocation on, or none.
+    /// The operation may have taken effect at any time after its invocation, or never.
     Unknown,
 }
 
-/// A remark in the file on an operation.
+/// An annotation on an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Mark {
+pub(crate) enum Annotation {
     None,
-    /// It is one of the reads with which the test ended.
+    /// A final read, made at the end of the test.
     Final,
-    /// The client lost or got partitions of a log meanwhile.
+    /// The client lost or gained log partitions during the operation.
     Rebalanced,
-    /// Its reply is for another key or other accesses than its request. The number is its place among the mismatches.
+    /// The reply has a different key or different accesses than the request. Holds an index into `mismatches`.
     Mismatched(u32),
 }
 
-/// The call of one function, or the accesses of a transaction.
+/// The content of a call: either a single function or a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum What {
+pub(crate) enum CallBody {
     One {
-        /// `:read`, `:write`, …, as a symbol without its colon.
+        /// The function's name without its colon, such as `read`.
         function: Symbol,
-        /// The object that the file names beside the value.
+        /// The object's key, if the file gives it in a separate field.
         key: Option<Symbol>,
-        /// The value with which it was invoked, and that with which it returned.
+        /// The argument. The result is in `found`.
         given: Symbol,
-        found: Found,
+        found: CallResult,
     },
-    /// From one place in the accesses up to another one.
+    /// A range in the history's `accesses`.
     Transaction { from: u32, to: u32 },
 }
 
 /// The result of an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Found {
-    /// Nothing that is known.
+pub(crate) enum CallResult {
+    /// No result was recorded.
     Unknown,
     Value(Symbol),
-    /// That nothing was done, because of the value that was there.
+    /// The operation did nothing because its condition failed, as with a compare-and-set.
     Declined,
 }
 
-/// A read or a write of a transaction.
+/// A read or write within a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Access {
     pub(crate) kind: AccessKind,
@@ -251,68 +265,75 @@ pub(crate) enum AccessKind {
     Append,
 }
 
-/// Something wrong in a text that is in memory.
+/// A parse error, with its byte range in the read buffer.
 #[derive(Debug)]
-struct Mistake {
+struct ParseError {
     span: Range<usize>,
     what: String,
     help: String,
 }
 
-impl Mistake {
+impl ParseError {
     fn at(span: Range<usize>, what: impl Into<String>, help: impl Into<String>) -> Self {
         Self { span, what: what.into(), help: help.into() }
     }
 }
 
-/// Why a file is no history.
+/// The reason why a history cannot be read or checked.
 #[derive(Debug)]
-pub enum Wrong {
-    /// It cannot be read.
+pub enum HistoryError {
+    /// The file cannot be read.
     File(io::Error),
-    /// A line of it is wrong.
+    /// A particular line is invalid.
     Text {
-        /// Counted from one.
+        /// The line number, starting at 1.
         number: u64,
-        /// The line.
+        /// The text of the line.
         text: String,
-        /// Which bytes of it.
+        /// The byte range of the error within the line.
         span: Range<usize>,
-        /// The error.
+        /// A description of the error.
         what: String,
-        /// The remedy.
+        /// A suggested fix.
         help: String,
     },
-    /// It is wrong as a whole.
+    /// An error that does not point to a span in the file.
     Whole {
-        /// The error.
+        /// A description of the error.
         what: String,
-        /// The remedy.
+        /// A suggested fix.
         help: String,
     },
 }
 
-impl From<io::Error> for Wrong {
+impl From<io::Error> for HistoryError {
     fn from(error: io::Error) -> Self {
         Self::File(error)
     }
 }
 
-impl Wrong {
+impl HistoryError {
     fn whole(what: impl Into<String>, help: impl Into<String>) -> Self {
         Self::Whole { what: what.into(), help: help.into() }
     }
 }
 
-/// Reads a history. Its format is recognised by its beginning, unless it is given.
+/// Reads a history. If `format` is `None`, it is detected from the start of the file.
 ///
 /// # Errors
-/// If the file cannot be read or is no history. The error names the place.
-pub fn read(mut source: impl Read, format: Option<Format>) -> Result<Recorded, Wrong> {
+///
+/// If the file cannot be read or is not a valid history. The error gives the location where possible.
+pub fn read(
+    mut source: impl Read,
+    format: Option<Format>,
+) -> Result<RecordedHistory, HistoryError> {
     recorded(&mut source, format)
 }
 
-fn recorded(source: &mut dyn Read, format: Option<Format>) -> Result<Recorded, Wrong> {
+fn recorded(
+    source: &mut dyn Read,
+    format: Option<Format>,
+) -> Result<RecordedHistory, HistoryError> {
     let stream = Stream::new(source)?;
     let beginning = stream.beginning();
     if let Some(wrong) = unreadable(beginning) {
@@ -321,41 +342,44 @@ fn recorded(source: &mut dyn Read, format: Option<Format>) -> Result<Recorded, W
     let format = match format.or_else(|| recognised(beginning)) {
         Some(format) => format,
         None if beginning.iter().all(u8::is_ascii_whitespace) => {
-            return Err(Wrong::whole(
+            return Err(HistoryError::whole(
                 "the file is empty",
                 "a history needs at least one operation",
             ));
         }
-        None => return Err(refused::unrecognised(beginning)),
+        None => return Err(unsupported::unrecognised(beginning)),
     };
-    if format == Format::Jepsen && refused::is_result(beginning) {
+    if format == Format::Jepsen && unsupported::is_result(beginning) {
         let help = "pass the history.edn in the same folder";
-        return Err(Wrong::whole("the file contains the results of a test, not its history", help));
+        return Err(HistoryError::whole(
+            "the file contains the results of a test, not its history",
+            help,
+        ));
     }
     let notation = notation_of(beginning);
     let recorded = match format {
-        Format::Jepsen => Jepsen::read(stream, notation)?,
+        Format::Jepsen => JepsenParser::read(stream, notation)?,
         Format::Log => log::read(stream)?,
-        Format::History => lines::read(stream)?,
+        Format::History => json_lines::read(stream)?,
         Format::Plume => sessions::plume(stream)?,
         Format::Awdit => sessions::awdit(stream)?,
     };
     if recorded.calls.is_empty() && !recorded.has_faults {
         let help = format!("none of its lines is an operation in the {} format", format.name());
-        return Err(Wrong::whole("the file has no operations", help));
+        return Err(HistoryError::whole("the file has no operations", help));
     }
     Ok(recorded)
 }
 
-/// The format of a file that begins like this.
+/// Detects the format from the start of a file.
 fn recognised(beginning: &[u8]) -> Option<Format> {
-    let beginning = without_notes(beginning);
+    let beginning = skip_comments(beginning);
     let has = |word: &[u8]| beginning.windows(word.len()).any(|part| part == word);
     let first = beginning.iter().find(|byte| !byte.is_ascii_whitespace())?;
     match first {
         b'{' | b'[' if has(b"\"invoked_ns\"") => Some(Format::History),
         b'{' | b'[' | b'(' | b';' | b'#' => Some(Format::Jepsen),
-        // The log of a test can begin with a long preparation.
+        // A test's log may have a long setup phase before the first operation.
         _ if has(b":invoke") || has(b" jepsen.") => Some(Format::Log),
         b'r' | b'w' => match beginning.trim_ascii_start()[1..] {
             [b'(', ..] => Some(Format::Plume),
@@ -366,8 +390,8 @@ fn recognised(beginning: &[u8]) -> Option<Format> {
     }
 }
 
-/// The text from the first line on that is no note of a person, behind `;`; all of it if there is none.
-fn without_notes(text: &[u8]) -> &[u8] {
+/// Skips leading blank lines and `;` comments. Returns the whole text if it contains nothing else.
+fn skip_comments(text: &[u8]) -> &[u8] {
     let is_note = |line: &[u8]| matches!(line.trim_ascii_start(), [] | [b';', ..]);
     let mut from = 0;
     for line in text.split_inclusive(|byte| *byte == b'\n') {
@@ -379,7 +403,7 @@ fn without_notes(text: &[u8]) -> &[u8] {
     text
 }
 
-/// Names stand in quotes in JSON, and behind a colon in EDN.
+/// Tells JSON from EDN by whether the first key is quoted.
 fn notation_of(beginning: &[u8]) -> Notation {
     let mut letters = beginning.iter().filter(|byte| !byte.is_ascii_whitespace());
     match letters.find(|byte| !b"[(".contains(byte)) {

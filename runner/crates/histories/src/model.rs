@@ -1,10 +1,10 @@
-//! The kinds of objects that a history can be about.
+//! The data types and workloads that a history can be checked against.
 
-use super::specification::{Judge, Specification, Specified, Value};
-use super::workloads::{self, About, Workload};
-use super::{AccessKind, Recorded, What, Wrong};
+use super::specification::{CheckMethod, Specification, Specified, Value};
+use super::workloads::{self, Workload, WorkloadInfo};
+use super::{AccessKind, CallBody, HistoryError, RecordedHistory};
 
-/// The kind of objects that a history is about.
+/// The data type or workload that a history's operations belong to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Model {
     /// Registers with read, write and cas
@@ -26,13 +26,13 @@ pub enum Model {
     ListAppend,
     /// Transactions that read and write registers
     RwRegister,
-    /// Objects of your own
+    /// A workload or a user-defined model
     #[value(skip)]
     Specified(Specified),
 }
 
 impl Model {
-    /// Its name, as it is given on the command line.
+    /// Returns the name used on the command line.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -48,49 +48,49 @@ impl Model {
         }
     }
 
-    /// The model of a specification of your own.
+    /// Creates a model from a user-defined specification.
     #[must_use]
     pub const fn specified<S: Specification>() -> Self {
         Self::Specified(Specified::by::<S>())
     }
 
-    /// Whether it is one of your own, and a history calls its functions alone.
+    /// Whether this is a [`Specified`](Self::Specified) model that has every function the history calls.
     #[must_use]
-    pub fn describes(self, history: &Recorded) -> bool {
+    pub fn describes(self, history: &RecordedHistory) -> bool {
         matches!(self, Self::Specified(specified) if specified.describes(history))
     }
 
-    /// Whether its operations are transactions.
+    /// Whether the model's operations are transactions.
     #[must_use]
     pub const fn has_transactions(self) -> bool {
         matches!(self, Self::ListAppend | Self::RwRegister)
     }
 
-    /// The workloads of Jepsen and Maelstrom that have a checker of their own.
+    /// Iterates over the Jepsen and Maelstrom workloads that have a dedicated checker.
     pub fn workloads() -> impl Iterator<Item = Self> {
         workloads::ALL.iter().map(|about| Self::Specified(Specified::of(about)))
     }
 
-    /// The workload of this name, or of one that Jepsen or Maelstrom has for it.
+    /// Looks up a workload by its name, or by its alias in Jepsen or Maelstrom.
     #[must_use]
     pub fn workload(name: &str) -> Option<Self> {
-        let is_it = |about: &&About| about.name == name || about.aliases.contains(&name);
+        let is_it = |about: &&WorkloadInfo| about.name == name || about.aliases.contains(&name);
         workloads::ALL.iter().find(is_it).map(|about| Self::Specified(Specified::of(about)))
     }
 
-    /// The promise of a workload; `None` for objects whose promise can be chosen.
+    /// Describes a workload's guarantee. Returns `None` for a data type, whose consistency model can be chosen.
     #[must_use]
     pub fn promise(self) -> Option<&'static str> {
         self.about().map(|about| about.promise)
     }
 
-    /// Whether it promises something about the end of a test, and not about each operation.
+    /// Whether the guarantee concerns only the final state, rather than every operation.
     #[must_use]
     pub fn is_eventual(self) -> bool {
         self.about().is_some_and(|about| about.is_eventual)
     }
 
-    /// The same objects, judged by what is there in the end.
+    /// Returns the eventually consistent counterpart of this model, if there is one.
     #[must_use]
     pub fn in_the_end(self) -> Option<Self> {
         let workload = match self {
@@ -105,7 +105,7 @@ impl Model {
         Some(Self::Specified(Specified::of(workload.about())))
     }
 
-    /// The same objects, judged by an order of all operations.
+    /// Returns the counterpart of this model that is checked by ordering all operations, if there is one.
     #[must_use]
     pub fn in_order(self) -> Option<Self> {
         let Some(about) = self.about() else { return Some(self) };
@@ -117,21 +117,22 @@ impl Model {
         }
     }
 
-    /// Whether it is the linearizable counter that [`in_order`](Self::in_order) returns, or a user's own with its name.
+    /// Whether this is the linearizable counter that [`in_order`](Self::in_order) returns, or a user-defined model with
+    /// the same name.
     pub(crate) fn is_built_in_counter(self) -> bool {
         self.about().is_none() && self.name() == Counter::NAME
     }
 
-    pub(crate) fn about(self) -> Option<&'static About> {
+    pub(crate) fn about(self) -> Option<&'static WorkloadInfo> {
         match self {
-            Self::Specified(Specified { judge: Judge::Workload(workload), .. }) => {
+            Self::Specified(Specified { judge: CheckMethod::Workload(workload), .. }) => {
                 Some(workload.about())
             }
             _ => None,
         }
     }
 
-    /// The objects that have a function, as far as that tells: registers are read, and sets too.
+    /// Guesses the model from a function name. `read` is ambiguous, and maps to registers.
     pub(crate) fn with_function(function: &str) -> Option<Self> {
         Some(match function {
             "read" | "write" | "cas" | "delete" => Self::CasRegister,
@@ -143,34 +144,34 @@ impl Model {
         })
     }
 
-    /// The model whose functions the operations call.
-    pub(crate) fn of(history: &Recorded) -> Result<Self, Wrong> {
+    /// Detects the model from the functions that a history calls.
+    pub(crate) fn of(history: &RecordedHistory) -> Result<Self, HistoryError> {
         if let Some(workload) = Workload::of(history) {
             return Ok(Self::Specified(Specified::of(workload.about())));
         }
         let mut found = None;
         for call in &history.calls {
             let function = match call.what {
-                What::Transaction { .. } => {
+                CallBody::Transaction { .. } => {
                     let is_append = |access: &super::Access| access.kind == AccessKind::Append;
                     let appends = history.accesses.iter().any(is_append);
                     return Ok(if appends { Self::ListAppend } else { Self::RwRegister });
                 }
-                What::One { function, .. } => history.symbols.show(function),
+                CallBody::One { function, .. } => history.symbols.show(function),
             };
             let model = match (function.as_str(), Self::with_function(&function)) {
-                // Registers and sets are read.
+                // Both registers and sets have `read`, so keep looking.
                 ("read", registers) => {
                     found = found.or(registers);
                     continue;
                 }
                 (_, Some(Self::KeyValue)) => {
-                    let has_key = matches!(call.what, What::One { key: Some(_), .. });
+                    let has_key = matches!(call.what, CallBody::One { key: Some(_), .. });
                     if !has_key && !history.has_tuples {
                         let what = format!("line {}: `{function}` has no key", call.lines[0]);
                         let help = "write {:f :put, :key :x, :value 1}, or pass --model key-value if the store has \
                                     only one key";
-                        return Err(Wrong::whole(what, help));
+                        return Err(HistoryError::whole(what, help));
                     }
                     Self::KeyValue
                 }
@@ -180,7 +181,7 @@ impl Model {
                         "line {}: the transaction does not list its reads and writes",
                         call.lines[0]
                     );
-                    return Err(Wrong::whole(
+                    return Err(HistoryError::whole(
                         what,
                         "export the run again with this version of `sim`",
                     ));
@@ -188,7 +189,7 @@ impl Model {
                 (_, None) => {
                     let what =
                         format!("line {}: no model has the function `{function}`", call.lines[0]);
-                    return Err(Wrong::whole(what, FUNCTIONS));
+                    return Err(HistoryError::whole(what, FUNCTIONS));
                 }
             };
             return Ok(model);
@@ -201,7 +202,7 @@ pub(crate) const FUNCTIONS: &str = "the supported functions are read, write, cas
     for key-value stores; add, remove and read for sets; enqueue, dequeue and drain for queues; acquire and release for \
     locks; txn for transactions; and those of the Jepsen and Maelstrom workloads";
 
-/// A counter that is linearizable.
+/// The sequential specification of a counter.
 struct Counter;
 
 impl Specification for Counter {

@@ -1,9 +1,9 @@
-//! A form of EDN (<https://github.com/edn-format/edn>) or a value of JSON, as a flat list of nodes.
+//! Parses an EDN form (<https://github.com/edn-format/edn>) or a JSON value into a flat list of nodes.
 //!
-//! The list is one allocation that every form of a file uses in turn: files have a million of them. A reader that is
-//! cut off says so, and begins the form again when there is more text.
+//! A file can contain millions of forms, so they all reuse one allocation. If the input ends in the middle of a form,
+//! the parser reports that, and the caller retries with more input.
 
-use super::Mistake;
+use super::ParseError;
 
 /// The kind of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -11,76 +11,77 @@ pub(super) enum Kind {
     /// `nil` or `null`.
     Nil,
     Number,
-    /// In quotes.
+    /// A quoted string.
     Text,
-    /// A keyword, a symbol, a letter, `true` or `false`.
+    /// A keyword, symbol, character or boolean.
     Name,
-    /// In brackets or parentheses.
+    /// A sequence in square brackets or parentheses.
     List,
     Set,
     Map,
 }
 
-/// A part of a form.
+/// A node in the syntax tree, which is stored in preorder.
 #[derive(Clone, Copy, Debug)]
 struct Node {
     kind: Kind,
-    /// Which bytes of the text.
+    /// The node's byte range in the input.
     from: usize,
     to: usize,
-    /// The place behind it and all that is in it.
-    behind: usize,
+    /// The index of the first node after this subtree.
+    subtree_end: usize,
 }
 
-/// How a text ended.
+/// The outcome of parsing one form.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum End {
-    /// The form ends before this byte.
+pub(super) enum ParseStatus {
+    /// A complete form ends at this byte offset.
     Whole(usize),
-    /// The text ends in the midst of a form that begins at this byte.
+    /// The input ends inside a form that starts at this byte offset.
     CutOff(usize),
-    /// Only blanks and comments are left; the text ends with them.
+    /// The rest of the input is whitespace and comments.
     Blank,
-    /// A bracket closes what no form of this text has opened.
+    /// There is an unmatched closing bracket at this byte offset.
     Closed(usize),
 }
 
-/// Which notation a text is in.
+/// The syntax of a file.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Notation {
     Edn,
     Json,
 }
 
-/// A form.
+/// A parsed EDN or JSON value.
 #[derive(Default)]
 pub(super) struct Form {
     nodes: Vec<Node>,
-    open: Vec<Open>,
+    open: Vec<Frame>,
 }
 
-/// A part of a form that has begun and not ended.
+/// An entry on the parser's stack: a construct that has been opened but not closed.
 #[derive(Clone, Copy)]
-enum Open {
+enum Frame {
     Brackets {
         node: usize,
         closing: u8,
     },
-    /// `#_`: the next form does not count.
+    /// `#_`, which discards the next form.
     Discarded {
         node: usize,
     },
 }
 
 impl Form {
-    /// Reads the form that begins at a byte of the text. If more text `may_follow`, a word at its end may go on.
+    /// Parses the form at byte offset `at`. If more input `may_follow`, a token at the very end is treated as
+    /// incomplete.
     pub(super) fn read(
         &mut self,
         text: &[u8],
         mut at: usize,
         notation: Notation,
         may_follow: bool,
-    ) -> Result<End, Mistake> {
+    ) -> Result<ParseStatus, ParseError> {
         self.nodes.clear();
         self.open.clear();
         let mut begins = at;
@@ -91,7 +92,7 @@ impl Form {
             }
             let Some(&first) = text.get(at) else {
                 let is_blank = self.nodes.is_empty() && self.open.is_empty();
-                return Ok(if is_blank { End::Blank } else { End::CutOff(begins) });
+                return Ok(if is_blank { ParseStatus::Blank } else { ParseStatus::CutOff(begins) });
             };
             let from = at;
             let kind = match first {
@@ -104,26 +105,26 @@ impl Form {
                     continue;
                 }
                 b']' | b')' | b'}' => match self.open.pop() {
-                    None => return Ok(End::Closed(at)),
-                    Some(Open::Brackets { node, closing }) if closing == first => {
+                    None => return Ok(ParseStatus::Closed(at)),
+                    Some(Frame::Brackets { node, closing }) if closing == first => {
                         at += 1;
                         self.nodes[node].to = at;
-                        self.nodes[node].behind = self.nodes.len();
+                        self.nodes[node].subtree_end = self.nodes.len();
                         if self.is_whole() {
-                            return Ok(End::Whole(at));
+                            return Ok(ParseStatus::Whole(at));
                         }
                         continue;
                     }
-                    Some(Open::Brackets { closing, .. }) => {
+                    Some(Frame::Brackets { closing, .. }) => {
                         let what = format!(
                             "`{}` does not match the last opening bracket",
                             char::from(first)
                         );
                         let help = format!("expected `{}` first", char::from(closing));
-                        return Err(Mistake::at(at..at + 1, what, help));
+                        return Err(ParseError::at(at..at + 1, what, help));
                     }
-                    Some(Open::Discarded { .. }) => {
-                        return Err(Mistake::at(
+                    Some(Frame::Discarded { .. }) => {
+                        return Err(ParseError::at(
                             at..at + 1,
                             "`#_` is not followed by a value to discard",
                             "delete it",
@@ -135,24 +136,24 @@ impl Form {
                         at = end;
                         Kind::Text
                     }
-                    None => return Ok(End::CutOff(begins)),
+                    None => return Ok(ParseStatus::CutOff(begins)),
                 },
                 b'#' if notation == Notation::Edn => match text.get(at + 1) {
-                    None => return Ok(End::CutOff(begins)),
+                    None => return Ok(ParseStatus::CutOff(begins)),
                     Some(b'{') => {
                         at = self.open(Kind::Set, at, 2, b'}');
                         continue;
                     }
                     Some(b'_') => {
-                        self.open.push(Open::Discarded { node: self.nodes.len() });
+                        self.open.push(Frame::Discarded { node: self.nodes.len() });
                         at += 2;
                         continue;
                     }
-                    // A tag says of which type the form behind it is: `#jepsen.history.Op{…}`, `#inst "…"`.
+                    // Skip type tags, as in `#jepsen.history.Op{…}` or `#inst "…"`.
                     Some(_) => {
                         at = end_of_word(text, at + 1);
                         if at == text.len() {
-                            return Ok(End::CutOff(begins));
+                            return Ok(ParseStatus::CutOff(begins));
                         }
                         continue;
                     }
@@ -170,31 +171,31 @@ impl Form {
                             let what = format!("`{}` is not a valid value", shown(&text[from..to]));
                             let help =
                                 "a value is a number, a \"string\", a name, a list, a set or a map";
-                            return Err(Mistake::at(from..to, what, help));
+                            return Err(ParseError::at(from..to, what, help));
                         }
                     }
                 }
             };
             if at == text.len() && may_follow && kind != Kind::Text {
-                return Ok(End::CutOff(begins));
+                return Ok(ParseStatus::CutOff(begins));
             }
-            let behind = self.nodes.len() + 1;
-            self.nodes.push(Node { kind, from, to: at, behind });
+            let subtree_end = self.nodes.len() + 1;
+            self.nodes.push(Node { kind, from, to: at, subtree_end });
             if self.is_whole() {
-                return Ok(End::Whole(at));
+                return Ok(ParseStatus::Whole(at));
             }
         }
     }
 
     fn open(&mut self, kind: Kind, at: usize, length: usize, closing: u8) -> usize {
-        self.open.push(Open::Brackets { node: self.nodes.len(), closing });
-        self.nodes.push(Node { kind, from: at, to: at, behind: 0 });
+        self.open.push(Frame::Brackets { node: self.nodes.len(), closing });
+        self.nodes.push(Node { kind, from: at, to: at, subtree_end: 0 });
         at + length
     }
 
-    /// Whether the form is complete, after a part of it is; drops the part if it was discarded.
+    /// Called after each value. Drops the value if it follows `#_`, and returns whether the top-level form is complete.
     fn is_whole(&mut self) -> bool {
-        if let Some(&Open::Discarded { node }) = self.open.last() {
+        if let Some(&Frame::Discarded { node }) = self.open.last() {
             self.open.pop();
             self.nodes.truncate(node);
             return false;
@@ -206,14 +207,14 @@ impl Form {
         self.nodes[node].kind
     }
 
-    /// Which bytes of the text a node is.
+    /// Returns a node's byte range in the input.
     pub(super) fn span(&self, node: usize) -> std::ops::Range<usize> {
         self.nodes[node].from..self.nodes[node].to
     }
 
-    /// The nodes directly in a list, a set or a map; in a map each key is followed by its value.
+    /// Iterates over the children of a list, set or map. For a map, keys and values alternate.
     pub(super) fn items(&self, node: usize) -> Items<'_> {
-        Items { form: self, next: node + 1, end: self.nodes[node].behind }
+        Items { form: self, next: node + 1, end: self.nodes[node].subtree_end }
     }
 }
 
@@ -231,13 +232,13 @@ impl Iterator for Items<'_> {
             return None;
         }
         let node = self.next;
-        self.next = self.form.nodes[node].behind;
+        self.next = self.form.nodes[node].subtree_end;
         Some(node)
     }
 }
 
-/// The first byte that is neither blank nor part of a comment. To both notations a comma is as good as a blank, and so is
-/// the colon between a key of JSON and its value.
+/// Returns the offset of the next byte that is not whitespace or a comment. Commas count as whitespace, as do colons in
+/// JSON.
 pub(super) fn skip_blanks(text: &[u8], mut at: usize, notation: Notation) -> usize {
     while at < text.len() {
         match text[at] {
@@ -270,7 +271,7 @@ fn end_of_word(text: &[u8], at: usize) -> usize {
     length.map_or(text.len(), |length| at + length)
 }
 
-/// Which bytes cannot be part of a word.
+/// A lookup table of the bytes that end a token.
 static ENDS_WORD: [bool; 256] = {
     let (mut table, ends) = ([false; 256], b" \t\r\n,[](){}\";");
     let mut next = 0;
@@ -292,7 +293,7 @@ fn kind_of_word(word: &[u8]) -> Option<Kind> {
     }
 }
 
-/// The beginning of a part of the text, as it can be printed.
+/// Decodes and truncates a piece of the input for an error message.
 pub(super) fn shown(part: &[u8]) -> String {
     let text = String::from_utf8_lossy(&part[..part.len().min(200)]);
     let mut shown: String = text.chars().take(40).collect();
@@ -306,8 +307,8 @@ pub(super) fn shown(part: &[u8]) -> String {
 mod tests {
     use super::*;
 
-    /// A form in brackets, each part with its kind.
-    fn written(text: &str, notation: Notation) -> Result<(String, End), Mistake> {
+    /// Parses a form and prints its tree, labelling each collection with its kind.
+    fn written(text: &str, notation: Notation) -> Result<(String, ParseStatus), ParseError> {
         fn write(form: &Form, node: usize, text: &str, out: &mut String) {
             match form.kind(node) {
                 Kind::List | Kind::Set | Kind::Map => {
@@ -324,7 +325,7 @@ mod tests {
         let mut form = Form::default();
         let end = form.read(text.as_bytes(), 0, notation, false)?;
         let mut out = String::new();
-        if let End::Whole(_) = end {
+        if let ParseStatus::Whole(_) = end {
             write(&form, 0, text, &mut out);
         }
         Ok((out, end))
@@ -332,37 +333,45 @@ mod tests {
 
     #[test]
     fn forms_are_read_to_their_end() {
-        let edn = |text| written(text, Notation::Edn).expect("it is EDN");
+        let edn = |text| written(text, Notation::Edn).expect("the text is valid EDN");
         let map = "  {:a [1 2N], :b #{:x \"}\\\"\"} ;c\n :c (nil)} x";
         assert_eq!(edn(map).0, "Map(:a List(1 2N ) :b Set(:x \"}\\\"\" ) :c List(nil ) )");
-        assert_eq!(edn(map).1, End::Whole(map.len() - 2));
+        assert_eq!(edn(map).1, ParseStatus::Whole(map.len() - 2));
         assert_eq!(edn("#a.b.Op{:a #_[1 2] #_ #_ 3 4 5}").0, "Map(:a 5 )");
         assert_eq!(edn("\\{ 1").0, "\\{");
-        assert_eq!(edn(" ; only a comment").1, End::Blank);
+        assert_eq!(edn(" ; only a comment").1, ParseStatus::Blank);
         let json = written(r#"{"a": [1, null], "b":{"c":"x:y"}}"#, Notation::Json);
         assert_eq!(json.expect("JSON").0, r#"Map("a" List(1 null ) "b" Map("c" "x:y" ) )"#);
     }
 
     #[test]
-    fn every_beginning_of_a_form_is_cut_off() {
+    fn every_prefix_of_a_form_is_incomplete() {
         let text = "{:a [1 \"b\\\" \" #{2}] :c #d (4)}";
         for length in 1..text.len() {
             let mut form = Form::default();
             let end = form.read(&text.as_bytes()[..length], 0, Notation::Edn, true);
-            assert_eq!(end.expect("nothing is wrong yet"), End::CutOff(0), "{}", &text[..length]);
+            assert_eq!(
+                end.expect("nothing is wrong yet"),
+                ParseStatus::CutOff(0),
+                "{}",
+                &text[..length]
+            );
         }
     }
 
     #[test]
-    fn brackets_that_do_not_match_are_mistakes() {
+    fn mismatched_brackets_are_errors() {
         for text in ["{:a [1}", "[1 #_]", "[@a]", "(\u{1})"] {
             assert!(written(text, Notation::Edn).is_err(), "{text}");
         }
-        assert_eq!(written("] 1", Notation::Edn).expect("others know").1, End::Closed(0));
+        assert_eq!(
+            written("] 1", Notation::Edn).expect("the caller handles an unmatched bracket").1,
+            ParseStatus::Closed(0)
+        );
     }
 
     #[test]
-    fn no_text_is_too_strange_to_read() {
+    fn arbitrary_input_does_not_panic() {
         let letters = b"{}[]()#_\"\\:;,a1-@ \n\xff";
         let mut state = 1_u64;
         for _ in 0..20_000 {

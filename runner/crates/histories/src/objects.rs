@@ -1,12 +1,12 @@
-//! Registers, sets, queues and locks: what each operation does to its object, and what it returns.
+//! Sequential specifications for registers, strings, sets, queues and locks.
 //!
-//! The objects are those of `knossos.model` (<https://github.com/jepsen-io/knossos>), and the key-value store of Porcupine's
+//! The semantics follow `knossos.model` (<https://github.com/jepsen-io/knossos>) and the key-value store in Porcupine's
 //! tests (<https://github.com/anishathalye/porcupine>).
 
 mod garbage;
 mod members;
 mod missing;
-mod reading;
+mod translate;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -16,10 +16,10 @@ use sim_core::check::linearizable;
 pub(crate) use self::garbage::find as garbage;
 use self::members::Members;
 pub(crate) use self::missing::find as missing;
-pub(crate) use self::reading::history;
+pub(crate) use self::translate::history;
 use super::symbols::Symbol;
 
-/// An object, with the state in which it begins.
+/// Identifies an object, and determines its type and initial state.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Key {
     Register {
@@ -32,7 +32,8 @@ pub(crate) enum Key {
     Members {
         name: Symbol,
     },
-    /// No operation on an unordered queue tells anything of more than one element: each is judged alone.
+    /// One element of an unordered queue. Each operation concerns a single element, so elements are checked
+    /// independently.
     Element {
         name: Symbol,
         element: Symbol,
@@ -46,7 +47,7 @@ pub(crate) enum Key {
 }
 
 impl Key {
-    /// The name of the object in its file; `nil` if it has none.
+    /// Returns the object's name in the file, or `nil` if it has none.
     pub(crate) const fn name(&self) -> Symbol {
         match self {
             Self::Register { name, .. }
@@ -61,24 +62,25 @@ impl Key {
 
 /// An operation on an object.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Asked {
-    /// The place of its object among all, in the order in which they come: so a checker finds a million of them sorted.
-    pub(crate) place: u32,
+pub(crate) struct Invocation {
+    /// The object's index in order of first appearance. This keeps keys nearly sorted, which helps with millions of
+    /// objects.
+    pub(crate) index: u32,
     pub(crate) key: Key,
     pub(crate) what: Function,
-    /// Of a text, all that was read of it, in order.
+    /// For a string, the sorted values that reads of it returned.
     read: Option<Rc<[Rc<str>]>>,
 }
 
-impl Asked {
+impl Invocation {
     const fn new(key: Key, what: Function) -> Self {
-        Self { place: 0, key, what, read: None }
+        Self { index: 0, key, what, read: None }
     }
 
-    /// The state of an object that has this text.
+    /// Returns the state of a string object with the given contents.
     ///
-    /// Texts that no read text begins with are all alike: no read finds them, whatever is appended. That leaves few states
-    /// where many clients append at once.
+    /// Strings that are not a prefix of any value read are equivalent, because no appends can make them match a read.
+    /// Merging them keeps the state space small when many clients append concurrently.
     fn state(&self, text: Rc<str>) -> State {
         let is_read = self.read.as_ref().is_none_or(|read| {
             let next = read.partition_point(|other| **other < *text);
@@ -105,7 +107,7 @@ pub(crate) enum Function {
 
 /// The result of an operation.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Told {
+pub(crate) enum Response {
     Done,
     Declined,
     Value(Symbol),
@@ -117,7 +119,7 @@ pub(crate) enum Told {
 pub(crate) enum State {
     Value(Symbol),
     Text(Rc<str>),
-    /// A text with which none begins that was read.
+    /// A string that is not a prefix of any value that was read.
     Unread,
     Members(Members),
     Count(u32),
@@ -125,7 +127,7 @@ pub(crate) enum State {
     Held(bool),
 }
 
-/// As it is told to people.
+/// This output is shown to users in explanations.
 impl std::fmt::Debug for State {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
@@ -142,17 +144,17 @@ impl std::fmt::Debug for State {
     }
 }
 
-/// All objects, as one sequential specification.
-pub(crate) struct Objects;
+/// A single sequential specification that covers all built-in data types.
+pub(crate) struct BuiltInModel;
 
-impl linearizable::Model for Objects {
-    type Operation = Asked;
-    type Result = Told;
+impl linearizable::Model for BuiltInModel {
+    type Operation = Invocation;
+    type Result = Response;
     type Key = (u32, Key);
     type State = State;
 
-    fn key(operation: &Asked) -> (u32, Key) {
-        (operation.place, operation.key.clone())
+    fn key(operation: &Invocation) -> (u32, Key) {
+        (operation.index, operation.key.clone())
     }
 
     fn initial((_, key): &(u32, Key)) -> State {
@@ -166,57 +168,59 @@ impl linearizable::Model for Objects {
         }
     }
 
-    fn apply(state: &State, operation: &Asked) -> (State, Told) {
-        let declined = || (state.clone(), Told::Declined);
+    fn apply(state: &State, operation: &Invocation) -> (State, Response) {
+        let declined = || (state.clone(), Response::Declined);
         match (state, &operation.what) {
-            (State::Value(value), Function::Read) => (state.clone(), Told::Value(*value)),
-            (State::Value(_), Function::Write(value)) => (State::Value(*value), Told::Done),
+            (State::Value(value), Function::Read) => (state.clone(), Response::Value(*value)),
+            (State::Value(_), Function::Write(value)) => (State::Value(*value), Response::Done),
             (State::Value(value), Function::Cas(expected, new)) if value == expected => {
-                (State::Value(*new), Told::Done)
+                (State::Value(*new), Response::Done)
             }
-            (State::Text(text), Function::Read) => (state.clone(), Told::Text(Rc::clone(text))),
+            (State::Text(text), Function::Read) => (state.clone(), Response::Text(Rc::clone(text))),
             (State::Text(_) | State::Unread, Function::Put(text)) => {
-                (operation.state(Rc::clone(text)), Told::Done)
+                (operation.state(Rc::clone(text)), Response::Done)
             }
             (State::Text(text), Function::Append(more)) => {
-                (operation.state([&**text, &**more].concat().into()), Told::Done)
+                (operation.state([&**text, &**more].concat().into()), Response::Done)
             }
-            (State::Unread, Function::Append(_)) => (State::Unread, Told::Done),
+            (State::Unread, Function::Append(_)) => (State::Unread, Response::Done),
             (State::Members(members), Function::Read) => {
-                (state.clone(), Told::Members(members.clone()))
+                (state.clone(), Response::Members(members.clone()))
             }
             (State::Members(members), Function::Add(element)) => {
-                (State::Members(members.with(*element)), Told::Done)
+                (State::Members(members.with(*element)), Response::Done)
             }
             (State::Members(members), Function::Remove(element)) => {
-                (State::Members(members.without(*element)), Told::Done)
+                (State::Members(members.without(*element)), Response::Done)
             }
-            (State::Count(count), Function::Enqueue(_)) => (State::Count(count + 1), Told::Done),
+            (State::Count(count), Function::Enqueue(_)) => {
+                (State::Count(count + 1), Response::Done)
+            }
             (State::Count(1..), Function::Dequeue) => {
                 let State::Count(count) = state else { return declined() };
-                (State::Count(count - 1), Told::Done)
+                (State::Count(count - 1), Response::Done)
             }
             (State::Queue(queue), Function::Enqueue(element)) => {
                 let mut queue = VecDeque::clone(queue);
                 queue.push_back(*element);
-                (State::Queue(queue.into()), Told::Done)
+                (State::Queue(queue.into()), Response::Done)
             }
             (State::Queue(queue), Function::Dequeue) => {
                 let mut queue = VecDeque::clone(queue);
                 let first = queue.pop_front().unwrap_or(Symbol::NIL);
-                (State::Queue(queue.into()), Told::Value(first))
+                (State::Queue(queue.into()), Response::Value(first))
             }
-            (State::Held(false), Function::Acquire) => (State::Held(true), Told::Done),
-            (State::Held(true), Function::Release) => (State::Held(false), Told::Done),
+            (State::Held(false), Function::Acquire) => (State::Held(true), Response::Done),
+            (State::Held(true), Function::Release) => (State::Held(false), Response::Done),
             _ => declined(),
         }
     }
 
-    fn is_read(operation: &Asked) -> bool {
+    fn is_read(operation: &Invocation) -> bool {
         operation.what == Function::Read
     }
 
-    fn overwrites(operation: &Asked) -> bool {
+    fn overwrites(operation: &Invocation) -> bool {
         matches!(operation.what, Function::Write(_) | Function::Put(_))
     }
 }

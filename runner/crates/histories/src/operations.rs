@@ -1,53 +1,58 @@
-//! The operation in an event of Jepsen's: the call of a function, or the accesses of a transaction.
+//! Decodes the operation in a Jepsen event, which is either a function call or a transaction.
 
 use super::notation::{Form, Kind as Node, shown};
-use super::pairing::{Kind, Pairing};
+use super::pairing::{HistoryBuilder, Kind};
 use super::symbols::{Symbol, Symbols};
-use super::{Access, AccessKind, Found, Mistake, Outcome, What};
+use super::{Access, AccessKind, CallBody, CallResult, Outcome, ParseError};
 
-/// The parts of an event that say it, by their nodes in a form.
-pub(super) struct Said<'a> {
+/// An event's function name, and the node indexes of its value and key.
+pub(super) struct OperationFields<'a> {
     pub(super) function: &'a [u8],
     pub(super) value: Option<usize>,
     pub(super) key: Option<usize>,
 }
 
-/// Reads what was done.
+/// Decodes an event's operation.
 pub(super) fn what(
-    pairing: &mut Pairing,
+    pairing: &mut HistoryBuilder,
     form: &Form,
     text: &[u8],
-    said: &Said<'_>,
+    operation_fields: &OperationFields<'_>,
     kind: Kind,
-) -> Result<What, Mistake> {
-    let is_log = said.value.is_some_and(|node| has_messages(form, node, text));
-    // The value of an operation that failed or is in doubt may be a reason, but for messages that it polled.
+) -> Result<CallBody, ParseError> {
+    let is_log = operation_fields.value.is_some_and(|node| has_messages(form, node, text));
+    // A failed or indeterminate operation may hold an error instead of a value. Log operations still list their
+    // messages.
     let is_value = matches!(kind, Kind::Invoked | Kind::Returned(Outcome::Ok)) || is_log;
-    if said.function == b"txn" && !is_log {
-        let from = place(&pairing.accesses);
-        let read = match said.value {
+    if operation_fields.function == b"txn" && !is_log {
+        let from = index(&pairing.accesses);
+        let read = match operation_fields.value {
             Some(node) if form.kind(node) == Node::List => {
                 transaction(&mut pairing.symbols, &mut pairing.accesses, form, node, text)
             }
             other => {
                 let span = form.span(other.unwrap_or(0));
-                Err(Mistake::at(span, "a transaction must be a list of reads and writes", ACCESS))
+                Err(ParseError::at(
+                    span,
+                    "a transaction must be a list of reads and writes",
+                    ACCESS,
+                ))
             }
         };
         if read.is_err() && !is_value {
             pairing.accesses.truncate(from as usize);
-            return Ok(What::Transaction { from, to: from });
+            return Ok(CallBody::Transaction { from, to: from });
         }
         return read;
     }
-    let function = pairing.symbols.word(&String::from_utf8_lossy(said.function));
+    let function = pairing.symbols.word(&String::from_utf8_lossy(operation_fields.function));
     let mut symbol = |node: usize| pairing.symbols.of(form, node, text);
-    let key = said.key.map(&mut symbol);
-    let given = said.value.filter(|_| is_value).map_or(Symbol::NIL, &mut symbol);
-    Ok(What::One { function, key, given, found: Found::Unknown })
+    let key = operation_fields.key.map(&mut symbol);
+    let given = operation_fields.value.filter(|_| is_value).map_or(Symbol::NIL, &mut symbol);
+    Ok(CallBody::One { function, key, given, found: CallResult::Unknown })
 }
 
-/// Whether a value begins with a message that was sent to a log or polled from it.
+/// Whether a value starts with a `send` or `poll` step, as in the Kafka workload.
 fn has_messages(form: &Form, value: usize, text: &[u8]) -> bool {
     let items = |node: usize| Some(node).filter(|node| form.kind(*node) == Node::List);
     let first = items(value).and_then(|value| items(form.items(value).next()?));
@@ -62,13 +67,13 @@ pub(super) fn transaction(
     form: &Form,
     node: usize,
     text: &[u8],
-) -> Result<What, Mistake> {
-    let from = place(accesses);
+) -> Result<CallBody, ParseError> {
+    let from = index(accesses);
     for access in form.items(node) {
         let wrong = || {
             let what =
                 format!("`{}` is not a read, write or append", shown(&text[form.span(access)]));
-            Mistake::at(form.span(access), what, ACCESS)
+            ParseError::at(form.span(access), what, ACCESS)
         };
         if form.kind(access) != Node::List {
             return Err(wrong());
@@ -86,16 +91,16 @@ pub(super) fn transaction(
         let value = value.map_or(Symbol::NIL, |value| symbols.of(form, value, text));
         accesses.push(Access { kind, key, value });
     }
-    Ok(What::Transaction { from, to: place(accesses) })
+    Ok(CallBody::Transaction { from, to: index(accesses) })
 }
 
 const ACCESS: &str = "write each step as [:r :x 1], [:w :x 1] or [:append :x 1]";
 
-fn place(accesses: &[Access]) -> u32 {
+fn index(accesses: &[Access]) -> u32 {
     u32::try_from(accesses.len()).expect("fewer than 2^32 accesses")
 }
 
-/// A name without the signs that EDN or JSON puts around it.
+/// Strips the colon from an EDN keyword, or the quotes from a string.
 pub(super) fn word(written: &[u8]) -> &[u8] {
     match written {
         [b':', name @ ..] | [b'"', name @ .., b'"'] => name,
@@ -103,7 +108,7 @@ pub(super) fn word(written: &[u8]) -> &[u8] {
     }
 }
 
-/// Whether the error of an operation is Maelstrom's for a key that does not exist.
+/// Whether an error is Maelstrom's `key-does-not-exist`.
 pub(super) fn is_missing_key(error: &[u8]) -> bool {
     const NAME: &[u8] = b"key-does-not-exist";
     error.windows(NAME.len()).any(|part| part == NAME)

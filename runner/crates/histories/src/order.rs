@@ -1,22 +1,22 @@
-//! The order of all invocations and returns, which is not always that of their lines: a history may be put together from
-//! the logs of several clients.
+//! Determines the order of all invocations and returns. This can differ from the order in the file, which may be a
+//! concatenation of several clients' logs.
 
 use super::Call;
 
-/// The indexes and times of all events, in the order of the lines.
+/// The `:index` and `:time` of each event, in file order.
 #[derive(Default)]
-pub(super) struct Order {
+pub(super) struct EventOrder {
     events: usize,
     indexes: Vec<u64>,
     times: Vec<u64>,
-    /// Whether each index is higher than the one before.
+    /// Whether the indexes are strictly increasing.
     is_indexed: bool,
-    /// How often the time goes back from one event to the next.
+    /// How many times the timestamp decreases from one event to the next.
     steps_back: usize,
 }
 
-impl Order {
-    /// Adds the next event of the file, and returns its place among the lines, counted from one.
+impl EventOrder {
+    /// Adds the next event, and returns its one-based position in the file.
     pub(super) fn add(&mut self, index: Option<u64>, time: Option<u64>) -> u64 {
         if let (Some(index), true) = (index, self.indexes.len() == self.events) {
             self.is_indexed = self.indexes.last().is_none_or(|last| *last < index)
@@ -31,28 +31,29 @@ impl Order {
         self.events as u64
     }
 
-    /// Names events by their indexes if the whole history is in one line. Tells whether it is.
+    /// If the whole history is on one line, replaces line numbers with event indexes and returns `true`.
     pub(super) fn name_events(&self, calls: &mut [Call]) -> bool {
         let mut lines = calls.iter().flat_map(|call| call.lines).filter(|line| *line > 0);
         let first = lines.next();
         if self.events < 2 || lines.any(|line| Some(line) != first) {
             return false;
         }
-        let is_told = self.indexes.len() == self.events;
-        let index = |moment: u64| if is_told { told(&self.indexes)(moment) } else { moment - 1 };
+        let has_indexes = self.indexes.len() == self.events;
+        let index =
+            |moment: u64| if has_indexes { lookup(&self.indexes)(moment) } else { moment - 1 };
         for call in calls {
             call.lines = [index(call.invoked), call.ended.map_or(0, index)];
         }
         true
     }
 
-    /// Puts calls into their order, whose moments are places among the lines.
+    /// Converts the calls' positions from file order to the order in which the events happened.
     ///
-    /// An index says where an event belongs, if each has one of its own. Without it, logs that were written one behind the
-    /// other show in the times: these go back where the next log begins, and nowhere else. Times that go back more
-    /// often come from clocks that differ, and then the lines tell the order better.
+    /// If every event has a unique index, the indexes decide. Otherwise concatenated logs are recognised by their
+    /// timestamps, which only decrease where a new log starts. If timestamps decrease more often than that, they come
+    /// from skewed clocks, and file order is more reliable.
     pub(super) fn sort(&self, calls: &mut [Call], processes: usize) {
-        let is_whole = |told: &Vec<u64>| !told.is_empty() && told.len() == self.events;
+        let is_whole = |values: &Vec<u64>| !values.is_empty() && values.len() == self.events;
         if is_whole(&self.indexes) {
             if self.is_indexed {
                 return;
@@ -60,17 +61,17 @@ impl Order {
             let mut indexes = self.indexes.clone();
             indexes.sort_unstable();
             if indexes.windows(2).all(|pair| pair[0] != pair[1]) {
-                return rearrange(calls, told(&self.indexes));
+                return rearrange(calls, lookup(&self.indexes));
             }
         }
         if is_whole(&self.times) && (1..=processes).contains(&self.steps_back) {
-            rearrange(calls, told(&self.times));
+            rearrange(calls, lookup(&self.times));
         }
     }
 }
 
-/// Sorts all events by a key of their moments, and numbers them anew. Those of several logs with the same key are in no
-/// order: then invocations come first.
+/// Sorts all events by `key` and renumbers them. Invocations come first on ties, so tied operations count as
+/// concurrent.
 pub(super) fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
     let mut events: Vec<(u64, bool, u64, usize)> = Vec::with_capacity(2 * calls.len());
     for (place, call) in calls.iter().enumerate() {
@@ -85,7 +86,7 @@ pub(super) fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
     calls.sort_by_key(|call| call.invoked);
 }
 
-/// The index or the time of the event at a moment.
-fn told(events: &[u64]) -> impl Fn(u64) -> u64 {
+/// Returns a function that looks up an event's index or time by its one-based position.
+fn lookup(events: &[u64]) -> impl Fn(u64) -> u64 {
     |moment| usize::try_from(moment).map_or(u64::MAX, |moment| events[moment - 1])
 }

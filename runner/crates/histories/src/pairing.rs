@@ -1,31 +1,35 @@
-//! Invocations and returns as operations.
+//! Pairs invocations with their completions to form operations.
 
 use std::collections::BTreeMap;
 
-use super::exported::Remarks;
+use super::calls::CallError;
+use super::exported::ExportMetadata;
 use super::model::Model;
-use super::order::Order;
+use super::order::EventOrder;
 use super::symbols::{Symbol, Symbols};
-use super::{Access, AccessKind, Call, Format, Found, Mark, Outcome, Recorded, What, Wrong};
+use super::{
+    Access, AccessKind, Annotation, Call, CallBody, CallResult, Format, HistoryError, Outcome,
+    RecordedHistory,
+};
 
 /// An invocation or a return.
 pub(super) struct Event {
-    /// `None` if the file names no processes.
-    pub(super) process: Option<Name>,
+    /// `None` if the file does not identify processes.
+    pub(super) process: Option<ProcessName>,
     pub(super) kind: Kind,
     pub(super) line: u64,
-    /// Its place in the history, as the file tells it.
+    /// The event's `:index`, if it has one.
     pub(super) index: Option<u64>,
     pub(super) time: Option<u64>,
-    pub(super) mark: Mark,
-    pub(super) what: What,
+    pub(super) mark: Annotation,
+    pub(super) what: CallBody,
 }
 
 /// The name of a process.
 #[derive(Clone, Copy)]
-pub(super) struct Name {
+pub(super) struct ProcessName {
     pub(super) symbol: Symbol,
-    /// Whether it is a number, as Jepsen gives them to clients.
+    /// Whether the name is a number, which Jepsen uses only for clients.
     pub(super) is_number: bool,
 }
 
@@ -35,25 +39,22 @@ pub(super) enum Kind {
     Returned(Outcome),
 }
 
-/// An error in an event, and its remedy.
-pub(super) type Misfit = (String, String);
-
-/// A history that is being read.
-pub(super) struct Pairing {
+/// Builds a history from a stream of events.
+pub(super) struct HistoryBuilder {
     pub(super) symbols: Symbols,
     pub(super) accesses: Vec<Access>,
     calls: Vec<Call>,
     processes: Vec<Process>,
-    places: BTreeMap<Symbol, u32>,
-    order: Order,
-    /// The operations that have not returned and have no process.
+    indexes: BTreeMap<Symbol, u32>,
+    order: EventOrder,
+    /// The pending operations that have no process name.
     unnamed: Vec<usize>,
     has_invocations: bool,
     pub(super) has_faults: bool,
     pub(super) has_missing_keys: bool,
-    pub(super) remarks: Remarks,
-    tuples: Tuples,
-    /// The first return without an invocation, with the name of its process.
+    pub(super) metadata: ExportMetadata,
+    tuples: TupleDetector,
+    /// The line and process of the first completion that has no invocation.
     alone: Option<(u64, Symbol)>,
     mismatches: Vec<[String; 2]>,
 }
@@ -61,35 +62,35 @@ pub(super) struct Pairing {
 struct Process {
     name: Symbol,
     is_number: bool,
-    /// Whether it was told how an operation ended.
+    /// Whether any of the process's operations had a definite outcome.
     is_answered: bool,
-    /// The operation that has not returned.
+    /// The index of the pending operation, if any.
     open: Option<usize>,
-    /// When its last event was, and in which line.
+    /// The time and line number of the process's last event.
     last: Option<(u64, u64)>,
 }
 
-impl Pairing {
+impl HistoryBuilder {
     pub(super) fn new() -> Self {
         Self {
             symbols: Symbols::default(),
             accesses: Vec::new(),
             calls: Vec::new(),
             processes: Vec::new(),
-            places: BTreeMap::new(),
-            order: Order::default(),
+            indexes: BTreeMap::new(),
+            order: EventOrder::default(),
             unnamed: Vec::new(),
             has_invocations: false,
             has_faults: false,
             has_missing_keys: false,
-            remarks: Remarks::default(),
-            tuples: Tuples::default(),
+            metadata: ExportMetadata::default(),
+            tuples: TupleDetector::default(),
             alone: None,
             mismatches: Vec::new(),
         }
     }
 
-    pub(super) fn add(&mut self, event: Event) -> Result<(), Misfit> {
+    pub(super) fn add(&mut self, event: Event) -> Result<(), CallError> {
         let process = match event.process {
             Some(name) => self.process(name),
             None => self.unnamed(&event),
@@ -154,18 +155,18 @@ impl Pairing {
                 call.lines[1] = line;
                 call.ended = Some(ended);
                 call.outcome = outcome;
-                if mark != Mark::None {
+                if mark != Annotation::None {
                     call.mark = mark;
                 }
                 if let Some(words) = mismatch.flatten() {
                     let place =
                         u32::try_from(self.mismatches.len()).expect("fewer than 2^32 operations");
-                    call.mark = Mark::Mismatched(place);
+                    call.mark = Annotation::Mismatched(place);
                     self.mismatches.push(words);
                 }
                 Ok(())
             }
-            // Faults are injected by a process with a name, and reported like this.
+            // Fault injectors have non-numeric names, and log `info` events without an invocation.
             (Kind::Returned(Outcome::Unknown), None) if !is_number => Ok(()),
             (Kind::Returned(_), None) if self.has_invocations => {
                 let what = format!(
@@ -174,7 +175,7 @@ impl Pairing {
                 );
                 Err((what, CUT_OFF.into()))
             }
-            // Some tools log only what has committed.
+            // Some tools log only completions.
             (Kind::Returned(outcome), None) => {
                 let moment = self.order.add(index, time);
                 self.alone = self.alone.or(Some((line, name)));
@@ -195,13 +196,13 @@ impl Pairing {
         }
     }
 
-    fn process(&mut self, name: Name) -> u32 {
-        let Name { symbol, is_number } = name;
-        if let Some(place) = self.places.get(&symbol) {
+    fn process(&mut self, name: ProcessName) -> u32 {
+        let ProcessName { symbol, is_number } = name;
+        if let Some(place) = self.indexes.get(&symbol) {
             return *place;
         }
         let place = self.begin(symbol, is_number);
-        self.places.insert(symbol, place);
+        self.indexes.insert(symbol, place);
         place
     }
 
@@ -216,8 +217,8 @@ impl Pairing {
         u32::try_from(self.processes.len() - 1).expect("fewer than 2^32 processes")
     }
 
-    /// Where no process is named, each operation has one of its own, and a return belongs to the oldest one that it can
-    /// answer.
+    /// Assigns a process to an event that has none. Each invocation gets a new process, and each completion goes to the
+    /// oldest pending operation that matches it.
     fn unnamed(&mut self, event: &Event) -> u32 {
         if event.kind == Kind::Invoked {
             self.unnamed.push(self.calls.len());
@@ -232,35 +233,35 @@ impl Pairing {
         }
     }
 
-    pub(super) fn finish(mut self, format: Format) -> Result<Recorded, Wrong> {
+    pub(super) fn finish(mut self, format: Format) -> Result<RecordedHistory, HistoryError> {
         if let (Some((line, name)), true) = (self.alone, self.has_invocations) {
             let name = self.symbols.show(name);
             let what =
                 format!("line {line}: process {name} completes an operation that it never invoked");
-            return Err(Wrong::whole(what, CUT_OFF));
+            return Err(HistoryError::whole(what, CUT_OFF));
         }
-        self.leave_out_faults();
+        self.remove_fault_injectors();
         let has_lines = !self.order.name_events(&mut self.calls);
         self.order.sort(&mut self.calls, self.processes.len());
-        Ok(Recorded {
+        Ok(RecordedHistory {
             format,
             has_lines,
             has_faults: self.has_faults,
             has_missing_keys: self.has_missing_keys,
             has_times: self.has_invocations || self.calls.is_empty(),
-            has_tuples: self.tuples.are_there(&self.symbols, &self.calls),
+            has_tuples: self.tuples.are_used(&self.symbols, &self.calls),
             symbols: self.symbols,
             processes: self.processes.iter().map(|process| process.name).collect(),
             calls: self.calls,
             accesses: self.accesses,
             mismatches: self.mismatches,
-            remarks: self.remarks,
+            metadata: self.metadata,
         })
     }
 
-    /// Leaves out what a process with a name did, if it was never told an outcome, and neither a client nor the objects have
-    /// its functions: it injects faults.
-    fn leave_out_faults(&mut self) {
+    /// Removes the calls of fault injectors. These come from a process with a non-numeric name and no definite
+    /// outcomes, and use a function that no client or model uses.
+    fn remove_fault_injectors(&mut self) {
         let is_client = |process: u32| {
             let Process { is_number, is_answered, .. } = self.processes[process as usize];
             is_number || is_answered
@@ -269,8 +270,8 @@ impl Pairing {
             return;
         }
         let function = |call: &Call| match call.what {
-            What::One { function, .. } => function,
-            What::Transaction { .. } => Symbol::NIL,
+            CallBody::One { function, .. } => function,
+            CallBody::Transaction { .. } => Symbol::NIL,
         };
         let mut known: Vec<Symbol> = Vec::new();
         for call in self.calls.iter().filter(|call| is_client(call.process)) {
@@ -279,12 +280,12 @@ impl Pairing {
             }
         }
         let is_fault = |call: &Call| match call.what {
-            What::One { function, .. } => {
+            CallBody::One { function, .. } => {
                 !is_client(call.process)
                     && !known.contains(&function)
                     && Model::with_function(self.symbols.written(function)).is_none()
             }
-            What::Transaction { .. } => false,
+            CallBody::Transaction { .. } => false,
         };
         let faults: Vec<bool> = self.calls.iter().map(is_fault).collect();
         let mut faults = faults.into_iter();
@@ -292,55 +293,53 @@ impl Pairing {
     }
 }
 
-/// Whether the values are tuples of `jepsen.independent`, a key and its value.
+/// Detects whether values are `jepsen.independent` (key, value) tuples.
 #[derive(Default)]
-struct Tuples {
-    /// Whether a function that takes no value was invoked, and whether one was with a key.
-    is_told: bool,
+struct TupleDetector {
+    /// Whether a function without an argument was invoked, and whether any such invocation had a key.
+    has_nullary_call: bool,
     has_key: bool,
 }
 
-impl Tuples {
-    /// Looks at an invocation. `[:x nil]` is a key without a value.
-    fn see(&mut self, symbols: &Symbols, invoked: What) {
-        if let What::One { function, key: None, given, .. } = invoked
-            && TAKE_NOTHING.contains(&symbols.written(function))
+impl TupleDetector {
+    /// Examines an invocation. `[:x nil]` is a key without a value.
+    fn see(&mut self, symbols: &Symbols, invoked: CallBody) {
+        if let CallBody::One { function, key: None, given, .. } = invoked
+            && NULLARY_FUNCTIONS.contains(&symbols.written(function))
         {
-            self.is_told = true;
+            self.has_nullary_call = true;
             let items = symbols.items(given);
             self.has_key |= matches!(items, Some([_, value]) if is_nothing(symbols, *value));
         }
     }
 
-    /// Where no such function was invoked, all values are pairs, and those of a cas are `[:x [1 2]]`.
-    fn are_there(&self, symbols: &Symbols, calls: &[Call]) -> bool {
+    /// Decides whether the history uses tuples. If every invoked function takes an argument, all values must be pairs,
+    /// with a cas written as `[:x [1 2]]`.
+    fn are_used(&self, symbols: &Symbols, calls: &[Call]) -> bool {
         let pair = |value| symbols.items(value).filter(|items| items.len() == 2);
         let is_tuple = |call: &Call| match call.what {
-            What::One { function, key: None, given, .. } => pair(given).is_some_and(|items| {
+            CallBody::One { function, key: None, given, .. } => pair(given).is_some_and(|items| {
                 symbols.written(function) != "cas" || pair(items[1]).is_some()
             }),
             _ => false,
         };
-        // A client may return what it read without the key.
+        // A client may omit the key from a read's result.
         let returned = |call: &Call| match call.what {
-            What::One { function, key: None, given, found: Found::Value(found), .. }
-                if TAKE_NOTHING.contains(&symbols.written(function)) =>
-            {
-                Some(
-                    pair(found)
-                        .is_some_and(|found| pair(given).is_some_and(|it| it[0] == found[0])),
-                )
-            }
+            CallBody::One {
+                function, key: None, given, found: CallResult::Value(found), ..
+            } if NULLARY_FUNCTIONS.contains(&symbols.written(function)) => Some(
+                pair(found).is_some_and(|found| pair(given).is_some_and(|it| it[0] == found[0])),
+            ),
             _ => None,
         };
         match self.has_key {
             true => calls.iter().filter_map(returned).max() != Some(false),
-            false => !self.is_told && !calls.is_empty() && calls.iter().all(is_tuple),
+            false => !self.has_nullary_call && !calls.is_empty() && calls.iter().all(is_tuple),
         }
     }
 }
 
-/// Whether a value is `nil`, or has no other parts.
+/// Whether a value is `nil` or contains only `nil`s.
 fn is_nothing(symbols: &Symbols, value: Symbol) -> bool {
     let has_nothing =
         |items: &[Symbol]| !items.is_empty() && items.iter().all(|item| is_nothing(symbols, *item));
@@ -348,40 +347,42 @@ fn is_nothing(symbols: &Symbols, value: Symbol) -> bool {
 }
 
 /// Functions that are invoked without a value.
-const TAKE_NOTHING: [&str; 7] = ["read", "get", "delete", "dequeue", "drain", "acquire", "release"];
+const NULLARY_FUNCTIONS: [&str; 7] =
+    ["read", "get", "delete", "dequeue", "drain", "acquire", "release"];
 
 const CUT_OFF: &str = "add the missing invocation before this line";
 
-/// An operation after its return, or the functions that differ.
+/// Merges an invocation with its completion. If their functions differ, returns both as the error.
 fn returned(
-    invoked: What,
-    returned: What,
+    invoked: CallBody,
+    returned: CallBody,
     outcome: Outcome,
     accesses: &mut Vec<Access>,
-) -> Result<What, [Symbol; 2]> {
+) -> Result<CallBody, [Symbol; 2]> {
     match (invoked, returned) {
         (
-            What::One { function, key, given, .. },
-            What::One { function: other, key: other_key, given: value, found },
+            CallBody::One { function, key, given, .. },
+            CallBody::One { function: other, key: other_key, given: value, found },
         ) => {
             if function != other {
                 return Err([other, function]);
             }
             let is_ok = outcome == Outcome::Ok;
-            // Some histories have a written value only where the write returns.
+            // Some histories only record the written value in the completion.
             let given = if given == Symbol::NIL && is_ok { value } else { given };
             let found = match found {
-                Found::Unknown if value != Symbol::NIL => Found::Value(value),
+                CallResult::Unknown if value != Symbol::NIL => CallResult::Value(value),
                 found => found,
             };
-            Ok(What::One { function, key: key.or(other_key), given, found })
+            Ok(CallBody::One { function, key: key.or(other_key), given, found })
         }
-        (What::Transaction { from, to }, What::Transaction { from: start, to: end }) => {
+        (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             if outcome != Outcome::Ok {
                 accesses.truncate(start as usize);
                 return Ok(invoked);
             }
-            // The return tells the values that were read. As a rule its accesses replace those of the invocation.
+            // The completion has the values that were read. It usually has the same length, so overwrite the
+            // invocation's accesses in place.
             if to - from == end - start {
                 accesses.copy_within(start as usize..end as usize, from as usize);
                 accesses.truncate(start as usize);
@@ -390,30 +391,36 @@ fn returned(
             Ok(returned)
         }
         // A failed transaction may return without its accesses.
-        (What::Transaction { .. }, What::One { .. }) if outcome != Outcome::Ok => Ok(invoked),
-        (What::Transaction { .. }, What::One { function, .. }) => Err([function, Symbol::NIL]),
-        (What::One { function, .. }, What::Transaction { .. }) => Err([Symbol::NIL, function]),
+        (CallBody::Transaction { .. }, CallBody::One { .. }) if outcome != Outcome::Ok => {
+            Ok(invoked)
+        }
+        (CallBody::Transaction { .. }, CallBody::One { function, .. }) => {
+            Err([function, Symbol::NIL])
+        }
+        (CallBody::One { function, .. }, CallBody::Transaction { .. }) => {
+            Err([Symbol::NIL, function])
+        }
     }
 }
 
-/// The request and the reply in words, if the reply is for another key or other accesses. Pairing keeps only one of the two,
-/// so they cannot be compared later.
+/// Formats the request and the reply if their keys or accesses differ. Pairing keeps only one of the two, so they
+/// cannot be compared later.
 fn mismatch(
     symbols: &Symbols,
     accesses: &[Access],
-    invoked: What,
-    returned: What,
+    invoked: CallBody,
+    returned: CallBody,
 ) -> Option<[String; 2]> {
     match (invoked, returned) {
-        (What::One { key: Some(key), .. }, What::One { key: Some(other), .. })
+        (CallBody::One { key: Some(key), .. }, CallBody::One { key: Some(other), .. })
             if !fits(symbols, key, other) =>
         {
             Some([key, other].map(|key| format!("key {}", symbols.brief(key))))
         }
-        (What::Transaction { from, to }, What::Transaction { from: start, to: end }) => {
+        (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             let [request, reply] =
                 [from..to, start..end].map(|it| &accesses[it.start as usize..it.end as usize]);
-            // An invocation may leave out what the client decides only later.
+            // An invocation may omit values that the client only chooses later.
             let answers = |(one, other): (&Access, &Access)| {
                 let is_open = one.kind == AccessKind::Read || one.value == Symbol::NIL;
                 (one.kind, one.key) == (other.kind, other.key)
@@ -431,27 +438,29 @@ fn mismatch(
     }
 }
 
-/// An operation of which only the return is known.
-fn alone(returned: What, outcome: Outcome) -> What {
+/// Builds an operation from a completion that has no invocation.
+fn alone(returned: CallBody, outcome: Outcome) -> CallBody {
     match returned {
-        What::One { function, key, given, found: Found::Unknown } if outcome == Outcome::Ok => {
-            What::One { function, key, given, found: Found::Value(given) }
+        CallBody::One { function, key, given, found: CallResult::Unknown }
+            if outcome == Outcome::Ok =>
+        {
+            CallBody::One { function, key, given, found: CallResult::Value(given) }
         }
         other => other,
     }
 }
 
-/// Whether an operation can return like this.
-fn answers(symbols: &Symbols, accesses: &[Access], invoked: What, returned: What) -> bool {
+/// Whether `returned` could be the completion of `invoked`.
+fn answers(symbols: &Symbols, accesses: &[Access], invoked: CallBody, returned: CallBody) -> bool {
     match (invoked, returned) {
         (
-            What::One { function, key, given, .. },
-            What::One { function: other, key: other_key, given: value, .. },
+            CallBody::One { function, key, given, .. },
+            CallBody::One { function: other, key: other_key, given: value, .. },
         ) => {
             let [key, other_key] = [key, other_key].map(|key| key.unwrap_or(Symbol::NIL));
             function == other && fits(symbols, key, other_key) && fits(symbols, given, value)
         }
-        (What::Transaction { from, to }, What::Transaction { from: start, to: end }) => {
+        (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             let invoked = &accesses[from as usize..to as usize];
             let returned = &accesses[start as usize..end as usize];
             let fits = |(one, other): (&Access, &Access)| {
@@ -465,7 +474,7 @@ fn answers(symbols: &Symbols, accesses: &[Access], invoked: What, returned: What
     }
 }
 
-/// Whether two values differ only where one of them has nothing.
+/// Whether two values are equal, treating `nil` as a wildcard.
 fn fits(symbols: &Symbols, one: Symbol, other: Symbol) -> bool {
     let is_filled = || match (symbols.items(one), symbols.items(other)) {
         (Some(one), Some(other)) if one.len() == other.len() => {

@@ -1,28 +1,29 @@
-//! Transactions on registers, session by session and without times, as checkers of weak isolation exchange them:
+//! Parses the formats used by weak isolation checkers, which list register transactions by session and have no
+//! timestamps:
 //!
-//! - Plume and PolySI (<https://github.com/Plume-Org/Plume>): a line `r(KEY,VALUE,SESSION,TRANSACTION)` or `w(…)` for each
-//!   access. The value 0 is that with which a register begins, and the transaction -1 of a write failed.
-//! - AWDIT (<https://github.com/lassemoldrup/AWDIT>), its format `test`: a line `r KEY VALUE` or `w KEY VALUE` for each
-//!   access, a line of dashes between transactions and one of equals signs between sessions.
+//! - Plume and PolySI (<https://github.com/Plume-Org/Plume>): one line `r(KEY,VALUE,SESSION,TRANSACTION)` or `w(…)` per
+//!   access. Registers start at 0, and transaction -1 marks an aborted write.
+//! - AWDIT's `test` format (<https://github.com/lassemoldrup/AWDIT>): one line `r KEY VALUE` or `w KEY VALUE` per
+//!   access. A line of dashes separates transactions, and a line of equals signs separates sessions.
 
-#[expect(
-    clippy::disallowed_types,
-    reason = "transactions and sessions are looked up in it, and it is never walked through"
-)]
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 use std::collections::HashMap;
 
-use super::exported::Remarks;
+use super::exported::ExportMetadata;
 use super::stream::Stream;
-use super::symbols::{Quick, Symbol, Symbols};
-use super::{Access, AccessKind, Call, Format, Mark, Mistake, Outcome, Recorded, What, Wrong};
+use super::symbols::{FastHasher, Symbol, Symbols};
+use super::{
+    Access, AccessKind, Annotation, Call, CallBody, Format, HistoryError, Outcome, ParseError,
+    RecordedHistory,
+};
 
-/// The transactions so far.
+/// The sessions and transactions read so far.
 #[derive(Default)]
 struct Sessions {
     symbols: Symbols,
     processes: Vec<Symbol>,
     transactions: Vec<Transaction>,
-    /// Each access, with the place of its transaction.
+    /// Each access, with the index of its transaction.
     accesses: Vec<(u32, Access)>,
 }
 
@@ -48,19 +49,19 @@ impl Sessions {
         self.accesses.push((transaction, Access { kind, key, value }));
     }
 
-    /// The first transactions of all sessions come first, then the second ones, and so on.
-    fn finish(mut self, format: Format) -> Recorded {
-        // The accesses of a transaction need not stand together.
+    /// Builds the history, interleaving the sessions round-robin.
+    fn finish(mut self, format: Format) -> RecordedHistory {
+        // A transaction's accesses need not be contiguous in the file.
         self.accesses.sort_by_key(|(transaction, _)| *transaction);
-        // The transactions of each session, each with its accesses.
+        // Group the transactions by session.
         let mut sessions = vec![Vec::new(); self.processes.len()];
         let mut next = 0;
-        for (place, transaction) in (0..).zip(&self.transactions) {
+        for (index, transaction) in (0..).zip(&self.transactions) {
             let from = next;
-            while self.accesses.get(next).is_some_and(|(of, _)| *of == place) {
+            while self.accesses.get(next).is_some_and(|(of, _)| *of == index) {
                 next += 1;
             }
-            let what = What::Transaction { from: number(from), to: number(next) };
+            let what = CallBody::Transaction { from: number(from), to: number(next) };
             sessions[transaction.session as usize].push((transaction, what));
         }
         let mut calls = Vec::with_capacity(self.transactions.len());
@@ -75,17 +76,17 @@ impl Sessions {
                     return false;
                 };
                 moment += 1;
-                let (lines, invoked, ended, mark) = ([line, 0], moment, None, Mark::None);
+                let (lines, invoked, ended, mark) = ([line, 0], moment, None, Annotation::None);
                 calls.push(Call { process, lines, invoked, ended, outcome, mark, what });
                 true
             });
-            // These run at the same time.
+            // The transactions in one round are concurrent.
             for call in &mut calls[from..] {
                 moment += 1;
                 call.ended = Some(moment);
             }
         }
-        Recorded {
+        RecordedHistory {
             format,
             has_times: false,
             has_lines: true,
@@ -93,7 +94,7 @@ impl Sessions {
             has_missing_keys: false,
             has_tuples: false,
             mismatches: Vec::new(),
-            remarks: Remarks::default(),
+            metadata: ExportMetadata::default(),
             symbols: self.symbols,
             processes: self.processes,
             calls,
@@ -102,17 +103,17 @@ impl Sessions {
     }
 }
 
-fn number(place: usize) -> u32 {
-    u32::try_from(place).expect("fewer than 2^32 accesses")
+fn number(index: usize) -> u32 {
+    u32::try_from(index).expect("fewer than 2^32 accesses")
 }
 
-#[expect(clippy::disallowed_types, reason = "nothing walks through them")]
-pub(super) fn plume(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
+pub(super) fn plume(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut sessions = Sessions::default();
-    let mut places: HashMap<u64, u32, Quick> = HashMap::default();
-    // Each transaction, with its session.
-    let mut transactions: HashMap<u64, (u32, u32), Quick> = HashMap::default();
-    // Most accesses belong to the transaction of the line before.
+    let mut indexes: HashMap<u64, u32, FastHasher> = HashMap::default();
+    // Maps a transaction's number in the file to its index and session.
+    let mut transactions: HashMap<u64, (u32, u32), FastHasher> = HashMap::default();
+    // Most accesses belong to the same transaction as the previous line.
     let mut last = None;
     while let Some(line) = stream.next_line()? {
         let text = &stream.text()[line.clone()];
@@ -120,26 +121,26 @@ pub(super) fn plume(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
             continue;
         }
         let Some(Line { kind, key, value, session, transaction }) = Line::read(text) else {
-            return Err(stream.wrong(Mistake::at(line, "this is not a read or a write", PLUME)));
+            return Err(stream.error(ParseError::at(line, "this is not a read or a write", PLUME)));
         };
         let of = match last {
             Some((others, of)) if others == (session, transaction) => of,
             _ => {
                 let number = stream.line_of(line.start);
-                let place = *places.entry(session).or_insert_with(|| sessions.session(session));
+                let index = *indexes.entry(session).or_insert_with(|| sessions.session(session));
                 let Some(name) = transaction else {
                     if kind == AccessKind::Write {
-                        let failed = sessions.begin(place, number, Outcome::Failed);
+                        let failed = sessions.begin(index, number, Outcome::Failed);
                         sessions.add(failed, kind, key, value);
                     }
                     continue;
                 };
-                let new = || (sessions.begin(place, number, Outcome::Ok), place);
+                let new = || (sessions.begin(index, number, Outcome::Ok), index);
                 let (of, its_session) = *transactions.entry(name).or_insert_with(new);
-                if its_session != place {
+                if its_session != index {
                     let what = format!("transaction {name} already belongs to another session");
                     let help = "transaction numbers must be unique across the whole file";
-                    return Err(stream.wrong(Mistake::at(line, what, help)));
+                    return Err(stream.error(ParseError::at(line, what, help)));
                 }
                 last = Some(((session, transaction), of));
                 of
@@ -152,7 +153,7 @@ pub(super) fn plume(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
 
 const PLUME: &str = "write r(KEY,VALUE,SESSION,TRANSACTION) or w(KEY,VALUE,SESSION,TRANSACTION), with a number in each position";
 
-/// An access with its session, and its transaction unless that failed.
+/// One line in Plume's format. `transaction` is `None` for an aborted transaction.
 struct Line {
     kind: AccessKind,
     key: u64,
@@ -174,7 +175,7 @@ impl Line {
     }
 }
 
-/// The number before the next comma. That is dropped with it.
+/// Consumes a number and the comma after it.
 fn field(fields: &mut &[u8]) -> Option<u64> {
     let length = fields.iter().position(|byte| *byte == b',')?;
     let (written, rest) = fields.split_at(length);
@@ -182,9 +183,9 @@ fn field(fields: &mut &[u8]) -> Option<u64> {
     digits(written).or_else(|| digits(written.trim_ascii()))
 }
 
-pub(super) fn awdit(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
+pub(super) fn awdit(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut sessions = Sessions::default();
-    // The session and the transaction that go on.
+    // The current session and transaction.
     let (mut session, mut transaction) = (None, None);
     while let Some(line) = stream.next_line()? {
         let text = stream.text()[line.clone()].trim_ascii();
@@ -207,7 +208,7 @@ pub(super) fn awdit(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
             fields.next().is_none().then_some((kind, key, value))
         });
         let Some((kind, key, value)) = access else {
-            return Err(stream.wrong(Mistake::at(line, "this is not a read or a write", AWDIT)));
+            return Err(stream.error(ParseError::at(line, "this is not a read or a write", AWDIT)));
         };
         let number = stream.line_of(line.start);
         let count = sessions.processes.len() as u64;
@@ -230,7 +231,7 @@ fn kind(line: &[u8]) -> Option<(AccessKind, &[u8])> {
 
 fn digits(written: &[u8]) -> Option<u64> {
     let mut number = 0_u64;
-    // So many digits always fit.
+    // Up to 19 digits cannot overflow a `u64`.
     if (1..20).contains(&written.len()) {
         for digit in written {
             let digit = digit.wrapping_sub(b'0');

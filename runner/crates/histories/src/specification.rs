@@ -1,24 +1,24 @@
-//! Sequential specifications of your own, for objects that no built-in model describes.
+//! User-defined sequential specifications, for data types that no built-in model describes.
 
 use std::fmt;
 use std::hash::Hash;
 use std::marker::PhantomData;
 use std::rc::Rc;
 
-use sim_core::check::linearizable::{self, Checker, Verdict as Linearized};
+use sim_core::check::linearizable::{self, Checker, Verdict as CheckerVerdict};
 pub use sim_core::history::Value;
 
-use super::calls::{Judged, Misfit, Single};
+use super::calls::{CallError, SingleCall, TranslatedCalls};
 use super::model::Model;
 use super::symbols::{Symbol, Symbols};
-use super::verdict::{Explanation, GoesOn, Verdict};
-use super::workloads::{About, Workload};
-use super::{Call, Found, Outcome, Recorded, What, Wrong};
+use super::verdict::{Explanation, ShouldContinue, Verdict};
+use super::workloads::{Workload, WorkloadInfo};
+use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 
-/// An object of your own: its functions, and what each does when no other runs at the same time.
+/// A user-defined data type: its functions, and what each one does when run in isolation.
 ///
 /// ```
-/// use sim_histories::{Model, Question, Specification, Value, Verdict};
+/// use sim_histories::{Model, CheckRequest, Specification, Value, Verdict};
 ///
 /// struct Counter;
 ///
@@ -42,61 +42,65 @@ use super::{Call, Found, Outcome, Recorded, What, Wrong};
 ///          {{:process 1, :type :invoke, :f :read, :value nil}}
 ///          {{:process 1, :type :ok, :f :read, :value {read}}}"
 ///     );
-///     let mut history = sim_histories::read(file.as_bytes(), None).expect("a history of Jepsen's");
-///     let question = Question::of(&history, Model::specified::<Counter>());
-///     history.judge(&question).expect("a counter adds and is read")
+///     let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
+///     let question = CheckRequest::of(&history, Model::specified::<Counter>());
+///     history.judge(&question).expect("the history only calls add and read")
 /// };
 /// assert_eq!(judge(3), Verdict::Holds);
 /// assert!(matches!(judge(2), Verdict::Violated(_)));
 /// ```
 pub trait Specification: 'static {
-    /// Its name, for `--model`.
+    /// The name to pass to `--model`.
     const NAME: &'static str;
-    /// Its functions. A history that calls no others is recognised by them.
+    /// The names of the functions. The model is detected automatically if a history calls only these.
     const FUNCTIONS: &'static [&'static str];
-    /// The state of an object. It begins with its default.
+    /// The state of one object. The initial state is the default value.
     type State: Clone + Default + Eq + Hash + fmt::Debug;
 
-    /// The state after a call, and the result.
+    /// Applies a call, and returns the new state and the result.
     ///
-    /// A function without a result returns `Nil`: histories may repeat the value given there, as Jepsen's do. The result
-    /// of a call that was declined is the name `declined`.
+    /// A function without a result should return `Nil`, which also matches a completion that repeats the argument, as
+    /// Jepsen's do. A declined call should return the name `declined`.
     fn apply(state: &Self::State, function: &str, given: &Value) -> (Self::State, Value);
 }
 
-/// A specification without its type.
+/// A type-erased [`Specification`], or a built-in workload.
 #[derive(Clone, Copy)]
 pub struct Specified {
     pub(crate) name: &'static str,
     functions: &'static [&'static str],
-    pub(crate) judge: Judge,
+    pub(crate) judge: CheckMethod,
 }
 
-/// How the histories of an object are judged.
+/// How a model's histories are checked.
 #[derive(Clone, Copy)]
-pub(crate) enum Judge {
-    /// By its specification: they are linearizable. The second argument is a budget.
-    Linearizable(fn(&Recorded, u64, GoesOn<'_>) -> Result<Verdict, Wrong>),
-    /// By a checker of its own.
+pub(crate) enum CheckMethod {
+    /// For linearizability, against a specification. The second argument is the budget.
+    Linearizable(fn(&RecordedHistory, u64, ShouldContinue<'_>) -> Result<Verdict, HistoryError>),
+    /// By the workload's dedicated checker.
     Workload(Workload),
 }
 
 impl Specified {
     pub(crate) const fn by<S: Specification>() -> Self {
-        Self { name: S::NAME, functions: S::FUNCTIONS, judge: Judge::Linearizable(judge::<S>) }
+        Self {
+            name: S::NAME,
+            functions: S::FUNCTIONS,
+            judge: CheckMethod::Linearizable(judge::<S>),
+        }
     }
 
-    pub(crate) const fn of(about: &About) -> Self {
-        let About { workload, name, functions, .. } = *about;
-        Self { name, functions, judge: Judge::Workload(workload) }
+    pub(crate) const fn of(about: &WorkloadInfo) -> Self {
+        let WorkloadInfo { workload, name, functions, .. } = *about;
+        Self { name, functions, judge: CheckMethod::Workload(workload) }
     }
 
-    /// Whether a history calls its functions alone.
-    pub(crate) fn describes(&self, history: &Recorded) -> bool {
+    /// Whether this model has every function that the history calls.
+    pub(crate) fn describes(&self, history: &RecordedHistory) -> bool {
         let mut known: Vec<Symbol> = Vec::new();
         history.calls.iter().all(|call| match call.what {
-            What::Transaction { .. } => false,
-            What::One { function, .. } => {
+            CallBody::Transaction { .. } => false,
+            CallBody::One { function, .. } => {
                 if !known.contains(&function) {
                     if !self.functions.contains(&history.symbols.show(function).as_str()) {
                         return false;
@@ -123,31 +127,31 @@ impl fmt::Debug for Specified {
     }
 }
 
-/// A call.
+/// An operation on a user-defined object.
 #[derive(Clone, PartialEq, Debug)]
-struct Asked {
+struct Invocation {
     object: Symbol,
     function: &'static str,
     given: Rc<Value>,
-    /// Whether its result is known.
-    tells: bool,
-    /// Whether the recorded result is the value given.
+    /// Whether the result is known.
+    has_result: bool,
+    /// Whether the recorded result just repeats the argument.
     repeats: bool,
 }
 
-/// A call with its result; none if that is unknown.
-type Called = (Asked, Option<Value>);
+/// An operation and its result, if known.
+type InvocationAndResult = (Invocation, Option<Value>);
 
-/// A specification as the checker takes it.
-struct Objects<S>(PhantomData<S>);
+/// Adapts a specification for the linearizability checker.
+struct SpecificationModel<S>(PhantomData<S>);
 
-impl<S: Specification> linearizable::Model for Objects<S> {
-    type Operation = Asked;
+impl<S: Specification> linearizable::Model for SpecificationModel<S> {
+    type Operation = Invocation;
     type Result = Value;
     type Key = Symbol;
     type State = S::State;
 
-    fn key(asked: &Asked) -> Symbol {
+    fn key(asked: &Invocation) -> Symbol {
         asked.object
     }
 
@@ -155,30 +159,30 @@ impl<S: Specification> linearizable::Model for Objects<S> {
         S::State::default()
     }
 
-    fn apply(state: &S::State, asked: &Asked) -> (S::State, Value) {
-        let (state, told) = S::apply(state, asked.function, &asked.given);
-        let told = match told {
+    fn apply(state: &S::State, asked: &Invocation) -> (S::State, Value) {
+        let (state, response) = S::apply(state, asked.function, &asked.given);
+        let response = match response {
             Value::Nil if asked.repeats => Value::clone(&asked.given),
-            told => told,
+            response => response,
         };
-        (state, if asked.tells { told } else { Value::Nil })
+        (state, if asked.has_result { response } else { Value::Nil })
     }
 }
 
 fn judge<S: Specification>(
-    recorded: &Recorded,
+    recorded: &RecordedHistory,
     budget: u64,
-    goes_on: GoesOn<'_>,
-) -> Result<Verdict, Wrong> {
-    let judged = Judged::read(&recorded.calls, |call, into| {
+    goes_on: ShouldContinue<'_>,
+) -> Result<Verdict, HistoryError> {
+    let translated = TranslatedCalls::read(&recorded.calls, |call, into| {
         into.extend(asked::<S>(recorded, call)?);
         Ok(())
     })?;
-    let history = judged.in_order(&recorded.calls);
-    Ok(match Checker::<Objects<S>>::new(budget).check_while(&history, goes_on) {
-        Linearized::Linearizable => Verdict::Holds,
-        Linearized::Unknown { .. } => Verdict::Exhausted,
-        Linearized::Violated(found) => {
+    let history = translated.in_order(&recorded.calls);
+    Ok(match Checker::<SpecificationModel<S>>::new(budget).check_while(&history, goes_on) {
+        CheckerVerdict::Linearizable => Verdict::Holds,
+        CheckerVerdict::Unknown { .. } => Verdict::Exhausted,
+        CheckerVerdict::Violated(found) => {
             let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
             let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.object);
             let about = (Model::specified::<S>(), object);
@@ -187,9 +191,12 @@ fn judge<S: Specification>(
     })
 }
 
-/// A call with its result, as far as that is known; none if it had no effect.
-fn asked<S: Specification>(recorded: &Recorded, call: &Call) -> Result<Option<Called>, Misfit> {
-    let Single { function: name, object, given, found } = recorded.single(call)?;
+/// Translates a call and its result. Returns `None` if the call had no effect.
+fn asked<S: Specification>(
+    recorded: &RecordedHistory,
+    call: &Call,
+) -> Result<Option<InvocationAndResult>, CallError> {
+    let SingleCall { function: name, object, given, found } = recorded.single(call)?;
     let symbols = &recorded.symbols;
     let Some(function) = S::FUNCTIONS.iter().copied().find(|known| *known == name) else {
         let help = format!("its functions are {}", S::FUNCTIONS.join(", "));
@@ -198,24 +205,24 @@ fn asked<S: Specification>(recorded: &Recorded, call: &Call) -> Result<Option<Ca
     if call.outcome == Outcome::Failed {
         return Ok(None);
     }
-    let (told, repeats) = match found {
-        Found::Declined => (Some(Value::Name("declined".to_owned())), false),
+    let (response, repeats) = match found {
+        CallResult::Declined => (Some(Value::Name("declined".to_owned())), false),
         // A counter that was never written reads as nil in many stores.
-        Found::Value(Symbol::NIL)
+        CallResult::Value(Symbol::NIL)
             if name == "read" && Model::specified::<S>().is_built_in_counter() =>
         {
             (Some(Value::Number(0)), false)
         }
-        Found::Value(found) => (Some(value(symbols, found)), found == given),
-        Found::Unknown => (None, false),
+        CallResult::Value(found) => (Some(value(symbols, found)), found == given),
+        CallResult::Unknown => (None, false),
     };
-    let tells = call.outcome == Outcome::Ok && told.is_some();
-    let told = (call.outcome == Outcome::Ok).then(|| told.unwrap_or(Value::Nil));
+    let has_result = call.outcome == Outcome::Ok && response.is_some();
+    let response = (call.outcome == Outcome::Ok).then(|| response.unwrap_or(Value::Nil));
     let given = Rc::new(value(symbols, given));
-    Ok(Some((Asked { object, function, given, tells, repeats }, told)))
+    Ok(Some((Invocation { object, function, given, has_result, repeats }, response)))
 }
 
-/// A value as a specification gets it.
+/// Converts a symbol to the value type that specifications use.
 fn value(symbols: &Symbols, symbol: Symbol) -> Value {
     if symbol == Symbol::NIL {
         return Value::Nil;

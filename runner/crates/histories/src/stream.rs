@@ -1,25 +1,25 @@
-//! A file as a stream of forms or lines: only the one that is being read is in memory.
+//! Reads a file one form or line at a time, without loading all of it into memory.
 
 use std::io::{self, Read};
 use std::ops::Range;
 
-use super::notation::{End, Form, Notation, skip_blanks};
-use super::{Mistake, Wrong};
+use super::notation::{Form, Notation, ParseStatus, skip_blanks};
+use super::{HistoryError, ParseError};
 
-/// How much is read at once.
+/// The number of bytes to read at a time.
 const BLOCK: usize = 1 << 18;
 
 pub(super) struct Stream<'a> {
-    /// Not a type parameter: this would be compiled in the crate that calls it, which a release build need not optimise.
+    /// A trait object, because generic code would be compiled in the calling crate, which may not be optimised.
     source: &'a mut dyn Read,
     buffer: Vec<u8>,
-    /// The first byte that has not been read as part of a form.
+    /// The offset of the first unparsed byte.
     at: usize,
-    /// In which line the buffer begins, counted from one, and up to where its lines are counted.
+    /// The one-based line number at the byte offset `counted`.
     line: u64,
     counted: usize,
     is_over: bool,
-    /// The line in which the list begins that encloses all forms.
+    /// The line on which the enclosing top-level list starts, if there is one.
     within: Option<u64>,
 }
 
@@ -34,17 +34,17 @@ impl<'a> Stream<'a> {
         Ok(stream)
     }
 
-    /// The beginning of the file.
+    /// Returns the first block of the file.
     pub(super) fn beginning(&self) -> &[u8] {
         &self.buffer[self.at..]
     }
 
-    /// The text of which a form is a part.
+    /// Returns the buffer, which the spans of the current form refer to.
     pub(super) fn text(&self) -> &[u8] {
         &self.buffer
     }
 
-    /// The line that a byte is in.
+    /// Returns the line number at a byte offset in the buffer.
     pub(super) fn line_of(&mut self, at: usize) -> u64 {
         if at >= self.counted {
             self.line += newlines(&self.buffer[self.counted..at]);
@@ -54,36 +54,40 @@ impl<'a> Stream<'a> {
         self.line - newlines(&self.buffer[at..self.counted])
     }
 
-    /// Reads the next form; `false` if there is none.
-    pub(super) fn next(&mut self, form: &mut Form, notation: Notation) -> Result<bool, Wrong> {
+    /// Parses the next form. Returns `false` at the end of the file.
+    pub(super) fn next(
+        &mut self,
+        form: &mut Form,
+        notation: Notation,
+    ) -> Result<bool, HistoryError> {
         loop {
             let end = form.read(&self.buffer, self.at, notation, !self.is_over);
-            match end.map_err(|mistake| self.wrong(mistake))? {
-                End::Whole(end) => {
+            match end.map_err(|mistake| self.error(mistake))? {
+                ParseStatus::Whole(end) => {
                     self.at = end;
                     return Ok(true);
                 }
-                End::CutOff(_) | End::Blank if !self.is_over => self.more()?,
-                End::CutOff(from) => {
+                ParseStatus::CutOff(_) | ParseStatus::Blank if !self.is_over => self.more()?,
+                ParseStatus::CutOff(from) => {
                     let what = "the file ends in the middle of this value";
-                    return Err(self.wrong(Mistake::at(from..from + 1, what, CUT_OFF)));
+                    return Err(self.error(ParseError::at(from..from + 1, what, CUT_OFF)));
                 }
-                End::Blank => {
+                ParseStatus::Blank => {
                     let Some(line) = self.within else { return Ok(false) };
                     let end = self.buffer.len();
                     let what = format!("the list that starts on line {line} is never closed");
-                    return Err(self.wrong(Mistake::at(end..end, what, CUT_OFF)));
+                    return Err(self.error(ParseError::at(end..end, what, CUT_OFF)));
                 }
-                End::Closed(at) if self.within.is_some() => {
+                ParseStatus::Closed(at) if self.within.is_some() => {
                     self.within = None;
                     self.at = at + 1;
                     if !self.goes_on(notation)? {
                         return Ok(false);
                     }
                 }
-                End::Closed(at) => {
+                ParseStatus::Closed(at) => {
                     let what = "this closing bracket has no opening bracket";
-                    return Err(self.wrong(Mistake::at(at..at + 1, what, "delete it")));
+                    return Err(self.error(ParseError::at(at..at + 1, what, "delete it")));
                 }
             }
         }
@@ -98,8 +102,8 @@ impl<'a> Stream<'a> {
         }
     }
 
-    /// Whether another list follows the one that encloses all forms, as where several files were joined. Nothing else may.
-    fn goes_on(&mut self, notation: Notation) -> Result<bool, Wrong> {
+    /// Whether another top-level list follows, as happens when files are concatenated. Any other text is an error.
+    fn goes_on(&mut self, notation: Notation) -> Result<bool, HistoryError> {
         loop {
             self.at = skip_blanks(&self.buffer, self.at, notation);
             if self.at < self.buffer.len() {
@@ -108,12 +112,12 @@ impl<'a> Stream<'a> {
                     return Ok(true);
                 }
                 let what = "unexpected text after the list of operations";
-                let mistake = Mistake::at(
+                let mistake = ParseError::at(
                     self.at..self.at + 1,
                     what,
                     "delete it, or move it to a separate file",
                 );
-                return Err(self.wrong(mistake));
+                return Err(self.error(mistake));
             }
             if self.is_over {
                 return Ok(false);
@@ -122,8 +126,8 @@ impl<'a> Stream<'a> {
         }
     }
 
-    /// The next line, without its end; `None` if there is none.
-    pub(super) fn next_line(&mut self) -> Result<Option<Range<usize>>, Wrong> {
+    /// Returns the range of the next line without its newline, or `None` at the end of the file.
+    pub(super) fn next_line(&mut self) -> Result<Option<Range<usize>>, HistoryError> {
         let mut searched = self.at;
         loop {
             if let Some(length) = newline(&self.buffer[searched..]) {
@@ -142,21 +146,21 @@ impl<'a> Stream<'a> {
         }
     }
 
-    /// Forgets what has been read, and reads on.
+    /// Discards the parsed input and refills the buffer.
     fn more(&mut self) -> io::Result<()> {
         self.line = self.line_of(self.at);
         self.buffer.drain(..self.at);
         (self.at, self.counted) = (0, 0);
-        // A form that is larger than a block is begun again, so each block is as large as all before it.
+        // An incomplete form is parsed again from its start, so double the buffer to keep the total time linear.
         let wanted = BLOCK.max(self.buffer.len()) as u64;
         let read = (&mut *self.source).take(wanted).read_to_end(&mut self.buffer)?;
         self.is_over = read == 0;
         Ok(())
     }
 
-    /// A mistake in the text, with the line that it is in.
-    pub(super) fn wrong(&mut self, mistake: Mistake) -> Wrong {
-        let Mistake { span, what, help } = mistake;
+    /// Adds the line number and the text of the line to a parse error.
+    pub(super) fn error(&mut self, mistake: ParseError) -> HistoryError {
+        let ParseError { span, what, help } = mistake;
         let from = span.start.min(self.buffer.len());
         let number = self.line_of(from);
         let is_newline = |byte: &u8| *byte == b'\n';
@@ -167,33 +171,33 @@ impl<'a> Stream<'a> {
             |at: usize| String::from_utf8_lossy(&self.buffer[begins..at.clamp(begins, ends)]).len();
         let span = column(span.start)..column(span.end);
         let text = String::from_utf8_lossy(&self.buffer[begins..ends]).into_owned();
-        Wrong::Text { number, text, span, what, help }
+        HistoryError::Text { number, text, span, what, help }
     }
 }
 
 const CUT_OFF: &str = "the file may be truncated: copy it again, or delete the incomplete part";
 
-/// How many lines end in a text.
+/// Counts the newlines in `text`.
 fn newlines(text: &[u8]) -> u64 {
-    // A sum of 255 bytes fits in a byte, and many such sums are made at once.
+    // The count for 255 bytes fits in a `u8`, which lets the compiler vectorise the loop.
     let count = |sum: u8, byte: &u8| sum.wrapping_add(u8::from(*byte == b'\n'));
     text.chunks(255).map(|part| u64::from(part.iter().fold(0, count))).sum()
 }
 
-/// Where the first line of a text ends. Lines are short, so eight bytes are looked at in one step.
+/// Finds the first newline. Lines are short, so this simply scans eight bytes at a time.
 fn newline(text: &[u8]) -> Option<usize> {
     const ONES: u64 = u64::MAX / 255;
     let (words, rest) = text.as_chunks::<8>();
-    for (place, word) in words.iter().enumerate() {
-        // The lowest byte that becomes zero has its highest bit set.
+    for (index, word) in words.iter().enumerate() {
+        // The XOR turns newlines into zero bytes, and the lowest set bit of `zeros` marks the first of them.
         let differs = u64::from_le_bytes(*word) ^ (ONES * b'\n' as u64);
         let zeros = differs.wrapping_sub(ONES) & !differs & (ONES << 7);
         if zeros != 0 {
-            return Some(8 * place + zeros.trailing_zeros() as usize / 8);
+            return Some(8 * index + zeros.trailing_zeros() as usize / 8);
         }
     }
     let found = rest.iter().position(|byte| *byte == b'\n');
-    found.map(|place| text.len() - rest.len() + place)
+    found.map(|index| text.len() - rest.len() + index)
 }
 
 #[cfg(test)]
@@ -201,14 +205,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_end_where_they_end() {
+    fn newlines_are_found_at_every_offset() {
         for length in 0..40 {
             let mut text = vec![b'\n' + 1; length];
             assert_eq!((newline(&text), newlines(&text)), (None, 0));
-            for place in (0..length).rev() {
-                text[place] = b'\n';
-                assert_eq!(newline(&text), Some(place));
-                assert_eq!(newlines(&text), (length - place) as u64);
+            for index in (0..length).rev() {
+                text[index] = b'\n';
+                assert_eq!(newline(&text), Some(index));
+                assert_eq!(newlines(&text), (length - index) as u64);
             }
         }
         assert_eq!(newlines(&[b'\n'; 1000]), 1000);

@@ -1,43 +1,40 @@
-//! The values of a history as small numbers: two values are equal if and only if their symbols are.
+//! Interns values as integers, so that two values are equal exactly when their symbols are.
 
 use std::borrow::Cow;
-#[expect(
-    clippy::disallowed_types,
-    reason = "values are looked up in it, and it is never walked through"
-)]
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 use std::collections::HashMap;
 use std::fmt;
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::rc::Rc;
 
-use super::Wrong;
-use super::notation::{End, Form, Kind, Notation};
+use super::HistoryError;
+use super::notation::{Form, Kind, Notation, ParseStatus};
 
-/// A value. Numbers from 0 to 2^31 - 1 stand for themselves, others for a place in the table.
+/// An interned value. Integers below 2^31 represent themselves, and all other values are indexes into a table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Symbol(u32);
 
-/// The highest bit: the rest is a place.
-const PLACE: u32 = 1 << 31;
+/// The tag bit that marks a symbol as a table index.
+const TABLE_TAG: u32 = 1 << 31;
 
 impl Symbol {
-    /// `nil`: nothing, or nothing known.
-    pub(crate) const NIL: Self = Self(PLACE);
+    /// `nil`, which means empty or unknown.
+    pub(crate) const NIL: Self = Self(TABLE_TAG);
     pub(crate) const ZERO: Self = Self(0);
-    /// The text without letters.
-    pub(crate) const EMPTY: Self = Self(PLACE | 1);
+    /// The empty string.
+    pub(crate) const EMPTY: Self = Self(TABLE_TAG | 1);
 
     fn number(number: u64) -> Option<Self> {
-        u32::try_from(number).ok().filter(|number| *number < PLACE).map(Self)
+        u32::try_from(number).ok().filter(|number| *number < TABLE_TAG).map(Self)
     }
 
-    const fn place(place: usize) -> Self {
-        assert!(place < PLACE as usize, "a history has fewer than 2^31 different values");
+    const fn index(index: usize) -> Self {
+        assert!(index < TABLE_TAG as usize, "a history has fewer than 2^31 different values");
         #[expect(clippy::cast_possible_truncation, reason = "it is smaller than 2^31")]
-        Self(PLACE | place as u32)
+        Self(TABLE_TAG | index as u32)
     }
 
-    /// As a number, for tables.
+    /// Returns the raw representation.
     pub(crate) const fn bits(self) -> u32 {
         self.0
     }
@@ -47,25 +44,25 @@ impl Symbol {
     }
 }
 
-/// A number as it is written, any other value as a mark that [`Symbols::spell`] replaces: checkers print what they
-/// judge, and know no table.
+/// Prints small integers directly, and other values as placeholders that [`Symbols::expand`] expands. Checkers print
+/// values without access to the symbol table.
 impl fmt::Debug for Symbol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
-            number if number < PLACE => write!(f, "{number}"),
-            place => write!(f, "{MARK}{}{MARK}", place - PLACE),
+            number if number < TABLE_TAG => write!(f, "{number}"),
+            index => write!(f, "{MARK}{}{MARK}", index - TABLE_TAG),
         }
     }
 }
 
-/// Encloses the place of a value. No value is printed with it.
+/// Delimits a placeholder. This character does not occur in printed values.
 const MARK: char = '\u{1}';
 
 /// The value of a symbol.
 enum Value {
-    /// As it is written.
+    /// A scalar, as written in the file.
     Word(Rc<str>),
-    /// The kind, as a symbol, and then the items. Those of a set are sorted.
+    /// A collection: `LIST`, `SET` or `MAP`, followed by the items. A set's items are sorted.
     Items(Rc<[Symbol]>),
 }
 
@@ -73,18 +70,18 @@ const LIST: Symbol = Symbol(0);
 const SET: Symbol = Symbol(1);
 const MAP: Symbol = Symbol(2);
 
-/// Hashes short keys in a fraction of the time that the standard library takes. It begins anywhere, as that does, so no
-/// file is slow to read because its values were chosen so.
+/// A hasher that is much faster than the standard one for short keys. It is also randomly seeded, so a crafted file
+/// cannot rely on collisions.
 #[derive(Clone)]
-pub(super) struct Quick(u64);
+pub(super) struct FastHasher(u64);
 
-impl Default for Quick {
+impl Default for FastHasher {
     fn default() -> Self {
         Self(RandomState::new().hash_one(0))
     }
 }
 
-impl BuildHasher for Quick {
+impl BuildHasher for FastHasher {
     type Hasher = Self;
 
     fn build_hasher(&self) -> Self {
@@ -92,7 +89,7 @@ impl BuildHasher for Quick {
     }
 }
 
-impl Hasher for Quick {
+impl Hasher for FastHasher {
     fn finish(&self) -> u64 {
         self.0
     }
@@ -113,7 +110,7 @@ impl Hasher for Quick {
         self.write_u64(value.into());
     }
 
-    /// Both halves of a product depend on all bits of its factors.
+    /// A folded multiply, which mixes the high and low halves of the product.
     fn write_u64(&mut self, value: u64) {
         let product = u128::from(self.0 ^ value) * 0x9E37_79B9_7F4A_7C15;
         self.0 = (product as u64 ^ (product >> 64) as u64).wrapping_add(0x2545_F491_4F6C_DD1D);
@@ -124,18 +121,15 @@ impl Hasher for Quick {
     }
 }
 
-/// The table of all values.
-#[expect(
-    clippy::disallowed_types,
-    reason = "values are looked up in them, and they are never walked through"
-)]
+/// The symbol table.
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) struct Symbols {
     values: Vec<Value>,
-    words: HashMap<Rc<str>, Symbol, Quick>,
-    lists: HashMap<Rc<[Symbol]>, Symbol, Quick>,
-    /// Items that are being read.
+    words: HashMap<Rc<str>, Symbol, FastHasher>,
+    lists: HashMap<Rc<[Symbol]>, Symbol, FastHasher>,
+    /// A stack of the items in the collections that are currently being interned.
     items: Vec<Symbol>,
-    /// Whether the values are those of JSON.
+    /// Whether the input is JSON rather than EDN.
     pub(super) is_json: bool,
 }
 
@@ -155,24 +149,24 @@ impl Default for Symbols {
 }
 
 impl Symbols {
-    /// The symbol of a value as it is written.
+    /// Interns a scalar by its source text.
     pub(crate) fn word(&mut self, word: &str) -> Symbol {
         if let Some(known) = self.words.get(word) {
             return *known;
         }
-        let symbol = Symbol::place(self.values.len());
+        let symbol = Symbol::index(self.values.len());
         let word: Rc<str> = word.into();
         self.values.push(Value::Word(Rc::clone(&word)));
         self.words.insert(word, symbol);
         symbol
     }
 
-    /// The symbol of a number.
+    /// Interns an integer.
     pub(crate) fn number(&mut self, number: u64) -> Symbol {
         Symbol::number(number).unwrap_or_else(|| self.word(&number.to_string()))
     }
 
-    /// The symbol of a part of a form.
+    /// Interns a node of a parsed form.
     pub(super) fn of(&mut self, form: &Form, node: usize, text: &[u8]) -> Symbol {
         let written = || String::from_utf8_lossy(&text[form.span(node)]);
         let kind = match form.kind(node) {
@@ -191,7 +185,7 @@ impl Symbols {
                         Err(_) => self.word(&number.to_string()),
                     },
                     Err(_) => match decimal(whole) {
-                        // JSON has one kind of numbers: 1e2 is 100.
+                        // JSON has only one number type, so 1e2 equals 100.
                         Some(number) if self.is_json && number.ends_with(".0") => {
                             let whole = number.trim_end_matches(".0");
                             match whole.parse() {
@@ -239,34 +233,34 @@ impl Symbols {
         symbol
     }
 
-    /// The symbol of a value in EDN.
-    pub(crate) fn read(&mut self, text: &str) -> Result<Symbol, Wrong> {
+    /// Parses and interns an EDN value.
+    pub(crate) fn read(&mut self, text: &str) -> Result<Symbol, HistoryError> {
         let mut form = Form::default();
         match form.read(text.as_bytes(), 0, Notation::Edn, false) {
-            Ok(End::Whole(end)) if text[end..].trim().is_empty() => {
+            Ok(ParseStatus::Whole(end)) if text[end..].trim().is_empty() => {
                 Ok(self.of(&form, 0, text.as_bytes()))
             }
-            _ => Err(Wrong::whole(
+            _ => Err(HistoryError::whole(
                 format!("`{text}` is not a valid value"),
                 "write it in EDN, such as 0, :empty or \"a string\"",
             )),
         }
     }
 
-    /// The symbol of the items from a place on.
+    /// Interns the collection in `self.items[begins..]`.
     fn known(&mut self, begins: usize) -> Symbol {
         let items = &self.items[begins..];
         if let Some(known) = self.lists.get(items) {
             return *known;
         }
-        let symbol = Symbol::place(self.values.len());
+        let symbol = Symbol::index(self.values.len());
         let items: Rc<[Symbol]> = items.into();
         self.values.push(Value::Items(Rc::clone(&items)));
         self.lists.insert(items, symbol);
         symbol
     }
 
-    /// A name or a text as it is written; nothing of any other value.
+    /// Returns the source text of a name or string, or `""` for a collection or small integer.
     pub(crate) fn written(&self, symbol: Symbol) -> &str {
         match self.value(symbol) {
             Some(Value::Word(word)) => word,
@@ -292,7 +286,7 @@ impl Symbols {
         }
     }
 
-    /// A whole number.
+    /// Returns the value as an integer, if it is one.
     pub(crate) fn integer(&self, symbol: Symbol) -> Option<i64> {
         match self.value(symbol) {
             None => Some(symbol.0.into()),
@@ -301,12 +295,12 @@ impl Symbols {
         }
     }
 
-    /// Whether it is a list, a set or a map.
-    pub(crate) fn has_parts(&self, symbol: Symbol) -> bool {
+    /// Whether the value is a list, set or map.
+    pub(crate) fn is_collection(&self, symbol: Symbol) -> bool {
         matches!(self.value(symbol), Some(Value::Items(_)))
     }
 
-    /// The value of a text, without its quotes; any other value as it is written.
+    /// Like [`show`](Self::show), but removes the quotes from a string.
     pub(crate) fn text(&self, symbol: Symbol) -> String {
         let written = self.show(symbol);
         match written.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
@@ -316,10 +310,10 @@ impl Symbols {
     }
 
     fn value(&self, symbol: Symbol) -> Option<&Value> {
-        symbol.0.checked_sub(PLACE).map(|place| &self.values[place as usize])
+        symbol.0.checked_sub(TABLE_TAG).map(|index| &self.values[index as usize])
     }
 
-    /// A value as it is written.
+    /// Formats a value as EDN.
     pub(crate) fn show(&self, symbol: Symbol) -> String {
         match self.value(symbol) {
             None => symbol.0.to_string(),
@@ -336,14 +330,14 @@ impl Symbols {
         }
     }
 
-    /// The same, but of a long list or set only the elements that matter, and the last one.
+    /// Like [`show`](Self::show), but shortens a long list or set to its last element and those that `matters` selects.
     pub(crate) fn abridged(&self, symbol: Symbol, matters: &dyn Fn(Symbol) -> bool) -> String {
         let items = self.items(symbol).filter(|items| items.len() > FEW);
         let Some(items) = items else { return self.show(symbol) };
         let mut shown: Vec<String> = Vec::new();
         let mut is_left_out = false;
-        for (place, item) in items.iter().enumerate() {
-            if place + 1 == items.len() || shown.len() < 2 * FEW && matters(*item) {
+        for (index, item) in items.iter().enumerate() {
+            if index + 1 == items.len() || shown.len() < 2 * FEW && matters(*item) {
                 if std::mem::take(&mut is_left_out) {
                     shown.push("…".to_owned());
                 }
@@ -357,7 +351,7 @@ impl Symbols {
         format!("{opens}{}{closes}", shown.join(" "))
     }
 
-    /// The same in a few words, for messages.
+    /// Like [`show`](Self::show), but cuts out the middle of a long value.
     pub(crate) fn brief(&self, symbol: Symbol) -> String {
         let text = self.show(symbol);
         let letters = text.chars().count();
@@ -369,12 +363,14 @@ impl Symbols {
         format!("{first} … {last}")
     }
 
-    /// A text that a checker printed, with every value as it is written.
-    pub(crate) fn spell(&self, text: &str) -> String {
+    /// Replaces the placeholders in a checker's output with their values.
+    pub(crate) fn expand(&self, text: &str) -> String {
         let mut spelt = String::with_capacity(text.len());
         for (position, part) in text.split(MARK).enumerate() {
             match part.parse::<u32>() {
-                Ok(place) if position % 2 == 1 => spelt.push_str(&self.show(Symbol(PLACE | place))),
+                Ok(index) if position % 2 == 1 => {
+                    spelt.push_str(&self.show(Symbol(TABLE_TAG | index)))
+                }
                 _ => spelt.push_str(part),
             }
         }
@@ -382,13 +378,13 @@ impl Symbols {
     }
 }
 
-/// How many elements are all shown.
+/// Collections up to this size are shown in full.
 const FEW: usize = 12;
 
-/// How many letters are brief.
+/// The number of characters above which `brief` shortens a value.
 const BRIEF: usize = 80;
 
-/// A text as it is written without need: `\u00e9` is `é`, and `\/` is `/`.
+/// Removes unnecessary escapes from a string: `\u00e9` becomes `é`, and `\/` becomes `/`.
 fn plain(written: &str) -> Cow<'_, str> {
     if !written.contains("\\u") && !written.contains("\\/") {
         return Cow::Borrowed(written);
@@ -398,8 +394,7 @@ fn plain(written: &str) -> Cow<'_, str> {
     plain.map_or(Cow::Borrowed(written), Cow::Owned)
 }
 
-/// A decimal number without needless digits: 1.50 is 1.5, and 1e2 is 100.0. `None` if it has more digits than a number can
-/// keep.
+/// Normalises a decimal number: 1.50 becomes 1.5, and 1e2 becomes 100.0. Returns `None` if an `f64` would lose digits.
 fn decimal(written: &str) -> Option<String> {
     let digits = written.bytes().take_while(|byte| !b"eE".contains(byte));
     let is_kept = digits.filter(u8::is_ascii_digit).count() <= 15;
@@ -407,7 +402,7 @@ fn decimal(written: &str) -> Option<String> {
     Some(format!("{number:?}"))
 }
 
-/// A number of up to nine digits.
+/// Parses an unsigned integer of up to nine digits.
 fn small(digits: &[u8]) -> Option<u32> {
     if digits.len() > 9 {
         return None;
@@ -428,7 +423,7 @@ mod tests {
 
     fn symbol(symbols: &mut Symbols, text: &str) -> Symbol {
         let mut form = Form::default();
-        form.read(text.as_bytes(), 0, Notation::Edn, false).expect("it is a form");
+        form.read(text.as_bytes(), 0, Notation::Edn, false).expect("the text is valid EDN");
         symbols.of(&form, 0, text.as_bytes())
     }
 
@@ -465,11 +460,11 @@ mod tests {
     }
 
     #[test]
-    fn what_a_checker_printed_is_spelt_out() {
+    fn placeholders_are_expanded() {
         let mut symbols = Symbols::default();
         let value = symbol(&mut symbols, "[:a {\"k\" 7}]");
         let printed = format!("Write({value:?}) 12 {:?}", Symbol::NIL);
-        assert_eq!(symbols.spell(&printed), "Write([:a {\"k\" 7}]) 12 nil");
+        assert_eq!(symbols.expand(&printed), "Write([:a {\"k\" 7}]) 12 nil");
         assert_eq!(symbols.items(value).map(<[Symbol]>::len), Some(2));
     }
 }

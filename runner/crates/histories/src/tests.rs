@@ -1,14 +1,22 @@
 //! Verdicts on small histories of each model.
 
+mod incomplete;
+mod random;
+
 use super::*;
 
-/// Operations that run one after another, `PROCESS FUNCTION GIVEN > FOUND` each; `!`: it fails, `?`: outcome unknown.
-fn judged(operations: &str, model: Option<Model>) -> Verdict {
-    promised(operations, model, None)
+/// Checks sequential operations, written as `PROCESS FUNCTION ARGUMENT > RESULT`. The result `!` is a failure, and `?`
+/// is an unknown outcome.
+fn checked(operations: &str, model: Option<Model>) -> Verdict {
+    checked_against(operations, model, None)
 }
 
-/// The same by another promise.
-fn promised(operations: &str, model: Option<Model>, consistency: Option<Consistency>) -> Verdict {
+/// Like `checked`, but with a choice of consistency model.
+fn checked_against(
+    operations: &str,
+    model: Option<Model>,
+    consistency: Option<Consistency>,
+) -> Verdict {
     let mut text = String::new();
     for operation in operations.split(", ") {
         let (asked, told) = operation.split_once(" > ").unwrap_or((operation, ""));
@@ -26,15 +34,15 @@ fn promised(operations: &str, model: Option<Model>, consistency: Option<Consiste
                 &format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n");
         }
     }
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let mut question = Question::about(&history).expect("it has a model");
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let mut question = CheckRequest::about(&history).expect("the model is detected");
     question.model = model.unwrap_or(question.model);
     question.consistency = consistency.unwrap_or(question.consistency);
-    history.judge(&question).expect("it can be judged")
+    history.judge(&question).expect("the check applies")
 }
 
 #[test]
-fn each_model_does_what_its_operations_say() {
+fn each_model_accepts_and_rejects_the_right_histories() {
     for (holds, operations) in [
         (true, "0 write 1, 1 read nil > 1, 1 cas [1 2], 0 read nil > 2"),
         (false, "0 write 1, 1 cas [2 3], 0 read nil > 1"),
@@ -42,7 +50,7 @@ fn each_model_does_what_its_operations_say() {
         (false, "0 write 1, 1 write 2 > !, 0 read nil > 2"),
         (true, "0 read nil > 7, 0 write 1, 0 read nil > 1"),
         (false, "0 read nil > 7, 0 read nil > 8, 0 write 1"),
-        // Keys of jepsen.independent.
+        // Values are `jepsen.independent` tuples.
         (true, "0 write [:x 1], 0 write [:y 2], 1 read [:x nil] > [:x 1]"),
         (false, "0 write [:x 1], 0 write [:y 2], 1 read [:x nil] > [:x 2]"),
         (true, "0 add 1, 0 add 2, 1 read nil > #{1 2}"),
@@ -56,17 +64,17 @@ fn each_model_does_what_its_operations_say() {
         (true, "0 put [:x \"a\"], 0 append [:x \"b\"], 1 get [:x nil] > [:x \"ab\"]"),
         (false, "0 put [:x \"a\"], 0 append [:x \"b\"], 1 get [:x nil] > [:x \"a\"]"),
     ] {
-        assert_eq!(judged(operations, None) == Verdict::Holds, holds, "{operations}");
+        assert_eq!(checked(operations, None) == Verdict::Holds, holds, "{operations}");
     }
     let queue = "0 enqueue 1, 0 enqueue 2, 1 dequeue nil > 2";
-    assert_eq!(judged(queue, Some(Model::UnorderedQueue)), Verdict::Holds);
-    assert!(matches!(judged(queue, Some(Model::FifoQueue)), Verdict::Violated(_)));
+    assert_eq!(checked(queue, Some(Model::UnorderedQueue)), Verdict::Holds);
+    assert!(matches!(checked(queue, Some(Model::FifoQueue)), Verdict::Violated(_)));
 }
 
 #[test]
 fn a_violation_is_shown_by_the_operations_that_prove_it() {
     let Verdict::Violated(found) =
-        judged("0 add 1, 0 add 2, 1 read nil > #{1 2}, 1 read nil > #{1}", Some(Model::Set))
+        checked("0 add 1, 0 add 2, 1 read nil > #{1 2}, 1 read nil > #{1}", Some(Model::Set))
     else {
         panic!("2 is gone")
     };
@@ -75,16 +83,16 @@ fn a_violation_is_shown_by_the_operations_that_prove_it() {
     assert_eq!(found.because, ["`read #{1}` (line 8) is missing 2, which line 3 had added"]);
 }
 
-/// The verdict on the lines that are shown, and nothing else.
+/// Checks only the lines that an explanation cites.
 fn alone(text: &str, found: &Explanation) -> Verdict {
     let is_shown = |number: u64| {
         found.operations.iter().any(|it| it.line == number || it.returned == Some(number))
     };
     let lines = (1..).zip(text.lines()).filter(|(number, _)| is_shown(*number));
     let part: String = lines.map(|(_, line)| format!("{line}\n")).collect();
-    let mut history = read(part.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("it has a model");
-    history.judge(&question).expect("it can be judged")
+    let mut history = read(part.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("the model is detected");
+    history.judge(&question).expect("the check applies")
 }
 
 fn event(process: u32, kind: &str, function: &str, value: &str) -> String {
@@ -93,7 +101,7 @@ fn event(process: u32, kind: &str, function: &str, value: &str) -> String {
 
 #[test]
 fn a_lock_that_was_held_often_is_explained_by_a_few_operations() {
-    // Two processes hand it over a hundred times. Then another one gets it while it is held.
+    // Two processes pass the lock back and forth 100 times. Then a third acquires it while it is held.
     let mut text = event(0, "invoke", "acquire", "nil") + &event(0, "ok", "acquire", "nil");
     for round in 0..100 {
         let (holder, next) = (round % 2, 1 - round % 2);
@@ -107,9 +115,9 @@ fn a_lock_that_was_held_often_is_explained_by_a_few_operations() {
         }
     }
     text += &(event(2, "invoke", "acquire", "nil") + &event(2, "ok", "acquire", "nil"));
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("locks are known");
-    let Verdict::Violated(found) = history.judge(&question).expect("it can be judged") else {
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("locks are known");
+    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
         panic!("two hold the lock")
     };
     assert!(found.operations.len() <= 4, "{found:#?}");
@@ -131,9 +139,9 @@ fn the_read_that_shows_an_order_is_among_the_operations() {
             event(*process, "invoke", "txn", value) + &event(*process, "ok", "txn", value)
         })
         .collect();
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("transactions are known");
-    let Verdict::Violated(found) = history.judge(&question).expect("it can be judged") else {
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("transactions are known");
+    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
         panic!("1 was there before 2")
     };
     assert_eq!(found.operations.len(), 3, "{found:#?}");
@@ -163,9 +171,9 @@ fn a_long_list_shows_the_elements_that_matter() {
         })
         .collect();
     let text = adds + &text;
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let question = Question { model: Model::Set, ..Question::of(&history, Model::Set) };
-    let Verdict::Violated(found) = history.judge(&question).expect("it can be judged") else {
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest { model: Model::Set, ..CheckRequest::of(&history, Model::Set) };
+    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
         panic!("300 is missing")
     };
     assert!(found.operations.iter().all(|it| it.words.len() < 100), "{found:#?}");
@@ -178,9 +186,9 @@ fn operations_in_one_line_are_named_by_their_index() {
                 {:process 0, :type :ok, :f :write, :value 1, :index 11}, \
                 {:process 0, :type :invoke, :f :read, :value nil, :index 12}, \
                 {:process 0, :type :ok, :f :read, :value 7, :index 13}]";
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("reads and writes are known");
-    let Verdict::Violated(found) = history.judge(&question).expect("it can be judged") else {
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("reads and writes are known");
+    let Verdict::Violated(found) = history.judge(&question).expect("the check applies") else {
         panic!("nothing wrote 7")
     };
     assert_eq!(history.counted_by(), "index");
@@ -188,7 +196,7 @@ fn operations_in_one_line_are_named_by_their_index() {
 }
 
 #[test]
-fn all_anomalies_are_found_where_they_are_asked_for() {
+fn all_anomalies_are_listed_on_request() {
     let skew = |key: &str, first: u32| {
         let [one, other] =
             [(format!("{key}1"), format!("{key}2")), (format!("{key}2"), format!("{key}1"))]
@@ -203,13 +211,13 @@ fn all_anomalies_are_found_where_they_are_asked_for() {
         + &skew("y", 2)
         + &event(4, "invoke", "txn", wrong)
         + &event(4, "ok", "txn", wrong);
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("transactions are known");
-    let all = history.anomalies(&question, &|| true).expect("it can be judged");
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("transactions are known");
+    let all = history.anomalies(&question, &|| true).expect("the check applies");
     let names: Vec<&str> = all.iter().map(|found| &*found.anomaly).collect();
     let skew = "write skew (G2-item)";
     assert_eq!(names, ["non-repeatable read", "garbage read", skew, skew]);
-    // One wrong register does not hide another one.
+    // A violation on one register does not hide those on others.
     let text: String = (0..3)
         .map(|key| {
             let [wrote, found] = [format!("[{key} 1]"), format!("[{key} {}]", 1 + key % 2 * 8)];
@@ -223,22 +231,22 @@ fn all_anomalies_are_found_where_they_are_asked_for() {
                 + &event(0, "ok", "read", &wrote)
         })
         .collect();
-    let mut history = read(text.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("reads and writes are known");
-    let all = history.anomalies(&question, &|| true).expect("it can be judged");
+    let mut history = read(text.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("reads and writes are known");
+    let all = history.anomalies(&question, &|| true).expect("the check applies");
     let objects: Vec<Option<&str>> = all.iter().map(|found| found.object.as_deref()).collect();
     assert_eq!(objects, [Some("0"), Some("1"), Some("2")], "{all:#?}");
 }
 
 #[test]
-fn registers_may_keep_a_weaker_promise() {
+fn registers_support_weaker_consistency_models() {
     use Consistency::{
         Causal, Linearizable, MonotonicReads, MonotonicWrites, ReadYourWrites, Sequential,
     };
     let stale = "0 write [:x 1], 0 write [:x 2], 1 read [:x nil] > [:x 1]";
     let back = "0 write 1, 0 write 2, 1 read nil > 2, 1 read nil > 1";
     let forgotten = "0 write 1, 0 write 2, 0 read nil > 1, 1 read nil > 2";
-    for (operations, promise, holds) in [
+    for (operations, consistency, holds) in [
         (stale, Linearizable, false),
         (stale, Sequential, true),
         (stale, Causal, true),
@@ -250,12 +258,12 @@ fn registers_may_keep_a_weaker_promise() {
         (forgotten, ReadYourWrites, true),
         (forgotten, Sequential, false),
     ] {
-        let verdict = promised(operations, None, Some(promise));
-        assert_eq!(verdict == Verdict::Holds, holds, "{operations}: {promise:?} {verdict:?}");
+        let verdict = checked_against(operations, None, Some(consistency));
+        assert_eq!(verdict == Verdict::Holds, holds, "{operations}: {consistency:?} {verdict:?}");
     }
 }
 
-/// Files of each format that are right.
+/// Valid sample files in each format.
 const FILES: [&str; 8] = [
     "{:process 0, :type :invoke, :f :write, :value [:x 1], :time 1}
 {:process 0, :type :ok, :f :write, :value [:x 1], :time 2}
@@ -277,7 +285,7 @@ const FILES: [&str; 8] = [
 ];
 
 #[test]
-fn no_file_makes_the_reader_or_the_judge_panic() {
+fn damaged_files_do_not_cause_a_panic() {
     let mut state = 9_u64;
     let mut below = |bound: usize| {
         state =
@@ -305,7 +313,7 @@ fn no_file_makes_the_reader_or_the_judge_panic() {
         "read",
         "0",
     ];
-    let mut judged = 0;
+    let mut checked = 0;
     for round in 0..6_000 {
         let mut text = FILES[round % FILES.len()].as_bytes().to_vec();
         for _ in 0..below(4) {
@@ -315,12 +323,12 @@ fn no_file_makes_the_reader_or_the_judge_panic() {
             text.splice(from..to, part.bytes());
         }
         let Ok(mut history) = read(&*text, None) else { continue };
-        let Ok(question) = Question::about(&history) else { continue };
+        let Ok(question) = CheckRequest::about(&history) else { continue };
         for consistency in <Consistency as clap::ValueEnum>::value_variants() {
             let question =
-                Question { consistency: *consistency, budget: 1_000, ..question.clone() };
-            judged += usize::from(history.judge(&question).is_ok());
+                CheckRequest { consistency: *consistency, budget: 1_000, ..question.clone() };
+            checked += usize::from(history.judge(&question).is_ok());
         }
     }
-    assert!(judged > 10_000, "{judged} verdicts");
+    assert!(checked > 10_000, "{checked} verdicts");
 }

@@ -1,37 +1,39 @@
-//! Transactions and single operations on registers, as the checker of consistency takes them.
+//! Converts transactions and register operations for the transaction checker, and runs it.
 
 use std::collections::BTreeSet;
 
-use sim_core::check::consistency::{Access as Judged, Transactions, Verdict as Found};
+use sim_core::check::consistency::{
+    Access as CheckerAccess, Transactions, Verdict as CheckerVerdict,
+};
 
-use super::calls::Misfit;
-use super::initial::Initial;
+use super::calls::CallError;
+use super::initial::InitialValues;
 use super::model::Model;
 use super::symbols::Symbol;
-use super::verdict::{Consistency, Explanation, GoesOn, Verdict};
-use super::{Access, AccessKind, Outcome, Recorded, Wrong, reasons};
+use super::verdict::{Consistency, Explanation, ShouldContinue, Verdict};
+use super::{Access, AccessKind, HistoryError, Outcome, RecordedHistory, explain_transactions};
 
-/// The operations of a history, in their order.
+/// Converts a history to the checker's representation.
 pub(crate) fn read(
-    recorded: &Recorded,
+    recorded: &RecordedHistory,
     model: Model,
-    initial: &Initial,
-) -> Result<Transactions, Wrong> {
+    initial: &InitialValues,
+) -> Result<Transactions, HistoryError> {
     let mut history = Transactions::default();
     let emptied = begin(recorded, initial, &mut history)?;
     let mut accesses: Vec<Access> = Vec::new();
     let mut lists: Vec<u32> = Vec::new();
-    // Where the list ends that each access reads.
+    // For each access, the end of its range in `lists`.
     let mut ends: Vec<usize> = Vec::new();
     for call in &recorded.calls {
         accesses.clear();
-        recorded.accesses_of(call, &mut accesses).map_err(|misfit| call.wrong(misfit))?;
+        recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(error))?;
         lists.clear();
         ends.clear();
         for access in &accesses {
             if model == Model::ListAppend {
                 let add = add_list(recorded, call.outcome, access, &mut lists);
-                add.map_err(|misfit| call.wrong(misfit))?;
+                add.map_err(|error| call.error(error))?;
             }
             ends.push(lists.len());
         }
@@ -42,12 +44,12 @@ pub(crate) fn read(
             let is_there = value != Symbol::NIL && value != initial.get(key)
                 || !emptied.is_empty() && emptied.contains(&key);
             match kind {
-                AccessKind::Read if is_list => Judged::ReadList { object, values },
+                AccessKind::Read if is_list => CheckerAccess::ReadList { object, values },
                 AccessKind::Read => {
-                    Judged::Read { object, value: is_there.then_some(value.bits()) }
+                    CheckerAccess::Read { object, value: is_there.then_some(value.bits()) }
                 }
-                AccessKind::Write => Judged::Write { object, value: value.bits() },
-                AccessKind::Append => Judged::Append { object, value: value.bits() },
+                AccessKind::Write => CheckerAccess::Write { object, value: value.bits() },
+                AccessKind::Append => CheckerAccess::Append { object, value: value.bits() },
             }
         });
         history.add(call.process, call.fate(), call.open(), &judged.collect::<Vec<_>>());
@@ -55,45 +57,45 @@ pub(crate) fn read(
     Ok(history)
 }
 
-/// Says what the registers held at first, as far as that is known. Returns those that are like that again later, because
-/// they are emptied or the value is written to them.
+/// Tells the checker the known initial values. Returns the registers that are later cleared or rewritten with their
+/// initial value.
 fn begin(
-    recorded: &Recorded,
-    initial: &Initial,
+    recorded: &RecordedHistory,
+    initial: &InitialValues,
     history: &mut Transactions,
-) -> Result<BTreeSet<Symbol>, Wrong> {
+) -> Result<BTreeSet<Symbol>, HistoryError> {
     let mut again = BTreeSet::new();
-    let mut told: Vec<Symbol> = Vec::new();
+    let mut known: Vec<Symbol> = Vec::new();
     let mut accesses: Vec<Access> = Vec::new();
     for call in &recorded.calls {
         accesses.clear();
-        recorded.accesses_of(call, &mut accesses).map_err(|misfit| call.wrong(misfit))?;
+        recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(error))?;
         for Access { kind, key, value } in &accesses {
             let is_first = *value == Symbol::NIL || *value == initial.get(*key);
             if *kind == AccessKind::Write && is_first {
                 again.insert(*key);
             }
-            if initial.told(*key).is_some() && told.last() != Some(key) {
-                told.push(*key);
+            if initial.known_value(*key).is_some() && known.last() != Some(key) {
+                known.push(*key);
             }
         }
     }
-    told.sort_unstable();
-    told.dedup();
-    told.iter().for_each(|register| history.begins(register.bits(), None));
+    known.sort_unstable();
+    known.dedup();
+    known.iter().for_each(|register| history.begins(register.bits(), None));
     for register in &again {
         history.begins(register.bits(), Some(initial.get(*register).bits()));
     }
     Ok(again)
 }
 
-/// Adds the elements of the list that a transaction read.
+/// Appends the result of a list read to `lists`.
 fn add_list(
-    recorded: &Recorded,
+    recorded: &RecordedHistory,
     outcome: Outcome,
     access: &Access,
     lists: &mut Vec<u32>,
-) -> Result<(), Misfit> {
+) -> Result<(), CallError> {
     match access.kind {
         AccessKind::Write => {
             return Err((
@@ -116,32 +118,34 @@ fn add_list(
     Ok(())
 }
 
-/// Judges a history. The budget is a number of steps.
+/// Checks a history, searching for at most `budget` steps.
 pub(crate) fn judge(
-    recorded: &Recorded,
+    recorded: &RecordedHistory,
     history: &Transactions,
     consistency: Consistency,
     budget: u64,
-    goes_on: GoesOn<'_>,
+    goes_on: ShouldContinue<'_>,
 ) -> Verdict {
     let (level, keeps) = consistency.level();
     match history.judge_while(level, keeps, budget, goes_on) {
-        Found::Holds => Verdict::Holds,
-        Found::Exhausted => Verdict::Exhausted,
-        Found::Unknown(why) => Verdict::Unknown(why),
-        Found::Violated(found) => Verdict::Violated(reasons::explanation(recorded, &found, keeps)),
+        CheckerVerdict::Holds => Verdict::Holds,
+        CheckerVerdict::Exhausted => Verdict::Exhausted,
+        CheckerVerdict::Unknown(why) => Verdict::Unknown(why),
+        CheckerVerdict::Violated(found) => {
+            Verdict::Violated(explain_transactions::explanation(recorded, &found, keeps))
+        }
     }
 }
 
-/// All anomalies of a history that the promise rules out.
+/// Returns all anomalies that the consistency model forbids.
 pub(crate) fn anomalies(
-    recorded: &Recorded,
+    recorded: &RecordedHistory,
     history: &Transactions,
     consistency: Consistency,
     budget: u64,
-    goes_on: GoesOn<'_>,
+    goes_on: ShouldContinue<'_>,
 ) -> Vec<Explanation> {
     let (level, keeps) = consistency.level();
     let found = history.anomalies(level, keeps, budget, goes_on);
-    found.iter().map(|found| reasons::explanation(recorded, found, keeps)).collect()
+    found.iter().map(|found| explain_transactions::explanation(recorded, found, keeps)).collect()
 }

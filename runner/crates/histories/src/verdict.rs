@@ -3,12 +3,15 @@
 use sim_core::check::consistency::{Keeps, Level};
 
 use super::checking::inapplicable;
-use super::initial::Initial;
+use super::initial::InitialValues;
 use super::model::Model;
-use super::specification::{Judge, Specified};
+use super::specification::{CheckMethod, Specified};
 use super::symbols::Symbol;
-use super::workloads::{self, Judged, Known};
-use super::{AccessKind, Call, Found, Outcome, Recorded, What, Wrong, linearized, transactions};
+use super::workloads::{self, InitialState, WorkloadFindings};
+use super::{
+    AccessKind, Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory,
+    linearizability, transactions,
+};
 
 /// A consistency model that a database guarantees.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -48,25 +51,25 @@ pub enum Consistency {
 }
 
 impl Consistency {
-    /// Its name, as it is given on the command line.
+    /// Returns the name used on the command line.
     #[must_use]
     pub fn name(self) -> String {
         let value = clap::ValueEnum::to_possible_value(&self);
         value.map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 
-    /// The strongest promise about a model.
+    /// Returns the strongest consistency model for a data type.
     #[must_use]
     pub const fn strongest(model: Model) -> Self {
         if model.has_transactions() { Self::StrictSerializable } else { Self::Linearizable }
     }
 
-    /// Whether it is about operations that had returned when others were invoked.
+    /// Whether this consistency model depends on real-time order.
     const fn needs_times(self) -> bool {
         matches!(self.level().1, Keeps::Time)
     }
 
-    /// Whether it can be promised of a model.
+    /// Whether this consistency model is defined for the given data type.
     #[must_use]
     pub const fn is_about(self, model: Model) -> bool {
         match self {
@@ -83,14 +86,14 @@ impl Consistency {
         }
     }
 
-    /// All promises about a model.
+    /// Returns the names of all consistency models that are defined for a data type.
     #[must_use]
     pub fn all_about(model: Model) -> Vec<String> {
         let all = <Self as clap::ValueEnum>::value_variants().iter();
         all.filter(|one| one.is_about(model)).map(|one| one.name()).collect()
     }
 
-    /// The usual promises that are weaker, the strongest first.
+    /// Returns the commonly used weaker models, strongest first.
     #[must_use]
     pub const fn weaker(self) -> &'static [Self] {
         match self {
@@ -124,7 +127,7 @@ impl Consistency {
         }
     }
 
-    /// The same to the checker.
+    /// Returns the equivalent settings for the transaction checker.
     pub(super) const fn level(self) -> (Level, Keeps) {
         match self {
             Self::Linearizable | Self::StrictSerializable => (Level::Serializable, Keeps::Time),
@@ -146,31 +149,33 @@ impl Consistency {
     }
 }
 
-/// The question whether a history keeps a promise.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Question {
-    /// The kind of its objects.
+/// Specifies what to check a history against.
+#[derive(Clone, PartialEq, Eq)]
+pub struct CheckRequest {
+    /// The data type or workload.
     pub model: Model,
-    /// The promise.
+    /// The consistency model.
     pub consistency: Consistency,
-    /// The value of each register before the first write, in EDN, where the history does not tell it.
+    /// The initial value of every register, in EDN. By default it is inferred from the history.
     pub initial: Option<String>,
-    /// How long the search for an order may be: in configurations, or for transactions in steps of some nanoseconds.
+    /// The search limit: a number of search states for linearizability, or of steps (a few nanoseconds each) for
+    /// transactions.
     pub budget: u64,
 }
 
-impl Question {
-    /// Whether a history is as the strongest promise about its operations.
+impl CheckRequest {
+    /// Detects the history's data type, and selects the strongest consistency model that can be checked.
     ///
     /// # Errors
-    /// If its operations are unknown.
-    pub fn about(history: &Recorded) -> Result<Self, Wrong> {
+    ///
+    /// If the operations do not belong to any known model.
+    pub fn about(history: &RecordedHistory) -> Result<Self, HistoryError> {
         Ok(Self::of(history, Model::of(history)?))
     }
 
-    /// Whether a history is as the strongest promise about a model, as far as its format tells that.
+    /// Selects the strongest consistency model for `model` that the history has enough information to check.
     #[must_use]
-    pub const fn of(history: &Recorded, model: Model) -> Self {
+    pub const fn of(history: &RecordedHistory, model: Model) -> Self {
         let consistency = match Consistency::strongest(model) {
             Consistency::StrictSerializable if !history.has_times => {
                 Consistency::StrongSessionSerializable
@@ -186,90 +191,94 @@ impl Question {
     }
 }
 
-/// Asked now and then whether a search may go on.
-pub type GoesOn<'a> = &'a dyn Fn() -> bool;
+/// A callback that a search polls periodically. Returning `false` cancels the search.
+pub type ShouldContinue<'a> = &'a dyn Fn() -> bool;
 
-/// The answer.
+/// The result of checking a history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// It is as promised.
+    /// The history satisfies the guarantee.
     Holds,
-    /// It is not.
+    /// The history violates the guarantee.
     Violated(Explanation),
     /// The budget ran out.
     Exhausted,
-    /// The history does not tell, for this reason.
+    /// The history does not contain enough information to decide, for the given reason.
     Unknown(String),
 }
 
-/// The few operations that prove a violation.
+/// A small set of operations that proves a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Explanation {
-    /// The anomaly, by its name in the literature or in a few words.
+    /// The anomaly's name in the literature, or a short description.
     pub anomaly: String,
-    /// The object that they are about, if it is one.
+    /// The object involved, if there is only one.
     pub object: Option<String>,
-    /// The operations, by invocation.
-    pub operations: Vec<Shown>,
-    /// Why they prove it, a sentence each.
+    /// The operations, in invocation order.
+    pub operations: Vec<FormattedOperation>,
+    /// The steps of the argument, one sentence each.
     pub because: Vec<String>,
-    /// The place of the operation that fits in no order with the others.
+    /// The index of the operation that cannot be ordered with the others.
     pub stuck: Option<usize>,
-    /// The cycle of transactions, if that proves it. The reasons are in its order.
+    /// The dependency cycle, if there is one. `because` describes its edges in the same order.
     pub cycle: Vec<Edge>,
 }
 
-/// A dependency of one transaction on another one, both by their places among the operations.
+/// A dependency between two transactions, given as indexes into [`Explanation::operations`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Edge {
-    /// The earlier one.
+    /// The earlier transaction.
     pub from: usize,
-    /// The later one.
+    /// The later transaction.
     pub to: usize,
-    /// How it depends on it, as Elle writes it: `ww`, `wr`, `rw`, `process` or `realtime`.
+    /// The kind of dependency, in Elle's notation: `ww`, `wr`, `rw`, `process` or `realtime`.
     pub kind: &'static str,
 }
 
-/// An operation, as it is shown.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Shown {
-    /// Its process.
+/// An operation, formatted for display.
+#[derive(Clone, PartialEq, Eq)]
+pub struct FormattedOperation {
+    /// The name of the calling process.
     pub process: String,
-    /// The line of its invocation.
+    /// The line of the invocation.
     pub line: u64,
-    /// The line of its return, if that has one.
+    /// The line of the completion, if it has one of its own.
     pub returned: Option<u64>,
-    /// The places of its invocation and its return among all. It has no end if its outcome is unknown.
+    /// The positions of the invocation and the return in the order of all events. Only a successful operation has an
+    /// end.
     pub open: (u64, Option<u64>),
-    /// Its function and its result: `read 3`.
+    /// The function and its result, such as `read 3`.
     pub words: String,
 }
 
-impl Recorded {
+impl RecordedHistory {
     /// Checks a history that is known to be complete, guessing initial values where needed. For a file from an outside
     /// source, use [`check`](Self::check).
     ///
     /// # Errors
-    /// If its operations are not of the model, or the promise is none about it.
-    pub fn judge(&mut self, question: &Question) -> Result<Verdict, Wrong> {
+    ///
+    /// If the operations do not belong to the model, or the consistency model does not apply to it.
+    pub fn judge(&mut self, question: &CheckRequest) -> Result<Verdict, HistoryError> {
         self.judge_while(question, &|| true)
     }
 
-    /// The same, but gives up soon after `goes_on` returns `false`: so a search is bounded by time or memory.
+    /// Like [`judge`](Self::judge), but gives up soon after `goes_on` returns `false`. Use this to limit time or
+    /// memory.
     ///
     /// # Errors
-    /// If its operations are not of the model, or the promise is none about it.
+    ///
+    /// If the operations do not belong to the model, or the consistency model does not apply to it.
     pub fn judge_while(
         &mut self,
-        question: &Question,
-        goes_on: GoesOn<'_>,
-    ) -> Result<Verdict, Wrong> {
-        let Question { model, consistency, budget, .. } = question;
+        question: &CheckRequest,
+        goes_on: ShouldContinue<'_>,
+    ) -> Result<Verdict, HistoryError> {
+        let CheckRequest { model, consistency, budget, .. } = question;
         self.supports(*model, *consistency)?;
         let verdict = match model {
             Model::Specified(Specified { judge, .. }) => match judge {
-                Judge::Linearizable(judge) => judge(self, *budget, goes_on)?,
-                Judge::Workload(workload) => workloads::judge(self, *workload)?,
+                CheckMethod::Linearizable(judge) => judge(self, *budget, goes_on)?,
+                CheckMethod::Workload(workload) => workloads::judge(self, *workload)?,
             },
             _ => self.judged(question, goes_on)?,
         };
@@ -279,8 +288,13 @@ impl Recorded {
         }
     }
 
-    /// Makes sure that a consistency model is defined for the model, and that the history has the times that it needs.
-    pub(crate) fn supports(&self, model: Model, consistency: Consistency) -> Result<(), Wrong> {
+    /// Checks that the consistency model is defined for the data type, and that the history has any timing that it
+    /// needs.
+    pub(crate) fn supports(
+        &self,
+        model: Model,
+        consistency: Consistency,
+    ) -> Result<(), HistoryError> {
         if !consistency.is_about(model) {
             return Err(inapplicable(&consistency.name(), model));
         }
@@ -296,62 +310,76 @@ impl Recorded {
             true => "try --consistency strong-session-serializable or causal, which do not need it",
             false => "for registers, try --consistency sequential or causal, which do not need it",
         };
-        Err(Wrong::whole(what, help))
+        Err(HistoryError::whole(what, help))
     }
 
-    /// Anomalies that a workload allows, and a user may want to know: elements that were missing for a while, or came twice.
+    /// Returns anomalies that the workload allows but that may be of interest, such as temporarily missing or
+    /// duplicated elements.
     ///
     /// # Errors
-    /// If its operations are not of the model.
-    pub fn notes(&self, question: &Question) -> Result<Vec<Explanation>, Wrong> {
-        let found =
-            question.model.about().map(|about| Judged::of(self, about.workload, Known::default()));
+    ///
+    /// If the operations do not belong to the model.
+    pub fn notes(&self, question: &CheckRequest) -> Result<Vec<Explanation>, HistoryError> {
+        let found = question
+            .model
+            .about()
+            .map(|about| WorkloadFindings::of(self, about.workload, InitialState::default()));
         Ok(found.transpose()?.map_or_else(Vec::new, |found| found.notes))
     }
 
-    /// Judges the operations of a model that comes with the tool.
-    fn judged(&mut self, question: &Question, goes_on: GoesOn<'_>) -> Result<Verdict, Wrong> {
-        let Question { model, consistency, budget, .. } = question;
+    /// Checks a history of a built-in data type.
+    fn judged(
+        &mut self,
+        question: &CheckRequest,
+        goes_on: ShouldContinue<'_>,
+    ) -> Result<Verdict, HistoryError> {
+        let CheckRequest { model, consistency, budget, .. } = question;
         let mut initial = self.initial(question)?;
         if *consistency == Consistency::Linearizable {
-            return linearized::judge(self, *model, &mut initial, *budget, goes_on);
+            return linearizability::judge(self, *model, &mut initial, *budget, goes_on);
         }
         let history = transactions::read(self, *model, &initial)?;
         Ok(transactions::judge(self, &history, *consistency, *budget, goes_on))
     }
 
-    /// The first values of the registers.
-    fn initial(&mut self, Question { model, initial, .. }: &Question) -> Result<Initial, Wrong> {
+    /// Determines the initial values of the registers.
+    fn initial(
+        &mut self,
+        CheckRequest { model, initial, .. }: &CheckRequest,
+    ) -> Result<InitialValues, HistoryError> {
         let named = match initial {
             Some(text) => Some(self.symbols.read(text)?),
             None => None,
         };
-        Ok(Initial::of(self, *model, named))
+        Ok(InitialValues::of(self, *model, named))
     }
 
-    /// All anomalies that the promise rules out, as far as they can be told apart: wrong reads, cycles of transactions, and one
-    /// violation of each object. None if [`judge_while`](Self::judge_while) finds none.
+    /// Returns all distinct anomalies: invalid reads, dependency cycles and one violation per object. The result is
+    /// empty if [`judge_while`](Self::judge_while) finds no violation.
     ///
     /// # Errors
-    /// If its operations are not of the model, or the promise is none about it.
+    ///
+    /// If the operations do not belong to the model, or the consistency model does not apply to it.
     pub fn anomalies(
         &mut self,
-        question: &Question,
-        goes_on: GoesOn<'_>,
-    ) -> Result<Vec<Explanation>, Wrong> {
-        let Question { model, consistency, budget, .. } = question;
+        question: &CheckRequest,
+        goes_on: ShouldContinue<'_>,
+    ) -> Result<Vec<Explanation>, HistoryError> {
+        let CheckRequest { model, consistency, budget, .. } = question;
         let Verdict::Violated(first) = self.judge_while(question, goes_on)? else {
             return Ok(Vec::new());
         };
         let all = match model {
             Model::Specified(_) => match model.about() {
-                Some(about) => Judged::of(self, about.workload, Known::default())?.violations,
+                Some(about) => {
+                    WorkloadFindings::of(self, about.workload, InitialState::default())?.violations
+                }
                 None => Vec::new(),
             },
             _ if *consistency == Consistency::Linearizable => {
                 let mut initial = self.initial(question)?;
-                linearized::judge(self, *model, &mut initial, *budget, goes_on)?;
-                linearized::anomalies(self, *model, &initial, *budget, goes_on)?
+                linearizability::judge(self, *model, &mut initial, *budget, goes_on)?;
+                linearizability::anomalies(self, *model, &initial, *budget, goes_on)?
             }
             _ => {
                 let initial = self.initial(question)?;
@@ -362,12 +390,12 @@ impl Recorded {
         Ok(if all.is_empty() { vec![first] } else { all })
     }
 
-    /// Why the operations cannot show a violation, if they cannot.
+    /// Returns the reason why a pass would be vacuous, if it would be.
     fn untested(&self, model: Model) -> Option<&'static str> {
         let answered = || self.calls.iter().filter(|call| call.is_ok());
         let is_read = |call: &Call| match call.what {
-            What::One { function, .. } => self.symbols.written(function) == "read",
-            What::Transaction { .. } => true,
+            CallBody::One { function, .. } => self.symbols.written(function) == "read",
+            CallBody::Transaction { .. } => true,
         };
         if answered().next().is_none() {
             return Some("no operation succeeded; the test's log may say why");
@@ -376,34 +404,34 @@ impl Recorded {
         is_blind.then_some("the set was never read")
     }
 
-    /// The operations at these places, as they are shown.
-    pub(crate) fn shown(&self, places: Vec<usize>) -> Vec<Shown> {
-        let shown = places.iter().map(|place| {
-            let call = &self.calls[*place];
-            Shown {
+    /// Formats the operations at the given indexes for display.
+    pub(crate) fn shown(&self, indexes: Vec<usize>) -> Vec<FormattedOperation> {
+        let shown = indexes.iter().map(|index| {
+            let call = &self.calls[*index];
+            FormattedOperation {
                 process: self.symbols.text(self.processes[call.process as usize]),
                 line: call.lines[0],
                 returned: Some(call.lines[1]).filter(|line| *line > 0),
                 open: (call.invoked, call.ended.filter(|_| call.outcome == Outcome::Ok)),
-                words: self.words(call, &places),
+                words: self.words(call, &indexes),
             }
         });
         shown.collect()
     }
 
-    /// A place in the file, as people find it there.
+    /// Formats a location in the file, such as `line 7`.
     pub(crate) fn at(&self, number: u64) -> String {
         format!("{} {number}", self.counted_by())
     }
 
-    /// How operations are found in the file: by their `line`, or by their `index`, if all are in one line.
+    /// Returns how locations in the file are given: by `line`, or by `index` if the whole history is on one line.
     #[must_use]
     pub const fn counted_by(&self) -> &'static str {
         if self.has_lines { "line" } else { "index" }
     }
 
-    /// An operation in words: `write 3`, `read 3`, `cas [1 2] failed`. Of a long list, it names the elements that other
-    /// operations wrote.
+    /// Formats an operation, as in `write 3` or `cas [1 2] (failed)`. A long list is shortened to the elements that
+    /// `others` wrote.
     pub(crate) fn words(&self, call: &Call, others: &[usize]) -> String {
         let show = |value| {
             self.symbols.abridged(value, &|element| {
@@ -411,9 +439,9 @@ impl Recorded {
             })
         };
         let text = match call.what {
-            What::One { function, given, found, .. } => {
+            CallBody::One { function, given, found, .. } => {
                 let shown = match found {
-                    Found::Value(value) if call.outcome == Outcome::Ok => value,
+                    CallResult::Value(value) if call.outcome == Outcome::Ok => value,
                     _ => given,
                 };
                 let function = self.symbols.show(function);
@@ -422,10 +450,10 @@ impl Recorded {
                 } else {
                     format!(" {}", show(shown))
                 };
-                let declined = if found == Found::Declined { ", declined" } else { "" };
+                let declined = if found == CallResult::Declined { ", declined" } else { "" };
                 format!("{function}{value}{declined}")
             }
-            What::Transaction { from, to } => {
+            CallBody::Transaction { from, to } => {
                 let accesses = &self.accesses[from as usize..to as usize];
                 let words = accesses.iter().map(|access| access.words(&self.symbols, &show));
                 words.collect::<Vec<_>>().join(", ")
@@ -438,11 +466,11 @@ impl Recorded {
         }
     }
 
-    /// Whether a call was to write a value or an element.
+    /// Whether a call tried to write the given value or element.
     fn writes(&self, call: &Call, value: Symbol) -> bool {
         match call.what {
-            What::One { given, .. } => given == value,
-            What::Transaction { from, to } => self.accesses[from as usize..to as usize]
+            CallBody::One { given, .. } => given == value,
+            CallBody::Transaction { from, to } => self.accesses[from as usize..to as usize]
                 .iter()
                 .any(|access| access.kind != AccessKind::Read && access.value == value),
         }

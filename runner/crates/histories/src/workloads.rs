@@ -1,4 +1,4 @@
-//! The workloads of Jepsen and Maelstrom: their operations, as the checkers in `sim_core::check::workload` take them.
+//! Converts the operations of Jepsen and Maelstrom workloads for the checkers in `sim_core::check::workload`.
 
 #[cfg(test)]
 mod tests;
@@ -10,12 +10,12 @@ use sim_core::check::workload::{
     Anomaly, Bank, Counter, Echoes, Elements, Finding, Forks, Ids, Log, Message, Queue, Report,
 };
 
-use super::calls::{Misfit, Single};
+use super::calls::{CallError, SingleCall};
 use super::symbols::{Symbol, Symbols};
 use super::verdict::{Explanation, Verdict};
-use super::{Call, Found, Mark, Outcome, Recorded, Wrong};
+use super::{Annotation, Call, CallResult, HistoryError, Outcome, RecordedHistory};
 
-/// A workload with a checker of its own.
+/// A workload that has a dedicated checker.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Workload {
     GrowOnlySet,
@@ -31,16 +31,16 @@ pub(crate) enum Workload {
     Echo,
 }
 
-/// The name, the functions and the promise of a workload.
-pub(crate) struct About {
+/// A workload's name, functions and guarantee.
+pub(crate) struct WorkloadInfo {
     pub(crate) workload: Workload,
-    /// Its name, and others that Jepsen and Maelstrom have for it.
+    /// The canonical name, and the aliases that Jepsen and Maelstrom use.
     pub(crate) name: &'static str,
     pub(crate) aliases: &'static [&'static str],
-    /// Its functions, and what is promised.
+    /// The functions that clients may call.
     pub(crate) functions: &'static [&'static str],
     pub(crate) promise: &'static str,
-    /// Whether that is a promise about the end of the test.
+    /// Whether the guarantee concerns only the final state.
     pub(crate) is_eventual: bool,
 }
 
@@ -50,12 +50,12 @@ const fn about(
     aliases: &'static [&'static str],
     functions: &'static [&'static str],
     is_eventual: bool,
-) -> About {
-    About { workload, name, aliases, functions, promise, is_eventual }
+) -> WorkloadInfo {
+    WorkloadInfo { workload, name, aliases, functions, promise, is_eventual }
 }
 
-/// All of them.
-pub(crate) const ALL: [About; 11] = [
+/// All supported workloads.
+pub(crate) const ALL: [WorkloadInfo; 11] = [
     about(
         Workload::GrowOnlySet,
         ["grow-only-set", "every added element is eventually present"],
@@ -130,13 +130,12 @@ pub(crate) const ALL: [About; 11] = [
 ];
 
 impl Workload {
-    /// Its name, its functions and its promise.
-    pub(crate) fn about(self) -> &'static About {
-        ALL.iter().find(|about| about.workload == self).expect("each has an entry")
+    pub(crate) fn about(self) -> &'static WorkloadInfo {
+        ALL.iter().find(|about| about.workload == self).expect("every workload is listed in ALL")
     }
 
-    /// The workload of a history, if its functions and values are those of one.
-    pub(crate) fn of(history: &Recorded) -> Option<Self> {
+    /// Detects the workload from a history's functions and values.
+    pub(crate) fn of(history: &RecordedHistory) -> Option<Self> {
         let (mut functions, mut first_read, mut is_marked) = (Vec::new(), None, false);
         for call in &history.calls {
             let single = history.single(call).ok()?;
@@ -144,7 +143,7 @@ impl Workload {
                 functions.push(single.function);
             }
             first_read = first_read.or_else(|| read(call, single).filter(|it| *it != Symbol::NIL));
-            is_marked |= call.mark == Mark::Final;
+            is_marked |= call.mark == Annotation::Final;
         }
         let symbols = &history.symbols;
         let has = |function: &str| functions.contains(&function);
@@ -164,7 +163,7 @@ impl Workload {
         if has("add") && only(&["add", "read"]) {
             let is_counter = match first_read {
                 Some(found) => symbols.integer(found).is_some(),
-                // A set gets each element once.
+                // A set workload never adds the same element twice.
                 None => adds_again(history),
             };
             return Some(match is_counter {
@@ -176,7 +175,7 @@ impl Workload {
         let read = first_read.filter(|_| only(&["read", "write"]))?;
         let writes_lists = || {
             let given = history.calls.iter().filter_map(|call| history.single(call).ok());
-            given.filter(|it| it.function == "write").any(|it| symbols.has_parts(it.given))
+            given.filter(|it| it.function == "write").any(|it| symbols.is_collection(it.given))
         };
         match () {
             () if accesses(symbols, read).is_some() => Some(Self::LongFork),
@@ -190,7 +189,7 @@ impl Workload {
 }
 
 /// Whether a value is added more than once.
-fn adds_again(history: &Recorded) -> bool {
+fn adds_again(history: &RecordedHistory) -> bool {
     let added = history.calls.iter().filter_map(|call| history.single(call).ok());
     let mut added: Vec<(Symbol, Symbol)> =
         added.filter(|it| it.function == "add").map(|it| (it.object, it.given)).collect();
@@ -198,34 +197,37 @@ fn adds_again(history: &Recorded) -> bool {
     added.windows(2).any(|pair| pair[0] == pair[1])
 }
 
-/// The verdict on a history, or on each of its objects.
-pub(crate) fn judge(history: &Recorded, workload: Workload) -> Result<Verdict, Wrong> {
-    Ok(Judged::of(history, workload, Known::default())?.verdict())
+/// Checks each object in a history, and returns the combined verdict.
+pub(crate) fn judge(
+    history: &RecordedHistory,
+    workload: Workload,
+) -> Result<Verdict, HistoryError> {
+    Ok(WorkloadFindings::of(history, workload, InitialState::default())?.verdict())
 }
 
-/// What is known about the state before the history.
+/// The initial state of a bank or counter.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Known {
+pub(crate) struct InitialState {
     /// The amount of money in a bank.
     pub(crate) total: Option<i64>,
     /// The initial value of a counter.
     pub(crate) start: i64,
 }
 
-/// All that a checker found, with the operations that show it.
+/// The combined findings of a workload checker for all objects.
 #[derive(Default)]
-pub(crate) struct Judged {
+pub(crate) struct WorkloadFindings {
     pub(crate) violations: Vec<Explanation>,
     /// The anomaly of each violation.
     pub(crate) kinds: Vec<Anomaly>,
     pub(crate) notes: Vec<Explanation>,
-    /// Why no object could be checked, if none could.
+    /// If no object could be checked, the reason.
     untested: Option<&'static str>,
     /// The objects that could not be checked, each with the reason.
     pub(crate) unchecked: Vec<(String, &'static str)>,
 }
 
-impl Judged {
+impl WorkloadFindings {
     pub(crate) fn verdict(&self) -> Verdict {
         match self.violations.first() {
             Some(found) => Verdict::Violated(found.clone()),
@@ -233,11 +235,16 @@ impl Judged {
         }
     }
 
-    pub(crate) fn of(history: &Recorded, workload: Workload, known: Known) -> Result<Self, Wrong> {
-        // Each object is judged by itself. The partitions of a log are named in its messages.
+    pub(crate) fn of(
+        history: &RecordedHistory,
+        workload: Workload,
+        known: InitialState,
+    ) -> Result<Self, HistoryError> {
+        // Objects are checked independently. A log counts as one object, since its partitions are named inside its
+        // messages.
         let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
-        for (place, call) in history.calls.iter().enumerate() {
-            let single = history.single(call).map_err(|misfit| call.wrong(misfit))?;
+        for (index, call) in history.calls.iter().enumerate() {
+            let single = history.single(call).map_err(|error| call.error(error))?;
             if !workload.about().functions.contains(&single.function) {
                 let what = format!(
                     "the model {} has no function `{}`",
@@ -245,14 +252,14 @@ impl Judged {
                     single.function
                 );
                 let help = format!("its functions are {}", workload.about().functions.join(", "));
-                return Err(call.wrong((what, help)));
+                return Err(call.error((what, help)));
             }
-            objects.entry(single.object).or_default().push(place);
+            objects.entry(single.object).or_default().push(index);
         }
         let mut judged = Self::default();
         let mut is_tested = false;
         for (object, calls) in objects {
-            let mut reader = Reader { history, known, places: Vec::new() };
+            let mut reader = Reader { history, known, indexes: Vec::new() };
             let report = reader.report(workload, &calls)?;
             let explain = |finding: &Finding| reader.explain(object, finding);
             judged.violations.extend(report.violations.iter().map(explain));
@@ -269,16 +276,16 @@ impl Judged {
     }
 }
 
-/// Hands calls to a checker.
+/// Feeds calls to a workload checker.
 struct Reader<'a> {
-    history: &'a Recorded,
-    known: Known,
-    /// The calls that the checker has got.
-    places: Vec<usize>,
+    history: &'a RecordedHistory,
+    known: InitialState,
+    /// The indexes of the calls that have been passed to the checker.
+    indexes: Vec<usize>,
 }
 
 impl Reader<'_> {
-    fn report(&mut self, workload: Workload, calls: &[usize]) -> Result<Report, Wrong> {
+    fn report(&mut self, workload: Workload, calls: &[usize]) -> Result<Report, HistoryError> {
         match workload {
             Workload::GrowOnlySet | Workload::Comments => {
                 let mut elements = Elements::default();
@@ -290,7 +297,7 @@ impl Reader<'_> {
                     let Some(found) = read(call, single) else { return Ok(false) };
                     let (function, help) = ("`read` of a set", "it must return a set or a list");
                     let found = elements_of(&history.symbols, found, function, help)?;
-                    elements.read(call.open(), &found, call.mark == Mark::Final);
+                    elements.read(call.open(), &found, call.mark == Annotation::Final);
                     Ok(true)
                 })?;
                 let is_set = workload == Workload::GrowOnlySet;
@@ -312,16 +319,16 @@ impl Reader<'_> {
                         })
                     };
                     match (single.function, single.found) {
-                        ("read", Found::Value(found)) if call.is_ok() => {
+                        ("read", CallResult::Value(found)) if call.is_ok() => {
                             let found = if found == Symbol::NIL { 0 } else { number(found)? };
-                            counter.read(call.open(), found, call.mark == Mark::Final);
+                            counter.read(call.open(), found, call.mark == Annotation::Final);
                         }
                         ("read", _) => return Ok(false),
                         _ => counter.add(call.fate(), call.open(), number(single.given)?),
                     }
                     Ok(true)
                 })?;
-                // The moments of calls start at 1, so this precedes them all.
+                // Event positions start at 1, so the initial value precedes every call.
                 counter.add(Fate::Committed, 0..0, self.known.start);
                 let is_always = workload == Workload::Counter;
                 Ok(if is_always { counter.within_bounds() } else { counter.in_the_end() })
@@ -345,7 +352,7 @@ impl Reader<'_> {
             Workload::UniqueIds => {
                 let mut ids = Ids::default();
                 self.each(calls, |_, call, single| {
-                    let Found::Value(id) = single.found else { return Ok(false) };
+                    let CallResult::Value(id) = single.found else { return Ok(false) };
                     if call.is_ok() {
                         ids.add(id.bits());
                     }
@@ -357,27 +364,28 @@ impl Reader<'_> {
         }
     }
 
-    /// Calls a function with each call, which says whether the checker got it.
+    /// Passes each call to `add`, which returns whether it forwarded the call to the checker.
     fn each(
         &mut self,
         calls: &[usize],
-        mut add: impl FnMut(&Recorded, &Call, Single<'_>) -> Result<bool, Misfit>,
-    ) -> Result<(), Wrong> {
-        for &place in calls {
-            let call = &self.history.calls[place];
+        mut add: impl FnMut(&RecordedHistory, &Call, SingleCall<'_>) -> Result<bool, CallError>,
+    ) -> Result<(), HistoryError> {
+        for &index in calls {
+            let call = &self.history.calls[index];
             let added =
                 self.history.single(call).and_then(|single| add(self.history, call, single));
-            if added.map_err(|misfit| call.wrong(misfit))? {
-                self.places.push(place);
+            if added.map_err(|error| call.error(error))? {
+                self.indexes.push(index);
             }
         }
         Ok(())
     }
 
-    fn bank(&mut self, calls: &[usize], allows_overdrafts: bool) -> Result<Report, Wrong> {
+    fn bank(&mut self, calls: &[usize], allows_overdrafts: bool) -> Result<Report, HistoryError> {
         let mut bank = Bank::default();
         let mut accounts: BTreeSet<u32> = BTreeSet::new();
-        // Accounts are compared as text, because JSON quotes the keys of a map. A transfer of another form may involve any.
+        // Compare accounts as text, because JSON quotes map keys. A transfer in an unknown format may involve any
+        // account.
         let (mut involved, mut is_unclear) = (BTreeSet::new(), false);
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
@@ -413,16 +421,18 @@ impl Reader<'_> {
         Ok(bank.report(allows_overdrafts))
     }
 
-    fn queue(&mut self, calls: &[usize]) -> Result<Report, Wrong> {
+    fn queue(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
         let mut queue = Queue::default();
         self.each(calls, |history, call, single| {
             match (single.function, single.found) {
                 ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.given.bits()),
-                ("dequeue", Found::Value(found)) if call.is_ok() => queue.dequeue(found.bits()),
+                ("dequeue", CallResult::Value(found)) if call.is_ok() => {
+                    queue.dequeue(found.bits())
+                }
                 ("drain", found) if call.is_ok() => {
                     let help = "it must return a list of elements";
                     let found = match found {
-                        Found::Value(found) => {
+                        CallResult::Value(found) => {
                             elements_of(&history.symbols, found, "`drain`", help)?
                         }
                         _ => Vec::new(),
@@ -440,12 +450,12 @@ impl Reader<'_> {
         Ok(queue.report())
     }
 
-    fn log(&mut self, calls: &[usize]) -> Result<Report, Wrong> {
+    fn log(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
         let mut log = Log::default();
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
             let value = match single.found {
-                Found::Value(found) => found,
+                CallResult::Value(found) => found,
                 _ => single.given,
             };
             match single.function {
@@ -461,7 +471,7 @@ impl Reader<'_> {
                         (what, help.to_owned())
                     })?;
                     log.add(call.process, call.fate(), call.open(), &sent, &polled);
-                    if call.mark == Mark::Rebalanced {
+                    if call.mark == Annotation::Rebalanced {
                         let keys: Vec<u32> = polled.iter().map(|message| message.key).collect();
                         log.rebalance(&keys);
                     }
@@ -473,12 +483,12 @@ impl Reader<'_> {
         Ok(log.report())
     }
 
-    /// Maelstrom's client returns the whole reply, in which `:echo` is the request.
-    fn echoes(&mut self, calls: &[usize]) -> Result<Report, Wrong> {
+    /// Checks the echo workload. Maelstrom records the whole reply, whose `:echo` field should equal the request.
+    fn echoes(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
         let mut echoes = Echoes::default();
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
-            let (true, Found::Value(found)) = (call.is_ok(), single.found) else {
+            let (true, CallResult::Value(found)) = (call.is_ok(), single.found) else {
                 return Ok(false);
             };
             let echo = symbols.entries(found).and_then(|mut entries| {
@@ -491,24 +501,24 @@ impl Reader<'_> {
         Ok(echoes.report())
     }
 
-    /// The operations and the reason of a finding.
+    /// Converts a finding into an explanation.
     fn explain(&self, object: Symbol, finding: &Finding) -> Explanation {
         let symbols = &self.history.symbols;
-        let call = |place: u32| &self.history.calls[self.places[place as usize]];
-        let line = |place: u32| self.history.at(call(place).last_line());
+        let call = |index: u32| &self.history.calls[self.indexes[index as usize]];
+        let line = |index: u32| self.history.at(call(index).last_line());
         let because = finding.words(&|value| symbols.show(Symbol::from_bits(value)), &line);
-        let mut places: Vec<usize> =
-            finding.among.iter().map(|place| self.places[*place as usize]).collect();
-        places.sort_unstable();
-        let stuck = places.len().checked_sub(1);
-        self.history.explanation(finding.anomaly.name(), object, places, stuck, because)
+        let mut indexes: Vec<usize> =
+            finding.among.iter().map(|index| self.indexes[*index as usize]).collect();
+        indexes.sort_unstable();
+        let stuck = indexes.len().checked_sub(1);
+        self.history.explanation(finding.anomaly.name(), object, indexes, stuck, because)
     }
 }
 
-/// The result of a call, if it is a read that was answered.
-fn read(call: &Call, single: Single<'_>) -> Option<Symbol> {
+/// Returns the result of a call if it is a successful read.
+fn read(call: &Call, single: SingleCall<'_>) -> Option<Symbol> {
     match (single.function, single.found) {
-        ("read", Found::Value(found)) if call.is_ok() => Some(found),
+        ("read", CallResult::Value(found)) if call.is_ok() => Some(found),
         _ => None,
     }
 }
@@ -519,7 +529,7 @@ fn elements_of(
     found: Symbol,
     function: &str,
     help: &str,
-) -> Result<Vec<u32>, Misfit> {
+) -> Result<Vec<u32>, CallError> {
     if found == Symbol::NIL {
         return Ok(Vec::new());
     }
@@ -527,7 +537,7 @@ fn elements_of(
     Ok(symbols.items(found).ok_or_else(wrong)?.iter().map(|element| element.bits()).collect())
 }
 
-/// The registers of a read like `[[:r 1 5] [:r 2 nil]]`, with what it found there.
+/// Parses a read such as `[[:r 1 5] [:r 2 nil]]` into (register, value) pairs.
 fn accesses(symbols: &Symbols, value: Symbol) -> Option<Vec<(u32, Option<u32>)>> {
     let read = |access: &Symbol| match symbols.items(*access)? {
         [kind, key, value] if matches!(symbols.written(*kind), ":r" | "\"r\"" | "r") => {
@@ -539,8 +549,8 @@ fn accesses(symbols: &Symbols, value: Symbol) -> Option<Vec<(u32, Option<u32>)>>
     accesses.iter().map(read).collect::<Option<Vec<_>>>().filter(|accesses| !accesses.is_empty())
 }
 
-/// The balances of all accounts, as a map or as a list.
-fn balances(symbols: &Symbols, value: Symbol) -> Result<Vec<(u32, Option<i64>)>, Misfit> {
+/// Parses account balances, given as either a map or a list.
+fn balances(symbols: &Symbols, value: Symbol) -> Result<Vec<(u32, Option<i64>)>, CallError> {
     let balance = |value: Symbol| match symbols.integer(value) {
         None if value != Symbol::NIL => {
             let what = format!("`read` returned the balance {}", symbols.brief(value));

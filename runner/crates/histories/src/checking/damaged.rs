@@ -1,15 +1,15 @@
 //! Damages correct histories of every model, and compares each verdict with brute force or with the model's definition.
 //!
-//! `ROUNDS=1000 cargo test -p sim-histories damaged` runs more of them.
+//! Use `ROUNDS=1000 cargo test -p sim-histories damaged` for a longer run.
 
 use clap::ValueEnum;
 
-use crate::{Model, Question, Settings, Verdict, read};
+use crate::{CheckRequest, Model, Settings, Verdict, read};
 
-/// An operation with a process of its own. Every operation succeeds.
+/// A successful operation. Each one is issued by a different process.
 #[derive(Clone, Debug)]
 struct Operation {
-    /// Unique. A write writes this value.
+    /// A unique ID, which is also the value that a write writes.
     number: u32,
     /// What a read returned; `None` for a write.
     result: Option<Vec<u32>>,
@@ -22,9 +22,9 @@ struct Operation {
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Damage {
     None,
-    /// A write is acknowledged and has no effect.
+    /// A write is acknowledged but has no effect.
     LosesWrite,
-    /// A write has its effect and is missing from the history.
+    /// A write takes effect but is missing from the history.
     DropsWrite,
     SwapsReply,
     DropsElement,
@@ -32,7 +32,7 @@ enum Damage {
     RemovesReads,
 }
 
-/// What a correct read returns when these values have been written, which it may remove.
+/// Returns the correct result of a read, given the values written so far. Destructive reads remove values from `state`.
 fn correct(model: &str, number: u32, state: &mut Vec<u32>) -> Vec<u32> {
     match model {
         "cas-register" | "rw-register" => state.last().copied().into_iter().collect(),
@@ -111,8 +111,8 @@ fn has_order(model: &str, left: &[&Operation], state: &[u32]) -> bool {
                 (Some(_), "mutex") => state.pop().is_some(),
                 (Some(result), "cas-register" | "unordered-queue") if result.is_empty() => true,
                 (Some(result), "unordered-queue") => {
-                    let place = state.iter().position(|it| *it == result[0]);
-                    place.map(|place| state.remove(place)).is_some()
+                    let index = state.iter().position(|it| *it == result[0]);
+                    index.map(|index| state.remove(index)).is_some()
                 }
                 (Some(result), "set") => {
                     state.sort_unstable();
@@ -128,7 +128,7 @@ fn has_order(model: &str, left: &[&Operation], state: &[u32]) -> bool {
         })
 }
 
-/// Whether the history has the guarantee of its model.
+/// Whether the history satisfies its model's guarantee.
 fn is_correct(model: &str, all: &[Operation]) -> bool {
     let writes = || all.iter().filter(|it| it.result.is_none());
     let reads = || all.iter().filter_map(|it| Some((it, it.result.as_deref()?)));
@@ -192,7 +192,7 @@ fn is_correct(model: &str, all: &[Operation]) -> bool {
 
 const LENGTH: u32 = 7;
 
-/// A correct history with this damage. Neighbouring operations may overlap, and the last one is a read that overlaps none.
+/// Generates a correct history and then damages it. Adjacent operations may overlap, except for the final read.
 fn history(model: &str, damage: Damage, below: &mut dyn FnMut(u32) -> u32) -> Vec<Operation> {
     let (mut state, mut all) = (Vec::new(), Vec::new());
     let victim = 1 + below(LENGTH - 1);
@@ -207,7 +207,7 @@ fn history(model: &str, damage: Damage, below: &mut dyn FnMut(u32) -> u32) -> Ve
         if is_write && !(is_victim && damage == Damage::LosesWrite) {
             state.push(number);
         }
-        // The number keeps all times distinct.
+        // Adding the operation's number below makes all timestamps distinct.
         let middle = 100 * number + if number == LENGTH { 1_000 } else { 0 } + 100;
         let [invoked, returned] =
             [middle - 1 - below(90), middle + below(90)].map(|it| 10 * it + number);
@@ -216,7 +216,8 @@ fn history(model: &str, damage: Damage, below: &mut dyn FnMut(u32) -> u32) -> Ve
         }
     }
     let reads: Vec<usize> = (0..all.len()).filter(|it| all[*it].result.is_some()).collect();
-    let mut pick = |count: usize| below(u32::try_from(count).expect("it is small")) as usize;
+    let mut pick =
+        |count: usize| below(u32::try_from(count).expect("the history is short")) as usize;
     let [one, other] = [(); 2].map(|()| reads[pick(reads.len())]);
     match damage {
         Damage::SwapsReply => all[one].result = all[other].result.clone(),
@@ -275,8 +276,8 @@ fn verdicts_on_damaged_histories_are_right_or_inconclusive() {
                 continue;
             }
             let file = file(name, &all);
-            let mut history = read(file.as_bytes(), None).expect("it is a history");
-            let settings = Settings::from(Question::of(&history, model));
+            let mut history = read(file.as_bytes(), None).expect("the history parses");
+            let settings = Settings::from(CheckRequest::of(&history, model));
             let checked = history.check(&settings, &|| true);
             let verdict =
                 checked.unwrap_or_else(|wrong| panic!("{name}: {wrong:?}\n{file}")).verdict;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::{Checked, Guarantee, Settings, some_of, uncommitted};
-use crate::initial::{self, Initial};
+use super::{CheckReport, Guarantee, Settings, some_of, uncommitted};
+use crate::initial::{self, InitialValues};
 use crate::symbols::Symbol;
-use crate::{Consistency, Format, GoesOn, Model, Recorded, Verdict, Wrong};
-use crate::{linearized, transactions};
+use crate::{Consistency, Format, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict};
+use crate::{linearizability, transactions};
 
 pub(super) const fn has_registers(model: Model) -> bool {
     matches!(model, Model::CasRegister | Model::RwRegister)
@@ -17,20 +17,22 @@ pub(super) const fn has_registers(model: Model) -> bool {
 /// Registers conventionally all start as `nil`, or all as 0. If the history is violated from there but passes from other
 /// initial values, it may equally show data left by an earlier test or a real bug, and only the user can tell which.
 pub(super) fn check(
-    history: &mut Recorded,
+    history: &mut RecordedHistory,
     settings: &Settings,
-    goes_on: GoesOn<'_>,
-) -> Result<Checked, Wrong> {
+    goes_on: ShouldContinue<'_>,
+) -> Result<CheckReport, HistoryError> {
     let model = settings.model;
     let given = settings.initial.as_ref().map(|text| history.symbols.read(text)).transpose()?;
     let history = &*history;
     if !has_registers(model) {
-        return run(history, settings, &mut Initial::default(), goes_on);
+        return run(history, settings, &mut InitialValues::default(), goes_on);
     }
     let starting_as = |value: Symbol, source: &str| {
-        let mut initial = Initial::of(history, model, Some(value));
+        let mut initial = InitialValues::of(history, model, Some(value));
         let text = format!("every register starts as {} ({source})", history.symbols.brief(value));
-        Ok::<_, Wrong>(run(history, settings, &mut initial, goes_on)?.assuming("initial", text))
+        Ok::<_, HistoryError>(
+            run(history, settings, &mut initial, goes_on)?.assuming("initial", text),
+        )
     };
     if let Some(value) = given {
         return starting_as(value, "from --initial");
@@ -50,7 +52,7 @@ pub(super) fn check(
         }
         from_zero = Some(zero);
     }
-    let mut initial = Initial::inferred(history);
+    let mut initial = InitialValues::inferred(history);
     let mut inferred = run(history, settings, &mut initial, goes_on)?;
     let guesses = initial.guesses(history);
     if guesses.is_empty() && inferred.verdict != Verdict::Holds {
@@ -84,8 +86,8 @@ pub(super) fn check(
     Ok(inferred.assuming("initial", format!("{values} (inferred from the first reads)")))
 }
 
-/// Guessed initial values as a clause: `the register starts as 3`.
-fn described(history: &Recorded, guesses: &BTreeMap<Symbol, Symbol>) -> String {
+/// Describes the guessed initial values, as in `the register starts as 3`.
+fn described(history: &RecordedHistory, guesses: &BTreeMap<Symbol, Symbol>) -> String {
     let one = |(register, value): (&Symbol, &Symbol)| {
         let value = history.symbols.brief(*value);
         match *register {
@@ -101,24 +103,25 @@ fn described(history: &Recorded, guesses: &BTreeMap<Symbol, Symbol>) -> String {
 
 /// Checks the history from these initial values.
 fn run(
-    history: &Recorded,
+    history: &RecordedHistory,
     settings: &Settings,
-    initial: &mut Initial,
-    goes_on: GoesOn<'_>,
-) -> Result<Checked, Wrong> {
+    initial: &mut InitialValues,
+    goes_on: ShouldContinue<'_>,
+) -> Result<CheckReport, HistoryError> {
     let Settings { model, budget, lists_anomalies, .. } = *settings;
     let mut checked;
     match settings.guarantee {
         Guarantee::Consistency(Consistency::Linearizable) => {
-            checked = Checked::new(linearized::judge(history, model, initial, budget, goes_on)?);
+            checked =
+                CheckReport::new(linearizability::judge(history, model, initial, budget, goes_on)?);
             if lists_anomalies && checked.is_violated() {
                 checked.anomalies =
-                    linearized::anomalies(history, model, initial, budget, goes_on)?;
+                    linearizability::anomalies(history, model, initial, budget, goes_on)?;
             }
         }
         Guarantee::Consistency(level) => {
             let read = transactions::read(history, model, initial)?;
-            checked = Checked::new(transactions::judge(history, &read, level, budget, goes_on));
+            checked = CheckReport::new(transactions::judge(history, &read, level, budget, goes_on));
             if lists_anomalies && checked.is_violated() {
                 checked.anomalies = transactions::anomalies(history, &read, level, budget, goes_on);
             }
@@ -126,7 +129,7 @@ fn run(
         Guarantee::ReadUncommitted => {
             // This rejects operations that do not belong to the model.
             transactions::read(history, model, initial)?;
-            checked = Checked::new(uncommitted::check(history, model, initial)?);
+            checked = CheckReport::new(uncommitted::check(history, model, initial)?);
         }
     }
     Ok(checked)

@@ -1,101 +1,109 @@
-//! Replies: what `nil` means, whether each one answers its request, and whether any could have been wrong.
+//! Validates replies: what `nil` means, whether each reply matches its request, and whether any reply is checkable.
 
-use super::{Assumption, Checked, totals};
-use crate::calls::Single;
+use super::{Assumption, CheckReport, workloads};
+use crate::calls::SingleCall;
 use crate::symbols::{Symbol, Symbols};
 use crate::workloads::Workload;
-use crate::{AccessKind, Call, Explanation, Format, Found, Mark, Model, Recorded, Verdict, What};
+use crate::{
+    AccessKind, Annotation, Call, CallBody, CallResult, Explanation, Format, Model,
+    RecordedHistory, Verdict,
+};
 
-/// What a successful operation means by returning `nil`.
-enum Nil {
-    /// It is a result like any other.
+/// How to interpret a `nil` result. Each variant holds the assumption to report.
+enum NilMeaning {
+    /// `nil` is an ordinary result.
     Result(&'static str),
-    /// It says nothing about the state.
+    /// `nil` says nothing about the state.
     Unchecked(&'static str),
 }
 
 /// The meaning of `nil` as the result of a function; `None` if the function has no result.
-fn nil(model: Model, function: &str) -> Option<Nil> {
+fn nil(model: Model, function: &str) -> Option<NilMeaning> {
     let workload = model.about().map(|about| about.workload);
     Some(match (model, function) {
-        (Model::CasRegister, "read" | "get") => Nil::Unchecked(
+        (Model::CasRegister, "read" | "get") => NilMeaning::Unchecked(
             "a read that returns nil is not checked, because Jepsen uses nil for an unknown result",
         ),
         (Model::KeyValue, "read" | "get") => {
-            Nil::Result("a read that returns nil means that the string was empty")
+            NilMeaning::Result("a read that returns nil means that the string was empty")
         }
         (Model::FifoQueue, "dequeue") => {
-            Nil::Result("a dequeue that returns nil means that the queue was empty")
+            NilMeaning::Result("a dequeue that returns nil means that the queue was empty")
         }
         (_, "dequeue") if model == Model::UnorderedQueue || workload.is_some() => {
-            Nil::Unchecked("a dequeue that returns nil removed nothing, and is not checked")
+            NilMeaning::Unchecked("a dequeue that returns nil removed nothing, and is not checked")
         }
-        (_, "read") if totals::is_counter(model) || model.is_built_in_counter() => {
-            Nil::Result("a read that returns nil means that the counter was 0")
+        (_, "read") if workloads::is_counter(model) || model.is_built_in_counter() => {
+            NilMeaning::Result("a read that returns nil means that the counter was 0")
         }
-        (_, "read") if totals::is_bank(model) => {
-            Nil::Result("a read that returns nil means that there were no accounts")
+        (_, "read") if workloads::is_bank(model) => {
+            NilMeaning::Result("a read that returns nil means that there were no accounts")
         }
         (_, "read") if workload == Some(Workload::LongFork) => return None,
         (_, "read") if model == Model::Set || workload.is_some() => {
-            Nil::Result("a read that returns nil means that the set was empty")
+            NilMeaning::Result("a read that returns nil means that the set was empty")
         }
         (_, "generate" | "echo") if workload.is_some() => {
-            Nil::Result("a reply of nil is a real value, and not a missing result")
+            NilMeaning::Result("a reply of nil is a real value, and not a missing result")
         }
         (Model::Specified(_), "read" | "get") => {
-            Nil::Unchecked("a read that returns nil is not checked")
+            NilMeaning::Unchecked("a read that returns nil is not checked")
         }
         _ => return None,
     })
 }
 
-/// The operations with each `nil` result interpreted for the model, if that changes any, and the assumption behind that.
+/// Interprets each `nil` result for the model. Returns the updated calls, if any changed, and the assumption that was
+/// made.
 pub(super) fn with_nil_resolved(
-    history: &Recorded,
+    history: &RecordedHistory,
     model: Model,
 ) -> (Option<Vec<Call>>, Option<Assumption>) {
     let (mut calls, mut assumption): (Option<Vec<Call>>, _) = (None, None);
     // Only Jepsen writes nil both for an empty result and for none at all.
     let is_ambiguous = matches!(history.format, Format::Jepsen | Format::Log);
-    for (place, call) in history.calls.iter().enumerate().filter(|(_, call)| call.is_ok()) {
-        let (What::One { function, key, .. }, Ok(single)) = (call.what, history.single(call))
+    for (index, call) in history.calls.iter().enumerate().filter(|(_, call)| call.is_ok()) {
+        let (CallBody::One { function, key, .. }, Ok(single)) = (call.what, history.single(call))
         else {
             continue;
         };
         let is_nil = match single.found {
-            Found::Unknown => is_ambiguous,
-            found => found == Found::Value(Symbol::NIL),
+            CallResult::Unknown => is_ambiguous,
+            found => found == CallResult::Value(Symbol::NIL),
         };
         let (found, text) = match is_nil.then(|| nil(model, single.function)).flatten() {
-            Some(Nil::Result(text)) => (Found::Value(Symbol::NIL), text),
-            Some(Nil::Unchecked(text))
-                if single.found == Found::Unknown || single.function == "dequeue" =>
+            Some(NilMeaning::Result(text)) => (CallResult::Value(Symbol::NIL), text),
+            Some(NilMeaning::Unchecked(text))
+                if single.found == CallResult::Unknown || single.function == "dequeue" =>
             {
-                (Found::Unknown, text)
+                (CallResult::Unknown, text)
             }
             _ => continue,
         };
         assumption.get_or_insert_with(|| Assumption::new("nil", text));
         if found != single.found {
             let key = if history.has_tuples { Some(single.object) } else { key };
-            calls.get_or_insert_with(|| history.calls.clone())[place].what =
-                What::One { function, key, given: single.given, found };
+            calls.get_or_insert_with(|| history.calls.clone())[index].what =
+                CallBody::One { function, key, given: single.given, found };
         }
     }
     (calls, assumption)
 }
 
-/// Corrects a checker's verdict for what the checker cannot see: it is given the results, and trusts that they are complete
-/// and belong to their requests.
-pub(super) fn review(history: &Recorded, model: Model, mut checked: Checked) -> Checked {
+/// Adjusts a verdict for problems that the checker cannot see, since it assumes that results are complete and match
+/// their requests.
+pub(super) fn review(
+    history: &RecordedHistory,
+    model: Model,
+    mut checked: CheckReport,
+) -> CheckReport {
     let successful = || history.calls.iter().enumerate().filter(|(_, call)| call.is_ok());
-    let mismatches = successful().filter_map(|(place, call)| mismatch(history, model, place, call));
+    let mismatches = successful().filter_map(|(index, call)| mismatch(history, model, index, call));
     let mismatches: Vec<Explanation> = mismatches.collect();
     if let Some(first) = mismatches.first() {
-        return Checked {
+        return CheckReport {
             anomalies: mismatches.clone(),
-            ..Checked::new(Verdict::Violated(first.clone()))
+            ..CheckReport::new(Verdict::Violated(first.clone()))
         };
     }
     if let Some(why) = successful().find_map(|(_, call)| altered_write(history, model, call)) {
@@ -117,12 +125,17 @@ pub(super) fn review(history: &Recorded, model: Model, mut checked: Checked) -> 
     checked
 }
 
-/// The violation, if a reply is for another key or other operations than its request.
-fn mismatch(history: &Recorded, model: Model, place: usize, call: &Call) -> Option<Explanation> {
+/// Returns a violation if a reply has a different key or different steps than its request.
+fn mismatch(
+    history: &RecordedHistory,
+    model: Model,
+    index: usize,
+    call: &Call,
+) -> Option<Explanation> {
     let symbols = &history.symbols;
     let [request, reply] = match (call.mark, call.what) {
-        (Mark::Mismatched(number), _) => history.mismatches[number as usize].clone(),
-        (_, What::One { key, given, found: Found::Value(found), .. }) => {
+        (Annotation::Mismatched(number), _) => history.mismatches[number as usize].clone(),
+        (_, CallBody::One { key, given, found: CallResult::Value(found), .. }) => {
             let single = history.single(call).ok()?;
             let key_of = |value| symbols.items(value).and_then(<[Symbol]>::first);
             let has_other_key =
@@ -138,16 +151,16 @@ fn mismatch(history: &Recorded, model: Model, place: usize, call: &Call) -> Opti
     let because =
         format!("{invoked} requested {request}, but the reply at {returned} contains {reply}");
     let anomaly = "reply does not match request";
-    Some(history.explanation(anomaly, Symbol::NIL, vec![place], Some(0), because))
+    Some(history.explanation(anomaly, Symbol::NIL, vec![index], Some(0), because))
 }
 
-/// Whether a reply lists the steps of its request, in workloads whose operations have several.
-fn has_requested_steps(symbols: &Symbols, model: Model, single: Single<'_>) -> bool {
+/// Whether a reply has the same steps as its request, for workloads with multi-step operations.
+fn has_requested_steps(symbols: &Symbols, model: Model, single: SingleCall<'_>) -> bool {
     let has_steps = match model.about().map(|about| about.workload) {
         Some(Workload::Kafka) => matches!(single.function, "send" | "poll" | "txn"),
         workload => workload == Some(Workload::LongFork),
     };
-    let (true, Found::Value(found)) = (has_steps, single.found) else { return true };
+    let (true, CallResult::Value(found)) = (has_steps, single.found) else { return true };
     let steps = |value| -> Option<Vec<[Symbol; 3]>> {
         let step = |step: &Symbol| {
             let (&kind, rest) = symbols.items(*step)?.split_first()?;
@@ -169,22 +182,25 @@ fn has_requested_steps(symbols: &Symbols, model: Model, single: Single<'_>) -> b
     steps(single.given).is_none_or(|requested| steps(found) == Some(requested))
 }
 
-/// Why it is unclear what a write wrote, if its completion has another value than its invocation. An acknowledgement of
-/// another kind, such as `:ok` for a number, is not a value.
-fn altered_write(history: &Recorded, model: Model, call: &Call) -> Option<String> {
+/// Explains the ambiguity if a write completes with a different value than it was invoked with. A plain
+/// acknowledgement, such as `:ok`, does not count as a value.
+fn altered_write(history: &RecordedHistory, model: Model, call: &Call) -> Option<String> {
     const WRITES: [&str; 9] =
         ["write", "cas", "put", "append", "add", "remove", "enqueue", "broadcast", "transfer"];
     let is_own = matches!(model, Model::Specified(_)) && model.about().is_none();
-    if is_own || history.format == Format::History || matches!(call.what, What::Transaction { .. })
+    if is_own
+        || history.format == Format::History
+        || matches!(call.what, CallBody::Transaction { .. })
     {
         return None;
     }
-    let Single { function, given, found: Found::Value(found), .. } = history.single(call).ok()?
+    let SingleCall { function, given, found: CallResult::Value(found), .. } =
+        history.single(call).ok()?
     else {
         return None;
     };
     let symbols = &history.symbols;
-    let kind = |value| (symbols.integer(value).is_some(), symbols.has_parts(value));
+    let kind = |value| (symbols.integer(value).is_some(), symbols.is_collection(value));
     let is_acknowledgement =
         || matches!(symbols.text(found).trim_start_matches(':'), "ok" | "OK" | "true");
     // A completion may add fields to a map, such as a timestamp.
@@ -212,30 +228,30 @@ fn altered_write(history: &Recorded, model: Model, call: &Call) -> Option<String
 }
 
 /// Whether a successful read has no result, not even `nil`.
-fn lacks_result(history: &Recorded, model: Model, call: &Call) -> bool {
+fn lacks_result(history: &RecordedHistory, model: Model, call: &Call) -> bool {
     let is_long_fork = model.about().is_some_and(|about| about.workload == Workload::LongFork);
     (history.format == Format::History || is_long_fork)
         && history.single(call).is_ok_and(|single| {
-            matches!(single.function, "read" | "get") && single.found == Found::Unknown
+            matches!(single.function, "read" | "get") && single.found == CallResult::Unknown
         })
 }
 
 /// Whether the reply of a successful operation depends on the state, so that a faulty system could have got it wrong.
-fn could_be_wrong(history: &Recorded, model: Model, call: &Call) -> bool {
-    if let What::Transaction { from, to } = call.what {
+fn could_be_wrong(history: &RecordedHistory, model: Model, call: &Call) -> bool {
+    if let CallBody::Transaction { from, to } = call.what {
         let accesses = &history.accesses[from as usize..to as usize];
         return accesses.iter().any(|access| access.kind == AccessKind::Read);
     }
-    let Ok(Single { function, given, found, .. }) = history.single(call) else { return false };
+    let Ok(SingleCall { function, given, found, .. }) = history.single(call) else { return false };
     match function {
         "cas" | "acquire" | "release" | "drain" | "poll" | "txn" => true,
-        "read" | "get" | "dequeue" | "generate" | "echo" => found != Found::Unknown,
+        "read" | "get" | "dequeue" | "generate" | "echo" => found != CallResult::Unknown,
         // The functions of a user's own model can have any name.
         _ => {
             matches!(model, Model::Specified(_))
                 && model.about().is_none()
                 && !(model.is_built_in_counter()
-                    && [Found::Unknown, Found::Value(given)].contains(&found))
+                    && [CallResult::Unknown, CallResult::Value(given)].contains(&found))
         }
     }
 }

@@ -1,10 +1,10 @@
-//! Histories that leave something open. Each kind has a wrong history, and a correct one that must pass.
+//! Tests for underspecified histories. Each case has an incorrect history and a correct one that must pass.
 
 use super::*;
 use crate::read;
 
-/// Operations that run one after another, each as `PROCESS FUNCTION REQUEST > REPLY`. The reply `!` is a failure, `?` is an
-/// unknown outcome, and without one the request is repeated.
+/// Converts sequential operations, written as `PROCESS FUNCTION REQUEST > REPLY`, to EDN. The reply `!` is a failure
+/// and `?` is an unknown outcome. An omitted reply repeats the request.
 fn edn(operations: &str) -> String {
     let events = operations.split("; ").flat_map(|operation| {
         let (request, reply) = operation.split_once(" > ").unwrap_or((operation, ""));
@@ -24,16 +24,19 @@ fn edn(operations: &str) -> String {
 }
 
 /// Checks a file with flags such as `model=set total=100`.
-fn checked(file: &str, flags: &str) -> Result<Checked, Wrong> {
+fn checked(file: &str, flags: &str) -> Result<CheckReport, HistoryError> {
     let mut history = read(file.as_bytes(), None)?;
-    let mut settings = Settings::from(Question::about(&history)?);
+    let mut settings = Settings::from(CheckRequest::about(&history)?);
     for flag in flags.split_whitespace() {
         match flag.split_once('=').unwrap_or((flag, "")) {
             ("model", name) => {
                 let model = Model::from_str(name, false).ok().or_else(|| Model::workload(name));
-                settings = Question::of(&history, model.expect("a model")).into();
+                settings = CheckRequest::of(&history, model.expect("a model")).into();
             }
-            ("ordered", _) => settings.model = settings.model.in_order().expect("it has an order"),
+            ("ordered", _) => {
+                settings.model =
+                    settings.model.in_order().expect("the model has an ordered counterpart")
+            }
             ("initial", value) => settings.initial = Some(value.to_owned()),
             ("infer", _) => settings.infers_initial = true,
             ("total", total) => settings.total = total.parse().ok(),
@@ -46,7 +49,7 @@ fn checked(file: &str, flags: &str) -> Result<Checked, Wrong> {
     history.check(&settings, &|| true)
 }
 
-/// Asserts the exit code that `sim check` would have, and that the verdict or an assumption contains some words.
+/// Asserts the exit code that `sim check` would return, and that the verdict or an assumption contains `words`.
 #[track_caller]
 fn expect_of(file: &str, flags: &str, code: u8, words: &str) {
     let checked = checked(file, flags);
@@ -92,7 +95,7 @@ fn an_unconventional_initial_value_needs_a_flag() {
     expect("0 write 1; 0 read nil > 1", "", 0, "starts as nil");
     expect("0 read nil > 0; 0 write 1; 0 read nil > 1", "", 0, "starts as 0");
     expect("0 read [:x nil] > [:x 1]; 0 read [:y nil] > [:y 2]", "", 3, "--infer-initial");
-    // 0 is only conventional if every register has it.
+    // An initial value of 0 is only assumed if it fits every register.
     expect(
         "0 read [:x nil] > [:x 0]; 0 read [:y nil] > [:y nil]",
         "",
@@ -254,7 +257,7 @@ fn a_pass_needs_a_result_that_could_have_been_wrong() {
     );
 }
 
-/// Lines in sim's own format, each from `CLIENT FROM UNTIL FUNCTION VALUE`.
+/// Converts operations written as `CLIENT FROM UNTIL FUNCTION VALUE` to sim's own history format.
 fn timed(operations: &str) -> Vec<String> {
     let line = |operation: &str| {
         let [client, from, until, function, value] = operation.split(' ').collect::<Vec<_>>()[..]

@@ -1,4 +1,4 @@
-//! Operations of one process that touch: one returns at the same timestamp at which the next is invoked.
+//! Handles ties within a process, where one operation returns at the same timestamp as the next is invoked.
 //!
 //! The readers treat all events with equal timestamps as concurrent, which loses the order within a process. Restoring it is
 //! exact if only one process is affected at each timestamp. With several, a single sequence of events must also order them
@@ -6,22 +6,25 @@
 
 use std::collections::BTreeMap;
 
-use super::Checked;
-use crate::{Call, Recorded, Verdict, Wrong};
+use super::CheckReport;
+use crate::{Call, HistoryError, RecordedHistory, Verdict};
 
-type Run<'a> = &'a dyn Fn(&mut Recorded) -> Result<Checked, Wrong>;
+type CheckFn<'a> = &'a dyn Fn(&mut RecordedHistory) -> Result<CheckReport, HistoryError>;
 
-/// How many processes are tried one by one to confirm a violation.
-const TRIED: usize = 64;
+/// The maximum number of processes to try individually when confirming a violation.
+const MAX_PROCESSES: usize = 64;
 
-/// Runs a checker with the operations of each process in their order.
-pub(super) fn check(history: &mut Recorded, run: Run<'_>) -> Result<Checked, Wrong> {
+/// Runs a checker after restoring the order within each process.
+pub(super) fn check(
+    history: &mut RecordedHistory,
+    run: CheckFn<'_>,
+) -> Result<CheckReport, HistoryError> {
     let mut last: Vec<Option<usize>> = vec![None; history.processes.len()];
     let mut touching: Vec<[usize; 2]> = Vec::new();
-    for (place, call) in history.calls.iter().enumerate().filter(|_| history.has_times) {
-        let before = last[call.process as usize].replace(place);
+    for (index, call) in history.calls.iter().enumerate().filter(|_| history.has_times) {
+        let before = last[call.process as usize].replace(index);
         let overlaps = |before: &usize| history.calls[*before].ended > Some(call.invoked);
-        touching.extend(before.filter(overlaps).map(|before| [before, place]));
+        touching.extend(before.filter(overlaps).map(|before| [before, index]));
     }
     if touching.is_empty() {
         return run(history);
@@ -44,7 +47,7 @@ pub(super) fn check(history: &mut Recorded, run: Run<'_>) -> Result<Checked, Wro
         let name = history.symbols.text(history.processes[*process as usize]);
         found.operations.iter().all(|operation| operation.process != name)
     });
-    for (_, pairs) in processes.iter().take(TRIED) {
+    for (_, pairs) in processes.iter().take(MAX_PROCESSES) {
         let (calls, _) = separated(&history.calls, pairs);
         let checked = history.with_calls(Some(calls), run)?;
         match checked.verdict {
@@ -59,21 +62,22 @@ pub(super) fn check(history: &mut Recorded, run: Run<'_>) -> Result<Checked, Wro
     Ok(ordered)
 }
 
-/// The calls, with the first of each pair returning before the second is invoked, and whether no other order was added.
+/// Renumbers events so that the first call in each pair returns before the second is invoked. Also returns whether this
+/// was possible without ordering any other calls.
 fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
     let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(2 * calls.len());
-    for (place, call) in calls.iter().enumerate() {
-        events.push((call.invoked, false, place));
-        events.extend(call.ended.map(|ended| (ended, true, place)));
+    for (index, call) in calls.iter().enumerate() {
+        events.push((call.invoked, false, index));
+        events.extend(call.ended.map(|ended| (ended, true, index)));
     }
     events.sort_unstable();
     // A block is a run of invocations followed by a run of returns. Events that were tied are in the same block.
     let mut blocks = vec![[0; 2]; calls.len()];
     let (mut block, mut was_return) = (0_usize, false);
-    for &(_, is_return, place) in &events {
+    for &(_, is_return, index) in &events {
         block += usize::from(was_return && !is_return);
         was_return = is_return;
-        blocks[place][usize::from(is_return)] = block;
+        blocks[index][usize::from(is_return)] = block;
     }
     let mut is_moved = vec![[false; 2]; calls.len()];
     let mut owners: BTreeMap<usize, u32> = BTreeMap::new();
@@ -84,16 +88,16 @@ fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
         is_exact &= *owners.entry(blocks[first][1]).or_insert(process) == process;
     }
     // The pairs go between the other invocations and the other returns, so they stay concurrent with both.
-    events.sort_by_key(|&(_, is_return, place)| {
+    events.sort_by_key(|&(_, is_return, index)| {
         let end = usize::from(is_return);
-        match is_moved[place][end] {
-            true => (blocks[place][end], 1, place, is_return),
-            false => (blocks[place][end], 2 * end, 0, false),
+        match is_moved[index][end] {
+            true => (blocks[index][end], 1, index, is_return),
+            false => (blocks[index][end], 2 * end, 0, false),
         }
     });
     let mut calls = calls.to_vec();
-    for (moment, (_, is_return, place)) in (1..).zip(events) {
-        let call = &mut calls[place];
+    for (moment, (_, is_return, index)) in (1..).zip(events) {
+        let call = &mut calls[index];
         if is_return { call.ended = Some(moment) } else { call.invoked = moment }
     }
     calls.sort_by_key(|call| call.invoked);

@@ -6,24 +6,28 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::initial::Initial;
+use crate::initial::InitialValues;
 use crate::symbols::Symbol;
-use crate::{Access, AccessKind, Edge, Explanation, Model, Recorded, Verdict, Wrong};
+use crate::{Access, AccessKind, Edge, Explanation, HistoryError, Model, RecordedHistory, Verdict};
 
-/// For each transaction, those that it overwrote, each with the key and with the transaction whose read shows that.
-type Overwritten = BTreeMap<usize, BTreeMap<usize, (Symbol, usize)>>;
+/// Maps each transaction to those that it overwrote, with the key and the reader that proves it.
+type WriteGraph = BTreeMap<usize, BTreeMap<usize, (Symbol, usize)>>;
 
-pub(super) fn check(history: &Recorded, model: Model, initial: &Initial) -> Result<Verdict, Wrong> {
+pub(super) fn check(
+    history: &RecordedHistory,
+    model: Model,
+    initial: &InitialValues,
+) -> Result<Verdict, HistoryError> {
     let calls = &history.calls;
     let mut transactions: Vec<Vec<Access>> = vec![Vec::new(); calls.len()];
     let mut writers: BTreeMap<(Symbol, Symbol), Vec<usize>> = BTreeMap::new();
-    for (place, (call, accesses)) in calls.iter().zip(&mut transactions).enumerate() {
-        history.accesses_of(call, accesses).map_err(|misfit| call.wrong(misfit))?;
+    for (index, (call, accesses)) in calls.iter().zip(&mut transactions).enumerate() {
+        history.accesses_of(call, accesses).map_err(|error| call.error(error))?;
         for write in accesses.iter().filter(|access| access.kind != AccessKind::Read) {
-            writers.entry((write.key, write.value)).or_default().push(place);
+            writers.entry((write.key, write.value)).or_default().push(index);
         }
     }
-    let mut overwritten = Overwritten::new();
+    let mut overwritten = WriteGraph::new();
     let mut is_ambiguous = false;
     let mut lists: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
     for (reader, accesses) in transactions.iter().enumerate().filter(|(it, _)| calls[*it].is_ok()) {
@@ -106,10 +110,10 @@ pub(super) fn check(history: &Recorded, model: Model, initial: &Initial) -> Resu
     })
 }
 
-/// Transactions of which each is overwritten by the next, and the last by the first.
-fn cycle(overwritten: &Overwritten) -> Option<Vec<usize>> {
-    let earlier = |place: usize| overwritten.get(&place).into_iter().flat_map(BTreeMap::keys);
-    // Whether the depth-first search has left a transaction that it reached.
+/// Finds a cycle in which each transaction is overwritten by the next.
+fn cycle(overwritten: &WriteGraph) -> Option<Vec<usize>> {
+    let earlier = |index: usize| overwritten.get(&index).into_iter().flat_map(BTreeMap::keys);
+    // For each visited transaction, whether the depth-first search has finished with it.
     let mut is_left: BTreeMap<usize, bool> = BTreeMap::new();
     for &start in overwritten.keys() {
         if is_left.contains_key(&start) {
@@ -117,17 +121,17 @@ fn cycle(overwritten: &Overwritten) -> Option<Vec<usize>> {
         }
         is_left.insert(start, false);
         let mut path = vec![(start, earlier(start))];
-        while let Some((place, rest)) = path.last_mut() {
+        while let Some((index, rest)) = path.last_mut() {
             let Some(&next) = rest.next() else {
-                is_left.insert(*place, true);
+                is_left.insert(*index, true);
                 path.pop();
                 continue;
             };
             match is_left.get(&next) {
                 Some(true) => {}
                 Some(false) => {
-                    let from = path.iter().position(|(place, _)| *place == next)?;
-                    return Some(path[from..].iter().rev().map(|(place, _)| *place).collect());
+                    let from = path.iter().position(|(index, _)| *index == next)?;
+                    return Some(path[from..].iter().rev().map(|(index, _)| *index).collect());
                 }
                 None => {
                     is_left.insert(next, false);
@@ -139,10 +143,14 @@ fn cycle(overwritten: &Overwritten) -> Option<Vec<usize>> {
     None
 }
 
-fn explanation(history: &Recorded, overwritten: &Overwritten, cycle: &[usize]) -> Explanation {
+fn explanation(
+    history: &RecordedHistory,
+    overwritten: &WriteGraph,
+    cycle: &[usize],
+) -> Explanation {
     let pairs = || cycle.iter().copied().zip(cycle.iter().copied().cycle().skip(1));
-    let places = pairs().flat_map(|(from, to)| [from, overwritten[&to][&from].1]);
-    let places: Vec<usize> = places.collect::<BTreeSet<_>>().into_iter().collect();
+    let indexes = pairs().flat_map(|(from, to)| [from, overwritten[&to][&from].1]);
+    let indexes: Vec<usize> = indexes.collect::<BTreeSet<_>>().into_iter().collect();
     let reason = |(from, to): (usize, usize)| {
         let (key, reader) = overwritten[&to][&from];
         let [from, to, reader] =
@@ -150,7 +158,7 @@ fn explanation(history: &Recorded, overwritten: &Overwritten, cycle: &[usize]) -
         let key = history.symbols.brief(key);
         format!("{from} wrote to {key} before {to} did, as the read by {reader} shows")
     };
-    let shown = |place: usize| places.partition_point(|other| *other < place);
+    let shown = |index: usize| indexes.partition_point(|other| *other < index);
     let edge = |(from, to)| Edge { from: shown(from), to: shown(to), kind: "ww" };
     Explanation {
         anomaly: "dirty write (G0)".to_owned(),
@@ -158,6 +166,6 @@ fn explanation(history: &Recorded, overwritten: &Overwritten, cycle: &[usize]) -
         because: pairs().map(reason).collect(),
         stuck: None,
         cycle: pairs().map(edge).collect(),
-        operations: history.shown(places),
+        operations: history.shown(indexes),
     }
 }

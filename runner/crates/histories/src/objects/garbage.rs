@@ -1,25 +1,27 @@
-//! Reads of what nothing wrote.
+//! Finds reads of values that were never written.
 //!
-//! No order explains them, and a search that tries all orders may take long to find that out.
+//! No order can explain such a read, but the general search could take a long time to establish that.
 
-#[expect(clippy::disallowed_types, reason = "nothing walks through it")]
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 use std::collections::HashMap;
 use std::rc::Rc;
 
 use sim_core::history::{History, Outcome};
 
-use super::{Asked, Function, Key, Told};
-use crate::symbols::{Quick, Symbol};
+use super::{Function, Invocation, Key, Response};
+use crate::symbols::{FastHasher, Symbol};
 
-/// The places of the calls that found something that no call can have left there, and the values, if these are no texts.
-#[expect(clippy::disallowed_types, reason = "nothing walks through it")]
-pub(crate) fn find(history: &History<Asked, Told>) -> impl Iterator<Item = (usize, Symbol)> {
-    // The values and texts that were written to each object.
-    let mut values: HashMap<(u32, Symbol), (), Quick> = HashMap::default();
-    let mut texts: HashMap<(u32, Rc<str>), (), Quick> = HashMap::default();
+/// Yields the index of each call that read an unwritten value, together with that value (`nil` for a string).
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
+pub(crate) fn find(
+    history: &History<Invocation, Response>,
+) -> impl Iterator<Item = (usize, Symbol)> {
+    // Collect the values and strings that were written to each object.
+    let mut values: HashMap<(u32, Symbol), (), FastHasher> = HashMap::default();
+    let mut texts: HashMap<(u32, Rc<str>), (), FastHasher> = HashMap::default();
     let mut lengths: Vec<usize> = Vec::new();
     for operation in history.operations() {
-        let object = operation.asked.place;
+        let object = operation.asked.index;
         match &operation.asked.what {
             Function::Write(value)
             | Function::Cas(_, value)
@@ -34,22 +36,22 @@ pub(crate) fn find(history: &History<Asked, Told>) -> impl Iterator<Item = (usiz
             _ => {}
         }
     }
-    let garbage = move |asked: &Asked, told: &Told| {
-        let unknown = |value: &Symbol| !values.contains_key(&(asked.place, *value));
-        match (&asked.what, told, &asked.key) {
-            (Function::Read, Told::Value(value), Key::Register { initial, .. })
-            | (Function::Cas(value, _), Told::Done, Key::Register { initial, .. }) => {
+    let garbage = move |asked: &Invocation, response: &Response| {
+        let unknown = |value: &Symbol| !values.contains_key(&(asked.index, *value));
+        match (&asked.what, response, &asked.key) {
+            (Function::Read, Response::Value(value), Key::Register { initial, .. })
+            | (Function::Cas(value, _), Response::Done, Key::Register { initial, .. }) => {
                 Some(*value).filter(|value| value != initial && unknown(value))
             }
-            (Function::Read, Told::Members(members), _) => members.iter().find(unknown),
-            (Function::Dequeue, Told::Value(value), _) => {
+            (Function::Read, Response::Members(members), _) => members.iter().find(unknown),
+            (Function::Dequeue, Response::Value(value), _) => {
                 Some(*value).filter(|value| *value != Symbol::NIL && unknown(value))
             }
-            // A text ends with what was put or appended last.
-            (Function::Read, Told::Text(text), _) if !text.is_empty() => {
+            // A string must end with the argument of some put or append.
+            (Function::Read, Response::Text(text), _) if !text.is_empty() => {
                 let is_end = |length: &usize| {
                     let end = text.len().checked_sub(*length).and_then(|from| text.get(from..));
-                    end.is_some_and(|end| texts.contains_key(&(asked.place, end.into())))
+                    end.is_some_and(|end| texts.contains_key(&(asked.index, end.into())))
                 };
                 (!lengths.iter().any(is_end)).then_some(Symbol::NIL)
             }
@@ -57,8 +59,8 @@ pub(crate) fn find(history: &History<Asked, Told>) -> impl Iterator<Item = (usiz
         }
     };
     history.operations().iter().filter_map(move |operation| match &operation.outcome {
-        Outcome::Ok(told) => {
-            garbage(&operation.asked, told).map(|value| (operation.id.number as usize, value))
+        Outcome::Ok(response) => {
+            garbage(&operation.asked, response).map(|value| (operation.id.number as usize, value))
         }
         Outcome::Refused | Outcome::Unknown => None,
     })

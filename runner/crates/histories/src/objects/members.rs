@@ -1,4 +1,4 @@
-//! The members of a set, in pieces that sets share: a set that has one member more costs little.
+//! A persistent bit set. Copies share their chunks, so adding or removing a member is cheap.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -9,16 +9,16 @@ use super::super::symbols::Symbol;
 /// A set of values.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(crate) struct Members {
-    /// A sum over all members, so that a set need not be read to be found in a table.
+    /// An additive hash of the members, so that hashing the set takes constant time.
     sum: u64,
-    /// Sorted by the first member that each can have. None is empty.
-    pieces: Rc<Vec<(u32, Rc<Piece>)>>,
+    /// The non-empty chunks, sorted by chunk index.
+    chunks: Rc<Vec<(u32, Rc<Chunk>)>>,
 }
 
-/// A bit for each of so many symbols.
-type Piece = [u64; 16];
+/// A bitmap for 1,024 consecutive symbols.
+type Chunk = [u64; 16];
 
-/// How many bits a place in a piece has.
+/// The number of low bits in a symbol that select its position within a chunk.
 const BITS: u32 = 10;
 
 impl Hash for Members {
@@ -37,34 +37,34 @@ impl Members {
     }
 
     fn changed(&self, element: Symbol, is_member: bool) -> Self {
-        let (piece, word, bit) = place(element);
-        let found = self.pieces.binary_search_by_key(&piece, |(piece, _)| *piece);
-        let mut bits = found.map_or([0; 16], |place| *self.pieces[place].1);
+        let (chunk, word, bit) = index(element);
+        let found = self.chunks.binary_search_by_key(&chunk, |(chunk, _)| *chunk);
+        let mut bits = found.map_or([0; 16], |index| *self.chunks[index].1);
         if (bits[word] & bit != 0) == is_member {
             return self.clone();
         }
         bits[word] ^= bit;
-        let mut pieces = Vec::clone(&self.pieces);
+        let mut chunks = Vec::clone(&self.chunks);
         match found {
-            Ok(place) if bits == [0; 16] => drop(pieces.remove(place)),
-            Ok(place) => pieces[place].1 = Rc::new(bits),
-            Err(place) => pieces.insert(place, (piece, Rc::new(bits))),
+            Ok(index) if bits == [0; 16] => drop(chunks.remove(index)),
+            Ok(index) => chunks[index].1 = Rc::new(bits),
+            Err(index) => chunks.insert(index, (chunk, Rc::new(bits))),
         }
         let weight = u64::from(element.bits()).wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         let weight = weight ^ weight >> 32;
         let sum =
             if is_member { self.sum.wrapping_add(weight) } else { self.sum.wrapping_sub(weight) };
-        Self { sum, pieces: pieces.into() }
+        Self { sum, chunks: chunks.into() }
     }
 
-    /// The first member of another set that is not in this one.
+    /// Returns the first member of `other` that is not in `self`.
     pub(super) fn lacks(&self, other: &Self) -> Option<Symbol> {
-        other.pieces.iter().find_map(|(piece, bits)| {
-            let own = self.pieces.binary_search_by_key(piece, |(piece, _)| *piece);
-            let own = own.map_or([0; 16], |place| *self.pieces[place].1);
+        other.chunks.iter().find_map(|(chunk, bits)| {
+            let own = self.chunks.binary_search_by_key(chunk, |(chunk, _)| *chunk);
+            let own = own.map_or([0; 16], |index| *self.chunks[index].1);
             let missing = |(word, bits): (u32, (&u64, u64))| {
                 let missing = bits.0 & !bits.1;
-                (missing != 0).then(|| (piece << BITS) | (64 * word) | missing.trailing_zeros())
+                (missing != 0).then(|| (chunk << BITS) | (64 * word) | missing.trailing_zeros())
             };
             let found = (0..).zip(bits.iter().zip(own)).find_map(missing);
             found.map(Symbol::from_bits)
@@ -73,14 +73,14 @@ impl Members {
 
     /// The members, in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = Symbol> {
-        self.pieces.iter().flat_map(|(piece, bits)| {
+        self.chunks.iter().flat_map(|(chunk, bits)| {
             let is_member = |bit: &u32| bits[(bit / 64) as usize] & 1 << (bit % 64) != 0;
-            (0..1 << BITS).filter(is_member).map(move |bit| Symbol::from_bits(piece << BITS | bit))
+            (0..1 << BITS).filter(is_member).map(move |bit| Symbol::from_bits(chunk << BITS | bit))
         })
     }
 }
 
-fn place(element: Symbol) -> (u32, usize, u64) {
+fn index(element: Symbol) -> (u32, usize, u64) {
     let bits = element.bits();
     let within = bits & ((1 << BITS) - 1);
     (bits >> BITS, (within / 64) as usize, 1 << (within % 64))

@@ -1,27 +1,27 @@
-//! Reads of a set that miss an element.
+//! Finds reads of a set that lack an element.
 //!
-//! An element that had been added, and that nothing removes, is in every later read. This is seen at once, where a search
-//! would have to try all orders.
+//! An element that was added and never removed must appear in every later read. Checking this directly is much faster
+//! than searching all orders.
 
 use std::collections::BTreeMap;
 
 use sim_core::history::{History, Moment, Operation, Outcome};
 
 use super::members::Members;
-use super::{Asked, Function, Told};
+use super::{Function, Invocation, Response};
 use crate::symbols::Symbol;
 
-/// The places of reads that miss an element, each with the place of the call that had added it.
-pub(crate) fn find(history: &History<Asked, Told>) -> Vec<(usize, usize)> {
+/// Returns (read, add) call indexes for each read that lacks a previously added element.
+pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize)> {
     let operations = history.operations();
     let mut removed: Vec<(u32, Symbol)> = Vec::new();
     let mut moments: Vec<(Moment, usize)> = Vec::new();
-    for (place, operation) in operations.iter().enumerate() {
+    for (index, operation) in operations.iter().enumerate() {
         match (&operation.asked.what, &operation.outcome, operation.ended) {
-            (Function::Remove(element), ..) => removed.push((operation.asked.place, *element)),
-            (Function::Add(_), Outcome::Ok(_), Some(ended)) => moments.push((ended, place)),
-            (Function::Read, Outcome::Ok(Told::Members(_)), _) => {
-                moments.push((operation.invoked, place));
+            (Function::Remove(element), ..) => removed.push((operation.asked.index, *element)),
+            (Function::Add(_), Outcome::Ok(_), Some(ended)) => moments.push((ended, index)),
+            (Function::Read, Outcome::Ok(Response::Members(_)), _) => {
+                moments.push((operation.invoked, index));
             }
             _ => {}
         }
@@ -30,26 +30,27 @@ pub(crate) fn find(history: &History<Asked, Told>) -> Vec<(usize, usize)> {
     moments.sort_unstable();
     let mut added: BTreeMap<u32, Members> = BTreeMap::new();
     let mut missing = Vec::new();
-    for (moment, place) in moments {
-        let Operation { asked, outcome, .. } = &operations[place];
-        let known = added.entry(asked.place).or_default();
+    for (moment, index) in moments {
+        let Operation { asked, outcome, .. } = &operations[index];
+        let known = added.entry(asked.index).or_default();
         match (&asked.what, outcome) {
             (Function::Add(element), _)
-                if removed.binary_search(&(asked.place, *element)).is_err() =>
+                if removed.binary_search(&(asked.index, *element)).is_err() =>
             {
                 *known = known.with(*element);
             }
-            (_, Outcome::Ok(Told::Members(found))) => {
+            (_, Outcome::Ok(Response::Members(found))) => {
                 let Some(element) = found.lacks(known) else { continue };
-                let is_it = |add: &&Operation<Asked, Told>| {
-                    add.asked.place == asked.place
+                let is_it = |add: &&Operation<Invocation, Response>| {
+                    add.asked.index == asked.index
                         && add.asked.what == Function::Add(element)
                         && matches!(add.outcome, Outcome::Ok(_))
                         && add.ended.is_some_and(|ended| ended < moment)
                 };
-                let number = |operation: &Operation<Asked, Told>| operation.id.number as usize;
+                let number =
+                    |operation: &Operation<Invocation, Response>| operation.id.number as usize;
                 let add = operations.iter().find(is_it);
-                missing.extend(add.map(|add| (number(&operations[place]), number(add))));
+                missing.extend(add.map(|add| (number(&operations[index]), number(add))));
             }
             _ => {}
         }

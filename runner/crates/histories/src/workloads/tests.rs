@@ -1,9 +1,9 @@
-//! The workloads of Jepsen and Maelstrom are recognised, and get the verdicts of their checkers.
+//! Tests that each Jepsen and Maelstrom workload is detected and checked correctly.
 
 use crate::*;
 
-/// Operations that run one after another, `PROCESS FUNCTION GIVEN > FOUND` each, with `!` behind the reads at the end.
-fn judged(text: &str) -> (&'static str, Verdict) {
+/// Checks sequential operations, written as `FUNCTION ARGUMENT > RESULT`. A trailing `!` marks a final read.
+fn checked(text: &str) -> (&'static str, Verdict) {
     let mut file = String::new();
     for (process, operation) in (0..).zip(text.split("; ")) {
         let (operation, mark) =
@@ -21,14 +21,14 @@ fn judged(text: &str) -> (&'static str, Verdict) {
             );
         }
     }
-    let mut history = read(file.as_bytes(), None).expect("it is a history");
-    let question = Question::about(&history).expect("it has a model");
+    let mut history = read(file.as_bytes(), None).expect("the history parses");
+    let question = CheckRequest::about(&history).expect("the model is detected");
     let verdict = history.judge(&question).unwrap_or_else(|wrong| panic!("{text}: {wrong:?}"));
     (question.model.name(), verdict)
 }
 
 #[test]
-fn each_workload_is_recognised_and_judged() {
+fn each_workload_is_detected_and_checked() {
     for (model, right, wrong, anomaly) in [
         ("grow-only-set", "add 1; read > [1]", "add 1; read > [1]; read > []", "lost element"),
         ("grow-only-set", "broadcast 1; read > #{1}!", "broadcast 1; read > #{}!", "lost element"),
@@ -69,31 +69,31 @@ fn each_workload_is_recognised_and_judged() {
             "unseen message",
         ),
     ] {
-        assert_eq!(judged(right), (model, Verdict::Holds), "{right}");
-        let (name, Verdict::Violated(found)) = judged(wrong) else { panic!("{wrong}") };
+        assert_eq!(checked(right), (model, Verdict::Holds), "{right}");
+        let (name, Verdict::Violated(found)) = checked(wrong) else { panic!("{wrong}") };
         assert_eq!((name, &*found.anomaly), (model, anomaly), "{wrong}");
         assert!(!found.operations.is_empty() && found.because[0].contains("line"), "{found:?}");
     }
 }
 
 #[test]
-fn operations_of_other_objects_are_no_workload() {
+fn data_types_are_not_mistaken_for_workloads() {
     for (model, text) in [
         ("set", "add 1; remove 1; read > []"),
         ("cas-register", "write 1; read > 1"),
         ("cas-register", "write [1 2]; read > [1 2]"),
         ("unordered-queue", "enqueue 1; dequeue > 1"),
     ] {
-        assert_eq!(judged(text), (model, Verdict::Holds), "{text}");
+        assert_eq!(checked(text), (model, Verdict::Holds), "{text}");
     }
 }
 
 #[test]
-fn objects_are_judged_one_by_one_and_by_the_promise_that_is_asked_for() {
+fn objects_are_checked_independently_against_the_requested_guarantee() {
     let keys = "add [:x 1]; add [:y 2]; read [:x nil] > [:x [1]]; read [:y nil] > [:y [2]]";
-    assert_eq!(judged(keys), ("grow-only-set", Verdict::Holds));
+    assert_eq!(checked(keys), ("grow-only-set", Verdict::Holds));
     let lost = keys.replace("[:y [2]]", "[:y []]");
-    let (_, Verdict::Violated(found)) = judged(&lost) else { panic!("2 is lost") };
+    let (_, Verdict::Violated(found)) = checked(&lost) else { panic!("2 is lost") };
     assert_eq!(found.object.as_deref(), Some(":y"));
     let models = ["grow-only-set", "counter", "total-queue"].map(Model::workload);
     let strict = models.map(|model| model.and_then(Model::in_order).map(Model::name));

@@ -1,42 +1,43 @@
-//! Why operations on an object fit in no order, in a sentence.
+//! Explains why the operations on an object are not linearizable.
 
 use sim_core::check::linearizable::Counterexample;
 
 use super::model::Model;
 use super::symbols::Symbol;
 use super::verdict::Explanation;
-use super::{Call, Found, Outcome, Recorded};
+use super::{Call, CallResult, Outcome, RecordedHistory};
 
 impl Explanation {
-    /// Why the operations on an object are not linearizable. `closed` are those that prove it by themselves, if these are known.
+    /// Explains a linearizability violation on one object. `proof` is a self-contained set of calls that proves it, if
+    /// one is known.
     pub(crate) fn of_object(
-        history: &Recorded,
+        history: &RecordedHistory,
         (model, name): (Model, Symbol),
         found: &Counterexample,
-        closed: Option<Vec<usize>>,
+        proof: Option<Vec<usize>>,
     ) -> Self {
         let window = || found.window.iter().map(|entry| entry.id.number as usize).collect();
-        let mut places: Vec<usize> = closed.unwrap_or_else(window);
-        places.dedup();
+        let mut indexes: Vec<usize> = proof.unwrap_or_else(window);
+        indexes.dedup();
         let stuck = found.stuck.id.number as usize;
         let mut states: Vec<String> =
-            found.states.iter().map(|misfit| history.symbols.spell(&misfit.state)).collect();
+            found.states.iter().map(|misfit| history.symbols.expand(&misfit.state)).collect();
         states.sort();
         states.dedup();
         let call = &history.calls[stuck];
         let because = format!(
             "`{}` ({}) is impossible: {}",
-            history.words(call, &places),
+            history.words(call, &indexes),
             history.returned_at(call),
             history.possible_states(call, (model, name), &states)
         );
-        let stuck = places.iter().position(|it| *it == stuck);
-        history.explanation("these operations fit in no order", name, places, stuck, because)
+        let stuck = indexes.iter().position(|it| *it == stuck);
+        history.explanation("these operations fit in no order", name, indexes, stuck, because)
     }
 
-    /// That a call found a value that no operation had left there, or only one that failed.
-    pub(crate) fn of_garbage(history: &Recorded, place: usize, value: Symbol) -> Self {
-        let call = &history.calls[place];
+    /// Explains a read of a value that was never written, or only by a failed operation.
+    pub(crate) fn of_garbage(history: &RecordedHistory, index: usize, value: Symbol) -> Self {
+        let call = &history.calls[index];
         let object = history.single(call).map_or(Symbol::NIL, |single| single.object);
         let writer = history.calls.iter().position(|other| {
             other.outcome == Outcome::Failed
@@ -46,10 +47,10 @@ impl Explanation {
                     it.object == object && *written == value && value != Symbol::NIL
                 })
         });
-        let mut places = vec![place];
-        places.extend(writer);
-        places.sort_unstable();
-        let (words, at) = (history.words(call, &places), history.returned_at(call));
+        let mut indexes = vec![index];
+        indexes.extend(writer);
+        indexes.sort_unstable();
+        let (words, at) = (history.words(call, &indexes), history.returned_at(call));
         let shown = match value {
             Symbol::NIL => "that value".to_owned(),
             value => history.symbols.show(value),
@@ -64,53 +65,54 @@ impl Explanation {
             None => ("garbage read", format!("no operation wrote {shown}")),
         };
         let because = format!("`{words}` ({at}) is impossible: {why}");
-        let stuck = places.iter().position(|it| *it == place);
-        history.explanation(anomaly, object, places, stuck, because)
+        let stuck = indexes.iter().position(|it| *it == index);
+        history.explanation(anomaly, object, indexes, stuck, because)
     }
 
-    /// That a read of a set misses an element that had been added.
-    pub(crate) fn of_missing(history: &Recorded, read: usize, add: usize) -> Self {
-        let places = vec![add, read];
-        let [added, found] = [add, read].map(|place| &history.calls[place]);
+    /// Explains a read of a set that lacks a previously added element.
+    pub(crate) fn of_missing(history: &RecordedHistory, read: usize, add: usize) -> Self {
+        let indexes = vec![add, read];
+        let [added, found] = [add, read].map(|index| &history.calls[index]);
         let single = history.single(added).ok();
         let [object, element] = single.map_or([Symbol::NIL; 2], |it| [it.object, it.given]);
         let because = format!(
             "`{}` ({}) is missing {}, which {} had added",
-            history.words(found, &places),
+            history.words(found, &indexes),
             history.returned_at(found),
             history.symbols.show(element),
             history.at(added.lines[0])
         );
-        history.explanation("stale read", object, places, Some(1), because)
+        history.explanation("stale read", object, indexes, Some(1), because)
     }
 }
 
-impl Recorded {
-    /// An anomaly of the calls at some places, with one reason and no cycle.
+impl RecordedHistory {
+    /// Builds an explanation with a single reason and no cycle, involving the calls at the given indexes.
     pub(crate) fn explanation(
         &self,
         anomaly: &str,
         object: Symbol,
-        places: Vec<usize>,
+        indexes: Vec<usize>,
         stuck: Option<usize>,
         because: String,
     ) -> Explanation {
         Explanation {
             anomaly: anomaly.to_owned(),
             object: (object != Symbol::NIL).then(|| self.symbols.show(object)),
-            operations: self.shown(places),
+            operations: self.shown(indexes),
             because: vec![because],
             stuck,
             cycle: Vec::new(),
         }
     }
 
-    /// Where a call returned.
+    /// Formats the location of a call's completion.
     fn returned_at(&self, call: &Call) -> String {
         self.at(call.last_line())
     }
 
-    /// The states that an object could have, and where a long one is not as the call found it.
+    /// Describes the states that the object could have been in. For a long state, describes only how it differs from
+    /// the call's result.
     fn possible_states(
         &self,
         call: &Call,
@@ -130,7 +132,7 @@ impl Recorded {
             name => format!("{kind} {}", self.symbols.show(name)),
         };
         let found = match self.single(call).map(|single| single.found) {
-            Ok(Found::Value(found)) => found,
+            Ok(CallResult::Value(found)) => found,
             _ => Symbol::NIL,
         };
         if let [state] = states
@@ -142,7 +144,7 @@ impl Recorded {
                         items.iter().map(|item| self.symbols.show(*item)).collect();
                     difference(&found, state)
                 }
-                None => parted(&self.symbols.text(found), state.trim_matches('"')),
+                None => first_difference(&self.symbols.text(found), state.trim_matches('"')),
             };
             if let Some(why) = why {
                 return format!("{object} {why}");
@@ -153,7 +155,7 @@ impl Recorded {
     }
 }
 
-/// Texts up to this length are shown whole.
+/// Strings up to this length are shown in full.
 const LONG: usize = 120;
 
 fn clipped(state: &str) -> String {
@@ -163,7 +165,7 @@ fn clipped(state: &str) -> String {
     format!("{}…", state.chars().take(LONG).collect::<String>())
 }
 
-/// Which elements a set has that were not found, or the other way round; `None` if the elements are the same.
+/// Describes one element by which a set differs from what was read, or returns `None` if they are equal.
 fn difference(found: &[String], state: &str) -> Option<String> {
     let inner = state.trim_start_matches(['#', '{', '[']).trim_end_matches(['}', ']']);
     let there: Vec<&str> = inner.split([' ', ',']).filter(|word| !word.is_empty()).collect();
@@ -176,8 +178,8 @@ fn difference(found: &[String], state: &str) -> Option<String> {
     }
 }
 
-/// Where two texts part; `None` if they are the same.
-fn parted(found: &str, state: &str) -> Option<String> {
+/// Describes where two strings first differ, or returns `None` if they are equal.
+fn first_difference(found: &str, state: &str) -> Option<String> {
     let same = found.chars().zip(state.chars()).take_while(|(one, other)| one == other).count();
     let rest = |text: &str| text.chars().skip(same).take(20).collect::<String>();
     let (found, state) = (rest(found), rest(state));

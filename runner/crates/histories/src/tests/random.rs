@@ -1,14 +1,14 @@
-//! Verdicts on random histories of each kind of objects, against a search through all orders.
+//! Compares verdicts on random histories of each data type with a brute-force search.
 //!
-//! `ROUNDS=100000 cargo test -p sim-histories random` takes more of them.
+//! Use `ROUNDS=100000 cargo test -p sim-histories random` for a longer run.
 
-use super::*;
+use crate::*;
 
-/// An operation, with the places of its events.
+/// An operation, with the positions of its invocation and return.
 struct Operation {
     function: &'static str,
     given: String,
-    /// `None` if its outcome is unknown.
+    /// The result, or `None` if the outcome is unknown.
     found: Option<String>,
     invoked: usize,
     returned: usize,
@@ -16,14 +16,14 @@ struct Operation {
 
 struct Client {
     process: usize,
-    /// Its operation, with the place of the invocation.
+    /// The pending operation, as (function, argument, invocation position).
     open: Option<(&'static str, String, usize)>,
-    /// The result, once the operation has taken effect; none inside if it failed.
+    /// Set once the operation has executed. The inner value is the result, or `None` if it failed.
     told: Option<Option<String>>,
 }
 
-/// The states that an operation can leave, each with its result; none if it fails. A state is a value, a text in its parts, or
-/// elements.
+/// Returns each possible (next state, result) of an operation, or nothing if it fails. A state is a list that holds a
+/// register's value, a string's pieces or a collection's elements.
 fn outcomes(
     model: Model,
     state: &[String],
@@ -31,9 +31,9 @@ fn outcomes(
     given: &str,
 ) -> Vec<(Vec<String>, String)> {
     let done = |next: Vec<String>| vec![(next, given.to_owned())];
-    let taken = |place: usize| {
+    let taken = |index: usize| {
         let mut next = state.to_vec();
-        let element = next.remove(place);
+        let element = next.remove(index);
         (next, element)
     };
     match (model, function) {
@@ -60,7 +60,7 @@ fn outcomes(
     }
 }
 
-/// Whether some order of the operations that are left explains them.
+/// Whether the remaining operations can be linearized, starting from `state`.
 fn fits(model: Model, left: &[&Operation], state: &[String]) -> bool {
     let is_done = left.iter().all(|it| it.found.is_none());
     is_done
@@ -76,7 +76,7 @@ fn fits(model: Model, left: &[&Operation], state: &[String]) -> bool {
         })
 }
 
-/// The functions of each model, and the state in which its objects begin.
+/// Each model with its functions and initial state.
 const MODELS: [(Model, &[&str], &[&str]); 6] = [
     (Model::CasRegister, &["read", "write", "cas"], &["0"]),
     (Model::KeyValue, &["get", "put", "append"], &[]),
@@ -87,7 +87,7 @@ const MODELS: [(Model, &[&str], &[&str]); 6] = [
 ];
 
 #[test]
-fn verdicts_are_those_of_a_search_through_all_orders() {
+fn verdicts_match_brute_force() {
     let rounds = option_env!("ROUNDS").map_or(1_000, |rounds| rounds.parse().expect("a number"));
     let mut seed = 3_u64;
     let mut below = |bound: usize| {
@@ -122,9 +122,9 @@ fn verdicts_are_those_of_a_search_through_all_orders() {
                     continue;
                 };
                 let Some(result) = told.take() else {
-                    // Now and then the result is that of an earlier state.
-                    let place = if below(3) == 0 { below(states.len()) } else { states.len() - 1 };
-                    let mut all = outcomes(model, &states[place], function, &given);
+                    // Occasionally compute the result from a stale state.
+                    let index = if below(3) == 0 { below(states.len()) } else { states.len() - 1 };
+                    let mut all = outcomes(model, &states[index], function, &given);
                     let found = (!all.is_empty()).then(|| all.swap_remove(below(all.len())));
                     *told = Some(found.map(|(state, told)| {
                         states.push(state);
@@ -153,13 +153,13 @@ fn verdicts_are_those_of_a_search_through_all_orders() {
             for (function, given, invoked) in clients.into_iter().filter_map(|client| client.open) {
                 operations.push(Operation { function, given, found: None, invoked, returned: 0 });
             }
-            let mut history = read(text.as_bytes(), None).expect("it is a history");
+            let mut history = read(text.as_bytes(), None).expect("the history parses");
             let (consistency, initial) = (Consistency::Linearizable, begins.first().cloned());
-            let question = Question { model, consistency, initial, budget: u64::MAX };
-            let holds = match history.judge(&question).expect("it can be judged") {
+            let question = CheckRequest { model, consistency, initial, budget: u64::MAX };
+            let holds = match history.judge(&question).expect("the check applies") {
                 Verdict::Holds => true,
                 Verdict::Violated(_) => false,
-                // Nothing was answered, or a set never read.
+                // No operation succeeded, or the set was never read.
                 Verdict::Unknown(_) => continue,
                 Verdict::Exhausted => panic!("without a budget: {text}"),
             };

@@ -1,21 +1,25 @@
-//! Why a few transactions prove an anomaly, in sentences.
+//! Explains transaction anomalies in English.
 
 use sim_core::check::consistency::{Anomaly, Dependency, Finding, Keeps, Kind};
 
 use super::symbols::Symbol;
 use super::verdict::{Edge, Explanation};
-use super::{Access, AccessKind, Recorded};
+use super::{Access, AccessKind, RecordedHistory};
 
-/// The transactions with the anomaly, and what each has to do with it.
-pub(crate) fn explanation(recorded: &Recorded, found: &Finding, keeps: Keeps) -> Explanation {
-    let concerned = Concerned::new(recorded, found, keeps);
-    let line = |place: u32| concerned.line(place);
+/// Lists the transactions involved in an anomaly, and explains the role of each.
+pub(crate) fn explanation(
+    recorded: &RecordedHistory,
+    found: &Finding,
+    keeps: Keeps,
+) -> Explanation {
+    let evidence = Evidence::new(recorded, found, keeps);
+    let line = |index: u32| evidence.line(index);
     let value = || recorded.symbols.show(found.value.map_or(Symbol::NIL, Symbol::from_bits));
-    let object = concerned.object(found.object);
+    let object = evidence.object(found.object);
     let [first, last] = [found.among.first(), found.among.last()]
         .map(|it| it.map(|it| line(*it)).unwrap_or_default());
     let because = match found.anomaly {
-        _ if !found.cycle.is_empty() => concerned.reasons(),
+        _ if !found.cycle.is_empty() => evidence.reasons(),
         Anomaly::Internal => {
             vec![format!("{last} read {object} but did not see its own write")]
         }
@@ -33,14 +37,14 @@ pub(crate) fn explanation(recorded: &Recorded, found: &Finding, keeps: Keeps) ->
             vec![format!("{last} read a value from {object} that it only wrote later")]
         }
         Anomaly::AbortedRead => {
-            let [writer, reader] = concerned.ends();
+            let [writer, reader] = evidence.ends();
             vec![format!(
                 "{reader} read {} from {object}, but {writer}, which wrote it, failed",
                 value()
             )]
         }
         Anomaly::IntermediateRead => {
-            let [writer, reader] = concerned.ends();
+            let [writer, reader] = evidence.ends();
             vec![format!(
                 "{reader} read {} from {object}, an intermediate value that {writer} overwrote before committing",
                 value()
@@ -62,9 +66,9 @@ pub(crate) fn explanation(recorded: &Recorded, found: &Finding, keeps: Keeps) ->
         Some(code) => format!("{} ({code})", found.anomaly),
         None => found.anomaly.to_string(),
     };
-    let operations = recorded.shown(found.among.iter().map(|place| *place as usize).collect());
+    let operations = recorded.shown(found.among.iter().map(|index| *index as usize).collect());
     let object = found.object.map(|_| object);
-    let place = |transaction: u32| found.among.binary_search(&transaction).unwrap_or(0);
+    let index = |transaction: u32| found.among.binary_search(&transaction).unwrap_or(0);
     let edge = |it: &Dependency| {
         let kind = match it.kind {
             Kind::Overwrote => "ww",
@@ -73,46 +77,46 @@ pub(crate) fn explanation(recorded: &Recorded, found: &Finding, keeps: Keeps) ->
             Kind::Session => "process",
             _ => "realtime",
         };
-        Edge { from: place(it.from), to: place(it.to), kind }
+        Edge { from: index(it.from), to: index(it.to), kind }
     };
     let cycle = found.cycle.iter().map(edge).collect();
     Explanation { anomaly, object, operations, because, stuck: None, cycle }
 }
 
 /// The transactions that prove an anomaly, with their accesses.
-struct Concerned<'a> {
-    recorded: &'a Recorded,
+struct Evidence<'a> {
+    recorded: &'a RecordedHistory,
     found: &'a Finding,
     keeps: Keeps,
     transactions: Vec<(u32, Vec<Access>)>,
 }
 
-impl<'a> Concerned<'a> {
-    fn new(recorded: &'a Recorded, found: &'a Finding, keeps: Keeps) -> Self {
-        let accesses = |&place: &u32| {
+impl<'a> Evidence<'a> {
+    fn new(recorded: &'a RecordedHistory, found: &'a Finding, keeps: Keeps) -> Self {
+        let accesses = |&index: &u32| {
             let mut accesses = Vec::new();
-            // It has been read before without a mistake.
-            let _ = recorded.accesses_of(&recorded.calls[place as usize], &mut accesses);
-            (place, accesses)
+            // This call was already decoded successfully, so it cannot fail now.
+            let _ = recorded.accesses_of(&recorded.calls[index as usize], &mut accesses);
+            (index, accesses)
         };
         Self { recorded, found, keeps, transactions: found.among.iter().map(accesses).collect() }
     }
 
-    /// The writer and the reader of the value that the anomaly is about.
+    /// Returns the locations of the writer and the reader of the anomalous value.
     fn ends(&self) -> [String; 2] {
         let value = self.found.value.map_or(Symbol::NIL, Symbol::from_bits);
-        let writes = |place: &&u32| {
-            let mut accesses = self.accesses(**place).iter();
+        let writes = |index: &&u32| {
+            let mut accesses = self.accesses(**index).iter();
             accesses.any(|access| access.kind != AccessKind::Read && access.value == value)
         };
         let among = &self.found.among;
         let writer = among.iter().find(writes).or_else(|| among.first());
-        let reader = among.iter().find(|place| Some(*place) != writer).or(writer);
-        [writer, reader].map(|place| place.map_or_else(String::new, |it| self.line(*it)))
+        let reader = among.iter().find(|index| Some(*index) != writer).or(writer);
+        [writer, reader].map(|index| index.map_or_else(String::new, |it| self.line(*it)))
     }
 
-    fn line(&self, place: u32) -> String {
-        self.recorded.at(self.recorded.calls[place as usize].lines[0])
+    fn line(&self, index: u32) -> String {
+        self.recorded.at(self.recorded.calls[index as usize].lines[0])
     }
 
     fn object(&self, object: Option<u32>) -> String {
@@ -120,11 +124,11 @@ impl<'a> Concerned<'a> {
         object.map_or_else(|| "the register".to_owned(), |it| self.recorded.symbols.show(it))
     }
 
-    /// The dependencies in the cycle, and what else is needed to see them.
+    /// Describes each dependency in the cycle, and then how any other transactions are involved.
     fn reasons(&self) -> Vec<String> {
         let cycle = &self.found.cycle;
         let in_cycle = cycle.iter().flat_map(|it| [Some(it.from), it.since]).flatten();
-        let mut told: Vec<u32> = in_cycle.collect();
+        let mut explained: Vec<u32> = in_cycle.collect();
         let mut reasons: Vec<String> = Vec::new();
         for dependency in cycle {
             let mut reason = self.reason(dependency);
@@ -132,11 +136,11 @@ impl<'a> Concerned<'a> {
                 && let Some(reader) = self.reader_of(dependency.object)
             {
                 reason.push_str(&format!(", as the read by {} shows", self.line(reader)));
-                told.push(reader);
+                explained.push(reader);
             }
             reasons.push(reason);
         }
-        for (other, _) in self.transactions.iter().filter(|(place, _)| !told.contains(place)) {
+        for (other, _) in self.transactions.iter().filter(|(index, _)| !explained.contains(index)) {
             for dependency in self.links(*other) {
                 let reason = self.reason(&dependency);
                 if !reasons.contains(&reason) {
@@ -174,18 +178,18 @@ impl<'a> Concerned<'a> {
     }
 
     /// The first value that a transaction wrote to an object.
-    fn written(&self, place: u32, object: Option<u32>) -> Symbol {
+    fn written(&self, index: u32, object: Option<u32>) -> Symbol {
         let is_it =
             |access: &&Access| access.kind != AccessKind::Read && Some(access.key.bits()) == object;
-        self.accesses(place).iter().find(is_it).map_or(Symbol::NIL, |access| access.value)
+        self.accesses(index).iter().find(is_it).map_or(Symbol::NIL, |access| access.value)
     }
 
-    fn accesses(&self, place: u32) -> &[Access] {
-        let found = self.transactions.iter().find(|(other, _)| *other == place);
+    fn accesses(&self, index: u32) -> &[Access] {
+        let found = self.transactions.iter().find(|(other, _)| *other == index);
         found.map_or(&[], |(_, accesses)| accesses)
     }
 
-    /// The transaction that read most of a list.
+    /// Returns the transaction that read the longest version of a list.
     fn reader_of(&self, object: Option<u32>) -> Option<u32> {
         let length = |access: &Access| {
             let items = self.recorded.symbols.items(access.value);
@@ -194,18 +198,18 @@ impl<'a> Concerned<'a> {
         };
         let longest = |accesses: &[Access]| accesses.iter().filter_map(length).max();
         let readers = self.transactions.iter();
-        let readers = readers.filter_map(|(place, accesses)| Some((longest(accesses)?, *place)));
+        let readers = readers.filter_map(|(index, accesses)| Some((longest(accesses)?, *index)));
         readers.max().map(|(_, reader)| reader)
     }
 
     /// One or two dependencies that connect a transaction to the others.
-    fn links(&self, place: u32) -> Vec<Dependency> {
-        let others = || self.transactions.iter().map(|(other, _)| *other).filter(|it| *it != place);
+    fn links(&self, index: u32) -> Vec<Dependency> {
+        let others = || self.transactions.iter().map(|(other, _)| *other).filter(|it| *it != index);
         let near = |it: &Dependency| (it.kind, it.from.abs_diff(it.to));
         let mut before: Vec<Dependency> =
-            others().filter_map(|other| self.dependency(other, place)).collect();
+            others().filter_map(|other| self.dependency(other, index)).collect();
         let mut after: Vec<Dependency> =
-            others().filter_map(|other| self.dependency(place, other)).collect();
+            others().filter_map(|other| self.dependency(index, other)).collect();
         before.sort_by_key(near);
         after.sort_by_key(near);
         match (&before[..], &after[..]) {
@@ -214,7 +218,7 @@ impl<'a> Concerned<'a> {
         }
     }
 
-    /// The closest dependency of a transaction on another one.
+    /// Returns the most direct dependency of `to` on `from`, if any.
     fn dependency(&self, from: u32, to: u32) -> Option<Dependency> {
         let dependency = |kind, object| Dependency { from, to, kind, object, since: None };
         let symbols = &self.recorded.symbols;
@@ -229,7 +233,7 @@ impl<'a> Concerned<'a> {
                 return Some(dependency(Kind::Read, Some(write.key.bits())));
             }
         }
-        let [one, other] = [from, to].map(|place| &self.recorded.calls[place as usize]);
+        let [one, other] = [from, to].map(|index| &self.recorded.calls[index as usize]);
         if self.keeps != Keeps::Nothing && from < to && one.process == other.process {
             return Some(dependency(Kind::Session, None));
         }

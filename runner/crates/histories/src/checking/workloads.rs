@@ -1,14 +1,14 @@
-//! What the histories of workloads leave open: a bank's total, which reads are final, and whether anything looked for an
-//! element that seems to be lost.
+//! Resolves what workload histories leave unspecified: a bank's total, which reads are final, and whether an apparently
+//! lost element was ever looked for.
 
 use std::collections::BTreeMap;
 
 use sim_core::check::workload::Anomaly;
 
-use super::{Checked, Settings, some_of};
+use super::{CheckReport, Settings, some_of};
 use crate::symbols::Symbol;
-use crate::workloads::{Judged, Known, Workload};
-use crate::{Call, Found, Mark, Model, Outcome, Recorded, Verdict, Wrong};
+use crate::workloads::{InitialState, Workload, WorkloadFindings};
+use crate::{Annotation, Call, CallResult, HistoryError, Model, Outcome, RecordedHistory, Verdict};
 
 /// The `:total-amount` of `jepsen.tests.bank`.
 const USUAL_TOTAL: i64 = 100;
@@ -23,18 +23,20 @@ pub(super) fn is_counter(model: Model) -> bool {
 
 /// Checks the history of a workload.
 pub(super) fn check(
-    history: &mut Recorded,
+    history: &mut RecordedHistory,
     workload: Workload,
     settings: &Settings,
-) -> Result<Checked, Wrong> {
-    let run = |history: &Recorded| Judged::of(history, workload, Known::default());
+) -> Result<CheckReport, HistoryError> {
+    let run = |history: &RecordedHistory| {
+        WorkloadFindings::of(history, workload, InitialState::default())
+    };
     match workload {
         Workload::Bank | Workload::OverdraftBank => bank(history, workload, settings.total),
         Workload::Counter | Workload::PnCounter => counter(history, workload, settings),
         Workload::Kafka => Ok(log(history, run(history)?)),
         Workload::TotalQueue => Ok(queue(history, run(history)?)),
         Workload::GrowOnlySet => {
-            let text = match history.calls.iter().any(|call| call.mark == Mark::Final) {
+            let text = match history.calls.iter().any(|call| call.mark == Annotation::Final) {
                 true => "the last read and every read marked `:final?` count as final reads",
                 false => {
                     "no read is marked `:final?`, so only the last read counts as a final read"
@@ -46,10 +48,10 @@ pub(super) fn check(
     }
 }
 
-fn checked(judged: Judged) -> Checked {
-    let checked = Checked::new(judged.verdict());
-    let Judged { violations, notes, unchecked, .. } = judged;
-    let checked = Checked { anomalies: violations, notes, ..checked };
+fn checked(judged: WorkloadFindings) -> CheckReport {
+    let checked = CheckReport::new(judged.verdict());
+    let WorkloadFindings { violations, notes, unchecked, .. } = judged;
+    let checked = CheckReport { anomalies: violations, notes, ..checked };
     if unchecked.is_empty() || checked.verdict != Verdict::Holds {
         return checked;
     }
@@ -61,13 +63,22 @@ fn checked(judged: Judged) -> Checked {
 }
 
 /// The successful calls of a function.
-fn successful<'a>(history: &'a Recorded, function: &'a str) -> impl Iterator<Item = &'a Call> {
+fn successful<'a>(
+    history: &'a RecordedHistory,
+    function: &'a str,
+) -> impl Iterator<Item = &'a Call> {
     let is_it = move |call: &&Call| history.single(call).is_ok_and(|it| it.function == function);
     history.calls.iter().filter(|call| call.is_ok()).filter(is_it)
 }
 
-fn bank(history: &Recorded, workload: Workload, given: Option<i64>) -> Result<Checked, Wrong> {
-    let run = |total| Judged::of(history, workload, Known { total, ..Known::default() });
+fn bank(
+    history: &RecordedHistory,
+    workload: Workload,
+    given: Option<i64>,
+) -> Result<CheckReport, HistoryError> {
+    let run = |total| {
+        WorkloadFindings::of(history, workload, InitialState { total, ..InitialState::default() })
+    };
     if let Some(total) = given {
         let text = format!("the bank holds {total} in total (from --total)");
         return Ok(checked(run(given)?).assuming("total", text));
@@ -97,22 +108,27 @@ fn bank(history: &Recorded, workload: Workload, given: Option<i64>) -> Result<Ch
 }
 
 fn counter(
-    history: &mut Recorded,
+    history: &mut RecordedHistory,
     workload: Workload,
     settings: &Settings,
-) -> Result<Checked, Wrong> {
+) -> Result<CheckReport, HistoryError> {
     let (start, source) = match settings.initial.as_deref().map(str::trim) {
         None => (0, "change this with --initial"),
         Some("nil") => (0, "from --initial"),
         Some(text) => {
             let what = format!("`{text}` is not a valid initial value for a counter");
-            (text.parse().map_err(|_| Wrong::whole(what, "pass an integer"))?, "from --initial")
+            (
+                text.parse().map_err(|_| HistoryError::whole(what, "pass an integer"))?,
+                "from --initial",
+            )
         }
     };
-    let known = Known { start, ..Known::default() };
-    let run = |history: &mut Recorded| {
+    let known = InitialState { start, ..InitialState::default() };
+    let run = |history: &mut RecordedHistory| {
         let text = format!("the counter starts at {start} ({source})");
-        Ok::<_, Wrong>(checked(Judged::of(history, workload, known)?).assuming("initial", text))
+        Ok::<_, HistoryError>(
+            checked(WorkloadFindings::of(history, workload, known)?).assuming("initial", text),
+        )
     };
     if workload == Workload::Counter {
         let checked = run(history)?;
@@ -123,14 +139,14 @@ fn counter(
                     pass --consistency eventual";
         return Ok(checked.assuming("consistency", text));
     }
-    if history.calls.iter().any(|call| call.mark == Mark::Final) {
+    if history.calls.iter().any(|call| call.mark == Annotation::Final) {
         return Ok(run(history)?
             .assuming("final_reads", "only the reads marked `:final?` must return the full sum"));
     }
     let mut calls = history.calls.clone();
     let finals = last_reads(history);
-    finals.iter().for_each(|place| calls[*place].mark = Mark::Final);
-    let lines = some_of(finals.iter().map(|place| history.at(calls[*place].last_line())));
+    finals.iter().for_each(|index| calls[*index].mark = Annotation::Final);
+    let lines = some_of(finals.iter().map(|index| history.at(calls[*index].last_line())));
     let lines = if finals.is_empty() { "there are none".to_owned() } else { lines };
     let text = format!(
         "no read is marked `:final?`, so the last read of each process counts as final if it started after all additions \
@@ -139,22 +155,22 @@ fn counter(
     Ok(history.with_calls(Some(calls), run)?.assuming("final_reads", text))
 }
 
-/// The successful reads with which processes ended. One that started before the last addition ended is not final: its process
-/// merely stopped early.
-fn last_reads(history: &Recorded) -> Vec<usize> {
+/// Returns each process's last operation, if that is a successful read. A read that started before the last addition
+/// ended is not final, since its process merely stopped early.
+fn last_reads(history: &RecordedHistory) -> Vec<usize> {
     let mut last: BTreeMap<(Symbol, u32), Option<usize>> = BTreeMap::new();
     let mut added: BTreeMap<Symbol, u64> = BTreeMap::new();
-    for (place, call) in history.calls.iter().enumerate() {
+    for (index, call) in history.calls.iter().enumerate() {
         let Ok(single) = history.single(call) else { continue };
         let is_read = single.function == "read";
-        last.insert((single.object, call.process), (is_read && call.is_ok()).then_some(place));
+        last.insert((single.object, call.process), (is_read && call.is_ok()).then_some(index));
         if !is_read && call.outcome != Outcome::Failed {
             let until = added.entry(single.object).or_default();
             *until = call.ended.unwrap_or(call.invoked).max(*until);
         }
     }
-    let is_late = |object, place: &usize| {
-        added.get(&object).is_none_or(|it| *it < history.calls[*place].invoked)
+    let is_late = |object, index: &usize| {
+        added.get(&object).is_none_or(|it| *it < history.calls[*index].invoked)
     };
     let late =
         last.into_iter().filter_map(|((object, _), read)| read.filter(|it| is_late(object, it)));
@@ -163,8 +179,12 @@ fn last_reads(history: &Recorded) -> Vec<usize> {
     late
 }
 
-/// The verdict without the violations that the history cannot prove. It is unknown unless others remain.
-fn doubting(mut judged: Judged, is_unproven: fn(&Anomaly) -> bool, why: String) -> Checked {
+/// Drops the violations that the history cannot prove. The verdict is unknown unless others remain.
+fn without_unproven(
+    mut judged: WorkloadFindings,
+    is_unproven: fn(&Anomaly) -> bool,
+    why: String,
+) -> CheckReport {
     let mut kinds = judged.kinds.iter();
     judged.violations.retain(|_| !kinds.next().is_some_and(is_unproven));
     let mut checked = checked(judged);
@@ -174,11 +194,11 @@ fn doubting(mut judged: Judged, is_unproven: fn(&Anomaly) -> bool, why: String) 
     checked
 }
 
-fn log(history: &Recorded, judged: Judged) -> Checked {
+fn log(history: &RecordedHistory, judged: WorkloadFindings) -> CheckReport {
     let symbols = &history.symbols;
     let polls = |call: &Call| -> Vec<&[Symbol]> {
         let Ok(single) = history.single(call) else { return Vec::new() };
-        let value = if let Found::Value(found) = single.found { found } else { single.given };
+        let value = if let CallResult::Value(found) = single.found { found } else { single.given };
         let steps = symbols.items(value).unwrap_or_default().iter();
         let is_poll = |step: &&[Symbol]| {
             step.first()
@@ -201,11 +221,11 @@ fn log(history: &Recorded, judged: Judged) -> Checked {
              history.txt, which may contain the result",
             history.at(call.last_line())
         );
-        let checked = doubting(judged, is_unseen, why);
-        return Checked { lacks_results: !checked.is_violated(), ..checked };
+        let checked = without_unproven(judged, is_unseen, why);
+        return CheckReport { lacks_results: !checked.is_violated(), ..checked };
     }
     if successful().all(|call| polls(call).is_empty()) {
-        return doubting(judged, is_unseen, "no poll succeeded".to_owned());
+        return without_unproven(judged, is_unseen, "no poll succeeded".to_owned());
     }
     checked(judged).assuming(
         "final_reads",
@@ -213,14 +233,14 @@ fn log(history: &Recorded, judged: Judged) -> Checked {
     )
 }
 
-fn queue(history: &Recorded, judged: Judged) -> Checked {
+fn queue(history: &RecordedHistory, judged: WorkloadFindings) -> CheckReport {
     let is_lost = |kind: &Anomaly| matches!(kind, Anomaly::LeftBehind { .. });
     if !judged.kinds.iter().any(is_lost) {
         return checked(judged);
     }
     if successful(history, "drain").next().is_none() {
         let why = "some elements were never dequeued, but no drain succeeded, so they may still be in the queue";
-        return doubting(judged, is_lost, why.to_owned());
+        return without_unproven(judged, is_lost, why.to_owned());
     }
     let text = "a dequeue with an unknown outcome removed nothing, as in Jepsen";
     let is_in_doubt = |call: &Call| {

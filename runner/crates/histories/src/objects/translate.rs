@@ -1,57 +1,51 @@
-//! The calls of a history as operations on objects.
+//! Translates calls into operations on the built-in data types.
 
 use std::collections::BTreeMap;
-#[expect(
-    clippy::disallowed_types,
-    reason = "objects are looked up in it, and nothing walks through it"
-)]
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 use std::collections::HashMap;
 use std::rc::Rc;
 
 use sim_core::history::History;
 
-use super::{Asked, Function, Key, Told};
-use crate::calls::{Judged, Misfit, Single};
-use crate::initial::Initial;
+use super::{Function, Invocation, Key, Response};
+use crate::calls::{CallError, SingleCall, TranslatedCalls};
+use crate::initial::InitialValues;
 use crate::model::{FUNCTIONS, Model};
-use crate::symbols::{Quick, Symbol, Symbols};
-use crate::{Call, Found, Outcome, Recorded, Wrong};
+use crate::symbols::{FastHasher, Symbol, Symbols};
+use crate::{Call, CallResult, HistoryError, Outcome, RecordedHistory};
 
-/// Some calls of a history as operations, each named by its place among them.
-#[expect(
-    clippy::disallowed_types,
-    reason = "objects are looked up in it, and nothing walks through it"
-)]
+/// Translates `calls` into a history. Each operation's request number is its index in `calls`.
+#[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) fn history(
-    recorded: &Recorded,
+    recorded: &RecordedHistory,
     calls: &[Call],
     model: Model,
-    initial: &Initial,
-) -> Result<History<Asked, Told>, Wrong> {
+    initial: &InitialValues,
+) -> Result<History<Invocation, Response>, HistoryError> {
     let reader = Reader { recorded, symbols: &recorded.symbols, model, initial };
-    let mut judged = Judged::read(calls, |call, into| reader.operations(call, into))?;
+    let mut translated = TranslatedCalls::read(calls, |call, into| reader.operations(call, into))?;
     if model == Model::KeyValue {
-        find_read(&mut judged.operations);
+        attach_reads(&mut translated.operations);
     }
-    let mut places: HashMap<Key, u32, Quick> = HashMap::default();
-    for (asked, _) in &mut judged.operations {
-        asked.place = match places.get(&asked.key) {
-            Some(place) => *place,
+    let mut indexes: HashMap<Key, u32, FastHasher> = HashMap::default();
+    for (asked, _) in &mut translated.operations {
+        asked.index = match indexes.get(&asked.key) {
+            Some(index) => *index,
             None => {
-                let place = u32::try_from(places.len()).expect("fewer than 2^32 objects");
-                places.insert(asked.key.clone(), place);
-                place
+                let index = u32::try_from(indexes.len()).expect("fewer than 2^32 objects");
+                indexes.insert(asked.key.clone(), index);
+                index
             }
         };
     }
-    Ok(judged.in_order(calls))
+    Ok(translated.in_order(calls))
 }
 
-/// Tells each operation on a text what was read of it.
-fn find_read(judged: &mut [(Asked, Option<Told>)]) {
+/// Attaches to each string operation the values that reads of its key returned.
+fn attach_reads(translated: &mut [(Invocation, Option<Response>)]) {
     let mut read: BTreeMap<Key, Vec<Rc<str>>> = BTreeMap::new();
-    for (asked, told) in judged.iter() {
-        if let Some(Told::Text(text)) = told {
+    for (asked, response) in translated.iter() {
+        if let Some(Response::Text(text)) = response {
             read.entry(asked.key.clone()).or_default().push(Rc::clone(text));
         }
     }
@@ -62,41 +56,46 @@ fn find_read(judged: &mut [(Asked, Option<Told>)]) {
     };
     let read: BTreeMap<Key, Rc<[Rc<str>]>> = read.into_iter().map(in_order).collect();
     let none = Rc::default();
-    for (asked, _) in judged.iter_mut() {
+    for (asked, _) in translated.iter_mut() {
         asked.read = Some(Rc::clone(read.get(&asked.key).unwrap_or(&none)));
     }
 }
 
 struct Reader<'a> {
-    recorded: &'a Recorded,
+    recorded: &'a RecordedHistory,
     symbols: &'a Symbols,
     model: Model,
-    initial: &'a Initial,
+    initial: &'a InitialValues,
 }
 
 impl Reader<'_> {
-    /// Translates a call into operations on objects; none if nothing follows from it.
-    fn operations(&self, call: &Call, into: &mut Vec<(Asked, Option<Told>)>) -> Result<(), Misfit> {
+    /// Translates a call into operations. A call that constrains nothing produces none.
+    fn operations(
+        &self,
+        call: &Call,
+        into: &mut Vec<(Invocation, Option<Response>)>,
+    ) -> Result<(), CallError> {
         let single = self.recorded.single(call)?;
         if call.outcome == Outcome::Failed {
             return Ok(());
         }
-        let Single { function, object: name, given, found } = single;
+        let SingleCall { function, object: name, given, found } = single;
         if WRITE.contains(&function) {
             single.writes_as_given(self.symbols)?;
         }
         let is_ok = call.outcome == Outcome::Ok;
         let done = is_ok.then_some(match found {
-            Found::Declined => Told::Declined,
-            _ => Told::Done,
+            CallResult::Declined => Response::Declined,
+            _ => Response::Done,
         });
-        let mut one = |key: Key, what: Function, told: Option<Told>| {
-            into.push((Asked::new(key, what), told));
+        let mut one = |key: Key, what: Function, response: Option<Response>| {
+            into.push((Invocation::new(key, what), response));
             Ok(())
         };
-        // `nil` is no result to Jepsen, and fits everywhere. A file that means "nothing there" says so.
+        // In Jepsen, `nil` is an unknown result that matches any state. Other formats record an empty result
+        // explicitly.
         let value = match found {
-            Found::Value(value) if is_ok => Some(value),
+            CallResult::Value(value) if is_ok => Some(value),
             _ => None,
         };
         let unclear = |what: &str| {
@@ -108,7 +107,9 @@ impl Reader<'_> {
         };
         match (self.model, function) {
             (Model::CasRegister, "read") => match value {
-                Some(value) => one(self.register(name), Function::Read, Some(Told::Value(value))),
+                Some(value) => {
+                    one(self.register(name), Function::Read, Some(Response::Value(value)))
+                }
                 None => Ok(()),
             },
             (Model::CasRegister, "write") => one(self.register(name), Function::Write(given), done),
@@ -124,7 +125,7 @@ impl Reader<'_> {
             (Model::KeyValue, "get" | "read") => match value {
                 Some(value) => {
                     let value = if value == Symbol::NIL { Symbol::EMPTY } else { value };
-                    let text = Told::Text(self.symbols.text(value).into());
+                    let text = Response::Text(self.symbols.text(value).into());
                     one(Key::Text { name }, Function::Read, Some(text))
                 }
                 None => Ok(()),
@@ -137,11 +138,11 @@ impl Reader<'_> {
             }
             (Model::Set, "read") => match value.map(|value| (value, self.symbols.items(value))) {
                 Some((_, Some(members))) => {
-                    let members = Told::Members(members.iter().copied().collect());
+                    let members = Response::Members(members.iter().copied().collect());
                     one(Key::Members { name }, Function::Read, Some(members))
                 }
                 Some((Symbol::NIL, None)) => {
-                    let none = Told::Members(std::iter::empty().collect());
+                    let none = Response::Members(std::iter::empty().collect());
                     one(Key::Members { name }, Function::Read, Some(none))
                 }
                 Some((value, None)) => {
@@ -158,7 +159,8 @@ impl Reader<'_> {
             (Model::UnorderedQueue, "enqueue") => {
                 one(Key::Element { name, element: given }, Function::Enqueue(given), done)
             }
-            // One of unknown outcome took any element or none. Without it, all others could do what they did.
+            // A dequeue with an unknown outcome can be dropped, since leaving an element in the queue invalidates no
+            // other operation.
             (Model::UnorderedQueue, "dequeue") => match value {
                 Some(element) => one(Key::Element { name, element }, Function::Dequeue, done),
                 None => Ok(()),
@@ -168,7 +170,7 @@ impl Reader<'_> {
                     Some(Some(elements)) => {
                         let take = |&element: &Symbol| {
                             let key = Key::Element { name, element };
-                            (Asked::new(key, Function::Dequeue), done.clone())
+                            (Invocation::new(key, Function::Dequeue), done.clone())
                         };
                         into.extend(elements.iter().map(take));
                         Ok(())
@@ -181,7 +183,7 @@ impl Reader<'_> {
                 one(Key::Queue { name }, Function::Enqueue(given), done)
             }
             (Model::FifoQueue, "dequeue") => {
-                one(Key::Queue { name }, Function::Dequeue, value.map(Told::Value))
+                one(Key::Queue { name }, Function::Dequeue, value.map(Response::Value))
             }
             (Model::Mutex, "acquire") => one(Key::Mutex { name }, Function::Acquire, done),
             (Model::Mutex, "release") => one(Key::Mutex { name }, Function::Release, done),
@@ -197,5 +199,5 @@ impl Reader<'_> {
     }
 }
 
-/// Functions that return nothing, or the value that they were called with.
+/// The functions that return either nothing or their own argument.
 const WRITE: [&str; 7] = ["write", "cas", "put", "append", "add", "remove", "enqueue"];

@@ -1,12 +1,12 @@
-//! Files that people have beside a history, or instead of one: why each cannot be read, and what to do.
+//! Recognises files that are commonly mistaken for a history, and suggests what to do instead.
 
-use super::Wrong;
+use super::HistoryError;
 
-/// Why a file that begins like this is no text of ours, if it is none.
+/// Returns an error if the start of a file shows that it is compressed, binary, UTF-16 or HTML.
 #[must_use]
-pub fn unreadable(beginning: &[u8]) -> Option<Wrong> {
+pub fn unreadable(beginning: &[u8]) -> Option<HistoryError> {
     let (what, help) = cause(beginning)?;
-    Some(Wrong::whole(what, help))
+    Some(HistoryError::whole(what, help))
 }
 
 fn cause(beginning: &[u8]) -> Option<(&'static str, &'static str)> {
@@ -35,7 +35,7 @@ fn cause(beginning: &[u8]) -> Option<(&'static str, &'static str)> {
             "the file is test.jepsen, Jepsen's binary record of a whole test",
             "pass the history.edn or jepsen.log in the same folder",
         ),
-        // Without a mark at the beginning, every second byte of plain letters is zero.
+        // Without a byte order mark, ASCII text in UTF-16 has a zero in every other byte.
         [0xff, 0xfe, ..]
         | [0xfe, 0xff, ..]
         | [0, 1..=255, 0, 1..=255, ..]
@@ -51,24 +51,24 @@ fn cause(beginning: &[u8]) -> Option<(&'static str, &'static str)> {
     })
 }
 
-/// Why the format of a text is not recognised.
-pub(super) fn unrecognised(beginning: &[u8]) -> Wrong {
+/// Builds the error for a text file in an unknown format.
+pub(super) fn unrecognised(beginning: &[u8]) -> HistoryError {
     let line = beginning.split(|byte| *byte == b'\n').next().unwrap_or_default();
     if line.starts_with(b"```") {
         let help = "delete the lines that begin with ```";
-        return Wrong::whole("the history is inside a Markdown code fence", help);
+        return HistoryError::whole("the history is inside a Markdown code fence", help);
     }
     let separates = |separator: u8| line.iter().filter(|byte| **byte == separator).count() > 1;
     if b",;\t".iter().any(|separator| separates(*separator)) {
         let help = "write one line of JSON for each invocation and each completion, such as {\"process\": 0, \"type\": \"invoke\", \
                     \"f\": \"read\", \"value\": null}, or one for each operation (see sim check --help)";
-        return Wrong::whole("the file is a table, which is not a supported format", help);
+        return HistoryError::whole("the file is a table, which is not a supported format", help);
     }
     let help = "specify it with --format: jepsen (EDN or JSON), log, history, plume or awdit";
-    Wrong::whole("the file format is not recognised", help)
+    HistoryError::whole("the file format is not recognised", help)
 }
 
-/// Whether this is the file `results.edn`, which tells what another checker found.
+/// Whether this looks like Jepsen's `results.edn`, which holds a verdict rather than a history.
 pub(super) fn is_result(beginning: &[u8]) -> bool {
     let has = |word: &[u8]| beginning.windows(word.len()).any(|part| part == word);
     has(b":valid?") && !has(b":invoke")
@@ -80,7 +80,7 @@ mod tests {
     use crate::read;
 
     #[test]
-    fn files_that_cannot_be_read_are_named_with_a_remedy() {
+    fn unsupported_files_get_a_suggested_fix() {
         let utf_16 =
             |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
         let map = "{:process 0, :type :ok, :f :read, :value 1}";
@@ -95,7 +95,9 @@ mod tests {
             (format!("```edn\n{map}\n```\n").into_bytes(), "code fence", "```"),
             (b"\x7fELF\x00\x00\x00".to_vec(), "not text", "history"),
         ] {
-            let Err(Wrong::Whole { what, help }) = read(&*file, None) else { panic!("{cause}") };
+            let Err(HistoryError::Whole { what, help }) = read(&*file, None) else {
+                panic!("{cause}")
+            };
             assert!(what.contains(cause) && help.contains(remedy), "{what}\n{help}");
         }
         assert!(unreadable(map.as_bytes()).is_none());

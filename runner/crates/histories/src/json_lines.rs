@@ -1,37 +1,40 @@
-//! Histories as `sim replay --export history` writes them, described in `docs/reference/exports.md`: a JSON object a line for each
-//! operation, with the times of its invocation and of its return.
+//! Parses the output of `sim replay --export history`, which is described in `docs/reference/exports.md`. Each line is
+//! a JSON object for one operation, with its invocation and return times.
 
 use std::collections::BTreeMap;
 
-use super::exported::Remarks;
+use super::exported::ExportMetadata;
 use super::notation::{Form, Kind, Notation, shown};
 use super::operations::{transaction, word};
 use super::stream::Stream;
 use super::symbols::{Symbol, Symbols};
-use super::{Access, Call, Format, Found, Mark, Mistake, Outcome, Recorded, What, Wrong};
+use super::{
+    Access, Annotation, Call, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
+    RecordedHistory,
+};
 
-/// When something happened: the time, and the place among all invocations and returns. Where no place is given, what
-/// happened at one time is in no order: then invocations come first.
+/// An event's timestamp and sequence number. Without sequence numbers, invocations sort first, so that operations with
+/// equal timestamps count as concurrent.
 type Moment = (u64, u64);
 
-/// The operations so far.
+/// The parser state, with the operations read so far.
 struct Reader {
     symbols: Symbols,
     calls: Vec<Call>,
     accesses: Vec<Access>,
-    remarks: Remarks,
+    metadata: ExportMetadata,
     moments: Vec<[Option<Moment>; 2]>,
     processes: Vec<Symbol>,
-    /// Each process with its place, and the end of its last operation with the line of that.
+    /// For each process: its index, and the end time and line number of its last operation.
     known: BTreeMap<Symbol, (u32, Option<Moment>, u64)>,
 }
 
-pub(super) fn read(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
+pub(super) fn read(mut stream: Stream<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut reader = Reader {
         symbols: Symbols::default(),
         calls: Vec::new(),
         accesses: Vec::new(),
-        remarks: Remarks::default(),
+        metadata: ExportMetadata::default(),
         moments: Vec::new(),
         processes: Vec::new(),
         known: BTreeMap::new(),
@@ -43,17 +46,17 @@ pub(super) fn read(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
         let text = stream.text();
         reader
             .operation(&Fields { form: &form, text, node: 0 }, line)
-            .map_err(|wrong| stream.wrong(wrong))?;
+            .map_err(|wrong| stream.error(wrong))?;
     }
-    if reader.calls.is_empty() && reader.remarks.skipped > 0 {
+    if reader.calls.is_empty() && reader.metadata.skipped > 0 {
         let what = "there is no model for the operations in this history";
         let help = "only the simulation can check this protocol: use `sim run` or `sim replay`";
-        return Err(Wrong::whole(what, help));
+        return Err(HistoryError::whole(what, help));
     }
     Ok(reader.finish())
 }
 
-/// An object of JSON.
+/// A view of a JSON object.
 #[derive(Clone, Copy)]
 struct Fields<'a> {
     form: &'a Form,
@@ -82,13 +85,13 @@ impl<'a> Fields<'a> {
         &self.text[self.form.span(node)]
     }
 
-    fn missing(&self, name: &str, example: &str) -> Mistake {
+    fn missing(&self, name: &str, example: &str) -> ParseError {
         let what = format!("this operation has no `{name}`");
-        Mistake::at(self.form.span(self.node), what, format!("add it, for example {example}"))
+        ParseError::at(self.form.span(self.node), what, format!("add it, for example {example}"))
     }
 
-    /// A number, which is written as a text where it exceeds 2^53.
-    fn number(&self, name: &str) -> Result<Option<u64>, Mistake> {
+    /// Reads an integer field. Values above 2^53 are written as strings.
+    fn number(&self, name: &str) -> Result<Option<u64>, ParseError> {
         let Some(node) = self.get(name).filter(|node| self.form.kind(*node) != Kind::Nil) else {
             return Ok(None);
         };
@@ -100,7 +103,7 @@ impl<'a> Fields<'a> {
                     "`{name}` is {}, which is not a non-negative integer",
                     shown(self.written(node))
                 );
-                Err(Mistake::at(
+                Err(ParseError::at(
                     self.form.span(node),
                     what,
                     "write digits only, such as 1500000, or null if there is no value",
@@ -109,28 +112,33 @@ impl<'a> Fields<'a> {
         }
     }
 
-    fn moment(&self, time: &str, order: &str, otherwise: u64) -> Result<Option<Moment>, Mistake> {
+    fn moment(
+        &self,
+        time: &str,
+        order: &str,
+        otherwise: u64,
+    ) -> Result<Option<Moment>, ParseError> {
         let (time, order) = (self.number(time)?, self.number(order)?);
         Ok(time.map(|time| (time, order.unwrap_or(otherwise))))
     }
 }
 
 impl Reader {
-    fn operation(&mut self, fields: &Fields<'_>, line: u64) -> Result<(), Mistake> {
+    fn operation(&mut self, fields: &Fields<'_>, line: u64) -> Result<(), ParseError> {
         let Fields { form, text, .. } = *fields;
         if form.kind(0) != Kind::Map {
             let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
-            return Err(Mistake::at(form.span(0), what, "each operation must be a JSON object"));
+            return Err(ParseError::at(form.span(0), what, "each operation must be a JSON object"));
         }
         if self.calls.is_empty()
             && let Some(node) = fields.get("sim_check")
         {
             let name = String::from_utf8_lossy(word(fields.written(node)));
-            self.remarks.check = Some(name.into_owned());
+            self.metadata.check = Some(name.into_owned());
         }
         let reading = fields.get("reading").filter(|node| form.kind(*node) == Kind::Map);
         if reading.is_none() && fields.is_true("sim_skip") {
-            self.remarks.skipped += 1;
+            self.metadata.skipped += 1;
             return Ok(());
         }
         let client = fields.get("client");
@@ -142,7 +150,7 @@ impl Reader {
             Some((_, b"\"unknown\"")) => Outcome::Unknown,
             Some((node, other)) => {
                 let what = format!("{} is not a valid outcome", shown(other));
-                return Err(Mistake::at(
+                return Err(ParseError::at(
                     form.span(node),
                     what,
                     "the outcomes are ok, refused and unknown",
@@ -159,19 +167,19 @@ impl Reader {
         }
         if ended.is_some_and(|ended| ended < invoked) {
             let what = "this operation returned before it was invoked";
-            return Err(Mistake::at(
+            return Err(ParseError::at(
                 form.span(0),
                 what,
                 "ended_ns must not be less than invoked_ns",
             ));
         }
-        let places = u32::try_from(self.processes.len()).expect("fewer than 2^32");
-        let (process, last, of) = self.known.entry(name).or_insert((places, None, 0));
-        if *process == places {
+        let indexes = u32::try_from(self.processes.len()).expect("fewer than 2^32 processes");
+        let (process, last, of) = self.known.entry(name).or_insert((indexes, None, 0));
+        if *process == indexes {
             self.processes.push(name);
         } else if last.is_none_or(|last| last.0 > invoked.0) {
             let what = format!("this client is still waiting for its operation on line {of}");
-            return Err(Mistake::at(
+            return Err(ParseError::at(
                 form.span(0),
                 what,
                 "a client runs one operation at a time, and they must be listed in order",
@@ -184,14 +192,14 @@ impl Reader {
         let reading = reading.ok_or_else(|| fields.missing("reading", example))?;
         let reading = Fields { node: reading, ..*fields };
         let what = self.what(&reading)?;
-        let mark = if reading.is_true("final") { Mark::Final } else { Mark::None };
+        let mark = if reading.is_true("final") { Annotation::Final } else { Annotation::None };
         let lines = [line, 0];
         self.calls.push(Call { process, lines, invoked: 0, ended: None, outcome, mark, what });
         self.moments.push([Some(invoked), ended]);
         Ok(())
     }
 
-    fn what(&mut self, reading: &Fields<'_>) -> Result<What, Mistake> {
+    fn what(&mut self, reading: &Fields<'_>) -> Result<CallBody, ParseError> {
         let Fields { form, text, .. } = *reading;
         if let Some(steps) = reading.get("steps").filter(|node| form.kind(*node) == Kind::List) {
             return transaction(&mut self.symbols, &mut self.accesses, form, steps, text);
@@ -203,28 +211,28 @@ impl Reader {
         let mut value = |node: Option<usize>| node.map(|node| self.symbols.of(form, node, text));
         let (key, given) = (value(reading.get("object")), value(reading.get("given")));
         let found = match value(reading.get("found")) {
-            _ if reading.is_true("declined") => Found::Declined,
-            Some(found) => Found::Value(found),
-            None => Found::Unknown,
+            _ if reading.is_true("declined") => CallResult::Declined,
+            Some(found) => CallResult::Value(found),
+            None => CallResult::Unknown,
         };
         let function = self.symbols.word(&function);
-        Ok(What::One { function, key, given: given.unwrap_or(Symbol::NIL), found })
+        Ok(CallBody::One { function, key, given: given.unwrap_or(Symbol::NIL), found })
     }
 
-    /// Puts all invocations and returns in their order.
-    fn finish(mut self) -> Recorded {
+    /// Sorts all invocations and returns, and builds the history.
+    fn finish(mut self) -> RecordedHistory {
         let mut moments = Vec::with_capacity(2 * self.calls.len());
-        for (place, [invoked, ended]) in self.moments.iter().enumerate() {
-            moments.extend(invoked.map(|moment| (moment, place, false)));
-            moments.extend(ended.map(|moment| (moment, place, true)));
+        for (index, [invoked, ended]) in self.moments.iter().enumerate() {
+            moments.extend(invoked.map(|moment| (moment, index, false)));
+            moments.extend(ended.map(|moment| (moment, index, true)));
         }
         moments.sort_unstable();
-        for (order, (_, place, is_end)) in (1..).zip(moments) {
-            let call = &mut self.calls[place];
+        for (order, (_, index, is_end)) in (1..).zip(moments) {
+            let call = &mut self.calls[index];
             if is_end { call.ended = Some(order) } else { call.invoked = order }
         }
         self.calls.sort_unstable_by_key(|call| call.invoked);
-        Recorded {
+        RecordedHistory {
             format: Format::History,
             has_times: true,
             has_lines: true,
@@ -236,7 +244,7 @@ impl Reader {
             calls: self.calls,
             accesses: self.accesses,
             mismatches: Vec::new(),
-            remarks: self.remarks,
+            metadata: self.metadata,
         }
     }
 }

@@ -1,8 +1,9 @@
-//! Verdicts on histories that leave something unsaid: first values, the order of joined logs, names of clients, missing invocations.
+//! Tests for histories that omit information: initial values, the order of concatenated logs, client names or
+//! invocations.
 
-use super::*;
+use crate::*;
 
-/// Events, `PROCESS TYPE FUNCTION VALUE` each, with further fields behind a bar.
+/// Converts events written as `PROCESS TYPE FUNCTION VALUE` to EDN. Extra fields follow a `|`.
 fn events(text: &str) -> String {
     let event = |event: &str| {
         let (event, more) = event.split_once(" | ").unwrap_or((event, ""));
@@ -14,37 +15,37 @@ fn events(text: &str) -> String {
     text.split(';').map(event).collect()
 }
 
-/// The verdict by a promise or the strongest one, and the value that registers are said to begin with.
-fn judged(text: &str, promise: Option<Consistency>, initial: Option<&str>) -> Verdict {
+/// Checks a history against the given consistency model, or the strongest one, with an optional initial value.
+fn checked(text: &str, consistency: Option<Consistency>, initial: Option<&str>) -> Verdict {
     let mut history =
         read(text.as_bytes(), None).unwrap_or_else(|wrong| panic!("{text}\n{wrong:?}"));
-    let mut question = Question::about(&history).expect("it has a model");
-    question.consistency = promise.unwrap_or(question.consistency);
+    let mut question = CheckRequest::about(&history).expect("the model is detected");
+    question.consistency = consistency.unwrap_or(question.consistency);
     question.initial = initial.map(str::to_owned);
     history.judge(&question).unwrap_or_else(|wrong| panic!("{text}\n{wrong:?}"))
 }
 
-fn holds(text: &str, promise: Option<Consistency>, initial: Option<&str>) -> bool {
-    judged(text, promise, initial) == Verdict::Holds
+fn holds(text: &str, consistency: Option<Consistency>, initial: Option<&str>) -> bool {
+    checked(text, consistency, initial) == Verdict::Holds
 }
 
 #[test]
-fn a_value_that_was_there_at_first_may_be_written_again() {
+fn the_initial_value_may_be_written_again() {
     use Consistency::{Causal, Linearizable, ReadAtomic, ReadYourWrites, Sequential, Serializable};
     let register = events("0 invoke write 0;0 ok write 0;0 invoke read;0 ok read 0");
-    for promise in [Linearizable, Sequential, Causal, ReadYourWrites] {
-        assert!(holds(&register, Some(promise), Some("0")), "{promise:?}");
+    for consistency in [Linearizable, Sequential, Causal, ReadYourWrites] {
+        assert!(holds(&register, Some(consistency), Some("0")), "{consistency:?}");
     }
     let transaction = events(
         "0 invoke txn [[:w x 0]];0 ok txn [[:w x 0]];0 invoke txn [[:r x nil]];0 ok txn [[:r x 0]]",
     );
-    for promise in [Serializable, Causal, ReadAtomic] {
-        assert!(holds(&transaction, Some(promise), Some("0")), "{promise:?}");
+    for consistency in [Serializable, Causal, ReadAtomic] {
+        assert!(holds(&transaction, Some(consistency), Some("0")), "{consistency:?}");
     }
     let plume = "w(1,0,1,1)\nr(1,0,1,2)\nw(1,5,1,3)\n";
     assert!(holds(plume, None, None));
     assert!(!holds(&format!("{plume}r(1,0,1,4)\n"), None, None), "5 had replaced it");
-    // The write of 1 comes before the second read, and the one of 0 before the first.
+    // The read follows the write of 1, so neither the initial 0 nor the rewritten 0 explains it.
     let late = events(
         "0 invoke write 0;0 ok write 0;0 invoke write 1;0 ok write 1;0 invoke read;0 ok read 0",
     );
@@ -52,7 +53,7 @@ fn a_value_that_was_there_at_first_may_be_written_again() {
 }
 
 #[test]
-fn a_read_tells_the_first_value_only_if_nothing_can_have_written_it() {
+fn a_read_implies_an_initial_value_only_if_no_write_explains_it() {
     let failed = "0 invoke write 3;0 fail write 3;";
     for (right, text, initial) in [
         // A write that failed had no effect.
@@ -80,7 +81,7 @@ fn registers_that_are_not_empty_at_first_need_no_flag() {
         usize::try_from(state >> 33).expect("31 bits") % bound
     };
     for _ in 0..400 {
-        // Two registers begin with values that clients write as well. An operation takes effect as it returns.
+        // Two registers start with values that clients also write. Each operation takes effect when it returns.
         let (mut held, mut text) = ([below(3), below(3)], String::new());
         let mut open: Vec<Option<(usize, &str, String)>> = vec![None; 3];
         for _ in 0..14 {
@@ -109,7 +110,7 @@ fn registers_that_are_not_empty_at_first_need_no_flag() {
             text += &format!("{client} {kind} {function} [{register} {found}];");
         }
         let text = events(text.trim_end_matches(';'));
-        assert!(!matches!(judged(&text, None, None), Verdict::Violated(_)), "{text}");
+        assert!(!matches!(checked(&text, None, None), Verdict::Violated(_)), "{text}");
     }
 }
 
@@ -123,13 +124,13 @@ fn logs_that_were_joined_are_put_in_order() {
     for clock in [":index ", ":time "] {
         assert!(!holds(&joined.replace('T', clock), None, Some("0")), "{clock}");
     }
-    // Each client counts for itself.
+    // Each client numbers its own events from zero.
     let own = joined.replace("T3", ":index 0 :time 30").replace("T4", ":index 1 :time 40");
     let own = own.replace("T1", ":index 0 :time 10").replace("T2", ":index 1 :time 20");
     assert!(!holds(&own, None, Some("0")));
     let lists = [read, write].map(|log| format!("[{}]\n", events(log)));
     assert!(!holds(&lists.concat().replace('T', ":index "), None, Some("0")), "each log is a list");
-    // Clocks that differ say less than the lines of one log.
+    // With skewed clocks, the order of the lines is more reliable than the timestamps.
     let skewed = events(
         "0 invoke write 1 | :time 500;0 ok write 1 | :time 600;1 invoke read | :time 10;1 ok read 1 | :time 20;\
          0 invoke read | :time 700;1 invoke read | :time 30;0 ok read 1 | :time 800;1 ok read 1 | :time 40;\
@@ -156,13 +157,13 @@ fn all_processes_but_those_that_inject_faults_are_clients() {
     ] {
         assert!(holds(&events(&format!("{write}{fault};0 invoke read;0 ok read 1")), None, None));
     }
-    // It was never told, but another client has read it.
+    // The write has an unknown outcome, but another client reads its value.
     let unknown = format!("{write}:c2 invoke write 2;:c2 info write 2;0 invoke read;0 ok read 2");
     assert!(holds(&events(&unknown), None, None));
-    // Its only operation never returned, and no other client calls that function.
+    // The only operation of c2 never returns, and no other client calls that function.
     let open = format!("{write}:c2 invoke cas [1 2];:c3 invoke read;:c3 ok read 2");
     assert!(holds(&events(&open), None, None));
-    // Without names, a return belongs to what it can answer.
+    // Without process names, each completion is paired with an invocation that matches it.
     let unnamed =
         events(&format!("{write}0 invoke read;0 invoke write 2;0 ok write 2;0 ok read 2"))
             .replace(":process 0,", "");
@@ -171,12 +172,12 @@ fn all_processes_but_those_that_inject_faults_are_clients() {
 }
 
 #[test]
-fn a_deletion_is_a_write_to_every_promise() {
+fn a_deletion_is_a_write_in_every_consistency_model() {
     let deleted = "0 invoke write 1;0 ok write 1;0 invoke delete;0 ok delete;0 invoke read;";
     assert!(holds(&events(&format!("{deleted}0 ok read")), None, None));
     let back = events(&format!("{deleted}0 ok read 1"));
-    for promise in [None, Some(Consistency::Sequential), Some(Consistency::Causal)] {
-        assert!(!holds(&back, promise, None), "{promise:?}");
+    for consistency in [None, Some(Consistency::Sequential), Some(Consistency::Causal)] {
+        assert!(!holds(&back, consistency, None), "{consistency:?}");
     }
     let line = |function: &str, at: u32| {
         format!(
@@ -193,14 +194,14 @@ fn a_deletion_is_a_write_to_every_promise() {
     let file = |last: &str| {
         [line(&read("null"), 1), line(write, 3), line(delete, 5), line(&read(last), 7)].concat()
     };
-    for promise in [None, Some(Consistency::Sequential), Some(Consistency::Causal)] {
-        assert!(holds(&file("null"), promise, None), "{promise:?}");
-        assert!(!holds(&file("1"), promise, None), "{promise:?}");
+    for consistency in [None, Some(Consistency::Sequential), Some(Consistency::Causal)] {
+        assert!(holds(&file("null"), consistency, None), "{consistency:?}");
+        assert!(!holds(&file("1"), consistency, None), "{consistency:?}");
     }
 }
 
 #[test]
-fn only_reads_tell_that_values_have_keys() {
+fn independent_tuples_are_distinguished_from_cas_pairs() {
     assert!(holds(
         &events(
             "0 invoke write 1;0 ok write 1;0 invoke cas [1 nil];0 ok cas [1 nil];0 invoke write 2;0 ok write 2"
@@ -211,7 +212,7 @@ fn only_reads_tell_that_values_have_keys() {
     let keys =
         "0 invoke write [:x 1];0 ok write [:x 1];1 invoke cas [:y [0 1]];1 ok cas [:y [0 1]]";
     assert!(holds(&events(keys), None, Some("0")));
-    // A read without a result fits everywhere, with a key too.
+    // A read without a result matches any state, even when it has a key.
     let nothing = format!("{keys};0 invoke read [:x nil];0 ok read [:x nil]");
     assert!(holds(&events(&nothing), None, None));
 }
@@ -221,24 +222,26 @@ fn a_write_that_returns_another_value_is_refused() {
     let text = events(
         "1 invoke write [0 [nil 3]];1 ok write [0 [1 3]];2 invoke read [0 [nil nil]];2 ok read [0 [1 3]]",
     );
-    for promise in [Consistency::Linearizable, Consistency::Sequential] {
-        let mut history = read(text.as_bytes(), None).expect("it is a history");
-        let mut question = Question::about(&history).expect("it has a model");
-        question.consistency = promise;
-        let Err(Wrong::Whole { what, .. }) = history.judge(&question) else {
-            panic!("{promise:?}")
+    for consistency in [Consistency::Linearizable, Consistency::Sequential] {
+        let mut history = read(text.as_bytes(), None).expect("the history parses");
+        let mut question = CheckRequest::about(&history).expect("the model is detected");
+        question.consistency = consistency;
+        let Err(HistoryError::Whole { what, .. }) = history.judge(&question) else {
+            panic!("{consistency:?}")
         };
         assert_eq!(what, "line 1: `write [nil 3]` returned [1 3]");
     }
 }
 
 #[test]
-fn returns_alone_are_judged_by_what_is_not_about_time() {
+fn histories_without_invocations_are_checked_without_real_time_order() {
     let alone = events(
         "0 ok txn [[:append :a 1] [:r :b [1]]];1 ok txn [[:append :a 2] [:append :b 1]];2 ok txn [[:r :a [1 2]]]",
     );
-    for promise in [None, Some(Consistency::Serializable), Some(Consistency::ReadCommitted)] {
-        let Verdict::Violated(found) = judged(&alone, promise, None) else { panic!("{promise:?}") };
+    for consistency in [None, Some(Consistency::Serializable), Some(Consistency::ReadCommitted)] {
+        let Verdict::Violated(found) = checked(&alone, consistency, None) else {
+            panic!("{consistency:?}")
+        };
         assert_eq!(found.anomaly, "circular information flow (G1c)");
     }
     assert!(holds(&alone.replace(":r :b [1]", ":r :b []"), None, None));
@@ -253,7 +256,7 @@ fn returns_alone_are_judged_by_what_is_not_about_time() {
 }
 
 #[test]
-fn a_test_in_which_nothing_was_answered_tells_nothing() {
+fn a_history_without_results_is_inconclusive() {
     for text in [
         "0 invoke txn [[:append x 1]];0 info txn [[:append x 1]];1 invoke txn [[:r x nil]];1 fail txn :refused",
         "0 invoke write 1;0 info write 1;1 invoke read;1 fail read;2 invoke read",
@@ -261,12 +264,12 @@ fn a_test_in_which_nothing_was_answered_tells_nothing() {
         "0 invoke add 1;0 ok add 1;1 invoke read;1 info read",
         ":nemesis info kill",
     ] {
-        assert!(matches!(judged(&events(text), None, None), Verdict::Unknown(_)), "{text}");
+        assert!(matches!(checked(&events(text), None, None), Verdict::Unknown(_)), "{text}");
     }
 }
 
 #[test]
-fn the_logs_of_a_test_say_the_same_as_its_history() {
+fn text_logs_are_checked_like_histories() {
     let right = "0\t:invoke\t:txn\t[[:append 5 7]]\n0\t:ok\t:txn\t[[:append 5 7]]\n:nemesis\t:info\t:start\tnil\n\
                  1\t:invoke\t:txn\t[[:r 5 nil]]\n1\t:ok\t:txn\t[[:r 5 [7]]]\n2\t:invoke\t:txn\t[[:r 5 nil]]\n\
                  2\t:info\t:txn\t[[:r 5 nil]]\t:timed-out\n";
@@ -281,7 +284,7 @@ fn the_logs_of_a_test_say_the_same_as_its_history() {
     let stale = right.replace("[[:r 5 [7]]]", "[[:r 5 []]]");
     assert!(!holds(&stale, None, None) && !holds(&log(&stale), None, None));
     assert!(holds(&format!("; of the new cluster\n\n{}", log(right)), None, None), "a note");
-    // A cas that failed for another reason than the value had no effect, and tells nothing.
+    // A cas that fails with an error has no effect, and reveals nothing about the value.
     let cas = "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n\
                INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO  jepsen.util - 0\t:fail\t:cas\t[1 2]\t:refused\n";
     assert!(holds(cas, None, None));

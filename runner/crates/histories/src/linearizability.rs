@@ -1,0 +1,140 @@
+//! Checks the built-in data types for linearizability.
+
+use std::collections::BTreeMap;
+
+use sim_core::check::linearizable::{Checker, Counterexample, Verdict as CheckerVerdict};
+
+use super::initial::InitialValues;
+use super::model::Model;
+use super::objects::{self, BuiltInModel};
+use super::order;
+use super::symbols::Symbol;
+use super::verdict::{Explanation, ShouldContinue, Verdict};
+use super::{Call, HistoryError, RecordedHistory, minimise};
+
+/// Checks a history, exploring at most `budget` search states. On return, `initial` holds the values that the verdict
+/// assumes.
+pub(crate) fn judge(
+    recorded: &RecordedHistory,
+    model: Model,
+    initial: &mut InitialValues,
+    budget: u64,
+    goes_on: ShouldContinue<'_>,
+) -> Result<Verdict, HistoryError> {
+    loop {
+        let history = objects::history(recorded, &recorded.calls, model, initial)?;
+        if let Some((index, value)) = objects::garbage(&history).next() {
+            return Ok(Verdict::Violated(Explanation::of_garbage(recorded, index, value)));
+        }
+        if let Some((read, add)) = objects::missing(&history).first() {
+            return Ok(Verdict::Violated(Explanation::of_missing(recorded, *read, *add)));
+        }
+        let found = match Checker::<BuiltInModel>::new(budget).check_while(&history, goes_on) {
+            CheckerVerdict::Linearizable => return Ok(Verdict::Holds),
+            CheckerVerdict::Unknown { .. } => return Ok(Verdict::Exhausted),
+            CheckerVerdict::Violated(found) => found,
+        };
+        // The history may still pass with different initial values.
+        if !try_others(recorded, model, initial, budget, goes_on)? {
+            let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
+            let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.key.name());
+            let about = (model, &*initial, object);
+            return Ok(Verdict::Violated(explanation(recorded, about, &found, goes_on)));
+        }
+    }
+}
+
+/// Explains a violation on one object.
+fn explanation(
+    recorded: &RecordedHistory,
+    (model, initial, object): (Model, &InitialValues, Symbol),
+    found: &Counterexample,
+    goes_on: ShouldContinue<'_>,
+) -> Explanation {
+    match minimise::part(recorded, (model, initial), object, goes_on) {
+        Some((indexes, found)) => {
+            Explanation::of_object(recorded, (model, object), &found, Some(indexes))
+        }
+        None => Explanation::of_object(recorded, (model, object), found, None),
+    }
+}
+
+/// Returns all invalid reads, plus one violation for each other object that is not linearizable.
+pub(crate) fn anomalies(
+    recorded: &RecordedHistory,
+    model: Model,
+    initial: &InitialValues,
+    budget: u64,
+    goes_on: ShouldContinue<'_>,
+) -> Result<Vec<Explanation>, HistoryError> {
+    let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
+    for (index, call) in recorded.calls.iter().enumerate() {
+        let single = recorded.single(call).map_err(|error| call.error(error))?;
+        objects.entry(single.object).or_default().push(index);
+    }
+    let mut all = Vec::new();
+    for (object, indexes) in objects {
+        let mut calls: Vec<Call> = indexes.iter().map(|index| recorded.calls[*index]).collect();
+        order::rearrange(&mut calls, |moment| moment);
+        let history = objects::history(recorded, &calls, model, initial)?;
+        let before = all.len();
+        let garbage = objects::garbage(&history);
+        all.extend(garbage.map(|(at, it)| Explanation::of_garbage(recorded, indexes[at], it)));
+        let missing = objects::missing(&history).into_iter();
+        all.extend(
+            missing
+                .map(|(read, add)| Explanation::of_missing(recorded, indexes[read], indexes[add])),
+        );
+        if all.len() > before {
+            continue;
+        }
+        let verdict = Checker::<BuiltInModel>::new(budget).check_while(&history, goes_on);
+        if let CheckerVerdict::Violated(found) = verdict {
+            let found = minimise::named(found, &indexes);
+            all.push(explanation(recorded, (model, initial, object), &found, goes_on));
+        }
+    }
+    Ok(all)
+}
+
+/// Tries the candidate initial values for each register that fails. Returns `true` if that fixed any of them.
+fn try_others(
+    recorded: &RecordedHistory,
+    model: Model,
+    initial: &mut InitialValues,
+    budget: u64,
+    goes_on: ShouldContinue<'_>,
+) -> Result<bool, HistoryError> {
+    let possible = std::mem::take(&mut initial.possible);
+    let mut calls: BTreeMap<Symbol, Vec<Call>> = BTreeMap::new();
+    for call in recorded.calls.iter().filter(|_| !possible.is_empty()) {
+        let single = recorded.single(call).map_err(|error| call.error(error))?;
+        if possible.contains_key(&single.object) {
+            calls.entry(single.object).or_default().push(*call);
+        }
+    }
+    let mut is_changed = false;
+    for (register, values) in possible {
+        let Some(calls) = calls.get_mut(&register) else { continue };
+        order::rearrange(calls, |moment| moment);
+        let holds = |initial: &InitialValues| {
+            let history = objects::history(recorded, calls, model, initial)?;
+            Ok::<bool, HistoryError>(
+                Checker::<BuiltInModel>::new(budget).check_while(&history, goes_on)
+                    == CheckerVerdict::Linearizable,
+            )
+        };
+        if holds(initial)? {
+            continue;
+        }
+        for value in values {
+            initial.set(register, value);
+            if holds(initial)? {
+                is_changed = true;
+                break;
+            }
+            initial.set(register, Symbol::NIL);
+        }
+    }
+    Ok(is_changed)
+}
