@@ -1,4 +1,4 @@
-//! The copy of the workspace in which the protocols are rewritten, and its build.
+//! Copies the workspace, instruments the protocols in the copy, and builds it.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,11 +6,11 @@ use std::process::Command;
 
 use crate::rewrite::{Files, Mutant, rewrite};
 
-/// The parts of the workspace that its build reads.
+/// The files and folders that are needed to build the workspace.
 const PARTS: [&str; 6] =
     ["Cargo.toml", "Cargo.lock", "protocols", "runner", "scenarios", "sim-core"];
 
-/// The files below a path, in the order of their names, without those of builds.
+/// Lists the files under `path` recursively and in sorted order, skipping `target` folders.
 pub fn files_below(path: &Path) -> Result<Vec<PathBuf>, String> {
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);
@@ -26,12 +26,12 @@ pub fn files_below(path: &Path) -> Result<Vec<PathBuf>, String> {
     Ok(files)
 }
 
-/// Names the file in an error.
+/// Returns a function that prefixes an error with the path.
 pub fn at<E: std::fmt::Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
 }
 
-/// Copies the workspace in the working directory, and returns the mutants of all protocols.
+/// Copies the workspace from the current directory to `to`, instrumenting each protocol. Returns all mutants.
 pub fn copy(to: &Path) -> Result<Vec<Mutant>, String> {
     let protocols = Path::new("protocols/crates");
     let (mut mutants, mut rewritten) = (Vec::new(), Vec::new());
@@ -40,7 +40,11 @@ pub fn copy(to: &Path) -> Result<Vec<Mutant>, String> {
         let folder = entry.path().join("src");
         let mut files = Files::new();
         for path in files_below(&folder)? {
-            let name = path.strip_prefix(&folder).expect("it is below").display().to_string();
+            let name = path
+                .strip_prefix(&folder)
+                .expect("the file is inside the folder")
+                .display()
+                .to_string();
             files.insert(name, fs::read_to_string(&path).map_err(at(&path))?);
         }
         mutants.extend(rewrite(&entry.file_name().to_string_lossy(), &mut files)?);
@@ -59,12 +63,13 @@ pub fn copy(to: &Path) -> Result<Vec<Mutant>, String> {
     Ok(mutants)
 }
 
-/// A file that stays as it is keeps its time, so that Cargo does not build it again.
+/// Writes a file only if its contents have changed, so that Cargo does not rebuild it needlessly.
 fn write(path: &Path, bytes: &[u8]) -> Result<(), String> {
     if fs::read(path).is_ok_and(|old| old == bytes) {
         return Ok(());
     }
-    fs::create_dir_all(path.parent().expect("it is in the copy")).map_err(at(path))?;
+    fs::create_dir_all(path.parent().expect("a file in the copy has a parent folder"))
+        .map_err(at(path))?;
     fs::write(path, bytes).map_err(at(path))
 }
 
@@ -73,7 +78,7 @@ pub fn build(copy: &Path) -> Result<PathBuf, String> {
     let status = Command::new("cargo")
         .args(["build", "--release", "--bin", "sim", "--target-dir", "target"])
         .args(["--no-default-features", "--features", "all-protocols"])
-        // The protocols at a lower level take half the time to build.
+        // A lower optimisation level halves the build time of the protocols.
         .args(["--config", "profile.release.opt-level=1"])
         .args(["--config", "profile.release.package.sim-core.opt-level=3"])
         .env("RUSTFLAGS", "--cap-lints allow")

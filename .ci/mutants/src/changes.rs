@@ -1,4 +1,4 @@
-//! The small changes of one function, and the edits of its text that let a switch choose each of them.
+//! Finds the possible mutations of a function, and the source edits that make each one selectable at run time.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -10,35 +10,35 @@ use syn::{BinOp, Block, Expr, Pat, Stmt, UnOp};
 
 use crate::correct::{self, Constants};
 
-/// The switch of a change. In the text of an edit, `#` stands for the change's number.
+/// The expression that tests whether a mutation is enabled. `#` is a placeholder for the mutation's number.
 const ON: &str = "crate::mutant::on(#)";
 
-/// One change of the source.
-pub struct Change {
+/// One mutation of the source code.
+pub struct Mutation {
     pub line: usize,
-    /// The code that it concerns, and what becomes of that.
+    /// A description of the affected code and how it is changed.
     pub words: String,
 }
 
-/// A replacement of bytes of the file, for the change with this index.
+/// A text replacement that implements part of the mutation with index `change`.
 pub struct Edit {
     pub bytes: Range<usize>,
     pub text: String,
     pub change: usize,
 }
 
-/// The changes of a function.
-pub struct Changes<'a> {
+/// A visitor that collects the mutations of one function.
+pub struct MutationFinder<'a> {
     source: &'a str,
     constants: Constants,
-    pub changes: Vec<Change>,
-    /// In the order of the text.
+    pub changes: Vec<Mutation>,
+    /// The edits, in source order.
     pub edits: Vec<Edit>,
-    /// The functions that the correct path may call.
+    /// The names of the functions that may be called when no flaw is enabled.
     pub mentions: BTreeSet<String>,
 }
 
-impl<'a> Changes<'a> {
+impl<'a> MutationFinder<'a> {
     pub fn of(body: &Block, source: &'a str, constants: &Constants) -> Self {
         let mut found = Self {
             source,
@@ -59,7 +59,8 @@ impl<'a> Changes<'a> {
             Some((end, _)) => format!("{}…", &text[..end]),
             None => text,
         };
-        self.changes.push(Change { line: span.start().line, words: format!("`{text}` {becomes}") });
+        self.changes
+            .push(Mutation { line: span.start().line, words: format!("`{text}` {becomes}") });
         self.changes.len() - 1
     }
 
@@ -67,7 +68,7 @@ impl<'a> Changes<'a> {
         self.edits.push(Edit { bytes, text: text.to_owned(), change });
     }
 
-    /// Puts text around a piece of code, in which `inside` makes further changes.
+    /// Wraps `code` in a prefix and a suffix. `inside` adds any nested mutations.
     fn wrap(
         &mut self,
         change: usize,
@@ -85,7 +86,7 @@ impl<'a> Changes<'a> {
         correct::constant(expression, &self.constants)
     }
 
-    /// A condition is negated as a whole. One that binds names is negated in its other parts.
+    /// Adds a mutation that negates a condition. In a `let` chain, each boolean operand is negated separately.
     fn condition(&mut self, condition: &Expr) {
         match condition {
             _ if self.constant(condition).is_some() => {}
@@ -94,7 +95,7 @@ impl<'a> Changes<'a> {
                 self.condition(&both.left);
                 self.condition(&both.right);
             }
-            // A site of `buggify` takes a legal path either way.
+            // Both branches of a `buggify` site are correct.
             Expr::MethodCall(call) if call.method == "buggify" => {}
             _ => {
                 let change = self.add(condition, "negated");
@@ -104,7 +105,7 @@ impl<'a> Changes<'a> {
         }
     }
 
-    /// The changes of an expression other than its negation.
+    /// Adds all mutations of an expression except its negation.
     fn parts(&mut self, expression: &Expr) {
         match expression {
             Expr::Binary(both) => self.operator(both),
@@ -160,7 +161,7 @@ impl<'a> Changes<'a> {
                 let one = format!("(if {ON} {{ 0 }} else {{ 1 }})");
                 return self.replace(change, both.right.span().byte_range(), &one);
             }
-            // `bits & !mask` is no condition.
+            // The `!` in `bits & !mask` is not a boolean negation.
             BinOp::BitAnd(_) | BinOp::BitAndAssign(_) => {
                 self.parts(&both.left);
                 return self.parts(&both.right);
@@ -188,7 +189,7 @@ impl<'a> Changes<'a> {
         });
     }
 
-    /// Whether a statement is a call or an assignment that the borrow checker does not need.
+    /// Whether a statement is a call or assignment that can be skipped without upsetting the borrow checker.
     fn can_be_left_out(&self, statement: &Expr) -> bool {
         let text = |code: &Expr| &self.source[code.span().byte_range()];
         match statement {
@@ -212,7 +213,7 @@ impl<'a> Changes<'a> {
     }
 }
 
-impl Visit<'_> for Changes<'_> {
+impl Visit<'_> for MutationFinder<'_> {
     fn visit_block(&mut self, block: &Block) {
         for statement in &block.stmts {
             self.visit_stmt(statement);
@@ -282,7 +283,7 @@ impl Visit<'_> for Changes<'_> {
         }
     }
 
-    // The length of an array is computed by the compiler.
+    // Array lengths must be constant, so they cannot contain a switch.
     fn visit_type(&mut self, _: &syn::Type) {}
 
     fn visit_expr_repeat(&mut self, array: &syn::ExprRepeat) {

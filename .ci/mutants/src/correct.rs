@@ -1,14 +1,14 @@
-//! The parts of a function that belong to the correct state machine: neither a flaw's branch nor a coverage point.
+//! Identifies the code that should not be mutated: branches for flaws, coverage points, logging and assertions.
 
 use std::collections::BTreeMap;
 
 use syn::visit::Visit;
 use syn::{BinOp, Block, Expr, Pat, Stmt, UnOp};
 
-/// The variables and functions that have a constant value in a node without a flaw.
+/// The boolean variables and functions whose value is constant when no flaw is enabled.
 pub type Constants = BTreeMap<String, bool>;
 
-/// The value of a condition in a node without a flaw, if it has no other.
+/// Returns the value of a condition if it is constant when no flaw is enabled.
 pub fn constant(condition: &Expr, known: &Constants) -> Option<bool> {
     match condition {
         Expr::Paren(inner) => constant(&inner.expr, known),
@@ -40,10 +40,10 @@ pub fn constant(condition: &Expr, known: &Constants) -> Option<bool> {
     }
 }
 
-/// Whether a pattern matches only in a node with a flaw.
+/// Whether a pattern can only match when a flaw is enabled.
 pub fn needs_flaw(pattern: &Pat) -> bool {
-    struct Search(bool);
-    impl Visit<'_> for Search {
+    struct FlawFinder(bool);
+    impl Visit<'_> for FlawFinder {
         fn visit_ident(&mut self, name: &syn::Ident) {
             self.0 |= name == "Flaw";
         }
@@ -51,7 +51,7 @@ pub fn needs_flaw(pattern: &Pat) -> bool {
     if let Pat::Or(any) = pattern {
         return any.cases.iter().all(needs_flaw);
     }
-    let mut search = Search(false);
+    let mut search = FlawFinder(false);
     search.visit_pat(pattern);
     search.0
 }
@@ -81,13 +81,13 @@ fn block_only_observes(block: &Block) -> bool {
     })
 }
 
-/// Whether a macro has no part in what a node does.
+/// Whether a macro only logs or asserts, and so does not affect a node's behaviour.
 pub fn is_log_or_assertion(call: &syn::Macro) -> bool {
     let first = call.path.segments[0].ident.to_string();
     first == "tracing" || first.contains("assert")
 }
 
-/// Whether the statements after this one run only in a node with a flaw.
+/// Whether the statements after this one can only run when a flaw is enabled.
 pub fn ends_the_correct_path(statement: &Stmt, known: &Constants) -> bool {
     match statement {
         Stmt::Expr(Expr::If(choice), _) => {

@@ -1,11 +1,11 @@
-//! The drawing of mutants.
+//! Selects a reproducible random sample of mutants.
 
 use std::collections::BTreeMap;
 
 use crate::rewrite::Mutant;
 
-/// Draws from the protocols in turn, so that each has a score of its own. A mutant's place follows from the salt and its
-/// name alone: a longer drawing contains a shorter one, and a change of the source leaves the others in their order.
+/// Samples the protocols round-robin, so that each gets its own score. A mutant's rank depends only on the salt and its
+/// name, so a larger sample contains any smaller one, and editing the source does not reorder other mutants.
 pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
     let mut lots: Vec<(u64, &Mutant)> =
         mutants.iter().map(|mutant| (hash(&format!("{salt} {}", mutant.name())), mutant)).collect();
@@ -21,7 +21,8 @@ pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
     in_turn.into_iter().take(count).map(|(_, mutant)| mutant.clone()).collect()
 }
 
-/// FNV-1a, and the last steps of SplitMix64 to spread the last bytes too. The hash of `std` may change with Rust.
+/// FNV-1a, followed by the SplitMix64 finaliser to mix in the last bytes. The standard hasher may change between Rust
+/// versions.
 fn hash(text: &str) -> u64 {
     let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);

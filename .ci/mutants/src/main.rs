@@ -1,4 +1,4 @@
-//! The mutation score of the protocols. README.md beside this crate's manifest is the manual.
+//! Measures the mutation score of the protocols. See this crate's README.md for usage.
 
 mod build;
 mod changes;
@@ -17,16 +17,16 @@ use std::process::ExitCode;
 
 use build::at;
 use rewrite::Mutant;
-use sweep::Sim;
+use sweep::SimBinary;
 use trials::{Trials, Verdict};
 
 const USAGE: &str = "\
 usage, from the root of the repository: sim-mutants --salt TEXT [OPTION VALUE]...
-  --salt TEXT      decides which mutants are drawn: the hash of a commit
+  --salt TEXT      selects the sample of mutants, for example a commit hash
   --count N        the number of mutants (1000)
-  --only TEXT      of these, only those whose name begins so: `raft/election.rs,paxos/`
-  --survivors FILE in place of a drawing, the survivors in an earlier file of verdicts
-  --events N       the events of each scenario, and a twentieth of those of a swarm (25000)";
+  --only TEXT      keeps only the mutants with these name prefixes: `raft/election.rs,paxos/`
+  --survivors FILE reruns the survivors in an earlier verdicts.tsv instead of sampling
+  --events N       the event budget for each scenario; swarms get 20 times as many (25000)";
 const WORK: &str = "target/mutants";
 const LISTS: [&str; 2] = [".ci/mutants/equivalent.txt", ".ci/mutants/harmless.txt"];
 
@@ -55,7 +55,7 @@ fn options(mut words: impl Iterator<Item = String>) -> Result<Options, String> {
         let value = words.next().ok_or_else(|| format!("{option} has no value\n{USAGE}"))?;
         let number = || {
             let number = value.parse::<u32>().ok().filter(|number| *number > 0);
-            number.ok_or_else(|| format!("{option} {value}: write a whole number from 1 on"))
+            number.ok_or_else(|| format!("{option} {value}: expected a positive integer"))
         };
         match option.as_str() {
             "--salt" => options.salt = Some(value),
@@ -81,9 +81,9 @@ fn run(options: &Options) -> Result<ExitCode, String> {
     let (equivalent, harmless) = (equivalent?, harmless?);
     let chosen = chosen(options, &mutants)?;
     eprintln!("{} of {} mutants", chosen.len(), mutants.len());
-    let sim = Sim { program: build::build(&work.join("copy"))?, out: work.join("results") };
+    let sim = SimBinary { program: build::build(&work.join("copy"))?, out: work.join("results") };
 
-    // Written line by line: an interrupted measurement leaves its verdicts so far.
+    // Write each verdict immediately, so that an interrupted run keeps its results.
     let path = work.join("verdicts.tsv");
     let mut file = fs::File::create(&path).map_err(at(&path))?;
     let mut verdicts: Vec<(Mutant, Verdict)> = Vec::new();
@@ -119,7 +119,7 @@ fn run(options: &Options) -> Result<ExitCode, String> {
     Ok(code)
 }
 
-/// The mutants to run, in the order of the source.
+/// Returns the mutants to run, in source order.
 fn chosen(options: &Options, mutants: &[Mutant]) -> Result<Vec<Mutant>, String> {
     let mut chosen = match &options.survivors {
         None => draw::draw(mutants, options.salt.as_deref().unwrap_or(""), options.count),

@@ -1,21 +1,21 @@
-//! A protocol's crate with a switch at each change of its state machine.
+//! Instruments a protocol's crate with a run-time switch for each mutation of its state machine.
 //!
-//! The state machine is the handlers and every function that they may call, going by names alone.
+//! The state machine consists of the handlers and every function that they may call. Calls are resolved by name only.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use syn::{Block, ImplItem, Item, Signature, Stmt};
 
-use crate::changes::Changes;
+use crate::changes::MutationFinder;
 use crate::correct::{self, Constants};
 
-/// The files and folders of a protocol that hold no part of a correct node.
+/// The modules that are not part of a correct node, and so are not mutated.
 #[rustfmt::skip]
-const APART: [&str; 23] = [
+const EXCLUDED: [&str; 23] = [
     // Checkers.
     "checks", "causes", "consistency", "history", "spec", "subject",
-    // Figures and texts.
+    // Measurements and formatting.
     "figures", "laws", "quantities", "statistics", "printed", "traced",
     // Flaws and adversaries.
     "flaw", "as_written", "released", "forge", "scheduler", "double_spend", "secret", "selfish",
@@ -27,27 +27,27 @@ const APART: [&str; 23] = [
 #[derive(Clone, Debug)]
 pub struct Mutant {
     pub protocol: String,
-    /// Its number for the switch, which changes with the source.
+    /// The number that selects this mutant at run time. It changes when the source is edited.
     pub number: usize,
     pub file: String,
     pub line: usize,
-    /// Its function and its change, in words that stay when other lines change.
+    /// The function name and a description of the mutation, which stay the same when other lines are edited.
     pub change: String,
 }
 
 impl Mutant {
-    /// The name by which it is drawn and listed.
+    /// Returns the stable name that is used for sampling and in the lists of survivors.
     pub fn name(&self) -> String {
         format!("{}/{} {}", self.protocol, self.file, self.change)
     }
 
-    /// The value of `MUTANT` that switches it on.
+    /// Returns the value of `MUTANT` that enables this mutant.
     pub fn switch(&self) -> String {
         format!("{}:{}", self.protocol, self.number)
     }
 }
 
-/// The files of a crate, by their paths within it.
+/// The source files of a crate, keyed by relative path.
 pub type Files = BTreeMap<String, String>;
 
 struct Function<'a> {
@@ -57,11 +57,11 @@ struct Function<'a> {
     is_handler: bool,
 }
 
-/// Rewrites the files of a protocol, and returns its mutants. Every line keeps its number.
+/// Instruments a protocol's files, preserving line numbers, and returns its mutants.
 pub fn rewrite(protocol: &str, files: &mut Files) -> Result<Vec<Mutant>, String> {
     let sources = files.clone();
     let mut parsed = Vec::new();
-    for (file, source) in sources.iter().filter(|(file, _)| is_of_a_node(file)) {
+    for (file, source) in sources.iter().filter(|(file, _)| is_node_code(file)) {
         let syntax = syn::parse_file(source)
             .map_err(|error| format!("{protocol}/{file}:{}: {error}", error.span().start().line))?;
         parsed.push((file.as_str(), syntax));
@@ -69,8 +69,10 @@ pub fn rewrite(protocol: &str, files: &mut Files) -> Result<Vec<Mutant>, String>
     let functions: Vec<Function<'_>> =
         parsed.iter().flat_map(|(file, syntax)| functions(file, syntax)).collect();
     let constants = constants(&functions);
-    let changes: Vec<Changes<'_>> =
-        functions.iter().map(|it| Changes::of(it.body, &sources[it.file], &constants)).collect();
+    let changes: Vec<MutationFinder<'_>> = functions
+        .iter()
+        .map(|it| MutationFinder::of(it.body, &sources[it.file], &constants))
+        .collect();
 
     let mut mutants: Vec<Mutant> = Vec::new();
     let mut edits: BTreeMap<&str, Vec<(Range<usize>, String)>> = BTreeMap::new();
@@ -114,11 +116,13 @@ pub fn rewrite(protocol: &str, files: &mut Files) -> Result<Vec<Mutant>, String>
     Ok(mutants)
 }
 
-fn is_of_a_node(file: &str) -> bool {
-    file.strip_suffix(".rs").is_some_and(|path| !path.split('/').any(|part| APART.contains(&part)))
+fn is_node_code(file: &str) -> bool {
+    file.strip_suffix(".rs")
+        .is_some_and(|path| !path.split('/').any(|part| EXCLUDED.contains(&part)))
 }
 
-/// The free functions and methods of a file. Of traits, only those by which a node runs: so no `Debug` or `Hash`.
+/// Collects a file's free functions and methods. Trait methods are only included if they are handlers, which excludes
+/// `Debug` and `Hash`.
 fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<Function<'a>> {
     let mut found = Vec::new();
     for item in &syntax.items {
@@ -160,7 +164,7 @@ fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<Function<'a>> {
     found
 }
 
-/// The functions that only ask for a flaw.
+/// Finds the functions that only test whether a flaw is enabled.
 fn constants(functions: &[Function<'_>]) -> Constants {
     let constant = |function: &Function<'_>| {
         let [Stmt::Expr(only, None)] = &function.body.stmts[..] else { return None };
@@ -171,7 +175,7 @@ fn constants(functions: &[Function<'_>]) -> Constants {
 }
 
 /// The indices of the handlers, and of the functions that they may call.
-fn called(functions: &[Function<'_>], changes: &[Changes<'_>]) -> BTreeSet<usize> {
+fn called(functions: &[Function<'_>], changes: &[MutationFinder<'_>]) -> BTreeSet<usize> {
     let names: Vec<String> = functions.iter().map(|it| it.signature.ident.to_string()).collect();
     let mut open: Vec<usize> =
         (0..functions.len()).filter(|&it| functions[it].is_handler).collect();
@@ -186,10 +190,10 @@ fn called(functions: &[Function<'_>], changes: &[Changes<'_>]) -> BTreeSet<usize
     called
 }
 
-/// The indices of the constant functions that may ask a switch, and so cannot stay constant.
+/// Returns the indices of the `const fn`s that may reach a switch, and so must lose their `const`.
 fn switched(
     functions: &[Function<'_>],
-    changes: &[Changes<'_>],
+    changes: &[MutationFinder<'_>],
     called: &BTreeSet<usize>,
 ) -> BTreeSet<usize> {
     let constant =

@@ -1,14 +1,14 @@
-//! The lists of explained survivors, and the report.
+//! Reads the lists of explained survivors, and formats the report.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::rewrite::Mutant;
 use crate::trials::Verdict;
 
-/// The column of the survivors that no list explains.
+/// The index of the column for unexplained survivors.
 const OPEN: usize = 3;
 
-/// The names in a list of survivors. Each stands on a line, and an indented reason follows one or several.
+/// Parses a list of survivors. It has one name per line, and each group of names is followed by an indented reason.
 pub fn listed(list: &str, mutants: &[Mutant]) -> Result<BTreeSet<String>, String> {
     let known: BTreeSet<String> = mutants.iter().map(Mutant::name).collect();
     let (mut names, mut without_reason) = (BTreeSet::new(), None);
@@ -38,7 +38,7 @@ impl Verdict {
         matches!(self, Self::Violation(_) | Self::Expectation(_) | Self::Bound(_))
     }
 
-    /// Its kind and its details, as the file of verdicts has them.
+    /// Returns the kind and details of the verdict, as written to `verdicts.tsv`.
     pub fn words(&self) -> (&'static str, &str) {
         match self {
             Self::Violation(by) => ("violation", by),
@@ -51,7 +51,7 @@ impl Verdict {
     }
 }
 
-/// The survivors that no list explains, and the scores as a table in Markdown.
+/// Formats the unexplained survivors and a table of scores as Markdown.
 pub fn report(
     verdicts: &[(Mutant, Verdict)],
     equivalent: &BTreeSet<String>,
@@ -86,7 +86,7 @@ pub fn report(
     text + "\n" + &kinds.join(", ") + "\n"
 }
 
-/// Rounded down, so that no score seems to reach a goal that it misses.
+/// Formats a percentage, rounding down so that a score never appears to reach a target that it misses.
 fn share(part: usize, whole: usize) -> String {
     (100 * part).checked_div(whole).map_or_else(|| "none".to_owned(), |share| format!("{share} %"))
 }

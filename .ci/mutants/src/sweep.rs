@@ -1,4 +1,4 @@
-//! One `sim run` of the rewritten build, within bounds on time and memory, and what its summaries say.
+//! Runs `sim run` on the instrumented build with time and memory limits, and parses its summaries.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -10,11 +10,11 @@ use serde_json::Value;
 
 use crate::build::{at, files_below};
 
-/// The address space of a sweep, in KiB.
+/// The address space limit for a sweep, in KiB.
 const MEMORY: u64 = 4 << 20;
 
-/// The program, and a folder for its results.
-pub struct Sim {
+/// The instrumented `sim` binary and its output folder.
+pub struct SimBinary {
     pub program: PathBuf,
     pub out: PathBuf,
 }
@@ -23,9 +23,9 @@ pub struct Sim {
 pub struct Sweep<'a> {
     pub scenario: &'a Path,
     pub seeds: Range<u64>,
-    /// Its bound on processor time.
+    /// The CPU time limit.
     pub seconds: u64,
-    /// `MUTANT` or `REACHED`, with its value.
+    /// The environment variable to set, either `MUTANT` or `REACHED`, and its value.
     pub variable: (&'a str, &'a str),
     pub more: &'a [&'a str],
 }
@@ -33,27 +33,27 @@ pub struct Sweep<'a> {
 /// The result of a sweep, over all cells of a grid.
 #[derive(Default)]
 pub struct Outcome {
-    /// None if the process was ended at a bound.
+    /// The exit code, or `None` if the process was killed for exceeding a limit.
     pub code: Option<i32>,
-    /// The first property that was violated against the scenario's expectation.
+    /// The first property that was violated unexpectedly.
     pub violated: Option<String>,
-    /// The first reason of a verdict other than `passed`.
+    /// The first reason given for a verdict other than `passed`.
     pub why: Option<String>,
     pub events: u64,
     pub fingerprints: String,
     /// The number of runs that reached each expected coverage point or violation, by cell and name.
     pub reached: BTreeMap<String, u64>,
-    /// The confidence interval of each figure that has a law or an expectation, by cell and name.
+    /// The confidence interval of each measurement that has a theoretical or expected value, by cell and name.
     pub figures: BTreeMap<String, (f64, f64)>,
 }
 
-impl Sim {
+impl SimBinary {
     pub fn run(&self, sweep: &Sweep<'_>) -> Result<Outcome, String> {
         if self.out.exists() {
             fs::remove_dir_all(&self.out).map_err(at(&self.out))?;
         }
         fs::create_dir_all(&self.out).map_err(at(&self.out))?;
-        // Not every system bounds the address space. The bound on time ends such a process too.
+        // Not every system enforces the address space limit, but the time limit stops such a process anyway.
         let bounds =
             format!("ulimit -c 0; ulimit -t {}; ulimit -v {MEMORY}; exec \"$@\"", sweep.seconds);
         let status = Command::new("sh")
@@ -112,8 +112,8 @@ impl Outcome {
         }
     }
 
-    /// Whether all seeds of the scenario may well fail where these few cannot: `sim` judges coverage points and figures only
-    /// after all of them.
+    /// Whether this partial sweep suggests that the full sweep would fail. `sim` only checks coverage points and
+    /// measurements once all seeds have run.
     pub fn departs_from(&self, correct: &Self) -> bool {
         let is_lost =
             |(name, runs): (&String, &u64)| *runs >= 3 && self.reached.get(name) == Some(&0);

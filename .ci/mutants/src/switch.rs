@@ -1,7 +1,7 @@
-//! The switch that chooses a mutant at run time. This file becomes the module `mutant` of each rewritten protocol.
+//! Selects a mutant at run time. This file is copied into each instrumented protocol as the module `mutant`.
 //!
-//! `MUTANT=raft:17` switches one on. With `REACHED=FILE`, a line of that form is added to the file for each mutant that
-//! would have made a difference to an expression or a statement.
+//! `MUTANT=raft:17` enables one mutant. With `REACHED=FILE`, a line in the same format is appended to the file for each
+//! mutant that would have changed an expression or statement.
 
 use std::cmp::Ordering;
 use std::io::Write as _;
@@ -15,7 +15,7 @@ const ON: u8 = 2;
 
 static STATES: [AtomicU8; MUTANTS] = [const { AtomicU8::new(UNKNOWN) }; MUTANTS];
 
-/// Whether this mutant is the chosen one.
+/// Whether the given mutant is enabled.
 #[inline(never)]
 pub(crate) fn on(number: usize) -> bool {
     match STATES[number].load(Relaxed) {
@@ -37,7 +37,8 @@ fn look_up(number: usize) -> bool {
     is_on
 }
 
-/// A comparison that holds for `side`, and for equal operands if `or_equal`. The mutant moves that boundary.
+/// Evaluates `<`, `<=`, `>` or `>=`, as selected by `side` and `or_equal`. The mutant flips the result for equal
+/// operands.
 #[inline]
 pub(crate) fn compare<A, B>(number: usize, side: Ordering, or_equal: bool, a: &A, b: &B) -> bool
 where
@@ -50,7 +51,7 @@ where
     }
 }
 
-/// The greater or the lesser of two values. The mutant takes the other one.
+/// Returns the maximum or minimum of two values. The mutant returns the other one.
 #[inline]
 pub(crate) fn extreme<T: PartialOrd>(number: usize, greater: bool, a: T, b: T) -> T {
     match a.partial_cmp(&b) {
@@ -59,7 +60,7 @@ pub(crate) fn extreme<T: PartialOrd>(number: usize, greater: bool, a: T, b: T) -
     }
 }
 
-/// The same of all items.
+/// Like `extreme`, but over an iterator.
 pub(crate) fn extreme_of<I>(number: usize, greater: bool, items: I) -> Option<I::Item>
 where
     I: Iterator<Item: Ord>,

@@ -1,4 +1,4 @@
-//! The sweeps that a protocol's mutants face, and the verdict on each mutant.
+//! Chooses the sweeps for each protocol, and runs its mutants against them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,30 +8,30 @@ use std::time::Instant;
 
 use crate::build::{at, files_below};
 use crate::rewrite::Mutant;
-use crate::sweep::{Outcome, Sim, Sweep};
+use crate::sweep::{Outcome, SimBinary, Sweep};
 
-/// A swarm gets so many times the events of another scenario.
-const SWARM: u64 = 20;
-/// Setting up a run takes about as long as so many events.
-const SET_UP: u64 = 200;
+/// A swarm's event budget, as a multiple of an ordinary scenario's.
+const SWARM_FACTOR: u64 = 20;
+/// The approximate cost of setting up a run, in events.
+const SETUP_EVENTS: u64 = 200;
 
 /// The verdict on a mutant.
 pub enum Verdict {
-    /// A run violated a property: the scenario and the property.
+    /// A run violated a property. Holds the names of the scenario and the property.
     Violation(String),
-    /// A scenario with all its seeds missed a coverage point or a figure, or was inconclusive.
+    /// A full sweep missed an expected coverage point or measurement, or was inconclusive.
     Expectation(String),
-    /// A sweep was ended at its bound on time or memory.
+    /// A sweep exceeded its time or memory limit.
     Bound(String),
-    /// No sweep reached the change with values for which it makes a difference.
+    /// No sweep reached the mutation with values for which it makes a difference.
     Unreached,
-    /// Each run was that of the correct protocol, event by event.
+    /// Every run was identical to that of the unmutated protocol.
     SameRuns,
-    /// Runs differed, and passed.
+    /// Some runs differed, but all of them passed.
     OtherRuns,
 }
 
-/// Some seeds of a scenario, and what the correct protocol does in them.
+/// A range of seeds for one scenario, and the unmutated protocol's results on them.
 struct Trial {
     scenario: PathBuf,
     seeds: Range<u64>,
@@ -39,23 +39,25 @@ struct Trial {
     correct: Outcome,
     seconds: f64,
     reaches: BTreeSet<String>,
-    /// The mutants that it has faced, and those that it has found.
-    faced: u32,
+    /// The number of mutants that this trial has run, and how many of them it detected.
+    tested: u32,
     found: u32,
 }
 
 /// The trials of one protocol.
 pub struct Trials<'a> {
-    sim: &'a Sim,
+    sim: &'a SimBinary,
     trials: Vec<Trial>,
 }
 
 impl<'a> Trials<'a> {
-    /// Each scenario gets as many of its seeds as make about so many events. The choice does not depend on the machine.
-    pub fn of(protocol: &str, sim: &'a Sim, events: u64) -> Result<Self, String> {
+    /// Gives each scenario enough seeds for about `events` events. The selection does not depend on the machine's
+    /// speed.
+    pub fn of(protocol: &str, sim: &'a SimBinary, events: u64) -> Result<Self, String> {
         let mut trials = Self { sim, trials: Vec::new() };
         for scenario in files_below(Path::new("scenarios"))? {
-            // A scenario in `flaws` fails if its flaw is not found, which says nothing against a mutant.
+            // Skip the scenarios in `flaws`. They fail if their flaw is not found, which does not mean that the mutant
+            // was detected.
             if scenario.extension().is_none_or(|it| it != "yaml")
                 || scenario.iter().any(|it| it == "flaws")
             {
@@ -72,7 +74,7 @@ impl<'a> Trials<'a> {
                 continue;
             };
             // Most mutants fail in the first few seeds of some scenario, so a swarm's other seeds can wait.
-            let first = if is_swarm { count.div_ceil(SWARM) } else { count };
+            let first = if is_swarm { count.div_ceil(SWARM_FACTOR) } else { count };
             for seeds in [0..first, first..count].into_iter().filter(|seeds| !seeds.is_empty()) {
                 trials.add(
                     &scenario,
@@ -84,7 +86,7 @@ impl<'a> Trials<'a> {
         Ok(trials)
     }
 
-    /// The number of seeds for a scenario: none if a single one is too long.
+    /// Returns how many seeds fit the budget, or `None` if even one is too long.
     fn affordable(
         &self,
         scenario: &Path,
@@ -92,8 +94,8 @@ impl<'a> Trials<'a> {
         events: u64,
         is_swarm: bool,
     ) -> Result<Option<u64>, String> {
-        // The runs of a swarm differ much in length.
-        let (events, probes) = if is_swarm { (events * SWARM, 10) } else { (events, 1) };
+        // Swarm runs vary widely in length, so probe several.
+        let (events, probes) = if is_swarm { (events * SWARM_FACTOR, 10) } else { (events, 1) };
         let longest = 4 * events;
         let more = ["--set", &format!("limits.events={longest}")];
         let seeds = shipped.start..shipped.start + probes;
@@ -104,7 +106,7 @@ impl<'a> Trials<'a> {
             variable: ("MUTANT", ""),
             more: &more,
         })?;
-        let each = probe.events / probes + SET_UP;
+        let each = probe.events / probes + SETUP_EVENTS;
         Ok((probe.code.is_some() && each < longest)
             .then(|| (events / each).clamp(1, shipped.end - shipped.start)))
     }
@@ -143,37 +145,38 @@ impl<'a> Trials<'a> {
             correct,
             seconds,
             reaches,
-            faced: 0,
+            tested: 0,
             found: 0,
         });
         Ok(())
     }
 
-    /// The number of runs that a survivor has passed, if it is reached in all scenarios.
+    /// Returns the total number of seeds in all trials.
     pub fn seeds(&self) -> u64 {
         self.trials.iter().map(|trial| trial.seeds.end - trial.seeds.start).sum()
     }
 
-    /// Runs a mutant until a trial fails, first in those that have found most in a second.
+    /// Runs a mutant until a trial fails, starting with the trials that have detected the most mutants per second.
     pub fn judge(&mut self, mutant: &Mutant) -> Result<Verdict, String> {
         let switch = mutant.switch();
-        let promise =
-            |trial: &Trial| f64::from(trial.found + 1) / f64::from(trial.faced + 2) / trial.seconds;
-        self.trials.sort_by(|a, b| promise(b).total_cmp(&promise(a)));
+        let detection_rate = |trial: &Trial| {
+            f64::from(trial.found + 1) / f64::from(trial.tested + 2) / trial.seconds
+        };
+        self.trials.sort_by(|a, b| detection_rate(b).total_cmp(&detection_rate(a)));
         let mut verdict = Verdict::Unreached;
-        let mut doubts = Vec::new();
+        let mut suspects = Vec::new();
         for (index, trial) in self.trials.iter_mut().enumerate() {
             if !trial.reaches.contains(&switch) {
                 continue;
             }
             let outcome = trial.run(self.sim, &switch, &trial.seeds)?;
-            trial.faced += 1;
+            trial.tested += 1;
             if let Some(found) = trial.failure(&outcome, &trial.seeds) {
                 trial.found += 1;
                 return Ok(found);
             }
             if outcome.departs_from(&trial.correct) && trial.seeds != trial.shipped {
-                doubts.push(index);
+                suspects.push(index);
             }
             if outcome.fingerprints != trial.correct.fingerprints {
                 verdict = Verdict::OtherRuns;
@@ -181,9 +184,9 @@ impl<'a> Trials<'a> {
                 verdict = Verdict::SameRuns;
             }
         }
-        let doubts = doubts.into_iter().map(|index| &self.trials[index]);
+        let suspects = suspects.into_iter().map(|index| &self.trials[index]);
         let Some(trial) =
-            doubts.min_by_key(|trial| trial.correct.events * trial.times(&trial.shipped))
+            suspects.min_by_key(|trial| trial.correct.events * trial.times(&trial.shipped))
         else {
             return Ok(verdict);
         };
@@ -193,12 +196,12 @@ impl<'a> Trials<'a> {
 }
 
 impl Trial {
-    /// So many times its own seeds these are.
+    /// Returns the size of `seeds` as a multiple of this trial's own range, rounded up.
     fn times(&self, seeds: &Range<u64>) -> u64 {
         (seeds.end - seeds.start).div_ceil(self.seeds.end - self.seeds.start)
     }
 
-    fn run(&self, sim: &Sim, switch: &str, seeds: &Range<u64>) -> Result<Outcome, String> {
+    fn run(&self, sim: &SimBinary, switch: &str, seeds: &Range<u64>) -> Result<Outcome, String> {
         let seconds = 3 + (5.0 * self.seconds * self.times(seeds) as f64) as u64;
         let variable = ("MUTANT", switch);
         sim.run(&Sweep {
@@ -223,7 +226,7 @@ impl Trial {
     }
 }
 
-/// The rest of the line of a key at the top of a scenario.
+/// Returns the text after a top-level key in a scenario, without any comment.
 fn value<'a>(scenario: &'a str, key: &str) -> Option<&'a str> {
     let rest = scenario.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(':'))?;
     rest.split('#').next().map(str::trim)
