@@ -1,17 +1,16 @@
-//! Authentication of statements. No other module depends on how it is done.
+//! Authentication of statements. The other modules do not depend on the mechanism.
 //!
-//! A proof covers a whole statement, so that no part of it can be reinterpreted. A vote names its
-//! batch by the digest; digests are assumed not to collide. There are two kinds of proof (Castro &
-//! Liskov 1999 §5.2):
+//! A proof of authorship covers the whole statement, so that no part of it can be reinterpreted. A vote identifies its
+//! batch by digest, and digests are assumed not to collide. There are two kinds of proof (Castro & Liskov 1999 §5.2):
 //!
-//! * A **signature** convinces every node. Those of the engine cannot be forged, and cost nothing.
-//! * An **authenticator** has a code for each node, made with a key that only its author and that
-//!   node share. Each node checks its own code, even in a forwarded statement, so no node can
-//!   impersonate another. But a Byzantine node can make an authenticator that is valid for some
-//!   nodes and invalid for others, and a proof that convinced one replica may not convince the
-//!   next. No wrong batch is executed by that; but view changes of honest replicas are refused, and
-//!   views do not begin (`scenarios/pbft/half_proven.yaml`). So the paper of 1999 still signs view
-//!   changes, and that of 2002 changes views without such proofs. This implementation does neither.
+//! * A **signature** can be verified by every node. The engine's signatures cannot be forged and cost nothing.
+//! * An **authenticator** holds one message authentication code (MAC) per node, computed with a key that only the
+//!   author and that node share. Each node verifies its own MAC, even in a forwarded statement, so no node can
+//!   impersonate another. However, a Byzantine node can build an authenticator that is valid for only some nodes, so a
+//!   proof that one replica accepted may be rejected by the next. This never causes a wrong batch to be executed, but
+//!   view changes from honest replicas are rejected, and new views cannot start (`scenarios/pbft/half_proven.yaml`).
+//!   For this reason the 1999 paper still signs view changes, and the 2002 paper changes views without such proofs.
+//!   This implementation does neither.
 
 mod keyring;
 
@@ -27,20 +26,20 @@ use super::statements::Digest;
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Auth {
-    /// With signatures of the engine.
+    /// Signatures, as simulated by the engine.
     #[default]
     Signed,
-    /// With authenticators of HMAC-SHA-256 codes.
+    /// Authenticators, with one HMAC-SHA-256 code per node.
     Hmac,
 }
 
-/// A statement that its author seals, and that other nodes may show as a proof.
+/// A statement that its author authenticates, and that other nodes can forward as proof.
 pub trait Statement: Hash {
-    /// The digest of the batch or state that it is about.
+    /// Returns the digest of the batch or state that the statement refers to.
     fn digest(&self) -> Digest;
 }
 
-/// A statement with the proof of its author.
+/// A statement together with its seal: the signature or authenticator that proves its authorship.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{statement:?} signed {seal}")]
 pub struct Sealed<T> {
@@ -56,10 +55,10 @@ enum Seal {
     Authenticator { by: NodeId, codes: Rc<[Code]> },
 }
 
-/// Seals the statements of a node, and checks those of others.
+/// Seals a node's own statements and verifies those of other nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Authenticator {
-    /// The keys for authenticators; without them, the node signs.
+    /// The MAC keys, or `None` if the node uses signatures.
     keyring: Option<Keyring>,
     /// Whether a proof covers only the digest.
     digest_only: bool,
@@ -80,7 +79,7 @@ impl Authenticator {
         Self { keyring, digest_only }
     }
 
-    /// Seals a statement, as the node of this context.
+    /// Seals `statement` on behalf of the node that `cx` belongs to.
     pub(super) fn seal<P: Protocol, T: Statement>(
         &self,
         cx: &Context<P>,
@@ -96,7 +95,7 @@ impl Authenticator {
         Sealed { statement, seal }
     }
 
-    /// The author of a statement; `None`, if the seal belongs to another statement.
+    /// Verifies the seal and returns the author, or `None` if the seal does not match the statement.
     pub(super) fn author<T: Statement>(&self, sealed: &Sealed<T>) -> Option<NodeId> {
         let covered = self.covered(&sealed.statement);
         match (&sealed.seal, &self.keyring) {
@@ -116,10 +115,10 @@ impl Authenticator {
     }
 }
 
-/// For forged messages.
+/// Helpers for forging messages.
 impl<T> Sealed<T> {
-    /// Another statement, sealed in the same way by the node of this context: a Byzantine node has
-    /// no keys but its own.
+    /// Seals `statement` with the same mechanism, on behalf of the node that `cx` belongs to. A Byzantine node has only
+    /// its own keys.
     pub(super) fn reseal<P: Protocol, U: Statement>(
         &self,
         cx: &Context<P>,
@@ -132,8 +131,8 @@ impl<T> Sealed<T> {
         Authenticator { keyring, digest_only: false }.seal(cx, statement)
     }
 
-    /// The same statement, proved to these nodes alone; `None` for a signature, which convinces
-    /// every node.
+    /// Returns a copy that only the nodes selected by `believes` can verify. Returns `None` for a signature, which
+    /// every node can verify.
     pub(super) fn proved_to(&self, believes: impl Fn(NodeId) -> bool) -> Option<Self>
     where
         T: Clone,
@@ -146,7 +145,7 @@ impl<T> Sealed<T> {
         Some(Self { statement, seal: Seal::Authenticator { by, codes } })
     }
 
-    /// The same seal on another statement.
+    /// Attaches this seal to a different statement.
     pub(super) fn with_statement<U>(&self, statement: U) -> Sealed<U> {
         Sealed { statement, seal: self.seal.clone() }
     }
@@ -160,7 +159,7 @@ impl<T> Deref for Sealed<T> {
     }
 }
 
-/// All seals of a cluster are of one kind, so the kind is left out.
+/// All nodes in a cluster use the same kind of seal, so the discriminant is not hashed.
 impl Hash for Seal {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {

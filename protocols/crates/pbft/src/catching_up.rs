@@ -1,5 +1,4 @@
-//! Retransmission: a replica that turns out to lack messages gets them again (Castro & Liskov 2002
-//! §5.2).
+//! Retransmission of messages that a replica has missed (Castro & Liskov 2002 §5.2).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -30,15 +29,14 @@ impl<M: Machine> Pbft<M> {
         if status.stable > self.state.executed() {
             return cx.send(from, Message::Fetch);
         }
-        // If its status has changed since the last one, the missing messages may still be in
-        // flight.
+        // If the sender is still making progress, the messages that it lacks may simply be in flight.
         if is_stuck {
             self.retransmit(cx, from, status);
         }
     }
 
-    /// Sends a replica what it seems to lack: committed batches, this replica's messages about the
-    /// others, and checkpoint messages.
+    /// Resends what a stuck replica appears to be missing: committed batches, this replica's proposals and votes for
+    /// uncommitted batches, and checkpoint messages.
     fn retransmit(&self, cx: &mut Context<Self>, stuck: NodeId, status: Status) {
         for (_, slot) in self.slots.range(status.executed.next()..) {
             if let Some(certificate) = &slot.committed {
@@ -60,7 +58,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Accepts a proof that a batch is committed, from any node and any view.
+    /// Handles a commit certificate, which is valid regardless of its sender and view.
     pub(super) fn on_committed(
         &mut self,
         cx: &mut Context<Self>,

@@ -1,4 +1,4 @@
-//! Checkpoints: a state that a quorum vouches for replaces the log before it (§4.3).
+//! Checkpoints and log truncation: once a quorum agrees on a state, the log up to that state is discarded (§4.3).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -21,7 +21,7 @@ pub struct Stable<M: Machine> {
 }
 
 impl<M: Machine> Stable<M> {
-    /// The last sequence number that it includes.
+    /// Returns the last sequence number that the checkpoint includes.
     #[must_use]
     pub fn sequence(&self) -> Sequence {
         self.state.executed()
@@ -67,7 +67,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Keeps a stable checkpoint, and discards the log before it.
+    /// Stores a stable checkpoint and discards the log up to it.
     fn keep(&mut self, cx: &mut Context<Self>, stable: Rc<Stable<M>>) {
         cx.reached("checkpoint_stable");
         let sequence = stable.sequence();
@@ -78,7 +78,8 @@ impl<M: Machine> Pbft<M> {
         cx.checkpoint(self.records());
     }
 
-    /// Adopts a checkpoint if it is ahead. Its proof counts, whichever node sends it.
+    /// Adopts a checkpoint that is ahead of this replica. The checkpoint carries its own proof, so the sender does not
+    /// matter.
     pub(super) fn on_state(&mut self, cx: &mut Context<Self>, stable: Rc<Stable<M>>) {
         let mark = Mark { sequence: stable.sequence(), digest: stable.state.digest() };
         if mark.sequence <= self.state.executed() || !self.is_stable(mark, &stable.proof) {
@@ -91,7 +92,7 @@ impl<M: Machine> Pbft<M> {
         self.execute(cx);
     }
 
-    /// Goes on from a stable checkpoint.
+    /// Replaces the replicated state with that of a stable checkpoint.
     pub(super) fn adopt(&mut self, stable: Rc<Stable<M>>) {
         self.state = State::clone(&stable.state);
         self.executions = Executions { after: stable.sequence(), done: Vec::new() };
@@ -109,7 +110,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// All that this node needs after a restart: it replaces the log on its disk.
+    /// Returns the records that this replica needs after a restart. They replace the log on its disk.
     fn records(&self) -> Vec<Record<M>> {
         let mut records = vec![Record::Stable(Rc::clone(&self.stable))];
         records.extend(self.new_view.iter().map(|new_view| Record::Entered(Rc::clone(new_view))));
@@ -131,7 +132,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
-    /// A checkpoint of the state after one batch, proved by these nodes.
+    /// Returns a checkpoint of the state after one batch, signed by the nodes in `by`.
     fn checkpoint(by: &[u32]) -> Stable<Kv> {
         let (mut other, batch) = (node(1), asked(1));
         deliver(&mut other, pre_prepare(0, 1, &batch));

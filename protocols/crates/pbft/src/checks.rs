@@ -1,5 +1,4 @@
-//! The invariants. They observe the steps of honest replicas; those of Byzantine ones are not shown
-//! to them.
+//! The invariants of PBFT. They observe only the steps of honest replicas.
 
 use sim_core::protocol::Found;
 use sim_protocol_parts::machine::Machine;
@@ -12,14 +11,14 @@ use super::statements::{Digest, Phase, Sequence, View, Vote};
 use super::view_change::Awaited;
 use super::wire::{Message, Timer};
 
-/// How far each replica's executions were checked: its incarnation, the state that it began with,
-/// and their number.
+/// Tracks which executions have already been checked. For each replica, it holds the incarnation, the starting sequence
+/// number and the number of batches executed since.
 #[derive(Clone, Default, Hash, Debug)]
 struct Progress(Seen<(u32, Sequence, usize)>);
 
 impl Progress {
-    /// The executions of this step, and how many there were before it since the replica started or
-    /// adopted a checkpoint.
+    /// Returns the number of batches that the replica had executed since it started or adopted a checkpoint, and the
+    /// batches that it executed in this step.
     fn new_executions<'a, M: Machine>(
         &mut self,
         step: &'a Step<'_, Pbft<M>>,
@@ -33,7 +32,7 @@ impl Progress {
     }
 }
 
-/// The votes in a phase that a step sends.
+/// Returns the votes for `phase` that were sent in `step`.
 fn votes<'a, M: Machine>(
     step: &'a Step<'_, Pbft<M>>,
     phase: Phase,
@@ -106,7 +105,7 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
 /// `one_certificate`: no two honest replicas prepare different batches for the same view and
 /// sequence number.
 ///
-/// See §4.2. A replica has a batch prepared when it sends a `Commit` for it.
+/// See §4.2. A replica's `Commit` message shows that it has prepared the batch.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneCertificate {
     prepared: BTreeMap<(View, Sequence), (NodeId, Digest)>,
@@ -158,8 +157,7 @@ impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
 /// `water_marks`: an honest replica never votes above its high water mark, and retains only the
 /// sequence numbers between its water marks.
 ///
-/// No replica votes for a number above its high water mark (§4.2), or keeps messages about numbers that are not between
-/// its water marks (§4.3).
+/// See §4.2 for voting, and §4.3 for garbage collection.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WaterMarks;
 
@@ -191,8 +189,8 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
 /// `patience_returns`: once a backup's oldest request is executed, its view-change timeout returns
 /// to the initial value.
 ///
-/// The time that a backup gives to its primary grows only while no request that it waits for is executed (§4.5.2).
-/// Otherwise each fault would make the next one last longer.
+/// The timeout may grow only while the backup's requests are not being executed (§4.5.2). Otherwise, each fault would
+/// slow down the recovery from the next.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PatienceReturns(Seen<(View, Option<Awaited>)>);
 
@@ -245,7 +243,7 @@ impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
 
 /// `votes_in_its_view`: a replica votes only in its current view.
 ///
-/// Its view change has reported all that it prepared before (§4.4).
+/// A vote in an earlier view could prepare a batch that the replica's view-change message did not report (§4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct VotesInItsView;
 
@@ -263,7 +261,7 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
 /// `promises_are_durable`: a replica's view and the batches that it has accepted and prepared
 /// survive a restart.
 ///
-/// Each replica has a double here, which restores what the replica writes.
+/// The checker maintains a shadow copy of each replica, which it restores from the records that the replica writes.
 #[derive(Clone, Default, Hash, Described)]
 pub(super) struct PromisesAreDurable<M: Machine>(BTreeMap<NodeId, (u32, Pbft<M>)>);
 
@@ -298,7 +296,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
         for (sequence, slot) in state.slots.iter().take_while(|_| has_promised) {
             let promises = |slot: &Slot<M::Command>| {
                 let accepted = slot.proposal.as_ref().map(|it| *it.vote);
-                // `one_proposal` judges those of a primary.
+                // A primary's own proposals are checked by `one_proposal`.
                 let accepted = accepted.filter(|vote| vote.view.primary(state.nodes) != node);
                 [accepted, slot.prepared.as_ref().and_then(|it| it.about())]
             };
@@ -326,7 +324,7 @@ mod tests {
     use sim_protocol_parts::kv::{Command, Kv};
     use sim_protocol_parts::testing::step;
 
-    /// Lets a replica execute a batch at a number.
+    /// Makes `node` execute `batch` at the given sequence number.
     fn executes(mut node: Pbft<Kv>, sequence: u64, batch: &Batch<Command>) -> Pbft<Kv> {
         deliver(&mut node, pre_prepare(0, sequence, batch));
         for by in [0, 2, 3] {

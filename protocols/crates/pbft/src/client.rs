@@ -1,5 +1,4 @@
-//! The client: it accepts a result that f + 1 replicas report, because one of them is honest
-//! (§4.1).
+//! The PBFT client. It accepts a result once f + 1 replicas report it, because at least one of them is honest (§4.1).
 
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
@@ -10,11 +9,10 @@ use super::statements::View;
 use super::wire::Reply;
 use super::{Pbft, tolerated};
 
-/// Sends a request to the primary, and to all replicas if no result comes; done when f + 1 replies
-/// are equal.
+/// A client that waits for f + 1 matching replies. It sends each request to the primary, and retries with all replicas.
 #[derive(Clone, Debug)]
 pub struct EqualReplies<M: Machine> {
-    /// The view of the last accepted reply: it tells which replica is the primary.
+    /// The view of the last accepted reply, which identifies the primary.
     view: View,
     operations: u32,
     waiting: Option<Waiting<M>>,

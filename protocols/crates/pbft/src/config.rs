@@ -10,21 +10,21 @@ use super::{Auth, Flaw};
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// How long a backup waits for a request to be executed, or for a new view to begin, before it
-    /// asks for the next view. Doubled for each timeout in a row (§4.5.2).
+    /// The view-change timeout: how long a backup waits for a request to be executed, or for a new view to start,
+    /// before it requests the next view. It doubles with each consecutive timeout (§4.5.2).
     pub patience: Duration,
-    /// The interval of status messages, by which others see what the node missed.
+    /// The interval between status messages, which let peers detect what this node has missed.
     pub status: Duration,
-    /// The most requests in a batch.
+    /// The maximum number of requests in a batch.
     pub max_batch: NonZeroUsize,
-    /// How many sequence numbers the primary assigns before the first of them is executed. Requests
-    /// that arrive meanwhile are batched.
+    /// The maximum number of batches that the primary has proposed but not yet executed. Further requests are queued
+    /// for the next batch.
     pub max_in_flight: NonZeroU64,
-    /// The interval of checkpoints, in sequence numbers. Two intervals fit between the water marks.
+    /// The number of sequence numbers between checkpoints. The water marks are twice this far apart.
     pub checkpoint_after: NonZeroU64,
     /// How nodes authenticate their statements.
     pub auth: Auth,
-    /// The flaw of this node, if any.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -1,4 +1,4 @@
-//! Execution: committed batches, in the order of their sequence numbers. All replicas reply.
+//! Execution of committed batches in sequence-number order. Every replica replies to the client.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -8,12 +8,12 @@ use super::Pbft;
 use super::statements::{Batch, Digest, Sequence};
 use super::wire::Reply;
 
-/// The replicated state: equal at all replicas that executed equally many batches.
+/// The replicated state. It is identical on all replicas that have executed the same number of batches.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("after {executed}: {machine:?}")]
 pub struct State<M: Machine> {
     executed: Sequence,
-    /// The digest of all executed batches, in their order.
+    /// A running digest of all executed batches.
     history: Digest,
     machine: M,
     /// The last reply to each client, so that each request is executed once (§4.1).
@@ -34,7 +34,7 @@ impl<M: Machine> State<M> {
         self.executed
     }
 
-    /// The digest of all executed batches, in their order.
+    /// Returns the running digest of all executed batches.
     #[must_use]
     pub const fn history(&self) -> Digest {
         self.history
@@ -72,11 +72,10 @@ impl<M: Machine> State<M> {
     }
 }
 
-/// The batches that a replica executed since it started or adopted a checkpoint, for the
-/// invariants.
+/// The batches that a replica has executed since it started or adopted a checkpoint. Only the invariants use this.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Executions {
-    /// The last sequence number of the state that it began with.
+    /// The last sequence number included in the replica's starting state.
     pub after: Sequence,
     /// The sequence number and digest of each batch, in the order of execution.
     pub done: Vec<(Sequence, Digest)>,
@@ -104,7 +103,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Drops executed requests from the waiting ones, and starts or stops the patience timer.
+    /// Removes executed requests from the queue, updates the view-change timer and proposes further batches.
     pub(super) fn made_progress(&mut self, cx: &mut Context<Self>) {
         let state = &self.state;
         self.waiting.retain(|request| !state.is_past(request.id()));

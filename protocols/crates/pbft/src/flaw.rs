@@ -1,15 +1,13 @@
-//! The flaws of practical Byzantine fault tolerance that a scenario can configure.
+//! Known bugs in implementations of PBFT that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: votes_not_per_digest }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: votes_not_per_digest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "pbft/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// Votes are counted per sequence number, regardless of which batch they are for.
-    ///
-    /// A vote for one batch counts for every other batch at its sequence number.
     #[breaks(one_certificate, agreement)]
     #[flaw(trigger = "PrePrepare", scenario = "pbft/equivocating_primary")]
     VotesNotPerDigest,
@@ -44,8 +42,6 @@ pub enum Flaw {
     SignsDigestOnly,
     /// A backup does not time out while the primary keeps sending messages, even if no requests are
     /// served.
-    ///
-    /// A backup gives a primary more time with each of its messages.
     #[breaks(reply)]
     #[flaw(trigger = "out_of_patience", scenario = "pbft/deaf_primary", no_swarm)]
     SignOfLifeSuffices,
@@ -65,7 +61,7 @@ pub enum Flaw {
     NeverSuspects,
     /// The primary is fixed at startup, so no other node ever takes over.
     ///
-    /// The first node is the primary of every view.
+    /// The first node acts as the primary in every view.
     #[breaks(reply)]
     #[flaw(trigger = "new_view", scenario = "pbft/dead_primary", no_swarm)]
     RoleIsFixed,

@@ -1,5 +1,5 @@
-//! Forged messages of a Byzantine replica. It signs them as itself, and cannot invent a client's
-//! signed request.
+//! Messages that a Byzantine replica can forge. It can only sign as itself, and cannot fabricate a client's signed
+//! request.
 
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
@@ -10,7 +10,7 @@ use super::statements::{Batch, Certificate, NewView, Phase, Proposal, ViewChange
 use super::subject::PbftKv;
 use super::wire::Message;
 
-/// The forgeries, by their names in scenarios.
+/// The forgeries that a scenario can select by name.
 pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     Forgery {
         name: "null_request",
@@ -51,8 +51,7 @@ pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     },
 ];
 
-/// Byzantine nodes that do not know of each other forge the same batch: the worst that they could
-/// agree upon.
+/// Substitutes the null request. All Byzantine nodes forge the same batch, which is as harmful as if they colluded.
 fn null_request(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let batch = Batch::null();
     let digest = batch.digest();
@@ -66,7 +65,7 @@ fn null_request(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Mes
     }
 }
 
-/// As a replica that wants another view, and as the primary of a new one.
+/// Omits the prepared batches from a `ViewChange` or `NewView` message.
 fn conceals_prepared(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     match message {
         Message::ViewChange(change) => {
@@ -120,7 +119,7 @@ fn relabelled(certificate: &Certificate<Command>) -> Rc<Certificate<Command>> {
     Rc::new(Certificate { batch: certificate.batch.clone(), votes })
 }
 
-/// A proof that convinced one replica does not convince the next.
+/// Invalidates the MACs for odd-numbered nodes, so that a proof that one replica accepts is rejected by the next.
 fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let believes = |node: NodeId| node.0.is_multiple_of(2);
     match message {
@@ -130,7 +129,7 @@ fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Messa
     }
 }
 
-/// All votes are genuine, and only the digest tells that the batch is not.
+/// Replaces the batch but keeps the genuine votes, so that only the digest reveals the forgery.
 fn swaps_the_batch(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
     let proposal =
         |it: &Proposal<Command>| Proposal { vote: it.vote.clone(), batch: Batch::null() };

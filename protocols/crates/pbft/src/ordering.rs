@@ -1,5 +1,5 @@
-//! The normal case: a batch gets a sequence number, and a quorum ensures that no other batch gets
-//! it (§4.2).
+//! Normal-case operation: the primary assigns a sequence number to a batch, and a quorum ensures that no other batch
+//! gets the same number (§4.2).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -9,16 +9,16 @@ use super::authenticator::Sealed;
 use super::statements::{Batch, Certificate, Phase, Proposal, Request, Sequence, Vote};
 use super::wire::{Message, Record, Reply};
 
-/// The messages and proofs about one sequence number.
+/// The proposal, votes and certificates for one sequence number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Slot<C> {
-    /// The last proposal that it accepted from a primary.
+    /// The latest proposal accepted from a primary.
     pub(super) proposal: Option<Proposal<C>>,
-    /// The latest vote of each replica in each phase, by view.
+    /// Each replica's vote in each phase, from the highest view in which it voted.
     votes: BTreeMap<(Phase, NodeId), Sealed<Vote>>,
-    /// The prepared batch, with the proof of the latest view in which it was prepared.
+    /// The prepare certificate from the latest view in which a batch was prepared.
     pub(super) prepared: Option<Rc<Certificate<C>>>,
-    /// The committed batch, with its proof.
+    /// The commit certificate.
     pub(super) committed: Option<Rc<Certificate<C>>>,
 }
 
@@ -41,7 +41,7 @@ impl<M: Machine> Pbft<M> {
         self.admit(cx, request);
     }
 
-    /// Waits for a request to be executed, and proposes it if this is the primary.
+    /// Queues a request for execution, and proposes it if this replica is the primary.
     pub(super) fn admit(&mut self, cx: &mut Context<Self>, request: Request<M::Command>) {
         self.wait_for(request);
         self.propose(cx);
@@ -54,7 +54,7 @@ impl<M: Machine> Pbft<M> {
         let latest = known.map_or(0, |place| self.waiting[place].id().number);
         let is_past = self.state.is_past(id) && self.recognises_retries();
         if !is_past && latest < id.number {
-            // The client has gone on, and no longer waits for its earlier request.
+            // The client has moved on, and is no longer waiting for its earlier request.
             known.map(|place| self.waiting.remove(place));
             self.waiting.push(request);
         }
@@ -95,7 +95,7 @@ impl<M: Machine> Pbft<M> {
         proposals.filter(|proposal| proposal.vote.view == self.view)
     }
 
-    /// The last sequence number that is taken in this view.
+    /// Returns the highest sequence number that is in use in this view.
     fn last_given(&self) -> Sequence {
         let carried = self.new_view.as_ref().map_or(Sequence(0), |new_view| new_view.reaches());
         let proposed = self.proposals().next_back().map_or(Sequence(0), |it| it.vote.sequence);
@@ -122,7 +122,7 @@ impl<M: Machine> Pbft<M> {
             Some(known) if known != vote => cx.reached("two_proposals"),
             Some(_) => {}
             None => {
-                // Without this record, it could prepare another batch after a crash.
+                // Without this record, the replica could prepare a different batch after a crash.
                 cx.persist(Record::Accepted(proposal.clone()));
                 self.accept(cx, proposal);
                 self.update_timer(cx);
@@ -143,7 +143,7 @@ impl<M: Machine> Pbft<M> {
         self.advance(cx, about.sequence);
     }
 
-    /// Broadcasts a vote, and counts it here.
+    /// Broadcasts a vote and counts it locally.
     fn vote(&mut self, cx: &mut Context<Self>, phase: Phase, about: Vote) {
         let vote = self.authenticator.seal(cx, Vote { phase, ..about });
         let slot = self.slots.entry(about.sequence).or_default();
@@ -151,8 +151,8 @@ impl<M: Machine> Pbft<M> {
         cx.broadcast(Message::Vote(vote));
     }
 
-    /// Counts a vote. Only the latest view of each replica is kept, so a Byzantine node takes no
-    /// more memory than others.
+    /// Counts a vote. Only the vote from each replica's latest view is kept, so a Byzantine node cannot exhaust the
+    /// memory.
     pub(super) fn on_vote(&mut self, cx: &mut Context<Self>, vote: Sealed<Vote>) {
         let Some(author) = self.authenticator.author(&vote) else { return };
         let sequence = vote.sequence;
@@ -167,20 +167,20 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// Prepares and commits the proposal at a sequence number, as far as its votes allow.
+    /// Prepares and commits the proposal for `sequence`, if it has enough votes.
     fn advance(&mut self, cx: &mut Context<Self>, sequence: Sequence) {
         let slot = self.slots.entry(sequence).or_default();
         let Some(proposal) = slot.proposal.clone() else { return };
         let about = *proposal.vote;
         let prepared = slot.prepared.as_ref().and_then(|known| known.about()).map(|it| it.view);
-        // A replica that wants another view has reported what is prepared, and must not add to it.
+        // During a view change, the replica has already reported its prepared batches and must not prepare more.
         if self.entered && about.view == self.view && prepared < Some(self.view) {
             self.prepare(cx, &proposal);
         }
         self.commit(cx, &proposal);
     }
 
-    /// Prepares a batch if a quorum accepted it: no other can be prepared in this view.
+    /// Prepares a batch once a quorum has accepted it. No conflicting batch can then be prepared in this view.
     fn prepare(&mut self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
         let about = *proposal.vote;
         let Some(slot) = self.slots.get(&about.sequence) else { return };
@@ -195,7 +195,7 @@ impl<M: Machine> Pbft<M> {
         self.vote(cx, Phase::Commit, about);
     }
 
-    /// Commits a batch if a quorum has it prepared: every later primary will find it.
+    /// Commits a batch once a quorum has prepared it, which guarantees that every later primary will find it.
     fn commit(&mut self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
         let about = *proposal.vote;
         let Some(slot) = self.slots.get(&about.sequence) else { return };
@@ -210,7 +210,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// After a restart: sends its votes of this view again.
+    /// Resends this replica's votes in the current view after a restart.
     pub(super) fn resend_votes(&mut self, cx: &mut Context<Self>) {
         let proposals: Vec<Vote> = self.proposals().map(|proposal| *proposal.vote).collect();
         for about in proposals {
@@ -227,12 +227,12 @@ impl<M: Machine> Pbft<M> {
 }
 
 impl<C: Clone> Slot<C> {
-    /// The votes by author. Their seals were checked when they arrived.
+    /// Returns the votes with their authors. The seals were verified on arrival.
     fn votes_by_node(&self) -> impl Iterator<Item = (NodeId, &Vote)> {
         self.votes.iter().map(|((_, node), vote)| (*node, &**vote))
     }
 
-    /// The votes of these nodes, as a certificate.
+    /// Builds a certificate from the votes of the nodes selected by `counts`.
     fn prove(
         &self,
         proposal: &Proposal<C>,
@@ -245,7 +245,7 @@ impl<C: Clone> Slot<C> {
         Rc::new(Certificate { batch: proposal.batch.clone(), votes })
     }
 
-    /// The votes of one replica, for another one that may have missed them.
+    /// Returns the votes that `node` has cast.
     pub(super) fn votes_of(&self, node: NodeId) -> impl Iterator<Item = &Sealed<Vote>> {
         self.votes.iter().filter(move |((_, of), _)| *of == node).map(|(_, vote)| vote)
     }

@@ -1,4 +1,4 @@
-//! Proofs: which votes, and how many, make a certificate valid.
+//! Validation of certificates, checkpoints, view changes and new views.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -10,7 +10,7 @@ use super::statements::{
 };
 
 impl<M: Machine> Pbft<M> {
-    /// The nodes that vote in a phase for the batch of this vote.
+    /// Returns the nodes that voted in `phase` for the same view, sequence number and batch as `about`.
     pub(super) fn voters<'a>(
         &self,
         votes: impl Iterator<Item = (NodeId, &'a Vote)>,
@@ -21,7 +21,7 @@ impl<M: Machine> Pbft<M> {
         votes.filter(|(_, vote)| self.is_for(**vote, said)).map(|(voter, _)| voter).collect()
     }
 
-    /// The backups that prepared the batch of this vote.
+    /// Returns the backups that sent a `Prepare` matching `about`.
     pub(super) fn preparers<'a>(
         &self,
         votes: impl Iterator<Item = (NodeId, &'a Vote)>,
@@ -31,7 +31,7 @@ impl<M: Machine> Pbft<M> {
         self.backups(preparers, about.view.primary(self.nodes))
     }
 
-    /// The number of backups that make a batch prepared, together with the primary.
+    /// Returns the number of `Prepare` votes needed in addition to the primary's proposal.
     pub(super) fn prepare_quorum(&self) -> usize {
         self.quorum() - 1
     }
@@ -59,7 +59,7 @@ impl<M: Machine> Pbft<M> {
         same.map(|(author, _)| author).collect::<NodeSet>().len() >= self.quorum()
     }
 
-    /// Whether a view change proves all that it claims (§4.4).
+    /// Returns whether the checkpoint and all certificates in a view-change message are valid (§4.4).
     pub(super) fn is_sound(&self, change: &ViewChange<M::Command>) -> bool {
         let low = change.stable();
         let is_stable =
@@ -72,9 +72,9 @@ impl<M: Machine> Pbft<M> {
             })
     }
 
-    /// The batches that a new view has to propose again, by the certificates of a quorum: all that
-    /// may have been executed. Such a batch was prepared at a quorum, and so at an honest replica
-    /// among these (§4.5.1).
+    /// Returns the batches that a new view must propose again, given the view changes of a quorum. These include every
+    /// batch that may have been executed: such a batch was prepared by a quorum, so at least one honest replica reports
+    /// it (§4.5.1).
     pub(super) fn carried_over(
         &self,
         changes: &[Rc<Sealed<ViewChange<M::Command>>>],
@@ -86,7 +86,7 @@ impl<M: Machine> Pbft<M> {
         (begins.0 + 1..=reaches.0).map(Sequence).map(|number| (number, batch(number))).collect()
     }
 
-    /// Whether a quorum wants the new view, and its primary proposes what it must.
+    /// Returns whether a quorum requested the new view, and its primary proposes exactly the required batches.
     pub(super) fn is_valid_new_view(&self, new_view: &Sealed<NewView<M::Command>>) -> bool {
         let view = new_view.view;
         let primary = Some(view.primary(self.nodes));
@@ -99,8 +99,7 @@ impl<M: Machine> Pbft<M> {
         {
             return false;
         }
-        // Only valid view changes are bounded: a Byzantine node could make this list as long as it
-        // likes.
+        // The view changes must be validated first, or a Byzantine node could make this list arbitrarily long.
         let carried = self.carried_over(&new_view.changes);
         let is_expected = |proposal: &Proposal<M::Command>,
                            (sequence, batch): &(Sequence, Batch<_>)| {
@@ -113,7 +112,7 @@ impl<M: Machine> Pbft<M> {
             && new_view.proposals.iter().zip(&carried).all(|(it, carried)| is_expected(it, carried))
     }
 
-    /// The statements with a valid seal, by author.
+    /// Returns the statements that have a valid seal, with their authors.
     fn proved<'a, T: Statement + 'a>(
         &self,
         said: impl IntoIterator<Item = &'a Sealed<T>>,

@@ -1,4 +1,6 @@
-//! The rules on which PBFT rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of PBFT depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -11,21 +13,21 @@ use super::{
 
 /// Quorums and votes.
 impl<M: Machine> Pbft<M> {
-    /// Two sets of this size share more than f nodes, and so an honest one, and the honest nodes alone are enough: 2f + 1,
-    /// if there are 3f + 1 nodes.
+    /// Returns the quorum size, which is 2f + 1 for 3f + 1 nodes. Any two quorums share more than f nodes, and
+    /// therefore an honest one, and the honest nodes can form a quorum on their own.
     pub(super) fn quorum(&self) -> usize {
         let quorum = quorum(self.nodes);
         let is_fixed = self.flaw == Some(Flaw::Quorum2fPlus1);
         if is_fixed { 2 * tolerated(self.nodes) + 1 } else { quorum }
     }
 
-    /// A vote is for one batch.
+    /// A vote counts only for the batch that it names.
     pub(super) fn is_for(&self, vote: Vote, meant: Vote) -> bool {
         let any_batch = self.flaw == Some(Flaw::VotesNotPerDigest);
         vote == meant || any_batch && Vote { digest: meant.digest, ..vote } == meant
     }
 
-    /// The backups among the nodes that prepared a batch. The primary's proposal is its vote, and it has no second one
+    /// Removes the primary from `preparers`. Its proposal already counts as its vote, so it must not be counted twice
     /// (§4.2).
     pub(super) fn backups(&self, mut preparers: NodeSet, primary: NodeId) -> NodeSet {
         preparers.remove(primary);
@@ -35,29 +37,29 @@ impl<M: Machine> Pbft<M> {
         preparers
     }
 
-    /// The replicas that make a batch committed: with fewer, the honest ones among them are too few to be in every quorum.
+    /// Returns the number of votes needed to commit a batch. With fewer, a later quorum might include none of the
+    /// honest voters.
     pub(super) fn commit_quorum(&self) -> usize {
         let quorum = self.quorum();
         if self.flaw == Some(Flaw::CommitQuorumTooSmall) { quorum - 1 } else { quorum }
     }
 
-    /// Whether a sequence number lies above a low water mark, and not too far: a Byzantine primary could use up all numbers,
-    /// and fill the memory (§4.2).
+    /// Returns whether `sequence` is in the window that starts after `low`. Without this bound, a Byzantine primary
+    /// could exhaust the sequence numbers and the replicas' memory (§4.2).
     pub(super) fn is_between(&self, low: Sequence, sequence: Sequence) -> bool {
         let is_between = low < sequence && sequence <= self.high_mark(low);
         is_between || self.flaw == Some(Flaw::NoWaterMarks)
     }
 }
 
-/// A proof covers its whole statement: otherwise a prepare would count as a commit, and one sequence number as another.
+/// A seal must cover the whole statement. Otherwise, a vote could be reused for a different phase or sequence number.
 pub(super) fn covers_digest_alone(flaw: Option<Flaw>) -> bool {
     flaw == Some(Flaw::SignsDigestOnly)
 }
 
 /// The order of batches.
 impl<M: Machine> Pbft<M> {
-    /// A proposal is on disk before a backup hears of it: after a crash, the primary must not give its number to another
-    /// batch.
+    /// Persists a proposal before it is sent, so that the primary does not reuse its sequence number after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
         if self.flaw != Some(Flaw::SequenceReuse) {
@@ -65,13 +67,13 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// A replica knows the last request of each client, and repeats its reply instead of executing it again: a client cannot
-    /// tell a lost reply from a lost request (§4.1).
+    /// A replica remembers each client's last request, and answers a retry with the cached reply instead of executing
+    /// it again. Clients retry because they cannot tell a lost reply from a lost request (§4.1).
     pub(super) fn recognises_retries(&self) -> bool {
         self.flaw != Some(Flaw::ExecutesAgain)
     }
 
-    /// The next batch to execute, if it is committed: all replicas execute the batches in the order of their numbers.
+    /// Returns the next batch to execute, if it is committed. All replicas must execute batches in sequence order.
     pub(super) fn next_committed(&self) -> Option<(Sequence, Rc<Certificate<M::Command>>)> {
         let next = self.state.executed().next();
         let committed = |sequence: Sequence| {
@@ -87,19 +89,19 @@ impl<M: Machine> Pbft<M> {
 
 /// View changes.
 impl<M: Machine> Pbft<M> {
-    /// Whether this is the primary of a view that has begun.
+    /// Returns whether this replica is the primary of a view that has started.
     pub(super) fn is_primary(&self) -> bool {
         let view = if self.flaw == Some(Flaw::RoleIsFixed) { View(0) } else { self.view };
         self.entered && view.primary(self.nodes) == self.me
     }
 
-    /// A backup that waits for a request suspects the primary after a time: it may have crashed.
+    /// Returns whether the replica times its pending requests, which it must do to detect a crashed primary.
     pub(super) fn suspects(&self) -> bool {
         self.entered && self.flaw != Some(Flaw::NeverSuspects)
     }
 
-    /// Only the execution of a request gives the primary more time, and no other message: it may answer, and serve no
-    /// request (§4.5.2).
+    /// Receiving a message must not restart the view-change timer, because a faulty primary can keep sending messages
+    /// without serving requests. Only the execution of a request restarts it (§4.5.2).
     #[track_caller]
     pub(super) fn hear(&mut self, cx: &mut Context<Self>, from: NodeId) {
         if self.flaw == Some(Flaw::SignOfLifeSuffices)
@@ -110,14 +112,14 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// The timeouts by which a backup prolongs its patience. They end with the execution of a request: otherwise each fault
-    /// would make the next one last longer.
+    /// Executing a request resets the count of consecutive timeouts. Otherwise, each fault would slow down the recovery
+    /// from the next.
     pub(super) fn timeouts_after_execution(&self) -> u32 {
         if self.flaw == Some(Flaw::StaysPatient) { self.timeouts } else { 0 }
     }
 
-    /// The batches that may have been executed, by these certificates: of each sequence number the one that was prepared
-    /// last, because the primary of that view knew the earlier ones.
+    /// Returns the batches that may have been executed, according to the certificates in `changes`. For each sequence
+    /// number, the batch prepared in the highest view wins, because that view's primary knew about the earlier ones.
     pub(super) fn may_be_executed<'a>(
         &self,
         changes: &'a [Rc<Sealed<ViewChange<M::Command>>>],

@@ -1,27 +1,27 @@
-//! The statements that nodes sign, and their parts.
+//! The statements that nodes sign, and their components.
 
 use sim_protocol_parts::prelude::*;
 
 use super::authenticator::{Sealed, Statement};
 
-/// A view: the period of one primary. The first is 0.
+/// A view number, starting at 0. Each view has one primary.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
 pub struct View(pub u64);
 
-/// A sequence number: a place in the order of execution. The first is 1.
+/// A sequence number: a position in the execution order, starting at 1.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
 pub struct Sequence(pub u64);
 
-/// The digest of a batch or a state. Digests do not collide.
+/// The digest of a batch or a state. Digests are assumed not to collide.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{:04x}", self.0 >> 48)]
 #[display("{self:?}")]
 pub struct Digest(pub u64);
 
-/// A client's signed request. It is constructed only where a client's message arrives, so a
-/// Byzantine replica can omit, repeat and reorder requests, but not invent them.
+/// A client's signed request. It can only be constructed when a client's message arrives, so a Byzantine replica can
+/// omit, repeat and reorder requests, but cannot fabricate them.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} {command:?}")]
 pub struct Request<C> {
@@ -39,9 +39,9 @@ pub struct Batch<C>(Rc<[Request<C>]>);
 pub enum Phase {
     /// The primary assigns a sequence number to a batch.
     PrePrepare,
-    /// A backup has accepted no other batch at this number in this view.
+    /// A backup has accepted this batch, and no other, for this view and sequence number.
     Prepare,
-    /// A replica has the batch prepared.
+    /// A replica has prepared the batch.
     Commit,
 }
 
@@ -59,8 +59,7 @@ pub struct Vote {
     pub digest: Digest,
 }
 
-/// A checkpoint message: the state of a replica after it executed everything up to a sequence
-/// number.
+/// A checkpoint message, which carries the digest of a replica's state at a sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("Checkpoint(seq {sequence}: {digest})")]
 pub struct Mark {
@@ -72,7 +71,7 @@ pub struct Mark {
 
 /// A batch with the primary's `PrePrepare`.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-// Votes have only the digest; the batch is shown here.
+// Votes print only the digest, so print the batch here.
 #[debug("(view {}, seq {}: {} = {batch:?})", vote.view, vote.sequence, vote.digest)]
 pub struct Proposal<C> {
     /// The primary's `PrePrepare`.
@@ -86,24 +85,24 @@ pub struct Proposal<C> {
 pub struct Certificate<C> {
     /// The batch.
     pub batch: Batch<C>,
-    /// Prepared: the primary's `PrePrepare`, then the `Prepare`s of enough backups. Committed: the
-    /// `Commit`s of a quorum.
+    /// In a prepare certificate, the primary's `PrePrepare` followed by enough `Prepare` votes. In a commit
+    /// certificate, a quorum of `Commit` votes.
     pub votes: Vec<Sealed<Vote>>,
 }
 
-/// A replica's message that it wants another primary, with what it knows (§4.4).
+/// A replica's request for a new view, with its stable checkpoint and prepared batches (§4.4).
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("ViewChange(to {view}, stable {}, {} prepared)", self.stable(), prepared.len())]
 pub struct ViewChange<C> {
-    /// The view that it wants.
+    /// The requested view.
     pub view: View,
-    /// The proof of its stable checkpoint; empty for the initial state.
+    /// The proof of the replica's stable checkpoint. It is empty for the initial state.
     pub stable: Rc<[Sealed<Mark>]>,
-    /// For each later batch that is prepared at the replica: the proof of the latest view.
+    /// The latest prepare certificate for each sequence number after the checkpoint.
     pub prepared: Vec<Rc<Certificate<C>>>,
 }
 
-/// A primary's message that begins its view, and proves that it may (§4.4).
+/// The message with which a primary starts its view, including proof that a quorum requested it (§4.4).
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("NewView({view}, after {}, up to {})", self.begins(), self.reaches())]
 pub struct NewView<C> {
@@ -111,7 +110,7 @@ pub struct NewView<C> {
     pub view: View,
     /// The view changes of a quorum.
     pub changes: Vec<Rc<Sealed<ViewChange<C>>>>,
-    /// The proposals that follow from them: batches that may have been executed are proposed again.
+    /// New proposals for the batches that may have been executed, according to `changes`.
     pub proposals: Vec<Proposal<C>>,
 }
 
@@ -122,7 +121,7 @@ impl View {
         Self(self.0 + 1)
     }
 
-    /// The primary of this view, in a cluster of so many nodes.
+    /// Returns the primary of this view in a cluster of `nodes` nodes.
     #[must_use]
     pub fn primary(self, nodes: usize) -> NodeId {
         NodeId(u32::try_from(self.0 % nodes as u64).expect("fewer than there are nodes"))
@@ -136,7 +135,7 @@ impl Sequence {
         Self(self.0 + 1)
     }
 
-    /// The sequence number that is so many after this one.
+    /// Adds `numbers` to this sequence number, saturating on overflow.
     #[must_use]
     pub const fn plus(self, numbers: u64) -> Self {
         Self(self.0.saturating_add(numbers))
@@ -149,7 +148,7 @@ impl<C> Request<C> {
         Self { id, command }
     }
 
-    /// The client, and the number of its request.
+    /// Returns the ID of the request.
     #[must_use]
     pub const fn id(&self) -> RequestId {
         self.id
@@ -167,7 +166,7 @@ impl<C> Batch<C> {
         Self(requests.into())
     }
 
-    /// The null request: it changes nothing.
+    /// Returns the null request, which has no effect.
     #[must_use]
     pub fn null() -> Self {
         Self::new(Vec::new())
@@ -189,7 +188,7 @@ impl<C: Hash> Batch<C> {
 }
 
 impl<C> Certificate<C> {
-    /// The first vote. The others agree with it in a valid certificate.
+    /// Returns the first vote. In a valid certificate, all other votes agree with it.
     #[must_use]
     pub fn about(&self) -> Option<Vote> {
         self.votes.first().map(|vote| **vote)
@@ -211,7 +210,7 @@ impl<C> NewView<C> {
         self.changes.iter().map(|change| change.stable()).max().unwrap_or_default()
     }
 
-    /// The last sequence number that the new view starts with (*max-s*).
+    /// Returns the highest sequence number that the new view inherits (*max-s*).
     #[must_use]
     pub fn reaches(&self) -> Sequence {
         self.proposals.last().map_or_else(|| self.begins(), |proposal| proposal.vote.sequence)

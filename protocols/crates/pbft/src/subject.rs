@@ -1,4 +1,4 @@
-//! The subject `pbft`: practical Byzantine fault tolerance, replicating a key-value store.
+//! Makes this protocol available to scenarios as `pbft`.
 
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
@@ -82,7 +82,7 @@ impl Subject for PbftKv {
     }
 }
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, each with the reason.
 const UNJUDGED: &[Point] = &[
     point("get", OUTVOTED),
     point("put", OUTVOTED),

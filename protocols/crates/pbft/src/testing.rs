@@ -10,7 +10,7 @@ use super::{
     Auth, Batch, Certificate, Config, Message, Pbft, Phase, Proposal, Request, Sequence, View, Vote,
 };
 
-/// One node of four.
+/// Returns node `me` of a four-node cluster.
 pub(super) fn node(me: u32) -> Pbft<Kv> {
     Pbft::new(NodeId(me), &Cluster::new(vec![Config::default(); 4]))
 }
@@ -21,7 +21,7 @@ pub(super) fn flawed(me: u32, flaw: Flaw) -> Pbft<Kv> {
     Pbft::new(me, &cluster.with_mutant(me, flaw.name()))
 }
 
-/// The effects of a message on a node.
+/// Delivers `message` to `node` and returns the effects.
 pub(super) fn effects(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Effect<Pbft<Kv>>> {
     let mut cx = Context::bare(node.me, 4);
     let from = NodeId((node.me.0 + 1) % 4);
@@ -29,7 +29,7 @@ pub(super) fn effects(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Effect<P
     cx.take_effects()
 }
 
-/// The effects of a message on a node, without their parameters.
+/// Delivers `message` to `node` and returns the effects as text, without their parameters.
 pub(super) fn deliver(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<String> {
     let brief = |effect: &Effect<_>| {
         let effect = format!("{effect:?}");
@@ -38,7 +38,7 @@ pub(super) fn deliver(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<String> 
     effects(node, message).iter().map(brief).collect()
 }
 
-/// The messages that the node sends then.
+/// Delivers `message` to `node` and returns the messages sent in response.
 pub(super) fn sent(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Message<Kv>> {
     let said = |effect| match effect {
         Effect::Send { message, .. } => Some(message),
@@ -53,7 +53,7 @@ pub(super) fn said<T: Statement>(by: u32, statement: T) -> Sealed<T> {
     Authenticator::new(by, 4, auth, false).seal(&Context::<Pbft<Kv>>::bare(by, 4), statement)
 }
 
-/// A batch with the first client's request of this number.
+/// Returns a batch that contains request `number` of the first client.
 pub(super) fn asked(number: u32) -> Batch<Command> {
     Batch::new(vec![Request::from_client(request(number), Command::Put { key: Key(0), value: 1 })])
 }
@@ -78,7 +78,7 @@ pub(super) fn pre_prepare(view: u32, at: u64, batch: &Batch<Command>) -> Message
     Message::PrePrepare(Proposal { vote, batch: batch.clone() })
 }
 
-/// The proof that a batch is prepared, by the two nodes after the primary.
+/// Returns a prepare certificate signed by the primary and the next two nodes.
 pub(super) fn prepared(view: u32, at: u64, batch: &Batch<Command>) -> Rc<Certificate<Command>> {
     let phases = [Phase::PrePrepare, Phase::Prepare, Phase::Prepare];
     let votes = (view..).zip(phases);

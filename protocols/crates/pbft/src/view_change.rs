@@ -1,5 +1,4 @@
-//! View changes: another primary takes over, and no batch that may have been executed is lost
-//! (§4.4).
+//! View changes, which replace the primary without losing any batch that may have been executed (§4.4).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -9,25 +8,25 @@ use super::authenticator::Sealed;
 use super::statements::{Batch, NewView, Phase, Proposal, Sequence, View, ViewChange, Vote};
 use super::wire::{Message, Record, Timer};
 
-/// The event that the patience timer runs for.
+/// The event that the view-change timer is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Awaited {
     /// The execution of this request.
     Execution(RequestId),
-    /// The beginning of the view.
+    /// The start of the requested view.
     NewView,
 }
 
 impl<M: Machine> Pbft<M> {
-    /// Runs the patience timer of a backup for its oldest waiting request. The execution of others,
-    /// or of null requests, does not extend it (§4.5.2).
+    /// Keeps a backup's view-change timer running for its oldest pending request. Executing other requests, including
+    /// null requests, does not restart the timer (§4.5.2).
     pub(super) fn update_timer(&mut self, cx: &mut Context<Self>) {
         if !self.suspects() {
             return;
         }
         if let Some(Awaited::Execution(id)) = self.awaited {
-            // A request stays awaited though its client gave it up and sent another: the primary
-            // failed to serve it.
+            // Keep waiting even if the client has given up and sent a new request, because the primary still failed to
+            // serve this one.
             if !self.state.is_past(id) {
                 return;
             }
@@ -53,26 +52,26 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    /// The primary had its time: asks for the next one.
+    /// Requests the next view, because the view-change timer has expired.
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Self>) {
         cx.reached("out_of_patience");
         self.awaited = None;
-        // Counted only here: a replica that joins the view change of others has not waited in vain,
-        // and its timeout must not outgrow theirs.
+        // Only real timeouts are counted. A replica that merely joins a view change must not end up with a longer
+        // timeout than the others.
         self.timeouts += 1;
         self.change_view(cx, self.view.next());
     }
 
-    /// Leaves its view for a later one.
+    /// Leaves the current view and requests `view`.
     fn change_view(&mut self, cx: &mut Context<Self>, view: View) {
         (self.view, self.entered) = (view, false);
         self.stop_timer(cx);
-        // Without this record, it could vote in the old view again after a crash.
+        // Without this record, the replica could vote in the old view again after a crash.
         cx.persist(Record::Wanted(view));
         self.announce_change(cx);
     }
 
-    /// Broadcasts the view that it wants, with its checkpoint and its prepared batches.
+    /// Broadcasts a view-change message with this replica's checkpoint and prepared batches.
     pub(super) fn announce_change(&mut self, cx: &mut Context<Self>) {
         let prepared = self.slots.values().filter_map(|slot| slot.prepared.clone()).collect();
         let (view, stable) = (self.view, Rc::clone(&self.stable.proof));
@@ -104,8 +103,7 @@ impl<M: Machine> Pbft<M> {
     fn count_view_changes(&mut self, cx: &mut Context<Self>) {
         let wanted = || self.changes.values().map(|change| change.view);
         let ahead = wanted().filter(|view| *view > self.view);
-        // One of f + 1 is honest: it is time to change views, even if this replica's own timer
-        // still runs.
+        // At least one of f + 1 replicas is honest, so join them even if the local timer has not expired.
         if ahead.clone().count() >= self.one_honest()
             && let Some(first) = ahead.min()
         {
@@ -121,12 +119,12 @@ impl<M: Machine> Pbft<M> {
         {
             return self.begin_view(cx);
         }
-        // Only with a quorum: a replica that is alone with its wish must not run ahead of the
+        // The timer starts only once a quorum has requested the view, so that a lone replica cannot run ahead of the
         // others (§4.5.2).
         self.start_timer(cx, Awaited::NewView);
     }
 
-    /// As the primary of the view that a quorum wants, begins it.
+    /// Starts the view that a quorum has requested. Only the primary of that view calls this.
     fn begin_view(&mut self, cx: &mut Context<Self>) {
         let view = self.view;
         let changes = self.changes.values().filter(|change| change.view == view);
@@ -167,7 +165,7 @@ impl<M: Machine> Pbft<M> {
         if self.is_primary() {
             cx.broadcast(Message::NewView(Rc::clone(new_view)));
         }
-        // Batches that are executed already are voted for again: other replicas may lack them.
+        // Vote even for batches that have already been executed here, because other replicas may still need them.
         for proposal in &new_view.proposals {
             if !proposal.batch.requests().is_empty() {
                 cx.reached("carried_over");

@@ -9,9 +9,9 @@ use super::statements::{
     Certificate, Mark, NewView, Phase, Proposal, Request, Sequence, View, ViewChange, Vote,
 };
 
-/// A message between nodes. Signed statements count, whichever node forwards them.
+/// A message between nodes. A signed statement is valid regardless of which node forwards it.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-// Votes, checkpoints, view changes and new views print their own names, and no seal.
+// Votes, checkpoints, view changes and new views print their own names, and are shown without their seals.
 pub enum Message<M: Machine> {
     /// A client's request, forwarded to the primary.
     #[debug("Request({_0:?})")]
@@ -25,39 +25,39 @@ pub enum Message<M: Machine> {
     /// A replica took a checkpoint.
     #[debug("{:?}", **_0)]
     Checkpoint(Sealed<Mark>),
-    /// A replica wants another primary.
+    /// A replica requests a new view.
     #[debug("{:?}", ***_0)]
     ViewChange(Rc<Sealed<ViewChange<M::Command>>>),
     /// A primary begins its view.
     #[debug("{:?}", ***_0)]
     NewView(Rc<Sealed<NewView<M::Command>>>),
-    /// How far a replica is, so that others send it what it missed.
+    /// A replica reports its progress, so that peers can resend what it has missed.
     #[debug("Status({_0:?})")]
     Status(Status),
     /// The proof that a batch is committed.
     #[debug("Committed{_0:?}")]
     Committed(Rc<Certificate<M::Command>>),
-    /// Asks for a stable checkpoint: the log before it is discarded.
+    /// Requests the receiver's stable checkpoint, because the log before it has been discarded.
     Fetch,
     /// A stable checkpoint, with its proof.
     #[debug("State({_0:?})")]
     State(Rc<Stable<M>>),
 }
 
-/// How far a replica is.
+/// A replica's progress report.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug(
     "{}view {view}, executed {executed}, stable {stable}",
     if *entered { "" } else { "before " }
 )]
 pub struct Status {
-    /// The view that it is in or wants.
+    /// The replica's current or requested view.
     pub view: View,
     /// Whether that view has begun.
     pub entered: bool,
-    /// The last sequence number that it executed.
+    /// The last sequence number that the replica has executed.
     pub executed: Sequence,
-    /// The sequence number of its stable checkpoint.
+    /// The sequence number of the replica's stable checkpoint.
     pub stable: Sequence,
 }
 
@@ -65,7 +65,7 @@ pub struct Status {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{output:?} (view {view})")]
 pub struct Reply<O> {
-    /// The replica's view: it tells which replica is the primary.
+    /// The replica's view, which identifies the primary.
     pub view: View,
     /// The output of the state machine.
     pub output: O,
@@ -74,32 +74,32 @@ pub struct Reply<O> {
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record<M: Machine> {
-    /// It wants this view, and votes no more in earlier ones.
+    /// The replica requested this view, and no longer votes in earlier ones.
     #[debug("Wanted(view {_0})")]
     Wanted(View),
-    /// It entered a view.
+    /// The replica entered a view.
     #[debug("Entered(view {})", _0.view)]
     Entered(Rc<Sealed<NewView<M::Command>>>),
-    /// It accepted a proposal, or made it.
+    /// The replica made or accepted a proposal.
     #[debug("Accepted{_0:?}")]
     Accepted(Proposal<M::Command>),
-    /// A batch is prepared.
+    /// The replica prepared a batch.
     #[debug("Prepared{_0:?}")]
     Prepared(Rc<Certificate<M::Command>>),
-    /// Its stable checkpoint, which replaces everything up to there.
+    /// A stable checkpoint, which supersedes the log up to its sequence number.
     Stable(Rc<Stable<M>>),
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The primary took too long.
+    /// The view-change timeout has expired.
     Patience,
     /// The next status message is due.
     Status,
 }
 
-/// The names of the messages, as [`Message::kind`] counts them.
+/// The names of the messages, indexed by [`Message::kind`].
 pub(super) const MESSAGES: &[&str] = &[
     "Request",
     "PrePrepare",

@@ -1,25 +1,25 @@
-//! Keys that pairs of nodes share, and the codes made with them: HMAC-SHA-256 (RFC 2104).
+//! Pairwise shared keys and message authentication codes, using HMAC-SHA-256 (RFC 2104).
 
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use sim_protocol_parts::prelude::*;
 
-/// The code that proves a statement to one node.
+/// A message authentication code (MAC), which authenticates a statement to one node.
 pub(super) type Code = [u8; 32];
 
-/// The keys of one node: one that it shares with each other node, and one of its own, because its
-/// own statements come back to it in the proofs of others.
+/// The keys that a node shares with each of its peers. The node also has a key for itself, because its own statements
+/// come back to it in other nodes' certificates.
 #[derive(Clone, CustomDebug)]
 #[debug("the keys of {owner}")]
 pub(super) struct Keyring {
     owner: NodeId,
-    /// Each has processed its key already.
+    /// One HMAC instance per node, already initialised with the shared key.
     keys: Rc<[Hmac<Sha256>]>,
 }
 
 impl Keyring {
-    /// A key is derived from the ids of its two nodes, so that a run needs no secrets. Byzantine
-    /// nodes cannot exploit that, because they get no keyring but their own.
+    /// Derives each key from the IDs of the two nodes that share it, so that a run needs no secrets. Byzantine nodes
+    /// cannot exploit this, because they are only given their own keyring.
     pub(super) fn of(owner: NodeId, nodes: usize) -> Self {
         let key = |other: u32| {
             let mut key = [0; 8];
@@ -34,13 +34,13 @@ impl Keyring {
         self.owner
     }
 
-    /// The codes that prove a statement to each node.
+    /// Computes the statement's MAC for each node.
     pub(super) fn codes(&self, said: &impl Hash) -> Rc<[Code]> {
         let code = |key| mac(key, said).finalize().into_bytes().into();
         self.keys.iter().map(code).collect()
     }
 
-    /// Whether a code proves to the owner that this node made the statement.
+    /// Returns whether the owner's MAC in `codes` proves that `by` made the statement.
     pub(super) fn verify(&self, by: NodeId, codes: &[Code], said: &impl Hash) -> bool {
         let (key, code) = (self.keys.get(by.index()), codes.get(self.owner.index()));
         key.zip(code).is_some_and(|(key, code)| mac(key, said).verify_slice(code).is_ok())
@@ -53,8 +53,7 @@ fn mac(key: &Hmac<Sha256>, said: &impl Hash) -> Hmac<Sha256> {
     fields.0
 }
 
-/// Feeds the fields of a statement to the code, each in a width and byte order that do not depend
-/// on the machine.
+/// Feeds the fields of a statement to the MAC, with a platform-independent width and byte order.
 struct Fields(Hmac<Sha256>);
 
 impl Hasher for Fields {
@@ -82,13 +81,13 @@ impl Hasher for Fields {
         self.write_u64(value as u64);
     }
 
-    /// Unused: a code has more than 64 bits.
+    /// Never called: a MAC does not fit in 64 bits.
     fn finish(&self) -> u64 {
         0
     }
 }
 
-/// The ids of the nodes determine the keys.
+/// The keys are derived from the node IDs, so they need not be compared.
 impl PartialEq for Keyring {
     fn eq(&self, other: &Self) -> bool {
         (self.owner, self.keys.len()) == (other.owner, other.keys.len())
