@@ -14,7 +14,7 @@ impl Paxos {
             Some(promised) if promised > ballot => {
                 self.tell(cx, from, Message::Refused { promised });
             }
-            // A duplicated message, which was answered before.
+            // This is a duplicate, which has already been answered.
             _ if self.is_promised(ballot) => {}
             _ => {
                 if self.promised.is_some_and(|promised| promised.round == ballot.round) {

@@ -1,15 +1,14 @@
-//! Paxos as two teaching texts have it, with the least additions that make it run. It shows how
-//! Paxos is often copied, not how it should be written.
+//! Paxos as presented in two teaching texts, with the minimum of additions needed to run it. It shows common mistakes,
+//! and is not an example to follow.
 //!
-//! In both texts a proposer numbers its ballots by a counter of its own, promises and acceptances
-//! are only in memory, and replies are counted without checking their sender or their ballot. The
-//! *exercise* leaves the acceptor to the reader, and is run with a correct one; its `propose`
-//! returns that it succeeded, but not the chosen value. The *lecture* has an acceptor, and tests
-//! with `if accepted` whether a ballot was accepted: its first ballot is number 0, which counts as
-//! none.
+//! In both texts, each proposer numbers its ballots with a local counter, promises and acceptances are kept only in
+//! memory, and replies are counted without checking their sender or ballot. The *exercise* leaves the acceptor to the
+//! reader, so it is run with a correct one; its `propose` reports success instead of returning the chosen value. The
+//! *lecture* includes an acceptor and uses `if accepted` to test for an accepted ballot, so its first ballot, number 0,
+//! is mistaken for no ballot.
 //!
-//! The additions: calls are messages, a proposer goes on as soon as enough acceptors have replied,
-//! and its client retries after a timeout.
+//! The additions are that calls become messages, a proposer continues as soon as enough acceptors have replied, and the
+//! client retries after a timeout.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
@@ -105,7 +104,7 @@ impl Paxos {
         let value = tally.latest.value;
         (self.tally, self.attempt) = (None, None);
         for (request, asked) in std::mem::take(&mut self.waiting) {
-            // The exercise returns `True`, which a client takes for its own value.
+            // The exercise returns `True`, which the client takes to mean that its own value was chosen.
             let is_told = self.flaw == Some(Flaw::LectureAsWritten);
             cx.reply(request, if is_told { value } else { asked });
         }

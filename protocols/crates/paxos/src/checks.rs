@@ -1,6 +1,5 @@
-//! The invariants and the goal of Paxos. They use the acceptances of the whole run, not the beliefs
-//! of learners: a value is chosen when a majority has accepted it in one ballot, even if no node
-//! knows of it yet.
+//! The invariants and the liveness property of Paxos. They track every acceptance in the run instead of trusting the
+//! learners: a value is chosen once a majority has accepted it in one ballot, even if no node knows that yet.
 
 use std::ops::Bound;
 
@@ -10,8 +9,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Config, Message, Paxos, Proposal, Request, Roles, Value};
 
-/// The proposal that the node has accepted. After a crash within the step, only the messages that
-/// left the node show it (rule 13).
+/// Returns the proposal that the node has accepted. If the node crashed during the step, only its outgoing messages
+/// reveal this (rule 13 of the engine's contract).
 fn accepted(step: &Step<'_, Paxos>) -> Option<Proposal> {
     step.state.map_or_else(|| said(step).next(), |state| state.accepted)
 }
@@ -38,7 +37,7 @@ impl Acceptances {
         Self { majority, last: Unordered::default(), by: BTreeMap::new() }
     }
 
-    /// The proposal that this step makes chosen.
+    /// Records the step, and returns the proposal that became chosen in it, if any.
     fn newly_chosen(&mut self, step: &Step<'_, Paxos>) -> Option<Proposal> {
         let proposal = accepted(step)?;
         if self.last.insert(step.node, proposal) == Some(proposal) {
@@ -100,13 +99,13 @@ impl Invariant<Paxos> for OneValuePerBallot {
 
 /// `promises_kept`: an acceptor never promises or accepts a ballot lower than its last promise.
 ///
-/// See Paxos Made Simple, P1a. To accept in a ballot is to promise it.
+/// See Paxos Made Simple, P1a. Accepting a proposal also counts as promising its ballot.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesKept {
     nodes: Unordered<BTreeMap<NodeId, Kept>>,
 }
 
-/// The promise and the acceptance that bind an acceptor.
+/// An acceptor's highest promise and latest acceptance.
 #[derive(Clone, Copy, Default, Hash, Debug)]
 struct Kept {
     promised: Option<Ballot>,
@@ -216,7 +215,7 @@ impl Invariant<Paxos> for AnsweredIsChosen {
     }
 }
 
-/// `validity`: each value in a reply was proposed by a client before.
+/// `validity`: every value in a reply was previously proposed by a client.
 #[derive(Clone, Copy, Hash, Debug)]
 pub(super) struct Validity;
 
@@ -243,7 +242,7 @@ impl Judge<Request, Value> for Validity {
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Learned {
     learners: NodeSet,
-    /// Whether each learner that is up knows the value.
+    /// For each running learner, whether it knows the chosen value.
     up: BTreeMap<NodeId, bool>,
     since: Option<Time>,
     has_proposal: bool,
@@ -315,7 +314,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    /// Shows the check a step of a node that has accepted this proposal, with these effects.
+    /// Runs `check` on a step with the given effects, taken by a node that has accepted `accepted`.
     fn see<I: Invariant<Paxos>>(
         check: &mut I,
         node: u32,

@@ -1,26 +1,26 @@
-//! The config of a node.
+//! The configuration of a node.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node. All nodes know the roles of all.
+/// The configuration of a node. Every node knows the roles of all nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The roles of the node.
     pub roles: BTreeSet<Role>,
-    /// The time that a proposer gives its ballot to succeed, before it begins a higher one.
+    /// How long a proposer waits for its ballot to succeed before it starts a higher one.
     pub patience: Delay,
-    /// The pause after a refusal by a higher ballot. It is drawn anew each time, so that two
-    /// proposers do not outbid each other for ever.
+    /// How long a proposer pauses after being preempted by a higher ballot. A new delay is drawn each time, so that two
+    /// proposers do not preempt each other forever.
     pub back_off: Delay,
-    /// The interval at which a learner that does not know the chosen value asks for it.
+    /// How often a learner asks for the chosen value until it knows it.
     pub ask: Delay,
-    /// The highest round that a proposer begins. Without it a proposer never gives up; with it the
-    /// number of possible runs is finite.
+    /// The highest round that a proposer may start. By default a proposer never gives up; a limit makes the state space
+    /// finite.
     pub last_round: Option<u32>,
-    /// The flaw to run with.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -32,7 +32,7 @@ pub enum Role {
     Proposer,
     /// Votes on proposals.
     Acceptor,
-    /// Finds out the chosen value.
+    /// Learns the chosen value.
     Learner,
 }
 

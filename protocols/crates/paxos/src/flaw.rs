@@ -1,15 +1,13 @@
-//! The flaws that Paxos can be configured with.
+//! Known bugs in implementations of Paxos that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: adopts_lowest }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: adopts_lowest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "paxos/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// Ballots are plain numbers, so acceptors may promise the same ballot to two proposers.
-    ///
-    /// Ballots are plain numbers, and an acceptor promises one ballot to several proposers.
     #[breaks(agreement, one_value_per_ballot, chosen_stays)]
     #[flaw(trigger = "same_round", scenario = "paxos/duel")]
     BallotsShared,
@@ -23,8 +21,6 @@ pub enum Flaw {
     PromiseNotDurable,
     /// Accepted values are not written to disk, so an acceptor that restarts forgets a chosen
     /// value.
-    ///
-    /// An accepted proposal is only in memory.
     #[breaks(chosen_stays, promises_kept)]
     #[flaw(trigger = "restarted_with_acceptance", scenario = "paxos/crashes")]
     AcceptanceNotDurable,
@@ -46,8 +42,6 @@ pub enum Flaw {
     AcceptsOnlyAbovePromise,
     /// Accepting a ballot does not count as promising it, so an acceptor may later accept a lower
     /// one.
-    ///
-    /// Accepting in a ballot does not count as a promise of it.
     #[breaks(promises_kept)]
     #[flaw(trigger = "accepted_unpromised", scenario = "paxos/lost_proposals")]
     AcceptanceIsNoPromise,
@@ -60,8 +54,6 @@ pub enum Flaw {
     #[flaw(trigger = "two_values_accepted", scenario = "paxos/lost_proposals")]
     AdoptsLowest,
     /// Two of four acceptors count as a majority, so two majorities may not overlap.
-    ///
-    /// Half of an even number of acceptors counts as a majority.
     #[breaks(answered_is_chosen, chosen_stays)]
     #[flaw(trigger = "half_promised", scenario = "paxos/even_cluster", no_swarm)]
     HalfQuorumOfEven,
@@ -74,12 +66,10 @@ pub enum Flaw {
     #[flaw(trigger = "nothing_to_propose", scenario = "paxos/crashes")]
     ProposesNothing,
     /// A node returns the value that the client proposed, even if a different value was chosen.
-    ///
-    /// A proposer replies to each client with the client's own value, not with the chosen one.
     #[breaks(answered_is_chosen)]
     #[flaw(trigger = "told_another", scenario = "paxos/two_proposers")]
     AnswersAsAsked,
-    /// Paxos as the exercise has it.
+    /// Paxos as presented in a teaching exercise (see the `as_written` module).
     #[breaks(answered_is_chosen, agreement)]
     #[flaw(
         trigger = "told_another",
@@ -87,7 +77,7 @@ pub enum Flaw {
         about = "replies are counted without checking their senders"
     )]
     ExerciseAsWritten,
-    /// Paxos as the lecture has it.
+    /// Paxos as presented in a lecture (see the `as_written` module).
     #[breaks(agreement, answered_is_chosen, chosen_stays)]
     #[flaw(
         trigger = "told_another",

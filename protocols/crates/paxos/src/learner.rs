@@ -33,7 +33,7 @@ impl Paxos {
         }
     }
 
-    /// Takes in the chosen value, and replies to all waiting clients.
+    /// Records the chosen value and replies to all waiting clients.
     pub(super) fn learn(&mut self, cx: &mut Context<Self>, value: Value) {
         if self.chosen.is_some() {
             return;
@@ -53,14 +53,13 @@ impl Paxos {
         }
     }
 
-    /// Asks all proposers for the chosen value. It asks all, because many may be down.
+    /// Asks for the chosen value. The query goes to every proposer, because many of them may be down.
     pub(super) fn ask(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Ask, self.config.ask);
         self.tell_all(cx, self.roles.proposers.clone(), Message::Ask);
     }
 
-    /// Replies to a learner. A proposer that does not know the value begins a ballot to find it
-    /// out.
+    /// Answers a learner's query. A proposer that does not know the chosen value starts a ballot to discover it.
     pub(super) fn on_ask(&mut self, cx: &mut Context<Self>, from: NodeId) {
         match self.chosen {
             Some(value) => self.tell(cx, from, Message::Chosen { value }),

@@ -2,10 +2,10 @@
 //!
 //! # Guarantees
 //!
-//! At most one value is ever chosen, a client proposed it, and each reply to a client has that
-//! value. This holds under any network faults and any number of crashes, as long as disks keep
-//! synced writes. A value is chosen, and all learners learn it, once a majority of the acceptors is
-//! up and one proposer works without being outbid for a while.
+//! At most one value is ever chosen, that value was proposed by a client, and every reply contains it. This holds under
+//! any network faults and any number of crashes, as long as disks keep synced writes. A value is chosen, and all
+//! learners learn it, once a majority of the acceptors is up and one proposer runs for long enough without being
+//! preempted.
 //!
 //! # How it works
 //!
@@ -29,14 +29,14 @@
 //!   proposer far behind need not try every ballot in between.
 //! * There is no distinguished proposer: a proposer that is refused begins again after a random
 //!   pause.
-//! * An acceptor reports its acceptance to the proposer too, even if that is no learner.
-//! * A learner that does not know the chosen value asks the proposers. A proposer that does not
-//!   know it either begins a ballot without a value of its own (§2.3 leaves open how).
-//! * A node handles messages to itself at once.
+//! * An acceptor also reports its acceptance to the proposer, even if the proposer is not a learner.
+//! * A learner that does not know the chosen value asks the proposers. If a proposer does not know it either, it starts
+//!   a ballot without a value of its own (§2.3 leaves the details open).
+//! * A node handles messages to itself immediately.
 //!
 //! # Read first
 //!
-//! Leslie Lamport, *Paxos Made Simple* (2001), §2: six pages, and all of it is here.
+//! Leslie Lamport, *Paxos Made Simple* (2001), §2. This crate implements all of that six-page section.
 
 mod acceptor;
 mod as_written;
@@ -68,38 +68,37 @@ sim_protocol_parts::engine!(SingleDecree);
 use self::learner::Tally;
 use self::proposer::Attempt;
 
-/// A node, with any of the three roles.
+/// A Paxos node, which can act as proposer, acceptor and learner.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Paxos {
     me: NodeId,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     roles: Rc<Roles>,
 
-    /// As acceptor, the highest ballot that it promised. It is on disk before any node hears of it.
+    /// The highest ballot that the acceptor has promised. It is persisted before the promise is sent.
     promised: Option<Ballot>,
-    /// As acceptor, the proposal that it accepted last. It is on disk before any node hears of it.
+    /// The proposal that the acceptor accepted last. It is persisted before the acceptance is sent.
     accepted: Option<Proposal>,
 
-    /// As proposer, the last round that it used. It is on disk before any node hears of it.
+    /// The last round that the proposer used. It is persisted before the ballot is sent.
     tried: u32,
-    /// The highest ballot that a refusal named.
+    /// The highest ballot reported in a refusal.
     outbid: Option<Ballot>,
-    /// As proposer, its present ballot.
+    /// The proposer's current ballot.
     attempt: Option<Attempt>,
-    /// The clients that wait for the chosen value, with the values that they proposed, in order of
-    /// arrival.
+    /// The pending client requests and their proposed values, in order of arrival.
     waiting: Vec<(RequestId, Value)>,
 
-    /// As learner, the acceptances of the latest accepted proposal.
+    /// The learner's count of acceptances for the latest proposal.
     tally: Option<Tally>,
-    /// The chosen value, once known. It is lost in a crash: other nodes know it, or a new ballot
-    /// finds it.
+    /// The chosen value, once known. It is not persisted, because it can be recovered from other nodes or with a new
+    /// ballot.
     chosen: Option<Value>,
 }
 
-/// The nodes of each role.
+/// The set of nodes in each role.
 #[derive(PartialEq, Eq, Hash, Debug)]
 struct Roles {
     proposers: NodeSet,
@@ -219,7 +218,7 @@ impl Protocol for Paxos {
     }
 }
 
-/// Helpers of all roles.
+/// Helpers shared by all roles.
 impl Paxos {
     /// Sends to one node, which may be this one.
     fn tell(&mut self, cx: &mut Context<Self>, to: NodeId, message: Message) {
@@ -242,15 +241,15 @@ impl Paxos {
     }
 }
 
-/// For checks.
+/// Accessors for invariants and tests.
 impl Paxos {
-    /// As acceptor, the highest ballot that it promised.
+    /// Returns the highest ballot that this node has promised.
     #[must_use]
     pub const fn promised(&self) -> Option<Ballot> {
         self.promised
     }
 
-    /// As acceptor, the proposal that it accepted last.
+    /// Returns the proposal that this node accepted last.
     #[must_use]
     pub const fn accepted(&self) -> Option<Proposal> {
         self.accepted

@@ -11,7 +11,7 @@ pub(super) struct Attempt {
     pub(super) ballot: Ballot,
     /// The acceptors that have promised. Promises after a majority are ignored.
     pub(super) promises: NodeSet,
-    /// The proposal of the highest ballot that they reported as accepted.
+    /// The highest-ballot proposal that those acceptors reported as accepted.
     pub(super) highest: Option<Proposal>,
 }
 
@@ -29,7 +29,7 @@ impl Paxos {
         }
     }
 
-    /// Begins a ballot above all that it knows.
+    /// Starts a ballot that is higher than any this node has seen.
     pub(super) fn begin(&mut self, cx: &mut Context<Self>) {
         let known = self.outbid.max(self.promised).map_or(0, |ballot| ballot.round);
         let round = self.tried.max(known) + 1;
@@ -44,7 +44,7 @@ impl Paxos {
         self.tell_all(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
 
-    /// Counts a promise, and takes in the proposal that the acceptor had accepted.
+    /// Counts a promise, and records the accepted proposal that it reports.
     pub(super) fn on_promise(
         &mut self,
         cx: &mut Context<Self>,
@@ -102,7 +102,7 @@ impl Paxos {
         self.tell_all(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
     }
 
-    /// Backs off: an acceptor has promised a higher ballot, so the present one may fail.
+    /// Backs off, because an acceptor has promised a higher ballot and the current one may fail.
     pub(super) fn on_refused(&mut self, cx: &mut Context<Self>, promised: Ballot) {
         if self.attempt.as_ref().is_none_or(|attempt| promised <= attempt.ballot)
             || self.outbid >= Some(promised)
@@ -123,8 +123,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::Alone;
 
-    /// Node 0 with its first ballot prepared: it was asked to propose 7, and has promised its own
-    /// ballot.
+    /// Returns node 0 after a client has asked it to propose 7. It has started its first ballot and promised it.
     fn proposing(flaw: Option<Flaw>) -> Alone<Paxos> {
         let mut node = node(flaw);
         node.asked(1, Request(Value(7)));
@@ -135,7 +134,7 @@ mod tests {
         Message::Promise { ballot: ballot(round, 0), accepted }
     }
 
-    /// The proposal in its accept requests, if it sends any.
+    /// Returns the proposal in the first `Accept` message among `effects`.
     fn proposes(effects: &[String]) -> Option<&str> {
         effects.iter().find_map(|effect| effect.strip_prefix("-> {n1, n2} Accept"))
     }

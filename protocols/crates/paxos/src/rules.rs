@@ -1,4 +1,6 @@
-//! The rules on which Paxos rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of Paxos depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
@@ -6,22 +8,23 @@ use sim_protocol_parts::prelude::*;
 use super::flaw::Flaw;
 use super::{Ballot, Paxos, Proposal, Record, Timer, Value};
 
-/// All roles.
+/// Rules shared by all roles.
 impl Paxos {
-    /// Any two majorities share an acceptor, which tells the later ballot what the earlier one may have chosen.
+    /// Returns the quorum size. Any two majorities share an acceptor, through which a later ballot learns what an
+    /// earlier one may have chosen.
     pub(super) fn majority(&self) -> usize {
         let acceptors = self.roles.acceptors.len();
         let majority = acceptors / 2 + 1;
         match self.flaw {
             // Two halves have no acceptor in common.
             Some(Flaw::HalfQuorumOfEven) => acceptors.div_ceil(2),
-            // One acceptor that is down prevents a choice.
+            // A single crashed acceptor blocks all progress.
             Some(Flaw::WaitsForAll) => acceptors,
             _ => majority,
         }
     }
 
-    /// Others rely on what a node has told them, so it is on disk before.
+    /// Persists a record before the corresponding message is sent, because other nodes rely on it even after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
         let forgets = match record {
@@ -37,7 +40,8 @@ impl Paxos {
 
 /// The proposer.
 impl Paxos {
-    /// A ballot belongs to one proposer, so that it has one value: two of the same round differ by name.
+    /// Returns this proposer's ballot for `round`. The node ID makes the ballot unique, so that only one value is
+    /// proposed in it.
     pub(super) fn ballot(&self, round: u32) -> Ballot {
         let proposer = if self.flaw == Some(Flaw::BallotsShared) { NodeId(0) } else { self.me };
         Ballot { round, proposer }
@@ -54,7 +58,7 @@ impl Paxos {
         }
     }
 
-    /// A proposer that was outbid pauses, or the two would outbid each other for ever.
+    /// A preempted proposer pauses before it retries. Otherwise, two proposers could preempt each other forever.
     #[track_caller]
     pub(super) fn back_off(&mut self, cx: &mut Context<Self>) {
         if self.flaw == Some(Flaw::NoBackOff) {
@@ -64,12 +68,12 @@ impl Paxos {
     }
 }
 
-/// A promise counts for its own ballot: since then the acceptor may have accepted another value.
+/// A promise counts only for its own ballot, because the acceptor may have accepted another value since.
 pub(super) fn is_for(ballot: Ballot, promised: Ballot, flaw: Option<Flaw>) -> bool {
     promised == ballot || flaw == Some(Flaw::StalePromisesCounted)
 }
 
-/// An acceptor counts once, however often its promise arrives. Returns whether it is new.
+/// Counts each acceptor once, even if its promise is duplicated. Returns whether the promise is new.
 pub(super) fn count(
     promises: &mut NodeSet,
     from: NodeId,
@@ -83,31 +87,32 @@ pub(super) fn count(
     is_new
 }
 
-/// Of two accepted proposals, the one that may be chosen. That of the higher ballot took up whatever the lower ballot had
-/// chosen.
+/// Returns whichever of two accepted proposals may have been chosen. This is the one with the higher ballot, whose
+/// proposer adopted any value chosen in a lower ballot.
 pub(super) fn may_be_chosen(one: Proposal, other: Proposal, flaw: Option<Flaw>) -> Proposal {
     if flaw == Some(Flaw::AdoptsLowest) { one.min(other) } else { one.max(other) }
 }
 
 /// The acceptor.
 impl Paxos {
-    /// A ballot has one proposer, so a second request for its promise is a duplicate.
+    /// Each ballot has a single proposer, so a second `Prepare` for the same ballot is a duplicate.
     pub(super) fn is_promised(&self, ballot: Ballot) -> bool {
         self.promised == Some(ballot) && self.flaw != Some(Flaw::BallotsShared)
     }
 
-    /// The promise that forbids to accept in a ballot: that of a higher one, whose proposer counts on it.
+    /// Returns the higher promise that forbids accepting `ballot`, if any. Another proposer relies on that promise.
     pub(super) fn forbids(&self, ballot: Ballot) -> Option<Ballot> {
         let higher = self.promised.filter(|promised| *promised > ballot);
         higher.filter(|_| self.flaw != Some(Flaw::AcceptsAgainstPromise))
     }
 
-    /// Accepts in the promised ballot or a higher one, and promises that one too. Returns whether it does.
+    /// Accepts a proposal whose ballot is at least the promised one, and raises the promise to that ballot. Returns
+    /// whether the proposal was accepted.
     pub(super) fn accept(&mut self, proposal: Proposal) -> bool {
         let promised = self.promised.replace(proposal.ballot);
         match self.flaw {
             Some(Flaw::AcceptanceIsNoPromise) => self.promised = promised,
-            // No proposer can then succeed in the ballot that it was promised.
+            // No proposer can then succeed in the ballot for which it collected promises.
             Some(Flaw::AcceptsOnlyAbovePromise) if promised == self.promised => return false,
             _ => {}
         }
@@ -118,7 +123,7 @@ impl Paxos {
 
 /// The learner.
 impl Paxos {
-    /// A client gets the chosen value, which may be that of another one.
+    /// Replies with the chosen value, which may have been proposed by a different client.
     #[track_caller]
     pub(super) fn answer(
         &self,

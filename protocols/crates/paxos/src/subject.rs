@@ -1,4 +1,4 @@
-//! Single-decree Paxos as a subject of scenarios.
+//! Makes this protocol available to scenarios as `paxos`.
 
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
@@ -43,9 +43,9 @@ impl Subject for SingleDecree {
         Roles::of(cluster).acceptors.len() / 2 + 1
     }
 
-    /// Acceptors that are not proposers are alike. Proposers are not: their names order two ballots
-    /// of one round. With some flaws no nodes are alike: a duplicate counts as the reply of the
-    /// next acceptor by name.
+    /// Acceptors that do not propose are interchangeable. Proposers are not, because their IDs break ties between
+    /// ballots. Some flaws remove all symmetry, because they count a duplicate as a reply from the next acceptor in ID
+    /// order.
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
         const BY_NAME: [Flaw; 3] =
             [Flaw::CopiedPromisesCounted, Flaw::ExerciseAsWritten, Flaw::LectureAsWritten];
@@ -63,7 +63,7 @@ fn value_of(text: &str) -> Result<Value, String> {
 
 const OPERATIONS: OperationsOf<SingleDecree> = Operations {
     names: &["propose"],
-    // A value shows its client and request, and no two proposals have the same.
+    // The value encodes the client and the request number, so that proposals are distinct.
     draw: |_, _, id, _| Request(Value((id.client.0 + 1) * 1_000 + id.number)),
     parse: |text, _| {
         let value = text.strip_prefix("propose ").ok_or("write `propose 7`")?;

@@ -11,7 +11,7 @@ pub(super) fn cluster(nodes: usize) -> Cluster<Config> {
     Cluster::new(vec![Config::default(); nodes])
 }
 
-/// Node 0 of three.
+/// Returns node 0 of a three-node cluster.
 pub(super) fn node(flaw: Option<Flaw>) -> Alone<Paxos> {
     Alone::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

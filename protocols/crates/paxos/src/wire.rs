@@ -1,16 +1,16 @@
-//! Messages, and records on disk.
+//! Messages, timers and disk records.
 
 use sim_protocol_parts::prelude::*;
 
-/// A ballot: the paper calls it a proposal number. Each belongs to one proposer (Paxos Made Simple
-/// §2.4), and all are totally ordered. *No ballot*, which is below all, is `None`.
+/// A ballot, which the paper calls a proposal number. Ballots are totally ordered, and each belongs to one proposer
+/// (Paxos Made Simple §2.4). `None` stands for "no ballot" and is lower than any ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{round}/{proposer}")]
 #[display("{self:?}")]
 pub struct Ballot {
-    /// The number of the attempt, from one.
+    /// The round number, starting at 1.
     pub round: u32,
-    /// The proposer that began it.
+    /// The proposer that owns the ballot.
     pub proposer: NodeId,
 }
 
@@ -29,7 +29,7 @@ pub struct Proposal {
     pub value: Value,
 }
 
-/// A client's proposal of a value. The reply is the chosen one.
+/// A client's request to propose a value. The reply is the chosen value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("propose {_0}")]
 pub struct Request(pub Value);
@@ -37,19 +37,19 @@ pub struct Request(pub Value);
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Named)]
 pub enum Message {
-    /// A proposer asks for the promise to accept nothing in a lower ballot (phase 1a).
+    /// A proposer asks acceptors to promise not to accept any lower ballot (phase 1a).
     Prepare {
         /// The new ballot.
         ballot: Ballot,
     },
-    /// An acceptor promises that (phase 1b).
+    /// An acceptor promises not to accept any lower ballot (phase 1b).
     Promise {
         /// The promised ballot.
         ballot: Ballot,
-        /// The proposal that it accepted last.
+        /// The proposal that the acceptor accepted last.
         accepted: Option<Proposal>,
     },
-    /// A proposer asks to accept its proposal (phase 2a).
+    /// A proposer asks acceptors to accept a proposal (phase 2a).
     Accept {
         /// The proposal.
         proposal: Proposal,
@@ -59,9 +59,9 @@ pub enum Message {
         /// The proposal.
         proposal: Proposal,
     },
-    /// An acceptor refuses a request because of a promise.
+    /// An acceptor rejects a request because it has promised a higher ballot.
     Refused {
-        /// The ballot that it has promised.
+        /// The ballot that the acceptor has promised.
         promised: Ballot,
     },
     /// A learner asks for the chosen value.
@@ -76,20 +76,20 @@ pub enum Message {
 /// A record on the disk of a node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Record {
-    /// As proposer, it used this round.
+    /// The proposer has used this round.
     Tried(u32),
-    /// As acceptor, it promised to accept nothing below this ballot.
+    /// The acceptor has promised not to accept any ballot lower than this one.
     Promised(Ballot),
-    /// As acceptor, it accepted this proposal, and so promised its ballot too.
+    /// The acceptor has accepted this proposal, and thereby promised its ballot.
     Accepted(Proposal),
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// As proposer: the ballot did not succeed in time.
+    /// The proposer's ballot did not succeed in time.
     Retry,
-    /// As learner: the chosen value is still unknown.
+    /// The learner still does not know the chosen value.
     Ask,
 }
 
