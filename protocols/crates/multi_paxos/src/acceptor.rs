@@ -1,5 +1,4 @@
-//! The acceptor: one promise covers all slots, and each slot has its accepted proposal (Paxos Made
-//! Simple §3).
+//! The acceptor. A single promise covers all slots, and each slot has its own accepted proposal (Paxos Made Simple §3).
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
@@ -23,7 +22,7 @@ impl<M: Machine> MultiPaxos<M> {
         self.follow(cx);
     }
 
-    /// Becomes a follower that knows of no leader.
+    /// Becomes a follower with no known leader.
     pub(super) fn follow(&mut self, cx: &mut Context<Self>) {
         self.leader = None;
         if let Role::Leader(_) = std::mem::replace(&mut self.role, Role::Follower) {
@@ -32,7 +31,7 @@ impl<M: Machine> MultiPaxos<M> {
         cx.set_timer(Timer::Election, self.config.election_timeout);
     }
 
-    /// Phase 1b: promises the ballot, and reports the proposals accepted from a slot on.
+    /// Phase 1b: promises the ballot, and reports the accepted proposals starting at slot `from`.
     pub(super) fn on_prepare(
         &mut self,
         cx: &mut Context<Self>,
@@ -49,7 +48,7 @@ impl<M: Machine> MultiPaxos<M> {
         cx.send(candidate, Message::Promise { ballot, accepted, from });
     }
 
-    /// Phase 2b: accepts entries of the leader, and learns up to where all slots are chosen.
+    /// Phase 2b: accepts the leader's entries, and learns that all slots up to `chosen` are chosen.
     pub(super) fn on_accept(
         &mut self,
         cx: &mut Context<Self>,

@@ -1,5 +1,5 @@
-//! The invariants of Multi-Paxos. An entry counts as chosen by the acceptances of the whole run,
-//! not by the beliefs of nodes.
+//! The invariants of Multi-Paxos. They determine which entries are chosen from all acceptances in the run, instead of
+//! trusting the nodes.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
@@ -26,7 +26,7 @@ fn accepted<'a, M: Machine>(
 struct Acceptances<C> {
     majority: usize,
     slots: Vec<Vec<(Proposal<C>, NodeSet)>>,
-    /// The last incarnation seen at each seat.
+    /// The last observed incarnation of each process.
     incarnations: Seen<u32>,
 }
 
@@ -35,7 +35,7 @@ impl<C: Clone + Eq> Acceptances<C> {
         Self { majority: cluster.len() / 2 + 1, slots: Vec::new(), incarnations: Seen::default() }
     }
 
-    /// The proposals that this step makes chosen.
+    /// Records the step, and returns the proposals that became chosen in it.
     fn newly_chosen<'a, M: Machine<Command = C>>(
         &mut self,
         step: &'a Step<'_, MultiPaxos<M>>,
@@ -43,8 +43,8 @@ impl<C: Clone + Eq> Acceptances<C> {
     where
         C: 'a,
     {
-        // A write without a barrier may have survived a crash: the restarted process finds the
-        // acceptance on its disk, and is bound by it.
+        // An unflushed write may have survived a crash. The restarted process then finds the acceptance on its disk and
+        // is bound by it.
         let restarted =
             self.incarnations.note(step.seat.index(), step.incarnation) != step.incarnation;
         let found = step.state.filter(|_| restarted).map_or(&[][..], |state| &state.accepted);
@@ -145,10 +145,11 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
 /// `counts_its_own_ballot`: a leader counts only the replies that acceptors sent in its current
 /// ballot.
 ///
-/// An answer of an earlier ballot leads to two logs only after further faults. This invariant needs none.
+/// Counting a reply from an earlier ballot makes the logs diverge only after further faults. This invariant catches the
+/// mistake immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsItsOwnBallot {
-    /// For each acceptor that has answered in a ballot, the last slot that it has accepted there.
+    /// The highest slot that each acceptor has acknowledged, for each ballot in which it replied.
     answers: BTreeMap<(Ballot, NodeId), Slot>,
 }
 
@@ -192,7 +193,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
 /// restart.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesAreKept {
-    /// The highest such ballot of each node.
+    /// The highest ballot that each node has promised or started.
     sent: BTreeMap<NodeId, Ballot>,
 }
 

@@ -1,4 +1,4 @@
-//! The config of a node.
+//! The configuration of a node.
 
 use std::num::NonZeroUsize;
 
@@ -6,18 +6,18 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The interval of a leader's heartbeats, which also resend entries that are not chosen yet.
+    /// The interval between a leader's heartbeats, which also resend entries that are not yet chosen.
     pub heartbeat: Duration,
-    /// The time that a node waits for a leader, or for promises, before it begins a ballot. It is
-    /// drawn anew each time, so that two candidates do not outbid each other for ever.
+    /// How long a node waits for a leader, or for promises, before it starts a ballot. A new timeout is drawn each
+    /// time, so that two candidates do not preempt each other forever.
     pub election_timeout: Delay,
-    /// The number of entries that one heartbeat resends, or one fetch returns, at most.
+    /// The maximum number of entries in a heartbeat or in the reply to a fetch.
     pub max_batch: NonZeroUsize,
-    /// The flaw to run with.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 

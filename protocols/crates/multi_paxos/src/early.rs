@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
@@ -20,12 +20,13 @@ impl<M: Machine> Durable for MultiPaxos<M> {
             .part("last chosen proposal", &(self.chosen.0 > 0).then(|| self.proposal(self.chosen)));
     }
 
-    /// What is chosen can be learned again.
+    /// Chosen entries can be learned again from the leader.
     fn may_lose(&self, record: &Self::Record) -> bool {
         matches!(record, Record::Fetched(..) | Record::Chosen(_))
     }
 
-    /// Only a promise or an acceptance binds this node to a ballot that it has heard of.
+    /// Merely seeing a ballot does not bind this node. The promise must be durable only before a `Prepare`, `Promise`
+    /// or `Accepted` message is sent.
     fn may_overtake(effect: &Effect<Self>, record: &Self::Record) -> bool {
         let binds = matches!(
             effect,

@@ -1,15 +1,13 @@
-//! The flaws that Multi-Paxos can be configured with.
+//! Known bugs in implementations of Multi-Paxos that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: gap_skipped }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: gap_skipped }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "multi_paxos/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// A new leader ignores the accepted entries that are reported in the promises.
-    ///
-    /// A new leader proposes none of the entries that others accepted.
     #[breaks(agreement, one_log)]
     #[flaw(trigger = "taken_up", scenario = "multi_paxos/hunted_leaders")]
     StartsAfresh,
@@ -36,7 +34,7 @@ pub enum Flaw {
     AnswersBeforeChosen,
     /// A retried request is applied again.
     ///
-    /// Client sessions are not kept, so a retry is applied again.
+    /// The nodes do not keep client sessions.
     #[breaks(linearizable)]
     #[flaw(trigger = "session_answered", scenario = "multi_paxos/lossy")]
     RetryAppliedAgain,
@@ -51,15 +49,11 @@ pub enum Flaw {
     HalfQuorumOfEven,
     /// A leader that receives no replies does not step down, and its heartbeats prevent an
     /// election.
-    ///
-    /// A leader that no majority answers leads on.
     #[breaks(reply)]
     #[flaw(trigger = "leader_elected", scenario = "multi_paxos/deaf_leader", no_swarm)]
     DeafLeaderStays,
     /// A candidate that cannot receive messages keeps starting higher ballots, which deposes every
     /// leader.
-    ///
-    /// A candidate that gets no answer begins a higher ballot.
     #[breaks(reply)]
     #[flaw(trigger = "leader_deposed", scenario = "multi_paxos/deaf_follower", no_swarm)]
     OutbidsItself,

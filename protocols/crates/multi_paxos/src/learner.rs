@@ -9,8 +9,7 @@ use super::wire::{Entry, Message, Proposal, Record, Slot};
 use super::{MultiPaxos, Role};
 
 impl<M: Machine> MultiPaxos<M> {
-    /// Learns the entries up to a slot, which the leader reports as chosen, and fetches those that it
-    /// lacks.
+    /// Applies the entries up to `chosen`, which the leader reports as chosen, and fetches any that are missing.
     pub(super) fn learn_upto(
         &mut self,
         cx: &mut Context<Self>,
@@ -33,7 +32,7 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// Replies with the chosen proposals from a slot on.
+    /// Replies with the chosen proposals starting at slot `from`.
     pub(super) fn on_fetch(&mut self, cx: &mut Context<Self>, learner: NodeId, from: Slot) {
         let known = self.chosen.next().since(from).min(self.config.max_batch.get());
         let accepted = self.accepted.get(from.row()..).unwrap_or_default().iter().take(known);
@@ -98,7 +97,7 @@ mod tests {
     use super::super::testing::{Node, accepted, ballot, entry, node};
     use super::*;
 
-    /// A message of this round's leader, which reports the first slot as chosen.
+    /// Returns a heartbeat from the leader of `round` that reports slot 1 as chosen.
     fn chosen(round: u32) -> Message<sim_protocol_parts::kv::Command> {
         let (ballot, from, entries) = (ballot(round, 1), Slot(2), [].into());
         Message::Accept { ballot, from, entries, chosen: Slot(1) }

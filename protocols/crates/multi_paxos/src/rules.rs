@@ -1,4 +1,6 @@
-//! The rules on which the log rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of Multi-Paxos depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
@@ -11,21 +13,22 @@ use super::{MultiPaxos, Role};
 
 /// Elections.
 impl<M: Machine> MultiPaxos<M> {
-    /// Any two majorities share a node, which tells the next leader what the last one may have chosen.
+    /// Returns the quorum size. Any two majorities share a node, through which a new leader learns what its predecessor
+    /// may have chosen.
     pub(super) fn majority(&self) -> usize {
         let majority = self.nodes / 2 + 1;
         let has_half = self.flaw == Some(Flaw::HalfQuorumOfEven);
         if has_half { self.nodes.div_ceil(2) } else { majority }
     }
 
-    /// A candidate that hears nothing repeats its ballot: no node refused it, so a higher one would gain nothing, and could
-    /// depose a leader that the candidate does not hear.
+    /// A candidate that receives no replies retries with the same ballot. No node has rejected it, so a higher ballot
+    /// would gain nothing, and could depose a leader that the candidate cannot hear.
     pub(super) fn ballot_to_repeat(&self) -> Option<Ballot> {
         let repeats = matches!(self.role, Role::Candidate(_));
         self.promised.filter(|_| repeats && self.flaw != Some(Flaw::OutbidsItself))
     }
 
-    /// The candidate counts on a promise even after a crash of this node.
+    /// Flushes a promise, because the candidate relies on it even if this node crashes.
     #[track_caller]
     pub(super) fn make_promise_durable(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::PromiseNotDurable) {
@@ -33,8 +36,8 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// The proposal of a new leader for a slot: the entry that may be chosen there, or else a no-op, so that the later slots
-    /// can be applied.
+    /// Returns the entry that a new leader proposes for a slot: the one that may have been chosen, or else a no-op, so
+    /// that later slots can be applied.
     pub(super) fn taken_up(
         &self,
         found: Option<&Proposal<M::Command>>,
@@ -45,15 +48,15 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// A leader that no majority answers steps down: its heartbeats would keep the others from electing one that they can
-    /// answer.
+    /// A leader must step down if it does not hear from a majority. Otherwise, its heartbeats would prevent the other
+    /// nodes from electing a reachable leader.
     pub(super) fn needs_answers(&self) -> bool {
         self.majority() > 1 && self.flaw != Some(Flaw::DeafLeaderStays)
     }
 }
 
-/// Takes in the proposal that an acceptor has accepted in a slot. That of the highest ballot counts, which took up whatever
-/// a lower one had chosen.
+/// Records a proposal that an acceptor reported for `slot`. The highest ballot wins, because its leader adopted any
+/// entry chosen in a lower ballot.
 pub(super) fn take_in<C: Clone>(
     found: &mut BTreeMap<Slot, Proposal<C>>,
     slot: Slot,
@@ -68,7 +71,8 @@ pub(super) fn take_in<C: Clone>(
 
 /// The log.
 impl<M: Machine> MultiPaxos<M> {
-    /// Proposes a command. Its client gets the reply when the command is chosen: until then it may reach no other node.
+    /// Proposes a command. The client gets no reply until the command is chosen, because it could still be lost before
+    /// then.
     #[track_caller]
     pub(super) fn propose_command(
         &mut self,
@@ -82,12 +86,13 @@ impl<M: Machine> MultiPaxos<M> {
         self.propose(cx, vec![Entry::Command { id, command }]);
     }
 
-    /// An acceptance counts in its own ballot: in an earlier one, the slot may have had another entry.
+    /// An acceptance counts only for its own ballot, because the slot may have held a different entry in an earlier
+    /// one.
     pub(super) fn is_current(&self, accepted_in: Ballot) -> bool {
         self.promised == Some(accepted_in) || self.flaw == Some(Flaw::CountsOldAcceptances)
     }
 
-    /// The leader counts on an acceptance even after a crash of this node.
+    /// Flushes an acceptance, because the leader relies on it even if this node crashes.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::AcceptanceNotDurable) {
@@ -95,8 +100,8 @@ impl<M: Machine> MultiPaxos<M> {
         }
     }
 
-    /// Whether this node has the chosen entry of a slot: the one that it accepted in the leader's ballot. A later ballot may
-    /// have chosen another one than it accepted before.
+    /// Returns whether this node holds a slot's chosen entry. That is only certain if it accepted the entry in the
+    /// leader's ballot, since an entry from an earlier ballot may have been replaced.
     pub(super) fn has_chosen(&self, accepted: Option<Ballot>, ballot: Ballot) -> bool {
         let has_chosen = accepted == Some(ballot);
         match self.flaw {
@@ -107,7 +112,7 @@ impl<M: Machine> MultiPaxos<M> {
     }
 }
 
-/// Applies a command once, however often its client sent it. Returns the reply.
+/// Applies a command at most once, even if the client retried it, and returns the reply.
 pub(super) fn apply<M: Machine>(
     machine: &mut M,
     sessions: &mut Sessions<M::Output>,

@@ -1,4 +1,4 @@
-//! Multi-Paxos as a subject of scenarios, with a key-value store.
+//! Makes this protocol available to scenarios as `multi_paxos`.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};

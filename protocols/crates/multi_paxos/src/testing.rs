@@ -10,12 +10,12 @@ use super::{Config, Entry, Message, MultiPaxos, Proposal, Slot};
 
 pub(super) type Node = Alone<MultiPaxos<Kv>>;
 
-/// Node 0 of three.
+/// Returns node 0 of a three-node cluster.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {
     Node::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// The same node, as the leader of its first ballot.
+/// Returns node 0 as the leader of its first ballot.
 pub(super) fn leader() -> Node {
     let mut node = node(None);
     node.does(|node, cx| node.campaign(cx));
@@ -28,15 +28,15 @@ pub(super) const fn ballot(round: u32, proposer: u32) -> Ballot {
     Ballot { round, proposer: NodeId(proposer) }
 }
 
-/// The entry of a request.
+/// Returns the log entry for request `number`.
 pub(super) const fn entry(number: u32) -> Entry<Command> {
     Entry::Command { id: request(number), command: PUT }
 }
 
-/// The entry of a request, as accepted in a ballot of n1.
+/// Returns the entry for request `number`, accepted in n1's ballot for `round`.
 pub(super) const fn accepted(round: u32, number: u32) -> Option<Proposal<Command>> {
     Some(Proposal { ballot: ballot(round, 1), entry: entry(number) })
 }
 
-/// The command of all requests.
+/// The command that every test request uses.
 pub(super) const PUT: Command = Command::Put { key: Key(0), value: 1 };

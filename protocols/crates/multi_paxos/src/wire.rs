@@ -1,9 +1,9 @@
-//! Messages, and records on disk.
+//! Messages, timers and disk records.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::prelude::*;
 
-/// The index of a place in the log, from one. Paxos decides the entry of each.
+/// A position in the log, starting at 1. Each slot is decided by one instance of Paxos.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
 pub struct Slot(pub u64);
@@ -11,13 +11,13 @@ pub struct Slot(pub u64);
 /// An entry of the log.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Entry<C> {
-    /// No operation: it fills a gap.
+    /// A no-op, which fills a gap in the log.
     #[debug("no-op")]
     Noop,
     /// The command of a client.
     #[debug("{id} {command:?}")]
     Command {
-        /// The request of the client.
+        /// The ID of the client's request.
         id: RequestId,
         /// The command.
         command: C,
@@ -37,48 +37,48 @@ pub struct Proposal<C> {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Named)]
 pub enum Message<C> {
-    /// A candidate asks for the promise to accept nothing in a lower ballot, in any slot.
+    /// A candidate asks acceptors to promise not to accept a lower ballot in any slot.
     Prepare {
         /// The new ballot.
         ballot: Ballot,
         /// The first slot that the candidate has not applied.
         from: Slot,
     },
-    /// An acceptor promises that.
+    /// An acceptor promises not to accept any lower ballot.
     Promise {
         /// The promised ballot.
         ballot: Ballot,
-        /// The proposals that it accepted from that slot on, slot by slot.
+        /// The acceptor's accepted proposal for each slot, starting at `from`.
         accepted: Rc<[Option<Proposal<C>>]>,
-        /// The first slot, from the request.
+        /// The first slot, copied from the `Prepare` message.
         from: Slot,
     },
-    /// A leader asks to accept entries; without entries it is a heartbeat.
+    /// A leader asks acceptors to accept entries. With no entries, this is a heartbeat.
     Accept {
         /// The leader's ballot.
         ballot: Ballot,
-        /// The slot of the first entry; the others follow.
+        /// The slot of the first entry. The rest occupy consecutive slots.
         from: Slot,
         /// The entries.
         entries: Rc<[Entry<C>]>,
-        /// The slot up to which all are chosen.
+        /// All slots up to this one are chosen.
         chosen: Slot,
     },
     /// An acceptor has accepted entries.
     Accepted {
-        /// The ballot in which it did.
+        /// The ballot in which the entries were accepted.
         ballot: Ballot,
         /// The slot of the first entry.
         from: Slot,
         /// The slot of the last entry.
         upto: Slot,
     },
-    /// An acceptor refuses a request because of a promise.
+    /// An acceptor rejects a request because it has promised a higher ballot.
     Refused {
-        /// The ballot that it has promised.
+        /// The ballot that the acceptor has promised.
         promised: Ballot,
     },
-    /// A node asks for the chosen proposals from a slot on.
+    /// A node requests the chosen proposals starting at a slot.
     Fetch {
         /// The first slot.
         from: Slot,
@@ -95,17 +95,17 @@ pub enum Message<C> {
 /// A record on the disk of a node.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record<C> {
-    /// It promised to accept nothing below this ballot.
+    /// The node has promised not to accept any ballot lower than this one.
     #[debug("Promised({_0})")]
     Promised(Ballot),
-    /// It accepted this proposal.
+    /// The node has accepted this proposal.
     #[debug("Accepted(slot {_0}: {_1:?})")]
     Accepted(Slot, Proposal<C>),
-    /// It fetched this proposal, which is chosen.
+    /// The node has fetched this chosen proposal.
     #[debug("Fetched(slot {_0}: {_1:?})")]
     Fetched(Slot, Proposal<C>),
-    /// It has applied all slots up to this one. No handler waits until this is durable: a node that
-    /// loses it learns from the leader again which slots are chosen.
+    /// The node has applied all slots up to this one. This record is not flushed, because a node that loses it can
+    /// learn the chosen slots from the leader again.
     #[debug("Chosen(up to slot {_0})")]
     Chosen(Slot),
 }
@@ -113,9 +113,9 @@ pub enum Record<C> {
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// No leader was heard of, or a ballot did not succeed, in time.
+    /// The node has not heard from a leader in time, or its own ballot has timed out.
     Election,
-    /// As leader: the next heartbeat is due.
+    /// The leader's next heartbeat is due.
     Heartbeat,
 }
 
@@ -126,16 +126,17 @@ impl Slot {
         Self(self.0 + 1)
     }
 
-    /// The slot so many after this one.
+    /// Returns the slot that is `slots` positions after this one.
     #[must_use]
     pub const fn plus(self, slots: usize) -> Self {
         Self(self.0 + slots as u64)
     }
 
-    /// The index of this slot in a table that begins with the first slot.
+    /// Returns the zero-based index of this slot.
     ///
     /// # Panics
-    /// If the slot is zero, which is before the first.
+    ///
+    /// Panics if the slot is zero.
     #[must_use]
     pub fn row(self) -> usize {
         assert!(self.0 > 0, "slots count from one");
@@ -150,7 +151,7 @@ impl Slot {
 }
 
 impl<C> Entry<C> {
-    /// The request of a command.
+    /// Returns the request ID of a command, or `None` for a no-op.
     #[must_use]
     pub const fn request(&self) -> Option<RequestId> {
         match self {
@@ -160,7 +161,7 @@ impl<C> Entry<C> {
     }
 }
 
-/// Messages print the number of their entries: the requests and the records print their content.
+/// Messages print only slot ranges and counts, because a trace already shows the entries in requests and records.
 impl<C> fmt::Debug for Message<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())?;
@@ -186,7 +187,7 @@ impl<C> fmt::Debug for Message<C> {
     }
 }
 
-/// A range of slots: the first one, and their number.
+/// A range of slots, given by its start and length.
 struct Slots(Slot, usize);
 
 impl fmt::Display for Slots {
