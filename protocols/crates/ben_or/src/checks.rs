@@ -1,4 +1,4 @@
-//! The invariants and the goal of consensus.
+//! The invariants and the liveness property of consensus.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
@@ -33,8 +33,8 @@ impl Invariant<BenOr> for Validity {
     fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
         match step.state {
             Some(state) => self.told.extend(state.told().filter(|told| !self.told.contains(told))),
-            // A node that crashed in this step reported a value that a client proposed, to it or to
-            // another.
+            // The node crashed during this step. Any value that it reported in round 1 was proposed by a client, to
+            // this node or another.
             None => self.told.extend(step.messages().filter_map(first_report)),
         }
         match step.state.and_then(BenOr::decided) {
@@ -115,10 +115,10 @@ impl Goal<BenOr> for Decides {
 /// `timeouts_grow`: a node increases its timeout for a peer exactly when it has wrongly suspected
 /// that peer.
 ///
-/// So its detector is right in the end (Chandra and Toueg 1996, §9.1).
+/// This makes the failure detector eventually accurate (Chandra and Toueg 1996, §9.1).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct TimeoutsGrow {
-    /// The timeout of each node for each other one, and whether it has run out.
+    /// The timeout for each pair of node and peer, and whether it has expired.
     timeouts: BTreeMap<(NodeId, NodeId), (Duration, bool)>,
 }
 
@@ -160,7 +160,7 @@ mod tests {
 
     type Moved = (BenOr, Vec<Effect<BenOr>>);
 
-    /// A node of three after these messages, and its effects.
+    /// Delivers `messages` to a node in a three-node cluster, and returns its state and effects.
     fn heard(me: u32, messages: &[Message]) -> Moved {
         let mut node = BenOr::new(NodeId(me), &Cluster::new(vec![Config::default(); 3]));
         let mut cx = Context::bare(NodeId(me), 3);

@@ -1,19 +1,19 @@
-//! A failure detector. If messages have a greatest delay, however little is known of it, correct
-//! nodes are suspected only for a while (Chandra and Toueg 1996, Figure 10).
+//! An eventually perfect failure detector. If message delays are bounded, even by an unknown bound, correct nodes are
+//! eventually no longer suspected (Chandra and Toueg 1996, Figure 10).
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::Message;
 use super::{BenOr, Timer};
 
-/// The state of each node, as far as this one can tell.
+/// A failure detector's opinion of each node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Detector(Vec<NodeStatus>);
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct NodeStatus {
     suspected: bool,
-    /// How long it may be silent before it is suspected.
+    /// How long the node may be silent before it is suspected.
     timeout: Duration,
 }
 
@@ -29,7 +29,7 @@ impl Detector {
 }
 
 impl BenOr {
-    /// Starts the heartbeats of this node, and the timers for those of the others.
+    /// Starts sending heartbeats and monitoring those of the peers.
     pub(super) fn watch(&mut self, cx: &mut Context<Self>) {
         for node in cx.peers() {
             cx.set_timer(Timer::Silence(node), self.config.timeout);

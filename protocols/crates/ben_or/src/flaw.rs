@@ -1,8 +1,8 @@
-//! The flaws of consensus that a scenario can configure.
+//! Known bugs in implementations of Ben-Or's protocol that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: believes_the_poll }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: believes_the_poll }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "ben_or/swarm")]
 #[non_exhaustive]
@@ -41,8 +41,6 @@ pub enum Flaw {
     #[flaw(trigger = "tossed", scenario = "ben_or/coin", no_swarm)]
     CoinIgnored,
     /// Two reports out of four count as a majority, which lets both values win the same round.
-    ///
-    /// Half of an even number of nodes counts as a majority.
     #[breaks(one_vote, agreement)]
     #[flaw(trigger = "Report", scenario = "ben_or/even_cluster")]
     HalfQuorumOfEven,

@@ -3,33 +3,30 @@
 //!
 //! # Guarantees
 //!
-//! Clients propose 0 or 1. All nodes that decide, decide the same value (*agreement*), and it is
-//! one that a client proposed (*validity*). No deterministic protocol without clocks can promise
-//! that they decide at all (*termination*), if a single node may crash: an adversarial scheduler,
-//! which chooses the messages to delay, can keep it undecided for ever. There are three ways out,
-//! each a line of this protocol: see [`Escape`].
+//! Clients propose 0 or 1. All nodes that decide choose the same value (*agreement*), and that value was proposed by a
+//! client (*validity*). If even one node may crash, no deterministic protocol without clocks can guarantee a decision
+//! (*termination*): an adversarial scheduler can prevent it forever by delaying the right messages. This crate
+//! implements three ways around that result; see [`Escape`].
 //!
 //! # How it works
 //!
-//! A round has two phases. In the first, each node reports its value to all. A node that receives
-//! the same value from more than half of all nodes votes for it, and others vote for neither: so no
-//! two values get a vote in one round. A node that counts f + 1 votes decides, because every other
-//! node then counts at least one of them. A node that counts fewer adopts their value, and one that
-//! counts none guesses; then the next round begins. No node has to wait for more than n − f nodes,
-//! because the others may have crashed.
+//! A round has two phases. First, each node broadcasts its value. Then a node that has received the same value from a
+//! majority of all nodes votes for it, and the others abstain, so at most one value gets votes in a round. A node that
+//! receives f + 1 votes decides, because every other node must then receive at least one of them. A node that receives
+//! fewer adopts their value, and a node that receives none guesses; then the next round begins. A node never has to
+//! wait for more than n − f nodes, because the rest may have crashed.
 //!
 //! # Assumptions
 //!
-//! n > 2f nodes, of which f may crash, for ever: nothing is on disk, so a restarted node would
-//! contradict itself. Messages arrive in the end, however late, in any order, and perhaps more than
-//! once.
+//! There are n > 2f nodes, of which f may crash permanently. Nothing is stored on disk, so a restarted node could
+//! contradict itself. Messages are eventually delivered, but may be delayed, reordered and duplicated.
 //!
 //! # Differences from the paper
 //!
-//! * f is the greatest number that n nodes tolerate.
-//! * A node that decides tells all others, and stops; the paper's nodes go on for ever.
+//! * f is always the maximum that n nodes can tolerate.
+//! * A node that decides broadcasts its decision and stops. In the paper, nodes run forever.
 //! * A node without a proposal adopts the first value that it receives.
-//! * The paper's guess is the toss of a coin. Here that is one of the ways out.
+//! * In the paper, a node always guesses by tossing a coin. Here that is one of several options.
 //!
 //! # Read first
 //!
@@ -65,13 +62,13 @@ sim_protocol_parts::engine!(BinaryConsensus);
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The way in which it terminates.
+    /// The mechanism that ensures termination.
     pub escape: Escape,
-    /// The first timeout for nodes that may have crashed, and the increment of later ones.
+    /// The initial timeout for nodes that may have crashed. Later timeouts grow by the same amount.
     pub timeout: Duration,
-    /// The interval of heartbeats, with a failure detector.
+    /// The interval between heartbeats, if the failure detector is used.
     pub heartbeat: Duration,
-    /// The flaw of this node, if any.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -86,51 +83,51 @@ impl Default for Config {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Escape {
-    /// None: it may run for ever (Fischer, Lynch and Paterson 1985).
+    /// No mechanism, so the protocol may run forever (Fischer, Lynch and Paterson 1985).
     None,
     /// A node that has to guess tosses a coin, and the scheduler cannot foresee the result (Ben-Or
     /// 1983).
     Coin,
-    /// It waits for all nodes, with a timeout that grows from round to round. Once that is longer
-    /// than messages take, all nodes receive the same (Dwork, Lynch and Stockmeyer 1988).
+    /// A node waits for all peers, with a timeout that grows each round. Once the timeout exceeds the message delay,
+    /// all nodes receive the same messages (Dwork, Lynch and Stockmeyer 1988).
     Timeout,
-    /// It waits for all nodes that its failure detector does not suspect. Once that suspects only
-    /// crashed nodes, all nodes receive the same (Chandra and Toueg 1996).
+    /// A node waits for all peers that its failure detector does not suspect. Once only crashed nodes are suspected,
+    /// all nodes receive the same messages (Chandra and Toueg 1996).
     Detector,
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// It has waited long enough for the missing messages of this phase.
+    /// The timeout for the current phase has expired.
     Patience,
     /// The next heartbeat is due.
     Heartbeat,
-    /// This node has not sent a heartbeat for too long.
+    /// The heartbeat of the given node is overdue.
     Silence(NodeId),
 }
 
-/// A node.
+/// A node that runs Ben-Or's consensus protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct BenOr {
     me: NodeId,
     nodes: usize,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    /// The first value that a client proposed to it.
+    /// The first value that a client proposed to this node.
     told: Option<Value>,
-    /// Its current value; `None` until it receives one.
+    /// The node's current value, or `None` until it receives one.
     value: Option<Value>,
     round: u32,
     phase: Phase,
-    /// Whether it no longer waits for the missing messages of this phase.
+    /// Whether the timeout for the current phase has expired.
     is_timed_out: bool,
-    /// The messages of this phase and of later ones.
+    /// The messages received for the current phase and later ones.
     received: BTreeMap<(u32, Phase), Received>,
     detector: Detector,
     decided: Option<Value>,
-    /// Client requests that wait for the decision.
+    /// The client requests that are waiting for the decision.
     waiting: BTreeSet<RequestId>,
 }
 
@@ -201,26 +198,26 @@ impl Protocol for BenOr {
 
 /// Accessors for invariants and tests.
 impl BenOr {
-    /// The first value that a client proposed to it.
+    /// Returns the first value that a client proposed to this node.
     #[must_use]
     pub const fn told(&self) -> Option<Value> {
         self.told
     }
 
-    /// Its current value, if it has received any.
+    /// Returns the node's current value, if it has received one.
     #[must_use]
     pub const fn value(&self) -> Option<Value> {
         self.value
     }
 
-    /// The value that it decided.
+    /// Returns the value that the node has decided, if any.
     #[must_use]
     pub const fn decided(&self) -> Option<Value> {
         self.decided
     }
 }
 
-/// n − f, where f is the greatest number with n > 2f.
+/// Returns n − f, where f is the largest number such that n > 2f.
 const fn quorum(nodes: usize) -> usize {
     nodes - nodes.saturating_sub(1) / 2
 }

@@ -1,4 +1,4 @@
-//! The rounds, in the order of a run without faults (Ben-Or 1983, Protocol A).
+//! The steps of a round, in the order in which they normally occur (Ben-Or 1983, Protocol A).
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,12 +6,12 @@ use super::rules::receive;
 use super::wire::{Message, Phase, Value};
 use super::{BenOr, Escape, Timer};
 
-/// The message of each node in a phase: its value, or `None` if it votes for neither.
+/// The value that each node sent in one phase, or `None` if the node abstained.
 pub(super) type Received = BTreeMap<NodeId, Option<Value>>;
 
 impl BenOr {
-    /// A client proposes a value, and waits for the decision. Only the first value that a node
-    /// receives counts.
+    /// Handles a client's proposal, which is answered once the node decides. The node adopts only the first value that
+    /// it receives.
     pub(super) fn on_proposal(&mut self, cx: &mut Context<Self>, id: RequestId, value: Value) {
         if let Some(decided) = self.decided {
             return cx.reply(id, decided);
@@ -29,7 +29,7 @@ impl BenOr {
         self.advance(cx);
     }
 
-    /// Enters a phase: broadcasts the value of this node, and counts it here.
+    /// Enters a phase by broadcasting this node's value and counting it locally.
     pub(super) fn enter_phase(
         &mut self,
         cx: &mut Context<Self>,
@@ -77,7 +77,7 @@ impl BenOr {
         }
     }
 
-    /// Ends one phase after another, as long as enough messages are there.
+    /// Completes phases for as long as enough messages have arrived.
     pub(super) fn advance(&mut self, cx: &mut Context<Self>) {
         while self.value.is_some() && self.decided.is_none() && self.has_enough() {
             match self.phase {
@@ -118,8 +118,8 @@ impl BenOr {
         self.cast_vote(cx, most);
     }
 
-    /// Decides if every other node will count a vote for the same value; adopts it if another node
-    /// may have decided.
+    /// Decides a value if every other node is certain to see a vote for it. With fewer votes, adopts the value, because
+    /// another node may have decided it.
     fn count_votes(&mut self, cx: &mut Context<Self>) {
         let votes = &self.received[&(self.round, Phase::Vote)];
         let most = Value::BOTH.into_iter().max_by_key(|value| count(votes, *value));
@@ -139,8 +139,7 @@ impl BenOr {
         self.enter_phase(cx, Phase::Report, Some(next));
     }
 
-    /// No node can have decided, so any value is safe. But a scheduler can exploit a predictable
-    /// one.
+    /// Picks a value when no node can have decided. Any value is safe, but a scheduler can exploit a predictable one.
     fn guess(&self, cx: &mut Context<Self>) -> Value {
         if self.config.escape != Escape::Coin {
             return Value::One;
@@ -149,7 +148,7 @@ impl BenOr {
         self.toss(cx)
     }
 
-    /// Decides by its own count, or because another node has.
+    /// Decides `value`, after counting enough votes or learning of another node's decision.
     pub(super) fn decide(&mut self, cx: &mut Context<Self>, value: Value) {
         if self.decided.is_some() {
             return;
@@ -175,7 +174,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::Alone;
 
-    /// Node 0 of five with the value 0. It waits for three nodes, and decides by three votes.
+    /// Returns node 0 of five, with the value 0. It waits for three nodes, and needs three votes to decide.
     fn node(escape: Escape, flaw: Option<Flaw>) -> Alone<BenOr> {
         let config = Config { escape, ..Config::default() };
         let mut node = Alone::<BenOr>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));

@@ -1,5 +1,6 @@
-//! The rules on which the consensus rests. Each begins with its reason and the correct line; the flaws that break it
-//! follow.
+//! The rules that the correctness of Ben-Or's protocol depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,7 +10,7 @@ use super::wire::{Phase, Value};
 use super::{BenOr, Escape, quorum};
 
 impl BenOr {
-    /// A node has no value, and says nothing, until a client or another node proposes one.
+    /// A node has no value, and must not report one, until it receives one from a client or a peer.
     #[track_caller]
     pub(super) fn start(&mut self, cx: &mut Context<Self>) {
         if self.config.escape == Escape::Detector {
@@ -20,12 +21,12 @@ impl BenOr {
         }
     }
 
-    /// n − f, the number of nodes whose messages it waits for: the others may have crashed.
+    /// Returns n − f, the number of nodes to wait for. The rest may have crashed.
     pub(super) fn awaited(&self) -> usize {
         if self.flaw == Some(Flaw::WaitsForAll) { self.nodes } else { quorum(self.nodes) }
     }
 
-    /// The phase for which a message counts: its own, unless that is over.
+    /// Returns the phase that a message counts towards, or `None` if its phase is already over.
     pub(super) fn counts_for(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
         let present = (self.round, self.phase);
         let counts_late = self.flaw == Some(Flaw::LateOnesCounted);
@@ -36,8 +37,8 @@ impl BenOr {
         }
     }
 
-    /// The value that more than half of all nodes reported, and so no other value. The reports that this node has received
-    /// may be fewer.
+    /// Returns the value that a majority reported, if any. To be unique, it needs a majority of all nodes, not just of
+    /// the reports received.
     pub(super) fn majority(&self, reports: &Received) -> Option<Value> {
         let of = match self.flaw {
             Some(Flaw::MostOfThoseHeard) => reports.len(),
@@ -47,7 +48,7 @@ impl BenOr {
         Value::BOTH.into_iter().find(|value| 2 * count(reports, *value) > of)
     }
 
-    /// A majority of reports decides nothing yet, because other nodes may not receive it: the node votes for its value.
+    /// Votes for the majority value. The node must not decide yet, because other nodes may not see the same majority.
     #[track_caller]
     pub(super) fn cast_vote(&mut self, cx: &mut Context<Self>, most: Option<Value>) {
         match most {
@@ -56,13 +57,14 @@ impl BenOr {
         }
     }
 
-    /// f + 1 votes decide: any n − f nodes include one of them, so every other node adopts the value.
+    /// Returns f + 1, the number of votes needed to decide. Any n − f nodes include one of the voters, so every other
+    /// node adopts the value.
     pub(super) fn enough_votes(&self) -> usize {
         let enough = self.nodes - quorum(self.nodes) + 1;
         if self.flaw == Some(Flaw::DecidesByOneVote) { 1 } else { enough }
     }
 
-    /// A coin, whose result no scheduler foresees.
+    /// Tosses a coin, whose result the scheduler cannot predict.
     #[track_caller]
     pub(super) fn toss(&self, cx: &mut Context<Self>) -> Value {
         let toss = Value::BOTH[usize::from(cx.choose(2) == 1)];
@@ -70,7 +72,7 @@ impl BenOr {
     }
 }
 
-/// Counts each node once, however often its message arrives. Returns whether it is new.
+/// Counts each node once, even if its message is duplicated. Returns whether the message is new.
 pub(super) fn receive(
     received: &mut Received,
     from: NodeId,

@@ -1,5 +1,4 @@
-//! The adversarial scheduler that keeps consensus undecided, as Fischer, Lynch and Paterson (1985)
-//! prove possible.
+//! An adversarial scheduler that prevents any decision, as Fischer, Lynch and Paterson (1985) proved to be possible.
 
 use sim_core::scheduler::Due;
 use sim_core::subject::Scheduler;
@@ -9,7 +8,7 @@ use super::subject::BinaryConsensus;
 use super::wire::{Message, Phase, Value};
 use super::{BenOr, quorum};
 
-/// The schedulers, by their names in scenarios.
+/// The schedulers that a scenario can select by name.
 pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
     name: "keep_undecided",
     about: "lets only one node see a majority and delays its vote, so that no node can decide",
@@ -19,16 +18,16 @@ pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
 /// Lets each node receive the messages of a chosen quorum, and delays the others until the phase is
 /// over.
 ///
-/// The nodes are in two camps, by their values. One node of the larger camp, the herald, receives
-/// reports from its own camp only, and votes for its value. All others receive reports from both
-/// camps, and vote for neither. The larger camp then receives the herald's vote and keeps its
-/// value, because one vote is too few to decide. The smaller camp does not receive it, and guesses.
-/// If it guesses the value that it had before, nothing has changed in a whole round.
+/// The nodes form two groups according to their values. One node in the larger group, the *voter*, receives reports
+/// only from its own group, and so votes for that value. All other nodes receive reports from both groups, and abstain.
+/// The larger group then receives the single vote and keeps its value, because one vote is not enough to decide. The
+/// smaller group does not receive the vote, and guesses. If it guesses its previous value, the round has changed
+/// nothing.
 fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
     let phase = match due.message {
         Message::Report { .. } => Phase::Report,
         Message::Vote { .. } => Phase::Vote,
-        // Without heartbeats a node is suspected, and others do not wait for it.
+        // Delay heartbeats, so that their sender is suspected and no node waits for it.
         Message::Alive => return true,
         Message::Decided(_) => return false,
     };
@@ -46,7 +45,7 @@ fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
     let place = |(from, node): (NodeId, &BenOr)| (!is_chosen(from, node), from);
     let others = || due.processes().filter(|(node, _)| *node != due.to);
     let Some(own) = others().find(|(node, _)| *node == due.from).map(place) else { return false };
-    // It receives its own message in any case.
+    // Add one for the receiver's own message, which cannot be delayed.
     others().filter(|other| place(*other) < own).count() + 1 >= quorum(receiver.nodes)
 }
 
@@ -61,8 +60,7 @@ mod tests {
     use super::super::{Config, Escape};
     use super::*;
 
-    /// Whether any of so many nodes decides within half a second, if clients propose 0 to just more
-    /// than half of them.
+    /// Returns whether any node decides within half a second, when clients propose 0 to a bare majority of the nodes.
     fn decides(nodes: u32, escape: Escape, seed: u64) -> bool {
         let ms = Duration::from_millis;
         let config = Config { escape, timeout: ms(5), ..Config::default() };

@@ -1,4 +1,4 @@
-//! The subject `ben_or`: binary consensus.
+//! Makes this protocol available to scenarios as `ben_or`.
 
 use sim_core::subject::Scheduler;
 use sim_protocol_parts::prelude::*;

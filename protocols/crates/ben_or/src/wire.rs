@@ -6,10 +6,10 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[display("{self:?}")]
 pub enum Value {
-    /// 0.
+    /// The value 0.
     #[debug("0")]
     Zero,
-    /// 1.
+    /// The value 1.
     #[debug("1")]
     One,
 }
@@ -29,27 +29,25 @@ pub struct Request(pub Value);
 pub enum Phase {
     /// Each node reports its value.
     Report,
-    /// Each node votes for the value that more than half of all nodes reported, if it received so
-    /// many reports.
+    /// Each node votes for the value that a majority of all nodes reported to it, or abstains.
     Vote,
 }
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Named)]
 pub enum Message {
-    /// The sender has this value.
+    /// The sender reports its current value.
     Report {
-        /// The round, from one.
+        /// The round number, starting at 1.
         round: u32,
         /// The value.
         value: Value,
     },
-    /// The sender received this value from more than half of all nodes, or neither value from so
-    /// many.
+    /// The sender votes for the value that a majority of all nodes reported to it, or abstains.
     Vote {
-        /// The round, from one.
+        /// The round number, starting at 1.
         round: u32,
-        /// The value that it votes for; `None` for neither.
+        /// The value voted for, or `None` for an abstention.
         value: Option<Value>,
     },
     /// The sender has decided.
