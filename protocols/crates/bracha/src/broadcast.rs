@@ -1,4 +1,4 @@
-//! The steps of a broadcast, in the order of a run without faults (Bracha 1987, Figure 2).
+//! The steps of a broadcast, in the order in which they normally occur (Bracha 1987, Figure 2).
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,28 +9,28 @@ use super::wire::{Id, Message, Value};
 /// The state of one broadcast at a node.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Broadcast {
-    /// The first value that it received from the origin.
+    /// The first value received from the origin.
     initial: Option<Value>,
-    /// The value that it echoed.
+    /// The value for which this node sent `Echo`.
     echoed: Option<Value>,
-    /// The value that it is ready for.
+    /// The value for which this node sent `Ready`.
     readied: Option<Value>,
-    /// The value that it delivered.
+    /// The value that this node delivered.
     delivered: Option<Value>,
     /// The nodes that echoed each value.
     echoes: BTreeMap<Value, NodeSet>,
-    /// The nodes that are ready for each value.
+    /// The nodes that sent `Ready` for each value.
     readies: BTreeMap<Value, NodeSet>,
 }
 
 impl Broadcast {
-    /// The value that it is ready for.
+    /// Returns the value for which the node has sent `Ready`, if any.
     #[must_use]
     pub const fn readied(&self) -> Option<Value> {
         self.readied
     }
 
-    /// The value that it delivered.
+    /// Returns the value that the node has delivered, if any.
     #[must_use]
     pub const fn delivered(&self) -> Option<Value> {
         self.delivered
@@ -54,7 +54,7 @@ impl Bracha {
         self.on_initial(cx, self.me, id, value);
     }
 
-    /// Receives a value from its origin. Only the first one counts, and no other node can send it.
+    /// Handles an `Initial` message. It must come from the origin, and only the first value counts.
     pub(super) fn on_initial(
         &mut self,
         cx: &mut Context<Self>,
@@ -93,8 +93,8 @@ impl Bracha {
         self.advance(cx, id, value, false);
     }
 
-    /// Sends and delivers what the messages about a value allow. Each message of this node counts
-    /// here too, and may allow the next step.
+    /// Sends `Echo`, sends `Ready` and delivers `value` as each threshold is reached. This node's own messages count
+    /// immediately, so one step can enable the next.
     fn advance(&mut self, cx: &mut Context<Self>, id: Id, value: Value, initial: bool) {
         let (me, quorum) = (self.me, self.echo_quorum());
         let (enough_to_join, deliverable) = (self.enough_to_join(), self.ready_quorum());
@@ -135,7 +135,7 @@ mod tests {
 
     const ID: Id = Id { origin: NodeId(1), number: 1 };
 
-    /// Node 0 of four.
+    /// Returns node 0 of a four-node cluster.
     fn node(flaw: Option<Flaw>) -> Alone<Bracha> {
         Alone::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
     }

@@ -1,4 +1,4 @@
-//! The invariants and goals of reliable broadcast. Byzantine nodes are not shown to them, and need
+//! The invariants and liveness properties of reliable broadcast. They observe only honest nodes; Byzantine nodes need
 //! not deliver anything.
 
 use sim_protocol_parts::prelude::*;
@@ -6,8 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Id, Message, Value};
 use super::{Bracha, Broadcast};
 
-/// The broadcasts that a step may have changed: those of its messages, and the one that it delivered. Other steps change
-/// nothing that is judged.
+/// Returns the broadcasts for which a step sent a message or delivered a value. No other change affects the properties.
 fn touched<'a>(
     step: &'a Step<'_, Bracha>,
 ) -> impl Iterator<Item = (Id, Option<&'a Broadcast>)> + 'a {
@@ -123,16 +122,16 @@ impl Invariant<Bracha> for Integrity {
     }
 }
 
-/// The broadcasts that all honest nodes must deliver, and how far they are.
+/// Tracks the broadcasts that all honest nodes must deliver.
 #[derive(Clone, Default, Hash, Debug)]
 struct Deliveries {
     /// The honest nodes that are up.
     present: NodeSet,
-    /// The nodes that delivered each broadcast that is due.
+    /// For each required broadcast, the nodes that have delivered it.
     due: BTreeMap<Id, NodeSet>,
-    /// Those of them that some node that is up has not delivered.
+    /// The required broadcasts that some running node has not delivered.
     lacking: BTreeSet<Id>,
-    /// Since when all nodes that are up have delivered all of them.
+    /// The time since which every running node has delivered every required broadcast.
     since: Option<Time>,
 }
 
@@ -162,7 +161,7 @@ impl Deliveries {
         self.update_since(time);
     }
 
-    /// Notes whether all nodes that are up have delivered this broadcast.
+    /// Updates whether broadcast `id` is still missing at some running node.
     fn review(&mut self, id: Id) {
         if self.due.get(&id).is_some_and(|nodes| self.present.iter().any(|it| !nodes.contains(it)))
         {
@@ -178,7 +177,6 @@ impl Deliveries {
         ids.into_iter().for_each(|id| self.review(id));
     }
 
-    /// Notes since when all nodes that are up have delivered all that is due.
     fn update_since(&mut self, time: Time) {
         let done = !self.due.is_empty() && self.lacking.is_empty();
         self.since = if done { self.since.or(Some(time)) } else { None };
@@ -268,7 +266,8 @@ mod tests {
 
     const ID: Id = Id { origin: NodeId(1), number: 1 };
 
-    /// A node of four that delivered this value of n1's first broadcast, and its last step.
+    /// Returns the state and effects of a node that has delivered `value` for n1's first broadcast, in a four-node
+    /// cluster.
     fn delivered(me: u32, value: u32) -> (Bracha, Vec<Effect<Bracha>>) {
         let mut node = Bracha::new(NodeId(me), &Cluster::new(vec![Config::default(); 4]));
         let mut cx = Context::bare(NodeId(me), 4);
@@ -282,7 +281,7 @@ mod tests {
         Step { time: Time::from_nanos(time), ..testing::step(me, &it.0, &it.1) }
     }
 
-    /// The effects of a client's request that n1 broadcast 7.
+    /// Returns the state and effects of n1 after a client has asked it to broadcast 7.
     fn begun() -> (Bracha, Vec<Effect<Bracha>>) {
         let mut node = Bracha::new(NodeId(1), &Cluster::new(vec![Config::default(); 4]));
         let mut cx = Context::bare(NodeId(1), 4);

@@ -1,8 +1,8 @@
-//! The flaws of reliable broadcast that a scenario can configure.
+//! Known bugs in implementations of reliable broadcast that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: echo_by_majority }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: echo_by_majority }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "bracha/swarm")]
 #[non_exhaustive]
@@ -23,14 +23,12 @@ pub enum Flaw {
     DuplicateEchoesCounted,
     /// A node accepts an initial value for a broadcast without verifying who sent it.
     ///
-    /// Any node can begin a broadcast in the name of another.
+    /// As a result, any node can start a broadcast in another node's name.
     #[breaks(integrity)]
     #[flaw(trigger = "false_name", scenario = "bracha/in_anothers_name")]
     SenderNotChecked,
     /// The echo quorum is always 2f + 1, which lets two values reach a quorum in a six-node
     /// cluster.
-    ///
-    /// A value needs 2f + 1 echoes, whatever the number of nodes.
     #[breaks(one_ready_value, agreement)]
     #[flaw(trigger = "delivered", scenario = "bracha/six_nodes", name = "echo_2f_plus_1")]
     Echo2fPlus1,

@@ -1,4 +1,4 @@
-//! Forged messages of a Byzantine node.
+//! Messages that a Byzantine node can forge.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,7 +6,7 @@ use super::Bracha;
 use super::subject::ReliableBroadcast;
 use super::wire::{Id, Message, Value};
 
-/// The forgeries, by their names in scenarios.
+/// The forgeries that a scenario can select by name.
 pub(super) const FORGERIES: &[Forgery<ReliableBroadcast>] = &[
     Forgery {
         name: "another_value",
@@ -25,8 +25,8 @@ pub(super) const FORGERIES: &[Forgery<ReliableBroadcast>] = &[
     },
 ];
 
-/// Byzantine nodes that do not know of each other forge the same value: the worst that they could
-/// agree upon.
+/// Flips the lowest bit of the value. All Byzantine nodes forge the same value, which is as harmful as if they
+/// colluded.
 #[expect(clippy::unnecessary_wraps, reason = "the signature of all forgeries")]
 fn another_value(_: &mut Context<Bracha>, message: &Message) -> Option<Message> {
     let other = |value: Value| Value(value.0 ^ 1);

@@ -1,4 +1,6 @@
-//! The rules on which the broadcast rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of reliable broadcast depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
@@ -7,32 +9,33 @@ use super::flaw::Flaw;
 use super::{Bracha, Id, tolerated};
 
 impl Bracha {
-    /// Only the origin can begin a broadcast in its name.
+    /// A node may start a broadcast only in its own name.
     pub(super) fn may_begin(&self, from: NodeId, id: Id) -> bool {
         from == id.origin || self.flaw == Some(Flaw::SenderNotChecked)
     }
 
-    /// More than (n + f) / 2 echoes of one value, so that no other can have as many: two such sets share more than f nodes,
-    /// and so an honest one, which echoes once.
+    /// Returns the echo quorum, which is more than (n + f) / 2. Only one value can reach it, because any two quorums
+    /// share more than f nodes, including an honest node that echoes only once.
     pub(super) fn echo_quorum(&self) -> usize {
         let byzantine = tolerated(self.nodes);
         let quorum = (self.nodes + byzantine) / 2 + 1;
         match self.flaw {
-            // Two such sets may share only Byzantine nodes, or none.
+            // Two quorums of this size may be disjoint, or share only Byzantine nodes.
             Some(Flaw::EchoByMajority) => self.nodes / 2,
             Some(Flaw::Echo2fPlus1) => 2 * byzantine + 1,
             _ => quorum,
         }
     }
 
-    /// f + 1 nodes that are ready: one of them is honest, so this node joins them without enough echoes.
+    /// Returns f + 1, the number of `Ready` messages after which a node sends its own even without an echo quorum. At
+    /// least one of them is from an honest node.
     pub(super) fn enough_to_join(&self) -> usize {
         let one_honest = tolerated(self.nodes) + 1;
         if self.flaw == Some(Flaw::NoAmplification) { usize::MAX } else { one_honest }
     }
 }
 
-/// Counts the echo of a node once, however often it arrives. Returns whether it is new.
+/// Counts each node once, even if its echo is duplicated. Returns whether the echo is new.
 pub(super) fn count(echoes: &mut NodeSet, from: NodeId, nodes: usize, flaw: Option<Flaw>) -> bool {
     let is_new = echoes.insert(from);
     if !is_new && flaw == Some(Flaw::DuplicateEchoesCounted) {

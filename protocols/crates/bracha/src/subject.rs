@@ -1,4 +1,4 @@
-//! The subject `bracha`: reliable broadcast.
+//! Makes this protocol available to scenarios as `bracha`.
 
 use sim_protocol_parts::prelude::*;
 
@@ -43,7 +43,7 @@ impl Subject for ReliableBroadcast {
 
 const OPERATIONS: OperationsOf<ReliableBroadcast> = Operations {
     names: &["broadcast"],
-    // Broadcasts of the first 4,294 clients differ in their values, and no forged value is that of another broadcast.
+    // The values are distinct for the first 4,294 clients, and a forged value never equals that of another broadcast.
     draw: |_, _, id, _| {
         let first = id.client.0.wrapping_mul(1_000_000);
         Request(Value(first.wrapping_add(id.number.wrapping_mul(10))))

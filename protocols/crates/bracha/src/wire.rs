@@ -2,14 +2,14 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// The id of a broadcast: its origin, and its number among those of the origin, from one.
+/// Identifies a broadcast by its origin and a sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{origin}/{number}")]
 #[display("{self:?}")]
 pub struct Id {
-    /// The node that began it, by what its messages say.
+    /// The node that started the broadcast, as claimed in its messages.
     pub origin: NodeId,
-    /// Its number among the broadcasts of the origin.
+    /// The position among the origin's broadcasts, starting at 1.
     pub number: u32,
 }
 
@@ -42,7 +42,8 @@ pub enum Message {
         /// The value.
         value: Value,
     },
-    /// The sender is ready for this value, and knows that no honest node will be ready for another.
+    /// The sender is ready to deliver this value, and knows that no honest node will be ready to deliver a different
+    /// one.
     #[debug("Ready({id}: {value})")]
     Ready {
         /// The id of the broadcast.
