@@ -1,4 +1,4 @@
-//! The invariants and the goal of the generals. Traitors are not shown to them, and need not
+//! The invariants and the liveness property of Byzantine agreement. They observe only loyal generals; traitors need not
 //! decide.
 
 use sim_protocol_parts::prelude::*;
@@ -93,7 +93,7 @@ impl Goal<General> for Decided {
 /// `relays_are_sound`: a loyal general relays only orders whose path starts at the commander and
 /// visits no general twice.
 ///
-/// All signatures under it are for that order.
+/// In addition, all signatures in a relayed message must be for the same order.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub(super) struct RelaysAreSound;
 

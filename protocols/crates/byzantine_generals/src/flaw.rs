@@ -1,8 +1,8 @@
-//! The flaws of the generals that a scenario can configure.
+//! Known bugs in implementations of Byzantine agreement that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: overwrites_relays }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: overwrites_relays }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "byzantine_generals/swarm_of_seven")]
 #[non_exhaustive]
@@ -19,7 +19,7 @@ pub enum Flaw {
     TraitorsByNumber,
     /// A general accepts a relayed order without verifying who sent it.
     ///
-    /// Any general can relay an order in the name of another.
+    /// As a result, any general can relay an order in another general's name.
     #[breaks(loyal_commander_obeyed, same_order)]
     #[flaw(
         trigger = "false_name",
@@ -28,8 +28,6 @@ pub enum Flaw {
     )]
     SenderNotChecked,
     /// An order that carries only the commander's signature is still accepted in the last round.
-    ///
-    /// An order counts with too few signatures.
     #[breaks(same_order)]
     #[flaw(
         trigger = "too_few_signatures",

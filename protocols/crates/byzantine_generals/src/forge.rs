@@ -1,11 +1,11 @@
-//! Forged messages of a traitor. He can withhold what another general signed, but not change it.
+//! Messages that a traitor can forge. A traitor can withhold an order that another general signed, but cannot alter it.
 
 use sim_protocol_parts::prelude::*;
 
 use super::subject::ByzantineGenerals;
 use super::{General, Message};
 
-/// The forgeries, by their names in scenarios.
+/// The forgeries that a scenario can select by name.
 pub(super) const FORGERIES: &[Forgery<ByzantineGenerals>] = &[
     Forgery {
         name: "another_order",
@@ -56,7 +56,8 @@ fn unsigned(_: &mut Context<General>, message: &Message) -> Option<Message> {
     Some(Message::Written(before.to_vec()))
 }
 
-/// One name on the path is that of a random general, or the traitor signs twice, or signs the other order.
+/// Replaces one general on an oral message's path at random. For a signed message, the traitor either signs twice or
+/// signs the opposite order.
 fn false_path(cx: &mut Context<General>, message: &Message) -> Option<Message> {
     let mut forged = message.clone();
     match &mut forged {

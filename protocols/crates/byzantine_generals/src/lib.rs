@@ -3,41 +3,38 @@
 //!
 //! # Guarantees
 //!
-//! One general commands. All loyal lieutenants obey the same order (*IC1*), and if the commander is
-//! loyal, they obey his (*IC2*). With oral messages this holds if more than two thirds of the
-//! generals are loyal, and no protocol can promise it with fewer. With signed messages it holds for
-//! any number of traitors, if a bound on that number is known.
+//! One general is the commander. All loyal lieutenants obey the same order (*IC1*), which is the commander's order if
+//! he is loyal (*IC2*). With oral messages, this holds if more than two thirds of the generals are loyal, and no
+//! protocol can guarantee it with fewer. With signed messages, it holds for any number of traitors, provided that an
+//! upper bound is known.
 //!
 //! # How it works
 //!
-//! In the first of m + 1 rounds the commander sends his order to all. In each later round every
-//! lieutenant relays the orders that he received in the round before, each to all generals who have
-//! not relayed it yet. Then all decide.
+//! In the first of m + 1 rounds, the commander broadcasts his order. In each later round, every lieutenant relays each
+//! order from the previous round to the generals who have not yet relayed it. After the last round, all generals
+//! decide.
 //!
-//! With *oral* messages, OM(m), each message names the generals who relayed the order (`oral`). A
-//! lieutenant decides by majority: his own message from a general counts, and what each other
-//! lieutenant received from that general, which is decided in the same way, one round deeper.
+//! With *oral* messages, OM(m), each message lists the generals who relayed the order (`oral`). To determine what a
+//! general sent, a lieutenant takes the majority of the order that he received himself and the orders that the other
+//! lieutenants received. He determines those recursively from the next round.
 //!
-//! With *signed* messages, SM(m), each message has the signatures of all who relayed the order
-//! (`written`). If an order arrives in round k with k signatures, a loyal lieutenant has signed it
-//! in time to tell all others, or it is early enough to be relayed. So all loyal lieutenants know
-//! the same orders, and if these are more than one, they obey none.
+//! With *signed* messages, SM(m), each message carries the signatures of everyone who relayed the order (`written`). If
+//! an order arrives in round k with k signatures, then either a loyal lieutenant has already sent it to everyone, or
+//! there is still time to relay it. All loyal lieutenants therefore know the same set of orders, and they retreat
+//! unless it contains exactly one.
 //!
 //! # Assumptions
 //!
-//! A message takes less than a round, all generals start at the same time, and their clocks agree.
-//! The sender of a message is known, and signatures cannot be forged. A general who crashes counts
-//! as a traitor: nothing is on disk, and after a restart he would count the rounds anew. Traitors
-//! can send anything, and can collude.
+//! A message takes less than a round, all generals start at the same time, and their clocks agree. Channels are
+//! authenticated, and signatures cannot be forged. A general who crashes counts as a traitor, because nothing is stored
+//! on disk and he would restart from round zero. Traitors can send anything, and can collude.
 //!
 //! # Differences from the paper
 //!
 //! * There is one order, and the first general is the commander. A general without an order to
 //!   attack retreats.
-//! * The paper's lieutenant relays that he received nothing; here he sends nothing, which means the
-//!   same.
-//! * A general signs the order alone, and not the signatures before his own. Only the number of
-//!   signers counts.
+//! * In the paper, a lieutenant reports that he received nothing. Here he stays silent, which is equivalent.
+//! * A general signs only the order, not the preceding signatures. Only the number of signers matters.
 //!
 //! # Read first
 //!
@@ -76,11 +73,11 @@ pub const COMMANDER: NodeId = NodeId(0);
 pub struct Config {
     /// How orders are relayed.
     pub messages: Messages,
-    /// The number of traitors that it tolerates: m.
+    /// The number of traitors to tolerate, called m in the paper.
     pub traitors: u32,
-    /// The length of a round: longer than any message takes.
+    /// The duration of a round, which must exceed the longest message delay.
     pub round: Duration,
-    /// The flaw of this node, if any.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -88,9 +85,9 @@ pub struct Config {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Messages {
-    /// Without proof of what a general received: OM(m), §3.
+    /// Orders are relayed without signatures: OM(m), §3.
     Oral,
-    /// With the signatures of all who relayed the order: SM(m), §4.
+    /// Every general who relays an order signs it: SM(m), §4.
     Signed,
 }
 
@@ -101,25 +98,25 @@ impl Default for Config {
     }
 }
 
-/// A general.
+/// A general, who is either the commander or a lieutenant.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct General {
     me: NodeId,
     nodes: u32,
     config: Config,
-    /// His flaw, if any.
+    /// The flaw that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    /// The current round, from one; zero before the commander sends his order.
+    /// The current round, starting at 1. It is 0 until the commander sends his order.
     round: u32,
-    /// The commander's order, from the client's request on.
+    /// The order that the commander gives, once a client has requested it.
     order: Option<Order>,
-    /// The orders that he received, by the path on which each was relayed.
+    /// The oral orders received, keyed by the path along which they were relayed.
     received: BTreeMap<Vec<NodeId>, Order>,
-    /// The orders with the commander's signature, each with the signatures of its first message.
+    /// The orders signed by the commander, each with the signatures from the first message that carried it.
     signed_orders: BTreeMap<Order, Vec<Signed<Order>>>,
-    /// His decision.
+    /// The order that this general has decided to obey.
     obeys: Option<Order>,
-    /// Client requests that wait for the decision.
+    /// The client requests that are waiting for the decision.
     waiting: Vec<RequestId>,
 }
 
@@ -197,7 +194,7 @@ impl Protocol for General {
     }
 }
 
-/// The order and the decision.
+/// Giving the order and deciding.
 impl General {
     fn command(&mut self, cx: &mut Context<Self>) {
         let order = *self.order.get_or_insert(Order::Retreat);
@@ -223,13 +220,13 @@ impl General {
 
 /// Accessors for invariants and tests.
 impl General {
-    /// The order that he gave, if he is the commander and has.
+    /// Returns the order that this general gave, if he is the commander and has sent it.
     #[must_use]
     pub fn ordered(&self) -> Option<Order> {
         self.order.filter(|_| self.round > 0)
     }
 
-    /// His decision, once he has made it.
+    /// Returns the order that this general has decided to obey, if any.
     #[must_use]
     pub const fn obeys(&self) -> Option<Order> {
         self.obeys

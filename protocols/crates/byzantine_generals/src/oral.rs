@@ -1,13 +1,13 @@
-//! Oral messages: the majority decides what a general sent (Lamport, Shostak and Pease 1982, §3).
+//! The oral-message algorithm, which determines what a general sent by majority vote (Lamport, Shostak and Pease 1982,
+//! §3).
 
 use sim_protocol_parts::prelude::*;
 
 use super::{COMMANDER, General, Message, Order};
 
 impl General {
-    /// Receives an order that another general relayed on this path. Only the first message of each
-    /// path counts, and only in its round: others are forged, or delayed or duplicated by the
-    /// network.
+    /// Handles an order that was relayed along `path`. Only the first message for each path counts, and only in the
+    /// matching round. Any other message is forged, delayed or duplicated.
     pub(super) fn on_oral(
         &mut self,
         cx: &mut Context<Self>,
@@ -32,7 +32,7 @@ impl General {
         self.keep(from, path, order);
     }
 
-    /// Relays each order of the last round to all generals who are not on its path.
+    /// Relays each order from the previous round to all generals who are not on its path.
     pub(super) fn relay(&self, cx: &mut Context<Self>) {
         let last = self.round as usize - 1;
         for (path, &order) in self.received.iter().filter(|(path, _)| path.len() == last) {
@@ -59,7 +59,7 @@ impl General {
             attack += usize::from(self.believed(path) == Order::Attack);
             path.pop();
         }
-        // This lieutenant is one of the others: he counts the message that he received himself.
+        // `others` includes this lieutenant, whose vote is the order that he received directly.
         if 2 * attack > others.len() { Order::Attack } else { Order::Retreat }
     }
 
@@ -108,7 +108,7 @@ mod tests {
         }
     }
 
-    /// All combinations of orders that one traitor among four generals can send.
+    /// Tries every combination of orders that one traitor among four generals can send.
     #[test]
     fn four_generals_tolerate_any_traitor() {
         for traitor in 0..4 {

@@ -1,4 +1,4 @@
-//! The subject `byzantine_generals`.
+//! Makes this protocol available to scenarios as `byzantine_generals`.
 
 use sim_protocol_parts::prelude::*;
 

@@ -10,23 +10,23 @@ pub(super) fn config(messages: Messages, traitors: u32) -> Config {
     Config { messages, traitors, ..Config::default() }
 }
 
-/// Node 1 of four, in this round.
+/// Returns node 1 of a four-node cluster, in the given round.
 pub(super) fn in_round(round: u32, config: Config) -> Alone<General> {
     let mut general = Alone::<General>::new(1, 4, config);
     general.round = round;
     general
 }
 
-/// An order with these signatures.
+/// Returns `order` signed by each of `nodes`.
 pub(super) fn signed(nodes: &[u32], order: Order) -> Vec<Signed<Order>> {
     let sign = |node: &u32| Context::<General>::bare(NodeId(*node), 4).sign(order);
     nodes.iter().map(sign).collect()
 }
 
-/// All generals, from the order to attack to their decisions.
+/// The generals after a complete run, in which the commander was asked to order an attack.
 pub(super) struct Army {
     generals: Vec<General>,
-    /// The number of messages that they sent.
+    /// The total number of messages sent.
     pub(super) messages: u32,
 }
 

@@ -7,16 +7,16 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[display("{self:?}")]
 pub enum Order {
-    /// Also the decision where there is no order.
+    /// Retreat. This is also the default when no order arrives.
     #[debug("retreat")]
     Retreat,
-    /// It fails unless all loyal generals attack.
+    /// Attack. An attack fails unless all loyal generals take part.
     #[debug("attack")]
     Attack,
 }
 
 impl Order {
-    /// The order that a traitor sends in its place.
+    /// Returns the opposite order.
     pub(super) const fn other(self) -> Self {
         match self {
             Self::Retreat => Self::Attack,
@@ -40,14 +40,14 @@ pub enum Timer {
 /// A message between generals.
 #[derive(Clone, PartialEq, Eq, Hash, Named)]
 pub enum Message {
-    /// The sender relays an order, without proof.
+    /// An order that is relayed without signatures.
     Oral {
-        /// The generals who relayed it: the commander first, the sender last.
+        /// The generals who relayed the order, from the commander to the sender.
         path: Vec<NodeId>,
         /// The order.
         order: Order,
     },
-    /// The signatures of all who relayed an order: the commander first, the sender last.
+    /// An order signed by everyone who relayed it, from the commander to the sender.
     Written(Vec<Signed<Order>>),
 }
 

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 use super::{COMMANDER, General, Message, Order};
 
 impl General {
-    /// Receives an order with the signatures of all who relayed it.
+    /// Handles an order that is signed by everyone who relayed it.
     pub(super) fn on_written(&mut self, cx: &mut Context<Self>, signatures: Vec<Signed<Order>>) {
         let Some(&first) = signatures.first().filter(|first| first.by() == COMMANDER) else {
             return;
@@ -26,8 +26,7 @@ impl General {
         self.signed_orders.entry(*first).or_insert(signatures);
     }
 
-    /// Signs every order that he received in the last round, and sends it to all who have not
-    /// signed it.
+    /// Signs each order received in the previous round, and sends it to the generals who have not signed it.
     pub(super) fn sign_and_relay(&mut self, cx: &mut Context<Self>) {
         for (order, signatures) in &mut self.signed_orders {
             let mut signers: NodeSet = signatures.iter().map(Signed::by).collect();
