@@ -37,23 +37,23 @@ pub struct Block {
     payments: Vec<Payment>,
 }
 
-/// The content of a block besides its payments.
+/// The fields of a block other than its payments.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Header {
-    /// The block that it builds on.
+    /// The block that this block extends.
     pub parent: BlockId,
     /// The distance to the genesis block.
     pub height: u32,
-    /// The node that found it.
+    /// The node that mined the block.
     pub miner: NodeId,
-    /// The time when it was found, by the miner's clock.
+    /// When the block was mined, according to the miner's clock.
     pub time: Time,
-    /// The work that it took, on average.
+    /// The block's difficulty: the expected amount of work needed to mine it.
     pub work: u64,
 }
 
 impl Block {
-    /// A block with these payments.
+    /// Creates a block and computes its ID.
     #[must_use]
     pub fn new(header: Header, payments: Vec<Payment>) -> Self {
         let id = BlockId(content(&(header, &payments)));
@@ -66,20 +66,20 @@ impl Block {
         self.id
     }
 
-    /// The content besides the payments.
+    /// Returns the block's header.
     #[must_use]
     pub const fn header(&self) -> &Header {
         &self.header
     }
 
-    /// The payments in it.
+    /// Returns the payments in the block.
     #[must_use]
     pub fn payments(&self) -> &[Payment] {
         &self.payments
     }
 }
 
-/// The id covers all of the content.
+/// The ID is already a hash of the whole block.
 impl Hash for Block {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.id.hash(state);

@@ -1,4 +1,4 @@
-//! The invariants and the goal of proof of work. They judge honest nodes only.
+//! The invariants and the liveness property of proof of work. They apply only to honest nodes.
 
 use sim_protocol_parts::prelude::*;
 
@@ -26,12 +26,12 @@ fn shipped<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = Payment> + use
     })
 }
 
-/// The work in each chain, by its last block.
+/// The total work of each chain, keyed by its tip.
 #[derive(Clone, Default, Hash, Debug)]
 struct Work(BTreeMap<BlockId, u64>);
 
 impl Work {
-    /// Adds the blocks of a step; returns the most work in any of their chains.
+    /// Records the blocks accepted in a step, and returns the highest total work among their chains.
     fn learn(&mut self, step: &Step<'_, Nakamoto>) -> u64 {
         let mut most = 0;
         for block in blocks(step) {
@@ -52,7 +52,7 @@ impl Work {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MostWork {
     work: Work,
-    /// The most work that each node knows of, and in which incarnation.
+    /// For each node, its incarnation and the highest total work that it has seen.
     known: BTreeMap<NodeId, (u32, u64)>,
 }
 
@@ -62,7 +62,7 @@ impl Invariant<Nakamoto> for MostWork {
         let Some(state) = honest(step) else { return Ok(()) };
         let (incarnation, most) = self.known.entry(step.node).or_default();
         if *incarnation != step.incarnation {
-            // After a restart a node may have other rules, and accept fewer blocks than before.
+            // A node may restart with stricter validation rules, and accept fewer blocks than before.
             let known = state.tree().blocks().map(|block| self.work.of(block.id()));
             (*incarnation, *most) = (step.incarnation, known.max().unwrap_or(0));
         }
@@ -81,7 +81,7 @@ impl Invariant<Nakamoto> for MostWork {
 
 /// `first_seen_kept`: no node switches to another chain with the same amount of work.
 ///
-/// That holds in a restart too, unless the node breaks ties at random.
+/// This also holds across restarts. It does not apply to nodes that break ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstSeenKept {
     work: Work,
@@ -96,7 +96,7 @@ impl Invariant<Nakamoto> for FirstSeenKept {
         let Some((before, left)) = self.tips.insert(step.node, (incarnation, tip)) else {
             return Ok(());
         };
-        // After a restart a node may have other rules, and refuse its last block.
+        // A node may restart with different validation rules, and reject its previous tip.
         if before != incarnation && !state.tree().contains(left) && !state.refused.contains(&left) {
             return Err(format!(
                 "{} was mining on the chain ending in block {left}, but lost that chain \
@@ -120,7 +120,7 @@ impl Invariant<Nakamoto> for FirstSeenKept {
 /// `spent_once`: no coin is spent twice on one chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SpentOnce {
-    /// Blocks on whose chains no coin is spent twice.
+    /// The tips of chains that are known to contain no double spend.
     clean: BTreeSet<BlockId>,
 }
 
@@ -171,7 +171,7 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
 /// confirmations.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct ShipsOnce {
-    /// The shipments that payees have written, and whether the record is durable for certain.
+    /// The shipments that payees have recorded, and whether each record is known to be durable.
     shipped: BTreeMap<(NodeId, Coin), bool>,
     /// The confirmed blocks that were checked, by node and incarnation.
     checked: BTreeSet<(NodeId, u32, BlockId)>,
@@ -208,7 +208,7 @@ impl Invariant<Nakamoto> for ShipsOnce {
 
 /// `work_is_done`: a block claims exactly the amount of work that its miner did.
 ///
-/// A block claims the work for which its miner has drawn the time to find it.
+/// In other words, the mining timer must have been set for the difficulty that the block will claim.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct WorkIsDone(BTreeMap<NodeId, u64>);
 
@@ -261,20 +261,20 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
 /// hash power predicts.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct FairShare {
-    /// The hash power of each node, and the sum.
+    /// The hash power of each node. `all` is their sum.
     powers: Vec<u64>,
     all: u64,
-    /// How many stretches of [`BLOCKS`](Self::BLOCKS) blocks were checked on each node's chain.
+    /// The number of windows of [`BLOCKS`](Self::BLOCKS) blocks that have been checked on each node's chain.
     checked: BTreeMap<NodeId, u32>,
 }
 
 impl FairShare {
     /// The number of blocks that are checked together.
     const BLOCKS: u32 = 500;
-    /// A deviation of so many standard deviations has a probability of one in three million.
+    /// The threshold in standard deviations. A fair miner exceeds it with a probability of about one in three million.
     const SIGMAS: u64 = 5;
 
-    /// The invariant for nodes with these configurations.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
         let power = |node| u64::from(cluster.config(NodeId(node)).hash_power.ppm());

@@ -8,39 +8,38 @@ use super::released::Flaw;
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// Its share of the hash power. A node without any does not mine.
+    /// The node's share of the total hash power. A node with a share of zero does not mine.
     pub hash_power: Chance,
-    /// The average time to find a block, with all the hash power.
+    /// The mean time to mine a block with 100% of the hash power.
     pub interval: Duration,
-    /// The difficulty is adjusted after so many blocks, by the time that they took. Never, if not
-    /// given or 0.
+    /// The number of blocks between difficulty adjustments. If it is unset or 0, the difficulty never changes.
     pub retarget: Option<u32>,
-    /// The confirmations that a payment needs, its own block included.
+    /// The number of confirmations that a payment needs, including its own block.
     pub confirmations: u32,
-    /// The most payments that it accepts in one block.
+    /// The maximum number of payments that the node accepts in one block.
     pub most_payments: Option<usize>,
-    /// Which of two chains with the same work it works on.
+    /// How the node chooses between two chains with the same total work.
     pub ties: Ties,
-    /// The nodes that it is connected to, by their places in the cluster, from 0; all, if not
-    /// given. It is enough that one of two nodes names the other.
+    /// The zero-based indices of the node's peers. The default is all nodes. Two nodes are connected if either lists
+    /// the other.
     pub peers: Option<BTreeSet<u32>>,
-    /// Its strategy.
+    /// The node's mining strategy.
     pub strategy: Strategy,
-    /// How many blocks behind the public chain an attacker gives up.
+    /// An attacker gives up once it is this many blocks behind the public chain.
     pub gives_up: u32,
     /// How long an attacker gives the payee to ship, before it reverses the payment.
     pub withdrawal: Duration,
-    /// The flaw of this node, if any.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
-/// Which of two chains with the same work a node works on.
+/// How a node chooses between two chains with the same total work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ties {
-    /// The chain that it received first (Nakamoto 2008, §5).
+    /// Keep the chain that arrived first (Nakamoto 2008, §5).
     FirstSeen,
-    /// Either, at random: against selfish miners that are well connected (Eyal and Sirer 2014, §6).
+    /// Choose at random, as a defence against well-connected selfish miners (Eyal and Sirer 2014, §6).
     Random,
 }
 
@@ -48,11 +47,11 @@ pub enum Ties {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Strategy {
-    /// It follows the protocol.
+    /// The node follows the protocol.
     Honest,
-    /// It reverses the payments of its clients, once the goods are shipped.
+    /// The node tries to reverse its clients' payments once the goods are shipped.
     DoubleSpend,
-    /// It withholds blocks, so that others waste their work (selfish mining).
+    /// The node withholds blocks, so that other miners waste their work (selfish mining).
     Selfish,
 }
 

@@ -17,16 +17,16 @@ pub(super) struct Attack {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Goods {
-    /// The payment lacks confirmations.
+    /// The payment does not have enough confirmations yet.
     Unpaid,
     /// The payment is confirmed: the goods are on their way.
     Shipped,
-    /// The goods are there: the payment can be reversed.
+    /// The goods have arrived, so the payment can be reversed.
     Received,
 }
 
 impl Nakamoto {
-    /// Begins a secret chain below the block that will include this payment.
+    /// Starts a secret chain that forks off before the block that will include the payment.
     pub(super) fn start_attack(&mut self, cx: &mut Context<Self>, paid: Payment) {
         let is_free = self.config.strategy == Strategy::DoubleSpend && self.attack.is_none();
         if !is_free || self.tree.spent(paid.coin, self.tree.tip()).is_some() {
@@ -38,7 +38,7 @@ impl Nakamoto {
         self.advance_attack(cx);
     }
 
-    /// The same coin, paid to itself.
+    /// Returns the payment with which the attacker sends the same coin back to itself.
     pub(super) fn conflicting_payment(&self) -> Option<Payment> {
         self.attack.map(|attack| Payment { coin: attack.paid.coin, to: self.me })
     }
@@ -51,8 +51,8 @@ impl Nakamoto {
         self.mine(cx);
     }
 
-    /// Goes on, gives up, or publishes the secret chain: when the goods are there and it has more
-    /// work than the public one.
+    /// Publishes the secret chain once the goods have arrived and it has more work than the public chain. Gives up if
+    /// it has fallen too far behind.
     pub(super) fn advance_attack(&mut self, cx: &mut Context<Self>) {
         let (Some(mut attack), Some(secret)) = (self.attack, &self.secret) else { return };
         let (own, public) = (secret.tip(), self.tree.tip());

@@ -1,8 +1,8 @@
-//! The flaws of proof of work that a scenario can configure.
+//! Known bugs in implementations of proof of work that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: counts_blocks }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: counts_blocks }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "nakamoto/swarm")]
 #[non_exhaustive]
@@ -12,8 +12,6 @@ pub enum Flaw {
     #[flaw(trigger = "length_misleads", scenario = "nakamoto/partition")]
     CountsBlocks,
     /// When two chains have the same total work, a node prefers the one that arrived last.
-    ///
-    /// A chain with as much work as its own is preferred.
     #[breaks(first_seen_kept)]
     #[flaw(trigger = "tied", scenario = "nakamoto/slow_network")]
     LeavesFirstSeen,

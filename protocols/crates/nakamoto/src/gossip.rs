@@ -31,13 +31,13 @@ impl Nakamoto {
         }
     }
 
-    /// The highest block below an orphan that is missing.
+    /// Returns an orphan's nearest missing ancestor, given its parent.
     fn missing_below(&self, parent: BlockId) -> BlockId {
         let below = |id: &BlockId| self.orphans.get(id).map(|orphan| orphan.header().parent);
         std::iter::successors(Some(parent), below).last().unwrap_or(parent)
     }
 
-    /// Accepts a block, and the orphans that waited for it; returns the best tip.
+    /// Validates and adds a block, along with any orphans that were waiting for it. Returns the best tip.
     fn connect(&mut self, cx: &mut Context<Self>, from: NodeId, block: Rc<Block>) -> BlockId {
         let mut others = self.peers.clone();
         others.remove(from);
@@ -69,10 +69,9 @@ impl Nakamoto {
         tip
     }
 
-    /// Accepts a block from the disk. Blocks are read in the order of their arrival, so that the
-    /// first seen is first again.
+    /// Restores a block from disk. Blocks are read in their order of arrival, so ties still go to the first one seen.
     pub(super) fn restore_block(&mut self, block: Rc<Block>) {
-        // The node may have other rules than before its restart.
+        // The node may have restarted with different validation rules.
         if !self.accepts(&block) {
             self.refused.insert(block.id());
             return;

@@ -1,9 +1,8 @@
 //! Published results on proof of work: how often a payment is reversed, what selfish mining yields,
 //! and how much work is lost to slow messages.
 //!
-//! Shares of the hash power, probabilities and revenues are numbers between 0 and 1. A sweep that
-//! measures one of them is compared with its law (`sim run`), where the scenario meets the
-//! assumptions of the law.
+//! Hash power shares, probabilities and revenues are fractions between 0 and 1. If a scenario meets the assumptions of
+//! a formula, `sim run` compares the measured value with the prediction.
 
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
@@ -13,23 +12,23 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, ProofOfWork, Strategy, Ties};
 
-/// The lead with which an attacker has won its race, and when it gives up.
+/// The conditions under which an attacker wins or abandons its race against the honest miners.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Race {
-    /// How many blocks more than the honest miners it has to find, from the payment on.
+    /// The lead in blocks that the attacker needs, counting from the payment.
     pub lead: u32,
-    /// How many blocks behind it gives up; never, if not given.
+    /// The deficit in blocks at which the attacker gives up, or `None` if it never does.
     pub gives_up: Option<u32>,
 }
 
 impl Race {
-    /// The race of the first analyses: the attacker has found a block before it pays, or an equal
-    /// chain is enough for it. It never gives up.
+    /// The model of the original analyses: the attacker never gives up, and only needs to draw level (or has mined one
+    /// block before paying).
     pub const CLASSIC: Self = Self { lead: 0, gives_up: None };
 }
 
-/// The probability that an attacker with a share `q` of the hash power takes the lead from so many
-/// blocks behind: the gambler's ruin (Feller 1968, XIV.2; Nakamoto 2008, §11).
+/// Returns the probability that an attacker with a share `q` of the hash power wins from a deficit of `behind` blocks.
+/// This is the gambler's ruin problem (Feller 1968, XIV.2; Nakamoto 2008, §11).
 #[must_use]
 pub fn catches_up(q: f64, behind: i32, race: Race) -> f64 {
     let to_go = f64::from(behind) + f64::from(race.lead);
@@ -51,9 +50,9 @@ pub fn catches_up(q: f64, behind: i32, race: Race) -> f64 {
     }
 }
 
-/// The probability that a payment is reversed after `z` confirmations. While the honest miners find
-/// these, the attacker finds `m` blocks by the negative binomial distribution (Rosenfeld 2012, §4);
-/// then it has to catch up.
+/// Returns the probability that a payment is reversed after `z` confirmations. The number of blocks that the attacker
+/// mines in the meantime has a negative binomial distribution (Rosenfeld 2012, §4), and the attacker then has to catch
+/// up.
 #[must_use]
 pub fn double_spend(q: f64, z: u32, race: Race) -> f64 {
     let (mut finds, mut fails) = (libm::pow(1.0 - q, f64::from(z)), 0.0);
@@ -64,9 +63,9 @@ pub fn double_spend(q: f64, z: u32, race: Race) -> f64 {
     1.0 - fails
 }
 
-/// The same as Nakamoto (2008, §11) computed it: as if the honest miners took exactly their average
-/// time, so that the attacker finds `m` blocks by the Poisson distribution. For many confirmations
-/// and a small attacker, the result is far too low.
+/// Returns Nakamoto's approximation of [`double_spend`] (2008, §11). It assumes that the honest miners take exactly
+/// their mean time, so the attacker's block count has a Poisson distribution. The result is far too low for a weak
+/// attacker and many confirmations.
 #[must_use]
 pub fn double_spend_by_poisson(q: f64, z: u32) -> f64 {
     let mean = f64::from(z) * q / (1.0 - q);
@@ -82,8 +81,8 @@ fn behind(z: u32, m: u32) -> i32 {
     z.cast_signed() - m.cast_signed()
 }
 
-/// The share of the chain that a selfish miner with a share `a` of the hash power finds, if a share
-/// `g` of the others works on its block in each tie (Eyal and Sirer 2014, equation 8).
+/// Returns the fraction of the chain mined by a selfish miner with a share `a` of the hash power, if a share `g` of the
+/// honest miners builds on its block in a tie (Eyal and Sirer 2014, equation 8).
 #[must_use]
 pub fn selfish_revenue(a: f64, g: f64) -> f64 {
     let honest = 1.0 - a;
@@ -97,9 +96,8 @@ pub fn selfish_threshold(g: f64) -> f64 {
     (1.0 - g) / (3.0 - 2.0 * g)
 }
 
-/// The share of all blocks that are stale, if two miners have half of the hash power each and
-/// receive each other's blocks after `delay` times the time that a block takes (Sompolinsky and
-/// Zohar 2015, lemma 6).
+/// Returns the fraction of stale blocks for two miners with equal hash power, where `delay` is the propagation delay
+/// divided by the block interval (Sompolinsky and Zohar 2015, lemma 6).
 #[must_use]
 pub fn stale_of_two(delay: f64) -> f64 {
     delay / 2.0 / (1.0 + delay)
@@ -150,8 +148,8 @@ fn share(node: &Config) -> f64 {
     f64::from(node.hash_power.ppm()) / f64::from(Chance::ALWAYS.ppm())
 }
 
-/// Whether the run is plain mining: by all the hash power, with every block sent to every node, and
-/// without faults.
+/// Returns whether the run matches the basic model: the hash power adds up to 100%, all nodes are connected, and there
+/// are no faults.
 fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
     let all: u32 = nodes(cluster).map(|node| node.hash_power.ppm()).sum();
     let usual = |node: &Config| {
@@ -165,8 +163,8 @@ fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
         && world.network.link.loss.is_never()
 }
 
-/// The only dishonest node, if it has this strategy, and if blocks take at least 1,000 times as
-/// long to find as to arrive.
+/// Returns the only dishonest node, provided that it uses the strategy `how` and that the block interval is at least
+/// 1,000 times the latency.
 fn dishonest<'a>(
     world: &World,
     cluster: &'a Cluster<Config>,
@@ -181,8 +179,8 @@ fn dishonest<'a>(
         .then_some((dishonest, NodeId(place)))
 }
 
-/// The share of the others that works on the selfish miner's block when it answers one of theirs:
-/// those that receive it first. The finder of the other block works on its own.
+/// Returns the share of the honest hash power that builds on the selfish miner's block in a tie, because it receives
+/// that block first. The miner of the competing block always builds on its own.
 fn tie_share(world: &World, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
         let ends = (Endpoint::Seat(Seat(from.0)), Endpoint::Seat(Seat(to.0)));
@@ -197,7 +195,7 @@ fn tie_share(world: &World, cluster: &Cluster<Config>, selfish: NodeId) -> Optio
         if finder == other || direct.longest() < asks.shortest() + answers.shortest() {
             continue;
         }
-        // Where either block may arrive first, no published result applies.
+        // If either block may arrive first, no published result applies.
         (asks.longest() + answers.longest() < direct.shortest()).then_some(())?;
         tie_share += power(finder) * power(other);
     }

@@ -1,4 +1,4 @@
-//! Reorganisation: a node switches to another chain, and its payments follow.
+//! Chain reorganisation, and its effect on pending payments.
 
 use sim_protocol_parts::prelude::*;
 
@@ -36,8 +36,7 @@ impl Nakamoto {
     }
 }
 
-/// The payments of these blocks in the order in which they were made. The blocks come highest
-/// first.
+/// Returns the payments in `blocks`, oldest first. The blocks must be ordered from newest to oldest.
 fn payments(blocks: &[Rc<Block>]) -> impl Iterator<Item = Payment> {
     blocks.iter().rev().flat_map(|block| block.payments()).copied()
 }

@@ -3,42 +3,38 @@
 //!
 //! # Guarantees
 //!
-//! Any node may join, and no node has to know all others. Each node works on the chain with the
-//! most work that it knows (*most work*). No coin is spent twice on a chain, and while the network
-//! is calm all nodes have the same chain but for its last blocks. **No payment is ever final.** The
-//! probability that a payment is reversed falls with each confirmation, as long as honest miners
-//! have more than half of the hash power. Otherwise any payment can be reversed, however many
-//! confirmations it has.
+//! Any node may join, and no node has to know all the others. Each node mines on the known chain with the most total
+//! work. No coin is spent twice on a chain, and while the network is healthy, all nodes agree on everything except the
+//! last few blocks. **No payment is ever final.** As long as honest miners have more than half of the hash power, each
+//! confirmation makes a reversal less likely. Otherwise, any payment can be reversed, regardless of its confirmations.
 //!
 //! # How it works
 //!
-//! A block names its parent, and is hard to find: the time that it takes is drawn without memory,
-//! and half the hash power takes twice as long. A miner that finds a block broadcasts it, and all
-//! miners go on from there. Two blocks that are found at about the same time make a fork, and the
-//! next block resolves it: miners on the other branch abandon that, and its payments wait for
-//! another block. So a payee waits until enough blocks confirm the payment (`confirmations`), and
-//! then ships.
+//! Each block refers to its parent and is expensive to mine: the time needed is exponentially distributed, and
+//! inversely proportional to the hash power. A miner broadcasts each block that it finds, and all miners then build on
+//! it. Two blocks found at about the same time create a fork, which the next block resolves. The losing branch is
+//! abandoned, and its payments return to the mempool. A payee therefore waits until enough blocks confirm a payment
+//! (`confirmations`) before it ships the goods.
 //!
-//! An attacker (role `thief`) pays, and mines a secret chain on which the coin goes back to itself.
-//! If that has more work than the public chain, the attacker publishes it once it has the goods. A
-//! selfish miner withholds blocks, so that others waste their work.
+//! An attacker (role `thief`) makes a payment, and mines a secret chain that pays the same coin back to the attacker.
+//! It publishes that chain once it has the goods and more work than the public chain. A selfish miner withholds blocks,
+//! so that other miners waste their work.
 //!
 //! # Assumptions
 //!
-//! Most of the hash power is honest, and blocks spread much faster than they are found. Nodes crash
-//! and restart with their disks; messages are lost, delayed and duplicated. A partition splits the
-//! ledger in two, and one of the two is void when it heals.
+//! Most of the hash power is honest, and blocks propagate much faster than they are mined. Nodes may crash and restart
+//! with their disks, and messages may be lost, delayed and duplicated. A partition forks the ledger, and one branch is
+//! discarded when it heals.
 //!
 //! # Differences from the paper
 //!
-//! * Coins exist from the beginning, and each is spent once: a payee does not pass them on. Blocks
-//!   bring no reward: a miner's share of the blocks says as much.
-//! * The time to find a hash is drawn, and no hash is searched. The id of a block is the hash of
-//!   its content all the same.
-//! * The difficulty follows exactly the time that the last `retarget` blocks took; Bitcoin's rule
-//!   covers 2,016 blocks, and leaves out one of them.
-//! * An attacker needs more work than the public chain has, not as much: nodes keep the chain that
-//!   they saw first. It gives up when it is `gives_up` blocks behind.
+//! * All coins exist from the start, and each is spent only once: a payee does not pass it on. There is no block
+//!   reward; a miner's share of the blocks stands in for its revenue.
+//! * Mining times are drawn at random instead of searching for a hash. A block's ID is still the hash of its content.
+//! * The difficulty is computed from the exact time that the last `retarget` blocks took. Bitcoin uses a window of
+//!   2,016 blocks, and omits one of them.
+//! * An attacker needs strictly more work than the public chain, because nodes keep the chain that they saw first. It
+//!   gives up when it is `gives_up` blocks behind.
 //!
 //! # Read first
 //!
@@ -93,15 +89,15 @@ sim_protocol_parts::engine!(ProofOfWork);
 pub struct Nakamoto {
     me: NodeId,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     peers: NodeSet,
     tree: Tree,
     /// Blocks whose parent is unknown.
     orphans: BTreeMap<BlockId, Rc<Block>>,
-    /// Blocks that it rejected.
+    /// The blocks that this node has rejected.
     refused: BTreeSet<BlockId>,
-    /// Payments that are in no block of its chain; of each coin, the first one.
+    /// The payments that are not yet on this node's chain. Only the first payment of each coin is kept.
     mempool: BTreeMap<Coin, Payment>,
     wallet: Wallet,
     secret: Option<Secret>,
@@ -192,13 +188,13 @@ impl Protocol for Nakamoto {
 
 /// Accessors for invariants and tests.
 impl Nakamoto {
-    /// Its configuration.
+    /// Returns the node's configuration.
     #[must_use]
     pub const fn config(&self) -> &Config {
         &self.config
     }
 
-    /// The blocks that it accepted.
+    /// Returns the tree of accepted blocks.
     #[must_use]
     pub const fn tree(&self) -> &Tree {
         &self.tree

@@ -9,8 +9,8 @@ use super::wire::{Message, Record, Timer};
 use super::{Nakamoto, Strategy};
 
 impl Nakamoto {
-    /// Draws the time until the next block is found. Hashes have no memory: a miner that begins
-    /// anew, on another parent, loses nothing.
+    /// Sets a random timer for finding the next block. Mining is memoryless, so a miner loses nothing by restarting on
+    /// a different parent.
     pub(super) fn mine(&self, cx: &mut Context<Self>) {
         if self.config.hash_power.is_never() {
             return;
@@ -43,18 +43,18 @@ impl Nakamoto {
         self.mine(cx);
     }
 
-    /// The parent of the block that it is mining.
+    /// Returns the parent of the block being mined.
     pub(super) fn mined_on(&self) -> BlockId {
         self.secret.as_ref().map_or_else(|| self.tree.tip(), Secret::tip)
     }
 
-    /// The payments of the next block.
+    /// Selects the payments for the next block.
     fn chosen_payments(&self, parent: BlockId) -> Vec<Payment> {
         let most = self.config.most_payments.unwrap_or(usize::MAX);
         if self.config.strategy == Strategy::Honest {
             return self.mempool.values().take(most).copied().collect();
         }
-        // A secret chain spends other coins than the public one, which the mempool is about.
+        // The mempool reflects the public chain, but a secret chain may have spent different coins.
         let back = self.conflicting_payment();
         let others = self.mempool.values().copied().filter(|_| back.is_none());
         let is_unspent = |it: &Payment| self.tree.spent(it.coin, parent).is_none();

@@ -1,4 +1,4 @@
-//! Quantities of the final chain: that of the node that knows of the most work.
+//! Measurements of the final chain, which is the one with the most work on any node.
 
 use sim_protocol_parts::prelude::*;
 
@@ -28,7 +28,7 @@ fn best(run: &Run) -> Option<&Tree> {
     run.processes().map(Nakamoto::tree).max_by_key(|tree| tree.work(tree.tip()))
 }
 
-/// The blocks of the chain, the last one first.
+/// Returns the blocks of the final chain, newest first.
 fn chain(run: &Run) -> impl Iterator<Item = &Block> {
     best(run).into_iter().flat_map(|tree| tree.chain(tree.tip())).map(AsRef::as_ref)
 }

@@ -1,4 +1,6 @@
-//! The rules on which the chain rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of proof of work depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,9 +10,9 @@ use super::wire::Message;
 use super::{Nakamoto, Ties};
 
 impl Nakamoto {
-    /// Whether the chain that ends with a new block is preferred to the old one: the one with the most work, which took the
-    /// most hash power, and not the longest. Of two equal chains a node keeps the one that it received first, so that the
-    /// others do not divide again at each block.
+    /// Returns whether the chain ending in `new` should replace the one ending in `old`. Total work decides, not
+    /// length, because work reflects the hash power spent. In a tie, a node keeps the chain that it received first, so
+    /// that the miners do not split again with every block.
     #[track_caller]
     pub(super) fn prefers(&self, cx: &mut Context<Self>, new: BlockId, old: BlockId) -> bool {
         let (is, was) = (self.tree.work(new), self.tree.work(old));
@@ -37,14 +39,14 @@ impl Nakamoto {
         }
     }
 
-    /// A payment of an abandoned block is made again, unless the new chain includes it.
+    /// A payment in an abandoned block returns to the mempool, unless the new chain has spent its coin.
     pub(super) fn returns(&self, payment: Payment, tip: BlockId) -> bool {
         let is_undone = self.tree.spent(payment.coin, tip).is_none();
         is_undone || self.flaw == Some(Flaw::ReturnsUnchecked)
     }
 
-    /// The payment that spends this payment's coin, and its number of confirmations: 0, if it is in no block. Only the blocks
-    /// of the node's chain confirm a payment.
+    /// Returns the payment that spends the same coin as `payment`, and its number of confirmations, which is 0 while it
+    /// is in the mempool. Only blocks on the node's current chain count as confirmations.
     pub(super) fn standing(&self, payment: Payment) -> Option<(Payment, u32)> {
         if self.flaw == Some(Flaw::CountsOnAnyChain)
             && let Some(block) = self.tree.blocks().find(|it| it.payments().contains(&payment))

@@ -10,12 +10,12 @@ use super::{Nakamoto, Strategy};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Secret {
     tip: BlockId,
-    /// The withheld blocks, the lowest first.
+    /// The withheld blocks, oldest first.
     blocks: VecDeque<Rc<Block>>,
 }
 
 impl Secret {
-    /// A chain without withheld blocks yet: the next will stand on this one.
+    /// Creates an empty secret chain on top of `tip`.
     pub(super) const fn on(tip: BlockId) -> Self {
         Self { tip, blocks: VecDeque::new() }
     }
@@ -32,7 +32,7 @@ impl Secret {
 }
 
 impl Nakamoto {
-    /// Withholds a block that it found.
+    /// Adds a newly mined block to the secret chain.
     pub(super) fn withhold(&mut self, cx: &mut Context<Self>, block: Rc<Block>) {
         let Some(secret) = &mut self.secret else { return };
         let was_even = self.tree.height(secret.tip) == self.tree.height(self.tree.tip());

@@ -7,18 +7,17 @@ use super::Nakamoto;
 use super::secret::Secret;
 
 impl Nakamoto {
-    /// Answers a public block with a withheld one, so that other miners work on a branch that will
+    /// Responds to a public block by publishing withheld blocks, so that other miners waste work on a branch that will
     /// be abandoned.
     pub(super) fn answer_public_block(&mut self, cx: &mut Context<Self>) {
         let Some(secret) = &self.secret else { return };
         let (own, public) = (self.tree.height(secret.tip()), self.tree.height(self.tree.tip()));
         match own.checked_sub(public) {
-            // The public chain is ahead: it goes on from there.
+            // The public chain is ahead, so start again from its tip.
             None => self.secret = Some(Secret::on(self.tree.tip())),
-            // Only one block ahead: it publishes all, because the next public block would draw
-            // level.
+            // With a lead of only one block, publish everything before the public chain draws level.
             Some(1) => self.publish(cx, own),
-            // Some miners work on its block, if they receive it first.
+            // Match the public chain. Miners that receive this block first will build on it.
             Some(_) => self.publish(cx, public),
         }
     }
@@ -39,13 +38,13 @@ mod tests {
         node
     }
 
-    /// Finds a block; returns how many it publishes then.
+    /// Makes the node mine a block, and returns the number of blocks that it publishes.
     fn finds(node: &mut Node) -> usize {
         let told = node.does(|node, cx| node.on_found(cx));
         told.iter().filter(|effect| effect.starts_with("-> ")).count()
     }
 
-    /// Delivers a block of the others; returns how many blocks it still withholds.
+    /// Delivers a public block, and returns the number of blocks that the node still withholds.
     fn left(node: &mut Node, on: BlockId) -> usize {
         grow(node, on, 1, vec![]);
         node.secret.as_ref().map_or(0, Secret::len)
@@ -59,13 +58,13 @@ mod tests {
         assert_ne!(node.mined_on(), node.tree.tip());
         assert_eq!(finds(&mut node), 1, "it won");
         assert_eq!(node.mined_on(), node.tree.tip());
-        // Two ahead: it publishes both, and wins.
+        // Two ahead: the miner publishes both blocks and wins.
         let mut node = selfish(2);
         assert_eq!(left(&mut node, BlockId::GENESIS), 0);
         assert_eq!(node.mined_on(), node.tree.tip());
-        // Further ahead: it publishes one for each public block.
+        // Further ahead: the miner publishes one block for each public block.
         assert_eq!(left(&mut selfish(4), BlockId::GENESIS), 3);
-        // None withheld: it goes on from the public chain.
+        // Nothing withheld: the miner adopts the public chain.
         let mut node = selfish(0);
         left(&mut node, BlockId::GENESIS);
         assert_eq!(node.mined_on(), node.tree.tip());

@@ -1,4 +1,4 @@
-//! The subject `nakamoto`: proof of work.
+//! Makes this protocol available to scenarios as `nakamoto`.
 
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
@@ -15,7 +15,7 @@ use super::{
     ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce,
 };
 
-/// A ledger by proof of work.
+/// A proof-of-work ledger.
 #[derive(Clone, Copy, Debug)]
 pub struct ProofOfWork;
 
@@ -70,7 +70,7 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
     ..Operations::NONE
 };
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, each with the reason.
 const UNJUDGED: &[Point] = &[point(
     "pay with coin",
     "a node replies based on its own chain, which others may have abandoned; the chains \

@@ -7,7 +7,7 @@ use super::{Block, BlockId, Coin, Config, Header, Message, Nakamoto, Payment};
 
 pub(super) type Node = Alone<Nakamoto>;
 
-/// Node 0 of three.
+/// Returns node 0 of a three-node cluster.
 pub(super) fn node(config: Config) -> Node {
     Node::new(0, 3, config)
 }
@@ -16,7 +16,7 @@ pub(super) const fn pay(coin: u64, to: u32) -> Payment {
     Payment { coin: Coin(coin), to: NodeId(to) }
 }
 
-/// A block of node 1 on this parent, found after so many seconds.
+/// Returns a child of `parent` that node 1 mined `secs` seconds into the run.
 pub(super) fn block(node: &Nakamoto, parent: BlockId, secs: u64, payments: Vec<Payment>) -> Block {
     let header = Header {
         parent,
@@ -28,7 +28,7 @@ pub(super) fn block(node: &Nakamoto, parent: BlockId, secs: u64, payments: Vec<P
     Block::new(header, payments)
 }
 
-/// Delivers a new block on this parent, and returns its id.
+/// Delivers a new child of block `on`, and returns its ID.
 pub(super) fn grow(node: &mut Node, on: BlockId, secs: u64, payments: Vec<Payment>) -> BlockId {
     let found = block(node, on, secs, payments);
     let id = found.id();

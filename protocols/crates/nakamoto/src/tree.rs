@@ -1,4 +1,4 @@
-//! The tree of accepted blocks, and the chain in it that the node works on.
+//! The tree of accepted blocks, and the node's current chain within it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -25,24 +25,24 @@ impl Tree {
         Self { blocks: BTreeMap::new(), spends: BTreeMap::new(), tip: BlockId::GENESIS }
     }
 
-    /// The last block of the chain that the node works on.
+    /// Returns the last block of the node's current chain.
     #[must_use]
     pub const fn tip(&self) -> BlockId {
         self.tip
     }
 
-    /// A block, unless it is the genesis block or unknown.
+    /// Returns the block with this ID, or `None` if it is unknown or the genesis block.
     #[must_use]
     pub fn get(&self, id: BlockId) -> Option<&Rc<Block>> {
         self.blocks.get(&id).map(|known| &known.block)
     }
 
-    /// All blocks but the genesis block, in no meaningful order.
+    /// Iterates over all blocks except the genesis block, in arbitrary order.
     pub fn blocks(&self) -> impl Iterator<Item = &Rc<Block>> {
         self.blocks.values().map(|known| &known.block)
     }
 
-    /// A block and its ancestors, without the genesis block.
+    /// Iterates over a block and its ancestors, excluding the genesis block.
     pub fn chain(&self, from: BlockId) -> impl Iterator<Item = &Rc<Block>> {
         std::iter::successors(self.get(from), |block| self.get(block.header().parent))
     }
@@ -61,8 +61,7 @@ impl Tree {
         self.blocks.get(&id).map_or(0, |known| known.total)
     }
 
-    /// The payment that spends a coin on the chain that ends with a block, and its number of
-    /// confirmations.
+    /// Returns the payment that spends `coin` on the chain ending in `tip`, and its number of confirmations.
     pub(super) fn spent(&self, coin: Coin, tip: BlockId) -> Option<(Payment, u32)> {
         let spend_it = self.spends.get(&coin)?;
         let mut chain = (1..).zip(self.chain(tip));
@@ -71,8 +70,8 @@ impl Tree {
         Some((*payment, depth))
     }
 
-    /// The blocks of one chain that another lacks, the highest first. None, if the end of the chain
-    /// is no longer known.
+    /// Returns the blocks of `chain` that are not in `other`, newest first. The result is empty if the tip of `chain`
+    /// is unknown.
     pub(super) fn beyond(&self, chain: BlockId, other: BlockId) -> Vec<Rc<Block>> {
         let (mut here, mut there) = (chain, other);
         let mut beyond = Vec::new();

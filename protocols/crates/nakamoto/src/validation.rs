@@ -1,20 +1,18 @@
-//! Validation: which blocks a node accepts, and how much work they take.
+//! Block validation and difficulty adjustment.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Nakamoto;
 use super::block::{Block, BlockId, Coin};
 
-/// The work in the first blocks: what all the hash power does in
-/// [`interval`](super::Config::interval).
+/// The initial difficulty: the work that 100% of the hash power does in one [`interval`](super::Config::interval).
 pub(super) const FIRST_WORK: u64 = 1_000;
 
-/// The greatest factor by which an adjustment changes the work.
+/// The maximum factor by which one adjustment changes the difficulty.
 const MOST: u128 = 4;
 
 impl Nakamoto {
-    /// Whether a block is valid, and has no more payments than this node accepts. Its parent is
-    /// known.
+    /// Returns whether a block is valid and within this node's size limit. The node must already have seen its parent.
     pub(super) fn accepts(&self, block: &Block) -> bool {
         let header = block.header();
         let coins: Vec<Coin> = block.payments().iter().map(|payment| payment.coin).collect();
@@ -29,8 +27,8 @@ impl Nakamoto {
             && coins.iter().enumerate().all(is_new)
     }
 
-    /// The work that the child of a block takes: as much as the block, unless an adjustment is due,
-    /// which depends on the time since the last one.
+    /// Returns the difficulty of a child of `parent`. It equals the parent's difficulty unless an adjustment is due, in
+    /// which case it depends on the time since the last adjustment.
     pub(super) fn work_after(&self, parent: BlockId) -> u64 {
         let Some(last) = self.tree.get(parent) else { return FIRST_WORK };
         let header = last.header();

@@ -13,7 +13,7 @@ pub(super) struct Wallet {
     waiting: BTreeMap<RequestId, Payment>,
     /// Payments to this node for which it has not shipped yet.
     due: BTreeSet<Payment>,
-    /// Coins that paid this node, and for which it shipped goods.
+    /// The coins in exchange for which this node has shipped goods.
     shipped: BTreeSet<Coin>,
 }
 
@@ -26,7 +26,7 @@ impl Nakamoto {
     ) {
         self.wallet.waiting.insert(id, payment);
         self.add_to_mempool(cx, payment);
-        // Also on a retry: the first messages may be lost.
+        // Send the payment on a retry too, because the earlier messages may have been lost.
         cx.multicast(self.peers.clone(), Message::Payment(payment));
         self.settle(cx, |coin| coin == payment.coin);
         self.start_attack(cx, payment);
@@ -56,8 +56,8 @@ impl Nakamoto {
         known.is_none()
     }
 
-    /// Waits for a payment to this node, unless it has shipped goods for it. Dishonest nodes sell
-    /// nothing: they would pay themselves.
+    /// Starts tracking a payment to this node, unless the goods have already been shipped. Dishonest nodes sell
+    /// nothing, because they make payments to themselves.
     pub(super) fn expect_payment(&mut self, payment: Payment) {
         let sells = payment.to == self.me && self.config.strategy == Strategy::Honest;
         if sells && !self.wallet.shipped.contains(&payment.coin) {
@@ -69,8 +69,8 @@ impl Nakamoto {
         self.wallet.shipped.contains(&coin)
     }
 
-    /// Ships the goods for confirmed payments with these coins, and replies to the clients that
-    /// wait for them.
+    /// Ships the goods for confirmed payments and replies to waiting clients. Only the coins selected by `is_touched`
+    /// are considered.
     pub(super) fn settle(&mut self, cx: &mut Context<Self>, is_touched: impl Fn(Coin) -> bool) {
         let enough = |(_, depth): &(Payment, u32)| *depth >= self.config.confirmations;
         let made = |payment: &Payment| self.standing(*payment).filter(enough).map(|it| it.0);

@@ -9,13 +9,13 @@ use super::block::{Block, BlockId, Payment};
 #[debug("pay {} with {}", self.0.to, self.0.coin)]
 pub struct Request(pub Payment);
 
-/// The confirmed use of a coin.
+/// The confirmed outcome of a payment request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
-    /// It paid the requested node.
+    /// The coin was paid to the requested node.
     #[debug("paid")]
     Paid,
-    /// It had paid another node.
+    /// The coin was paid to a different node.
     #[debug("spent")]
     Spent,
 }
@@ -36,9 +36,9 @@ pub enum Message {
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// It finds a block.
+    /// The miner has found a block.
     Found,
-    /// The payee had the time to ship goods for a payment that will be reversed.
+    /// The payee has had enough time to ship the goods, so the attacker can reverse the payment.
     Goods,
 }
 
