@@ -1,4 +1,4 @@
-//! The invariants and the goals of the hash table.
+//! The invariants and liveness properties of Kademlia.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
@@ -59,8 +59,8 @@ fn bucket(node: &Kademlia, contact: Contact) -> &[Seen] {
 
 /// `silent_are_replaced`: a contact that does not answer is replaced by a newly seen node.
 ///
-/// A contact that left a lookup unanswered may be replaced, and one that left a ping unanswered is, by the newcomer for
-/// which it was pinged (§2.2).
+/// A contact that failed to answer a lookup may be replaced. A contact that failed to answer a ping must be replaced by
+/// the newcomer that triggered the ping (§2.2).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct SilentAreReplaced {
     /// The newcomer and the pinged contact, by node, incarnation and bucket.
@@ -114,7 +114,7 @@ impl Invariant<Kademlia> for SilentAreReplaced {
         });
         let pings = step.messages().any(|it| *it == Message::Ping);
         match timer.and_then(|place| Some((place, of(place).waiting?.0, of(place).contacts[0]))) {
-            // A node with that flaw greets with a ping.
+            // A node with the `JoinsHalfway` flaw also pings its bootstrap node.
             None if !pings || node.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
             Some((place, newcomer, first))
                 if pings
@@ -134,11 +134,11 @@ impl Invariant<Kademlia> for SilentAreReplaced {
 /// `lookups_are_served`: a node answers a lookup with its k closest live contacts, and adds the
 /// sender to its bucket if there is room.
 ///
-/// A node that is asked names the `k` closest of its other live contacts (§2.3). The asking node is the last one in its
-/// bucket then, unless that is full of live ones and `k` others are closer (§2.2, §2.4).
+/// The reply excludes the sender (§2.3). The sender then becomes the most recently seen contact in its bucket, unless
+/// that bucket is full of live contacts and `k` others are closer (§2.2, §2.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct LookupsAreServed {
-    /// The target of each lookup; `None` for a number that a node with a stopped clock has used again.
+    /// The target of each lookup, or `None` if a node with a stopped clock has reused the lookup number.
     targets: BTreeMap<(NodeId, Number), Option<Id>>,
 }
 
@@ -191,7 +191,8 @@ impl Invariant<Kademlia> for LookupsAreServed {
     }
 }
 
-/// The contacts of a lookup that were not silent, the closest first, by a measure of its own.
+/// Returns a lookup's contacts that have not timed out, closest first. The distances are recomputed, because the node's
+/// own may be wrong.
 fn by_distance(lookup: &Lookup) -> Vec<&Heard> {
     let mut heard: Vec<&Heard> =
         lookup.heard().filter(|heard| heard.progress != Progress::Silent).collect();
@@ -251,7 +252,7 @@ impl Invariant<Kademlia> for StoredAtClosest {
     }
 }
 
-/// `returned_was_stored`: a client gets no other document than it asked for, and none that no client had stored.
+/// `returned_was_stored`: a lookup returns only the requested document, and only if a client has stored it.
 pub(super) struct ReturnedWasStored;
 
 impl Judge<Request, Reply> for ReturnedWasStored {
@@ -282,7 +283,7 @@ impl Judge<Request, Reply> for ReturnedWasStored {
     }
 }
 
-/// The nodes that are up, and the replicas that they have.
+/// The running nodes and the replicas that they hold.
 #[derive(Clone, Default, Debug)]
 struct Network {
     up: BTreeMap<NodeId, Id>,
@@ -290,7 +291,7 @@ struct Network {
 }
 
 impl Network {
-    /// Notes a step. Returns whether the node is new.
+    /// Records a step, and returns whether its node has just started.
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> bool {
         let Some(node) = step.state else { return false };
         if let Some(document) = node.new_replica {
@@ -311,7 +312,7 @@ impl Network {
         self.replicas.get(&document).is_some_and(|nodes| !nodes.is_empty())
     }
 
-    /// The first of the `k` closest nodes that has no replica.
+    /// Returns one of the `k` closest nodes that has no replica of `document`, if any.
     fn lacking(&self, document: Document, k: usize) -> Option<NodeId> {
         let key = Id::from(document);
         let mut nodes: Vec<(u64, NodeId)> =
@@ -330,7 +331,7 @@ impl Network {
 pub struct Replicated {
     network: Network,
     k: usize,
-    /// The documents of which one of the closest nodes has no replica.
+    /// The under-replicated documents, each with a node that is missing it.
     lacking: BTreeMap<Document, NodeId>,
     since: Option<Time>,
 }
@@ -386,9 +387,9 @@ impl Goal<Kademlia> for Replicated {
 #[derive(Clone, Default, Debug, Described)]
 pub struct Found {
     network: Network,
-    /// When a client was first told that a document is stored, if it was not lost since then.
+    /// When each document was first acknowledged as stored. The entry is removed if the document is lost.
     stored: BTreeMap<Document, Time>,
-    /// The last time that a document was not found, and which one.
+    /// The time and document of the latest failed lookup.
     missed: Option<(Time, Document)>,
 }
 
@@ -408,7 +409,7 @@ impl Goal<Kademlia> for Found {
             });
             if let (Reply::Nothing, Some((began, document))) = (reply, lookup)
                 && let Some(stored) = self.stored.get(&document)
-                // The clock of the node may be fast, by less than a thousandth.
+                // Allow for the node's clock running up to 0.1% fast.
                 && stored.saturating_add(Duration::from_nanos(began.as_nanos() / 1_000)) < began
                 && self.network.exists(document)
             {

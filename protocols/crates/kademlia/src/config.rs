@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::released::Flaw;
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
@@ -15,19 +15,19 @@ pub struct Config {
     pub k: NonZeroU32,
     /// The number of requests that a lookup has in flight.
     pub alpha: NonZeroU32,
-    /// The time from the start of a node until it joins.
+    /// The delay between starting and joining the network.
     pub join: Delay,
-    /// Whether the nodes know each other from the beginning, as in a network that has been up for long.
+    /// Whether the routing tables start out populated, as in a long-running network.
     pub settled: bool,
-    /// The silence after which a node that was asked counts as down.
+    /// How long to wait for a reply before treating a node as down.
     pub patience: Duration,
     /// The time after which a bucket without lookups is refreshed.
     pub refresh: Duration,
-    /// The time after which a replica is stored anew.
+    /// The interval at which replicas are republished.
     pub republish: Duration,
-    /// How long the closest node keeps a cached copy. Zero: nothing is cached.
+    /// How long the closest node keeps a cached copy. Zero disables caching.
     pub cache: Duration,
-    /// The flaw to run with.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 

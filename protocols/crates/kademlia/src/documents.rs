@@ -1,4 +1,4 @@
-//! Documents: replicas, which are stored anew from time to time, and cached copies.
+//! Storing, republishing and caching documents.
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,18 +9,18 @@ use super::{Contact, Cx, Document, Id, Kademlia, Message, Number, Purpose, Reply
 pub enum Copy {
     /// A replica, and when it was last stored.
     Replica(Time),
-    /// A cached copy, and when it ends.
+    /// A cached copy, and when it expires.
     Cached(Time),
 }
 
-/// A document that is being stored.
+/// A store operation that is waiting for acknowledgements.
 #[derive(Clone, Debug)]
 pub(super) struct Storing {
     request: Option<RequestId>,
     document: Document,
-    /// The nodes that have not confirmed it.
+    /// The nodes that have not acknowledged yet.
     waiting: NodeSet,
-    /// Whether there is a replica.
+    /// Whether at least one replica has been stored.
     is_stored: bool,
 }
 
@@ -56,7 +56,7 @@ impl Kademlia {
         self.storing.insert(number, storing);
     }
 
-    /// Another node stores a document here.
+    /// Handles a peer's request to store a replica.
     pub(super) fn on_store(
         &mut self,
         cx: &mut Cx,
@@ -78,21 +78,22 @@ impl Kademlia {
         }
     }
 
-    /// All nodes have confirmed the replica, or had the time to do so.
+    /// Finishes a store operation once every node has acknowledged it or timed out.
     pub(super) fn on_store_over(&mut self, cx: &mut Cx, number: Number) {
         let Some(storing) = self.storing.remove(&number) else { return };
         storing.waiting.iter().for_each(|node| self.table.miss(node.into()));
         self.confirm(cx, &storing);
     }
 
-    /// Tells the client. If there is no replica, the client asks again.
+    /// Replies to the client if at least one replica was stored. Otherwise, the client will retry.
     fn confirm(&self, cx: &mut Cx, storing: &Storing) {
         if let Some(request) = storing.request.filter(|_| storing.is_stored) {
             cx.reply(request, Reply::Stored(storing.document));
         }
     }
 
-    /// Sends a new node the documents to which it is one of the closest, if this node was the closest before.
+    /// Sends a newcomer each document for which it is among the `k` closest nodes. Only the node that was previously
+    /// closest does so.
     pub(super) fn hand_over(&mut self, cx: &mut Cx, newcomer: Contact) {
         for (&document, copy) in &self.copies {
             let key = Id::from(document);
@@ -108,12 +109,12 @@ impl Kademlia {
         }
     }
 
-    /// Another node has found a document, and this one is the closest that did not have it.
+    /// Caches a document after a peer's lookup, in which this was the closest node without a copy.
     pub(super) fn on_cache(&mut self, cx: &mut Cx, document: Document) {
         let key = Id::from(document);
         let is_closer = |it: &&Contact| key.distance(it.id) < key.distance(self.me.id);
         let closer = self.table.closest(key, self.config.k()).iter().filter(is_closer).count();
-        // Half as long for each closer node: the way to a document is long if many nodes are closer.
+        // Halve the lifetime for each closer node, because a copy far from the key is less useful.
         let length = self.config.cache.as_nanos() >> closer.min(63);
         let until = cx.now().saturating_add(Duration::from_nanos(length));
         let copy = self.copies.entry(document).or_insert(Copy::Cached(until));
@@ -123,7 +124,7 @@ impl Kademlia {
         }
     }
 
-    /// Stores replicas anew that no other node has stored for some time, and drops cached copies that have ended.
+    /// Republishes replicas that no other node has republished recently, and drops expired cached copies.
     pub(super) fn republish(&mut self, cx: &mut Cx) {
         let now = cx.now();
         cx.set_timer(Timer::Republish, self.config.republish);
@@ -139,7 +140,7 @@ impl Kademlia {
     }
 }
 
-/// The copies of a node.
+/// The replicas and cached copies that a node holds.
 pub(super) type Copies = BTreeMap<Document, Copy>;
 
 #[cfg(test)]
@@ -150,7 +151,7 @@ mod tests {
 
     const SEVEN: Document = Document(7);
 
-    /// Others, the closest to the document first.
+    /// Returns the other nodes, ordered by their distance to the document.
     fn by_distance() -> Vec<u32> {
         let mut others: Vec<u32> = (1..8).collect();
         others.sort_by_key(|other| Id::of(NodeId(*other)).distance(SEVEN.into()));

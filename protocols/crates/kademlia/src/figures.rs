@@ -1,4 +1,4 @@
-//! The quantities that a sweep can measure, and the law of the hops of a lookup.
+//! The quantities that a sweep can measure, and the theoretical number of hops in a lookup.
 
 #![expect(clippy::float_arithmetic, reason = "a law is an expected value")]
 
@@ -38,7 +38,7 @@ fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
 pub(super) const LAWS: &[Law<DistributedHashTable>] =
     &[Law { of: "hops", source: "Cai and Devroye 2013", says: law }];
 
-/// One request at a time, and nothing that keeps contacts from being random ones.
+/// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
 fn law(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
     let is_calm = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
@@ -46,25 +46,25 @@ fn law(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     (is_calm && is_plain).then(|| expected_hops(cluster.size(), config.k(), 2_000))
 }
 
-/// The mean number of hops from a random node to the one that is closest to a random key (one of so many), if each bucket
-/// has `k` random contacts of those that fit in it.
+/// Returns the mean number of hops from a random node to the node closest to a key, averaged over `keys` keys. Each
+/// bucket is assumed to hold `k` random nodes from its range.
 ///
-/// From a node, the closest contact to the key is the best of `k` in the first bucket on the way that is not empty. These
-/// are `k` of the `m` nodes that are closest to the key, for some `m`. So the expected values follow one after the other,
-/// from the closest node on.
+/// A node's next hop is the best of the `k` contacts in the first non-empty bucket towards the key. These are a sample
+/// of the `m` nodes closest to the key, for some `m`. The expected values can therefore be computed in order of
+/// increasing distance from the key.
 pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
     let ids: Vec<Id> = (0..nodes).map(|node| Id::of(NodeId(node))).collect();
     let mean = |key: Id| {
         let mut distances: Vec<u64> = ids.iter().map(|id| id.distance(key)).collect();
         distances.sort_unstable();
         let mut hops = vec![0.0; distances.len()];
-        // By the number of nodes that may be in the bucket.
+        // Caches `best_of` by the number of nodes in the bucket's range.
         let mut known: BTreeMap<usize, f64> = BTreeMap::new();
         for at in 1..distances.len() {
             let bit = (distances[at] ^ distances[0]).ilog2();
             let end = distances[at] >> bit << bit;
             let fit = distances[..at].partition_point(|distance| *distance < end);
-            // It knows all nodes of that bucket if fewer than `k` are closer to itself.
+            // A node knows every node in that bucket's range if fewer than `k` others are closer to it.
             let subtree =
                 distances[fit..].partition_point(|distance| distance >> bit == end >> bit);
             hops[at] = 1.0;
@@ -78,11 +78,11 @@ pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
     sum / f64::from(keys)
 }
 
-/// The mean of the first of `k` values that are drawn from these without replacement.
+/// Returns the expected value of the earliest element in a sample of `k` drawn from `values` without replacement.
 fn best_of(values: &[f64], k: usize) -> f64 {
     let (mut left, mut mean) = (1.0, 0.0);
     for (at, value) in values.iter().enumerate() {
-        // The first one that is drawn, if none before it was.
+        // The probability that this element is drawn, given that no earlier one was.
         let chance = (k as f64 / (values.len() - at) as f64).min(1.0);
         mean += left * chance * value;
         left *= 1.0 - chance;
@@ -98,7 +98,7 @@ mod tests {
     fn hops_are_a_logarithm_of_the_number_of_nodes() {
         let rounded = |nodes, k| (expected_hops(nodes, k, 200) * 100.0).round() / 100.0;
         assert_eq!(rounded(1, 3), 0.0);
-        // Each node but the closest knows all others.
+        // Every node knows all the others, so all but the closest need one hop.
         assert_eq!(rounded(10, 20), 0.9);
         let grows = |k| expected_hops(1_000, k, 50) - expected_hops(10, k, 50);
         assert!((grows(1) - 100_f64.log2() / 2.0).abs() < 0.3, "each hop settles two bits");

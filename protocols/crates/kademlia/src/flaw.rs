@@ -1,8 +1,8 @@
-//! The flaws that a hash table can be configured with.
+//! Known bugs in implementations of Kademlia that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: replaces_the_oldest }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: replaces_the_oldest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "kademlia/swarm")]
 #[non_exhaustive]

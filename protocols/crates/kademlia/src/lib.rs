@@ -1,28 +1,28 @@
-//! A distributed hash table with the exclusive or as its metric: Kademlia (Maymounkov and Mazières 2002).
+//! Kademlia, a distributed hash table based on the XOR metric (Maymounkov and Mazières 2002).
 //!
 //! # Guarantees
 //!
-//! Any node finds a document in `O(log n)` hops while one of the `k` nodes that are closest to its key has it, and returns
-//! none that was not stored. Replicas move to other nodes when some join or die: a document is lost only if all that have
-//! it die between two times of republishing.
+//! Any node can find a document in `O(log n)` hops, as long as one of the `k` nodes closest to its key holds it. A
+//! lookup never returns a document that was not stored. Replicas move as nodes join and fail, so a document is lost
+//! only if all its holders fail within one republishing interval.
 //!
 //! # How it works
 //!
-//! Nodes and documents have identifiers. Their distance is the exclusive or, read as a number, and a document is stored on
-//! the `k` nodes that are closest to it. Each node has a *bucket* of up to `k` contacts for each bit of the distance, so it
-//! knows many close nodes, and a few that are far away.
+//! Nodes and documents have identifiers, and the distance between two identifiers is their XOR. A document is stored on
+//! the `k` closest nodes. Each node has a *bucket* of up to `k` contacts for each bit of the distance, so it knows many
+//! nearby nodes and a few distant ones.
 //!
-//! * **Buckets** are in the order in which contacts were last seen. A new one is added at the end while there is room.
-//!   Otherwise it replaces one that has left a request unanswered; live contacts stay, for nodes that were up for long are
+//! * **Buckets** are ordered by when each contact was last seen. A new contact is appended if there is room, and
+//!   otherwise replaces an unresponsive one. Live contacts are never evicted, because nodes with a long uptime are
 //!   likely to stay up.
-//! * **A lookup** asks the closest nodes that it has heard of for closer ones, `alpha` at a time, and all of the `k`
-//!   closest if that makes no progress. It ends when those have answered. Nodes that are silent do not count.
-//! * **Finding** a document is a lookup that ends with the first node which has it. With a cache, the closest node that did
-//!   not have it gets a copy for some time.
-//! * **Republishing**: a node that has a replica stores it anew, unless another one has done so. A new node gets its
-//!   documents at once.
-//! * **Joining**: a node looks up itself through one node that it knows, and then some identifier for each bucket. It does
-//!   so again from time to time.
+//! * **A lookup** asks the closest known nodes for even closer ones, `alpha` at a time. If that makes no progress, it
+//!   queries all of the `k` closest, and it ends when they have replied. Unresponsive nodes are skipped.
+//! * **Finding** a document is a lookup that stops at the first node that holds it. With caching enabled, the closest
+//!   node that did not have the document receives a temporary copy.
+//! * **Republishing**: a node periodically stores its replicas again, unless another node has just done so. A new node
+//!   receives its documents immediately.
+//! * **Joining**: a node looks up its own identifier through a bootstrap node, and then a random identifier in each
+//!   bucket. It repeats this periodically.
 //!
 //! # Assumptions
 //!
@@ -32,13 +32,13 @@
 //! # Differences from the paper
 //!
 //! * Identifiers have 64 bits, not 160.
-//! * Buckets are not split. One that is full still takes a contact while fewer than `k` others are closer, so that a node
-//!   knows all others in its subtree.
-//! * A document is its own value, and its hash is the key, as in later systems. So a key never has two values.
-//! * Replicas do not expire, and their publisher has no part in republishing them.
-//! * If a bucket is full, its first contact is pinged only if it was not seen for the time of a refresh.
-//! * A node that knows no live one tries the others in turn, as if it had a list of them. It also tries one of them at each
-//!   refresh, so that two networks which a partition has left become one.
+//! * Buckets are not split. Instead, a full bucket still accepts a contact if fewer than `k` others are closer, so that
+//!   a node knows every node in its subtree.
+//! * Documents are content-addressed, as in later systems, so a key never has two values.
+//! * Replicas do not expire, and the original publisher does not republish them.
+//! * The oldest contact in a full bucket is pinged only if it has not been seen for a whole refresh interval.
+//! * A node without live contacts tries the other nodes in turn, as if it had a bootstrap list. It also tries one at
+//!   each refresh, so that the network merges again after a partition.
 //!
 //! # Read first
 //!
@@ -84,24 +84,24 @@ type Cx = Context<Kademlia>;
 pub struct Kademlia {
     me: Contact,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     table: Table,
     copies: Copies,
-    /// Whether it has found other nodes.
+    /// Whether the node has joined the network.
     is_joined: bool,
-    /// How often it has tried to join.
+    /// The number of attempts to join so far.
     attempts: u32,
-    /// The lookups that go on.
+    /// The lookups in progress.
     lookups: BTreeMap<Number, Lookup>,
     storing: BTreeMap<Number, Storing>,
-    /// The last number of a lookup.
+    /// The most recently assigned operation number.
     last: Number,
-    /// The lookups that ended in its last step.
+    /// The lookups that ended in the latest step.
     ended: Vec<Lookup>,
-    /// The replica that it got in its last step.
+    /// The replica that the node gained in the latest step.
     new_replica: Option<Document>,
-    /// The hops of the lookups for clients.
+    /// The hop count of each lookup made for a client.
     hops: Vec<u32>,
 }
 
@@ -112,7 +112,7 @@ impl Kademlia {
         &self.table
     }
 
-    /// The copies that it has.
+    /// Returns the replicas and cached copies that the node holds.
     #[must_use]
     pub const fn copies(&self) -> &Copies {
         &self.copies
@@ -123,14 +123,14 @@ impl Kademlia {
         self.last
     }
 
-    /// A step begins.
+    /// Clears what the previous step recorded for the checkers.
     fn begins(&mut self) {
         self.ended.clear();
         self.new_replica = None;
         self.table.removed = None;
     }
 
-    /// A message of another node has arrived.
+    /// Updates the routing table after a message from `node`.
     fn sees(&mut self, cx: &mut Cx, node: NodeId) {
         match self.table.see(node.into(), cx.now()) {
             Seeing::NoNews => {}
@@ -146,7 +146,7 @@ impl Kademlia {
         }
     }
 
-    /// The node through which this one joins: the first one, or else the next.
+    /// Returns the next bootstrap node, cycling through all peers.
     fn known_node(&mut self, cx: &Cx) -> Option<Contact> {
         let peers = cx.peers();
         let attempt = self.attempts as usize;
@@ -159,10 +159,12 @@ impl Kademlia {
         self.introduce_itself(cx);
     }
 
-    /// The lookup of the node itself is over, and so many others have answered. It goes on with the buckets.
+    /// Refreshes the buckets after the node has looked up its own identifier. `others` is the number of nodes that
+    /// replied.
     fn on_joined(&mut self, cx: &mut Cx, others: usize) {
         if others < self.config.k().min(cx.peers().len()) {
-            // There may be more that none of these knows. It tries the next node soon, and then less and less often.
+            // There may be further nodes that none of these knows about. Try the next bootstrap node, with increasing
+            // backoff.
             let pause = self.config.patience.as_nanos().saturating_mul(self.attempts.into());
             cx.set_timer(Timer::Join, Duration::from_nanos(pause).min(self.config.refresh));
         }
@@ -207,7 +209,7 @@ impl Protocol for Kademlia {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        // Above the numbers that it used before a crash.
+        // Start above any number that was used before a crash.
         self.last = Number(cx.now().as_nanos());
         if self.config.settled {
             let others = cx.peers().into_iter().map(Contact::from).collect();
@@ -240,7 +242,7 @@ impl Protocol for Kademlia {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         self.begins();
         self.sees(cx, from);
-        // The asking node knows itself. It would take the place of a contact that it may lack.
+        // Leave out the sender, which would displace a contact that it may not know yet.
         let closest = |to| self.table.closest_but(from, to, self.config.k()).into();
         match message {
             Message::FindNode(number, to) => cx.send(from, Message::Nodes(number, closest(to))),

@@ -1,4 +1,4 @@
-//! Lookups: a node asks ever closer nodes, until the closest ones have answered.
+//! Iterative lookups, which query successively closer nodes until the closest ones have replied.
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,62 +9,62 @@ use super::{Contact, Cx, Document, Id, Kademlia, Message, Number, Reply, Timer};
 /// A lookup of the nodes that are closest to an identifier.
 #[derive(Clone, Debug)]
 pub struct Lookup {
-    /// The identifier.
+    /// The identifier being looked up.
     pub target: Id,
     /// The purpose of the lookup.
     pub purpose: Purpose,
-    /// When it began, by the clock of its node.
+    /// When the lookup started, according to the local clock.
     pub began: Time,
-    /// The contacts that it has heard of, by their distance.
+    /// The contacts discovered so far, keyed by their distance to the target.
     heard: BTreeMap<u64, Heard>,
-    /// The number of answers since the last one that named a closer node than all before.
+    /// The number of consecutive replies that contained no closer node.
     pub(super) stalled: u32,
 }
 
 /// The purpose of a lookup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Purpose {
-    /// The node joins, or makes itself known again.
+    /// The node is joining the network, or announcing itself again.
     Join,
-    /// A bucket is to have live contacts.
+    /// The node is refreshing a bucket.
     Refresh,
-    /// A document is to be stored, for a client or once more.
+    /// The node is storing a document for a client, or republishing it.
     Store(Option<RequestId>, Document),
-    /// A client asks for a document.
+    /// The node is retrieving a document for a client.
     Find(RequestId, Document),
 }
 
-/// A contact that a lookup has heard of.
+/// A contact that a lookup has discovered.
 #[derive(Clone, Copy, Debug)]
 pub struct Heard {
     /// The contact.
     pub contact: Contact,
-    /// The number of nodes that were asked one after the other until this one had answered.
+    /// The number of hops needed to reach this contact.
     pub hops: u32,
-    /// How far the lookup is with it.
+    /// The state of the query to this contact.
     pub progress: Progress,
 }
 
-/// How far a lookup is with a contact.
+/// The state of a lookup's query to one contact.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// It was not asked.
+    /// The contact has not been queried yet.
     Unasked,
-    /// It was asked at this time.
+    /// The contact was queried at this time.
     Asked(Time),
-    /// It has answered.
+    /// The contact has replied.
     Answered,
-    /// It has not answered in time.
+    /// The query has timed out.
     Silent,
 }
 
 impl Lookup {
-    /// The contacts that the lookup has heard of.
+    /// Iterates over the contacts that the lookup has discovered, closest first.
     pub fn heard(&self) -> impl Iterator<Item = &Heard> {
         self.heard.values()
     }
 
-    /// The closest nodes that have answered, the closest first.
+    /// Iterates over the contacts that have replied, closest first.
     pub(super) fn answered(&self) -> impl Iterator<Item = &Heard> {
         self.heard().filter(|heard| heard.progress == Progress::Answered)
     }
@@ -80,16 +80,16 @@ impl Lookup {
 }
 
 impl Kademlia {
-    /// Begins a lookup, with the closest nodes that this one knows.
+    /// Starts a lookup from the closest known contacts.
     pub(super) fn look_up(&mut self, cx: &mut Cx, target: Id, purpose: Purpose) {
         let (now, flaw) = (cx.now(), self.flaw);
         let mut lookup = Lookup { target, purpose, began: now, heard: BTreeMap::new(), stalled: 0 };
-        // The node itself may be one of the closest, but not to itself.
+        // This node counts as a candidate, except when it looks up its own identifier.
         let is_join = purpose == Purpose::Join;
         let own = if is_join { Progress::Silent } else { Progress::Answered };
         lookup.add(self.me, 0, own, flaw);
-        // A join asks the known node first and alone: after a partition that may be in another network, and closer
-        // contacts would keep the lookup in this one.
+        // A join starts with only the bootstrap node. After a partition, that node may be in a separate network, which
+        // the lookup would never reach if it started from closer contacts.
         let known = if is_join { self.known_node(cx) } else { None };
         let first =
             known.map_or_else(|| self.table.closest(target, self.config.k()), |it| vec![it]);
@@ -130,7 +130,7 @@ impl Kademlia {
         }
     }
 
-    /// A node has named the closest ones that it knows.
+    /// Handles a reply that lists the sender's closest contacts.
     pub(super) fn on_nodes(
         &mut self,
         cx: &mut Cx,
@@ -141,7 +141,7 @@ impl Kademlia {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
         let closest = lookup.heard.keys().next().copied();
         if let Some(heard) = lookup.find(from) {
-            // An answer is never too late.
+            // A reply counts even after its query has timed out.
             heard.progress = Progress::Answered;
             let hops = heard.hops + 1;
             for contact in contacts {
@@ -156,7 +156,7 @@ impl Kademlia {
         self.go_on(cx, number, lookup);
     }
 
-    /// Some nodes that a lookup asked may be down. It goes on without them.
+    /// Marks overdue queries as timed out, and continues the lookup without those nodes.
     pub(super) fn on_patience(&mut self, cx: &mut Cx, number: Number) {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
         for heard in lookup.heard.values_mut() {
@@ -168,7 +168,7 @@ impl Kademlia {
                 cx.reached("silent");
             }
         }
-        // Others that this node knows take the place of the silent ones.
+        // Replace the unresponsive contacts with others from the routing table.
         for contact in self.table.closest(lookup.target, self.config.k()) {
             lookup.add(contact, 1, Progress::Unasked, self.flaw);
         }
@@ -176,7 +176,7 @@ impl Kademlia {
         self.go_on(cx, number, lookup);
     }
 
-    /// The closest nodes have answered.
+    /// Finishes a lookup once the closest nodes have replied.
     fn end(&mut self, cx: &mut Cx, lookup: Lookup) {
         let others = lookup.answered().filter(|heard| heard.contact != self.me).count();
         if matches!(lookup.purpose, Purpose::Store(Some(_), _) | Purpose::Find(..)) {
@@ -189,7 +189,7 @@ impl Kademlia {
             Purpose::Store(request, document) => {
                 self.store(cx, request, document, self.holders(&lookup));
             }
-            // A node without any answer does not know what others have.
+            // Without a single reply, the node cannot claim that the document does not exist.
             Purpose::Find(request, _) if others == 0 && is_cut_off => {
                 cx.redirect(request, None);
             }
@@ -201,7 +201,7 @@ impl Kademlia {
         self.ended.push(lookup);
     }
 
-    /// A node has the document that a client asked for.
+    /// Handles a reply that contains the requested document.
     pub(super) fn on_value(
         &mut self,
         cx: &mut Cx,
@@ -214,7 +214,7 @@ impl Kademlia {
         if let Purpose::Find(request, _) = lookup.purpose {
             cx.reply(request, Reply::Found(document));
         }
-        // The closest node that does not have it gets a copy, for others who come that way.
+        // Cache the document on the closest node that lacked it, to shorten later lookups along the same path.
         let mut without = lookup.answered().filter(|heard| heard.contact.node != from);
         if !self.config.cache.is_zero()
             && let Some(closest) = without.next().filter(|closest| closest.contact != self.me)
@@ -233,7 +233,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    /// The nodes that are asked by these effects.
+    /// Returns the nodes to which `effects` send a query.
     fn asked(effects: &[String]) -> Vec<u32> {
         let finds = effects.iter().filter(|effect| effect.contains("Find"));
         finds.map(|effect| effect[4..5].parse().expect("a node")).collect()

@@ -1,5 +1,6 @@
-//! The rules on which the hash table rests. Each begins with its reason and the correct line; the flaws that break it
-//! follow.
+//! The rules that the correctness of Kademlia depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,14 +9,15 @@ use super::lookup::{Heard, Lookup, Progress, Purpose};
 use super::table::Seen;
 use super::{Contact, Copy, Cx, Document, Id, Kademlia, Message};
 
-/// The distance of two identifiers is their exclusive or: the longer their common prefix, the closer they are, and buckets
-/// have a place for each length. Numbers with a small difference may have no prefix in common.
+/// The distance between two identifiers is their XOR, so a longer common prefix means a smaller distance, and there is
+/// one bucket per prefix length. Numbers with a small difference may have no common prefix at all.
 pub(super) fn distance(one: Id, other: Id, flaw: Option<Flaw>) -> u64 {
     let distance = one.distance(other);
     if flaw == Some(Flaw::SubtractsIds) { one.0.abs_diff(other.0) } else { distance }
 }
 
-/// Moves a contact that was seen again behind all others of its bucket, so that the first one is the likeliest to be down.
+/// Moves a contact that was just seen to the end of its bucket, so that the first contact is the most likely to be
+/// down.
 pub(super) fn move_to_end(contacts: &mut Vec<Seen>, at: usize, seen: Seen, flaw: Option<Flaw>) {
     if flaw == Some(Flaw::KeepsItsPlace) {
         contacts[at] = seen;
@@ -25,8 +27,8 @@ pub(super) fn move_to_end(contacts: &mut Vec<Seen>, at: usize, seen: Seen, flaw:
     contacts.push(Seen { is_neighbor, ..seen });
 }
 
-/// The contact whose place in a full bucket a new one takes: one that does not answer. Those that were up for the longest
-/// time are the likeliest to stay up.
+/// Returns the index of a contact to evict from a full bucket. Only unresponsive contacts qualify, because nodes with a
+/// long uptime are the most likely to stay up.
 pub(super) fn replaceable(contacts: &[Seen], flaw: Option<Flaw>) -> Option<usize> {
     let silent = contacts.iter().position(|it| it.silent);
     if flaw == Some(Flaw::ReplacesTheOldest) { Some(0) } else { silent }
@@ -34,7 +36,8 @@ pub(super) fn replaceable(contacts: &[Seen], flaw: Option<Flaw>) -> Option<usize
 
 /// Lookups.
 impl Kademlia {
-    /// A node makes itself known to those that are closest to it, and others look for it there.
+    /// Looks up this node's own identifier. That announces it to the closest nodes, which is where others will search
+    /// for it.
     #[track_caller]
     pub(super) fn introduce_itself(&mut self, cx: &mut Cx) {
         if self.flaw == Some(Flaw::JoinsHalfway) {
@@ -45,20 +48,20 @@ impl Kademlia {
         self.look_up(cx, self.me.id, Purpose::Join);
     }
 
-    /// Whether a contact is one of the closest nodes that a lookup waits for. One that is down takes no other's place, and
-    /// neither does the node itself, which may lack a closer one that others know.
+    /// Returns whether a contact counts towards the `k` closest nodes that a lookup waits for. Unresponsive nodes do
+    /// not. Neither does this node, because others may know a closer node that it does not.
     pub(super) fn counts(&self, heard: &Heard) -> bool {
         let is_up = heard.progress != Progress::Silent || self.flaw == Some(Flaw::CountsTheSilent);
         is_up && heard.contact != self.me
     }
 
-    /// A lookup ends when the closest nodes have answered: each of them may know a closer one.
+    /// A lookup ends only when all the closest nodes have replied, because any of them may know a closer one.
     pub(super) fn is_over(&self, lookup: &Lookup, have_answered: bool) -> bool {
         let stops = self.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0;
         have_answered || stops
     }
 
-    /// A lookup goes on without a node that has not answered in time.
+    /// A lookup stops waiting for a node that has not replied in time.
     pub(super) fn gives_up(&self, asked: Time, now: Time) -> bool {
         let is_late = now.since(asked) >= self.config.patience;
         is_late && self.flaw != Some(Flaw::WaitsForTheSilent)
@@ -67,7 +70,7 @@ impl Kademlia {
 
 /// Documents.
 impl Kademlia {
-    /// The nodes that store a document: the closest ones to its key, where others look for it.
+    /// Returns the nodes that should store a document: those closest to its key, because lookups end there.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
         let mut closest: Vec<&Heard> = lookup.answered().collect();
         if self.flaw == Some(Flaw::StoresAtTheFirst) {
@@ -76,7 +79,7 @@ impl Kademlia {
         closest.into_iter().take(self.config.k()).map(|heard| heard.contact).collect()
     }
 
-    /// The document, if this node has it. The document with the closest key is another one.
+    /// Returns the document if this node has a copy that has not expired. The key must match exactly.
     pub(super) fn look(&self, document: Document, now: Time) -> Option<Document> {
         if self.flaw == Some(Flaw::AnswersWithTheNearest) {
             let distance = |it: &&Document| Id::from(document).distance(Id::from(**it));
@@ -89,7 +92,7 @@ impl Kademlia {
         is_there.then_some(document)
     }
 
-    /// A new node gets the documents to which it is one of the closest: clients will look for them there.
+    /// Hands a newcomer the documents for which it is among the closest nodes, because lookups will now end there.
     #[track_caller]
     pub(super) fn welcome(&mut self, cx: &mut Cx, newcomer: Contact) {
         if self.flaw != Some(Flaw::IgnoresNewcomers) {
@@ -97,7 +100,8 @@ impl Kademlia {
         }
     }
 
-    /// A replica is stored anew from time to time: it would end with the nodes on which it was stored.
+    /// Returns whether a replica is due for republishing. Without that, a document would be lost once its original
+    /// holders had failed.
     pub(super) fn is_due(&self, stored: Time, now: Time) -> bool {
         let is_due = now.since(stored) >= self.config.republish;
         is_due && self.flaw != Some(Flaw::NeverRepublishes)

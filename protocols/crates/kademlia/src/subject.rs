@@ -1,4 +1,4 @@
-//! The hash table as a subject of scenarios.
+//! Makes this protocol available to scenarios as `kademlia`.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::prelude::*;
@@ -47,7 +47,7 @@ impl Subject for DistributedHashTable {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 }
 
-/// A random request, for one of as many documents as the scenario has keys.
+/// Generates a random request. There is one document for each key in the scenario.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
     let document = Document(draw.below(u64::from(scope.keys.max(1))));
     if operation == 0 { Request::Store(document) } else { Request::Find(document) }
@@ -75,7 +75,7 @@ fn document(text: &str) -> Option<Document> {
     text.trim().parse().ok().map(Document)
 }
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, each with the reason.
 const UNJUDGED: &[Point] = &[point(
     "store",
     "the reply only echoes the document, and no property compares it with the request",

@@ -1,4 +1,4 @@
-//! The routing table: contacts in *k-buckets*, by their distance.
+//! The routing table, which groups contacts into *k-buckets* by distance.
 
 use sim_protocol_parts::prelude::*;
 
@@ -11,33 +11,33 @@ use super::{Config, Contact, Id};
 pub struct Seen {
     /// The contact.
     pub contact: Contact,
-    /// When its last message arrived.
+    /// When the contact's last message arrived.
     pub at: Time,
-    /// Whether it has left a request unanswered since then.
+    /// Whether a request to the contact has timed out since its last message.
     pub silent: bool,
-    /// Whether it was added to a full bucket, because fewer than `k` contacts were closer.
+    /// Whether the contact was added to a full bucket because fewer than `k` contacts were closer.
     pub is_neighbor: bool,
 }
 
 /// The contacts at distances from 2ⁱ to 2ⁱ⁺¹.
 #[derive(Clone, Default, Debug)]
 pub struct Bucket {
-    /// The least recently seen first.
+    /// The contacts, least recently seen first.
     pub contacts: Vec<Seen>,
-    /// A contact for which the bucket had no place, and the first contact, which was pinged then.
+    /// A newcomer that did not fit in the bucket, and the contact that was pinged to make room for it.
     pub(super) waiting: Option<(Seen, Contact)>,
-    /// When a lookup last went to this bucket.
+    /// When a lookup last targeted this bucket's range.
     looked_up: Option<Time>,
 }
 
-/// The fate of a contact that was seen.
+/// The outcome of offering a contact to the routing table.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Seeing {
-    /// The node knew it, or had no place for it.
+    /// The contact was already known, or there was no room for it.
     NoNews,
-    /// It is new in the table.
+    /// The contact was added.
     New,
-    /// Its bucket is full. The least recently seen contact is to be pinged.
+    /// The bucket is full. The caller should ping this node, the least recently seen in the bucket with this index.
     Ping(NodeId, u8),
 }
 
@@ -46,11 +46,11 @@ pub(super) enum Seeing {
 pub struct Table {
     me: Id,
     config: Config,
-    /// The flaw of its node, if any.
+    /// The flaw that is enabled on the node, if any.
     flaw: Option<Flaw>,
-    /// Bucket `i` has the contacts whose distance has the highest bit `i`.
+    /// Bucket `i` holds the contacts whose distance has `i` as its highest set bit.
     buckets: Vec<Bucket>,
-    /// The contact that its last change removed.
+    /// The contact that was evicted in the latest step.
     pub(super) removed: Option<Seen>,
 }
 
@@ -59,18 +59,18 @@ impl Table {
         Self { me, config, flaw, buckets: vec![Bucket::default(); 64], removed: None }
     }
 
-    /// The buckets, the closest first.
+    /// Returns the buckets, closest first.
     #[must_use]
     pub fn buckets(&self) -> &[Bucket] {
         &self.buckets
     }
 
-    /// The bucket for an identifier. The node itself has none.
+    /// Returns the index of the bucket for `id`, or `None` for the node's own identifier.
     pub(super) fn place(&self, id: Id) -> Option<u8> {
         self.me.distance(id).checked_ilog2().and_then(|bit| u8::try_from(bit).ok())
     }
 
-    /// A message of a contact has arrived.
+    /// Records that a message from `contact` has arrived.
     pub(super) fn see(&mut self, contact: Contact, now: Time) -> Seeing {
         let Some(place) = self.place(contact.id) else { return Seeing::NoNews };
         let (k, fresh) = (self.config.k(), self.config.refresh);
@@ -92,8 +92,8 @@ impl Table {
             self.removed = Some(removed);
             return Seeing::New;
         }
-        // A node knows all others in its subtree if that has no more than `k`, and so the closest nodes to each document
-        // that it has.
+        // Let the bucket overflow while fewer than `k` contacts are closer. The node then knows its whole subtree, and
+        // therefore the closest nodes to each document that it holds.
         if closer.iter().map(|bucket| bucket.contacts.len()).sum::<usize>() < k {
             bucket.contacts.push(Seen { is_neighbor: true, ..seen });
             return Seeing::New;
@@ -106,7 +106,7 @@ impl Table {
         Seeing::Ping(first.contact.node, place)
     }
 
-    /// Fills the buckets with random contacts, as in a network that has been up for long.
+    /// Fills the buckets with random contacts, as in a long-running network.
     pub(super) fn settle(&mut self, mut others: Vec<Contact>, order: u64, now: Time) {
         others.sort_by_cached_key(|it| (self.place(it.id), content(&(order, it.id))));
         for contact in others {
@@ -114,7 +114,7 @@ impl Table {
         }
     }
 
-    /// A contact has left a request unanswered.
+    /// Marks a contact as unresponsive.
     pub(super) fn miss(&mut self, contact: Contact) {
         let Some(place) = self.place(contact.id) else { return };
         let mut contacts = self.buckets[usize::from(place)].contacts.iter_mut();
@@ -123,11 +123,13 @@ impl Table {
         }
     }
 
-    /// The contact that was pinged has had its time: if it was silent, the one that waits replaces it. Returns that one.
+    /// Handles the timeout of a ping. If the pinged contact has not replied, replaces it with the waiting newcomer and
+    /// returns that newcomer.
     pub(super) fn pinged(&mut self, place: u8) -> Option<Contact> {
         let bucket = &mut self.buckets[usize::from(place)];
         let (mut newcomer, pinged) = bucket.waiting.take()?;
-        // A contact that has answered is the first one again if it is alone, or if all others were seen after it.
+        // Check the time too: a contact that did reply is still first if it is alone, or if all others were seen after
+        // it.
         let is_silent = |first: &&Seen| first.contact == pinged && first.at < newcomer.at;
         let first = *bucket.contacts.first().filter(is_silent)?;
         if bucket.contacts.iter().any(|it| it.contact == newcomer.contact) {
@@ -141,12 +143,13 @@ impl Table {
         Some(newcomer.contact)
     }
 
-    /// So many contacts that are closest to an identifier, as far as the node knows. The closest is the first one.
+    /// Returns up to `count` responsive contacts that are closest to `to`, closest first.
     #[must_use]
     pub fn closest(&self, to: Id, count: usize) -> Vec<Contact> {
         let mut closest = Vec::with_capacity(count + self.config.k());
-        // Contacts of a bucket differ from this node in its bit. Where the identifier does so too, the higher bits
-        // decide, and these contacts are closer than the node itself; all others are farther away than it.
+        // The contacts in bucket `i` first differ from this node in bit `i`. If the target differs in that bit too,
+        // they are closer to it than this node, and the higher the bit, the closer they are. All other contacts are
+        // farther away.
         let difference = self.me.distance(to);
         let closer = (0..64).rev().filter(|bit| difference >> bit & 1 == 1);
         let farther = (0..64).filter(|bit| difference >> bit & 1 == 0);
@@ -163,7 +166,7 @@ impl Table {
         closest
     }
 
-    /// The same without one node.
+    /// Like [`closest`](Self::closest), but excludes `node`.
     pub(super) fn closest_but(&self, node: NodeId, to: Id, count: usize) -> Vec<Contact> {
         let mut closest = self.closest(to, count + 1);
         closest.retain(|it| it.node != node);
@@ -171,14 +174,14 @@ impl Table {
         closest
     }
 
-    /// A lookup goes to the bucket of an identifier.
+    /// Records a lookup of `id`, which postpones the refresh of its bucket.
     pub(super) fn looks_up(&mut self, id: Id, now: Time) {
         if let Some(place) = self.place(id) {
             self.buckets[usize::from(place)].looked_up = Some(now);
         }
     }
 
-    /// The buckets that are farther away than the closest contact, and had no lookup for some time.
+    /// Returns the buckets that need a refresh: those beyond the closest contact that have had no recent lookup.
     pub(super) fn outdated(&self, now: Time) -> Vec<u8> {
         let is_outdated = |bucket: &Bucket| {
             bucket.looked_up.is_none_or(|at| now.since(at) >= self.config.refresh)

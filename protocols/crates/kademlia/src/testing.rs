@@ -10,13 +10,13 @@ use super::{Config, Contact, Id, Kademlia, Message, Number, Purpose, Table};
 
 pub(super) type Node = Alone<Kademlia>;
 
-/// The first of eight nodes, with two contacts in a bucket and two replicas of each document.
+/// Returns node 0 of an eight-node cluster with `k` = 2.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {
     let k = NonZeroU32::new(2).expect("two");
     Node::flawed(0, 8, Config { k, ..Config::default() }, flaw.map(|flaw| flaw.name()))
 }
 
-/// The same after it has joined: it knows all others that fit in its buckets.
+/// Returns node 0 after it has joined and seen every other node.
 pub(super) fn joined(flaw: Option<Flaw>) -> Node {
     let mut node = node(flaw);
     (1..8).for_each(|other| drop(node.hears(other, Message::Pong)));
@@ -24,12 +24,12 @@ pub(super) fn joined(flaw: Option<Flaw>) -> Node {
     node
 }
 
-/// A node whose identifier is its number, and so its distance to the identifier zero.
+/// Returns a contact whose identifier, and therefore its distance from zero, equals its node number.
 pub(super) const fn near(node: u32) -> Contact {
     Contact { node: NodeId(node), id: Id(node as u64) }
 }
 
-/// A node that is far away from zero, and knows these others. It has begun to look up zero.
+/// Starts a lookup of identifier zero on a distant node with the contacts in `known`. Returns the node and its effects.
 pub(super) fn asking(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     let mut node = node(flaw);
     node.me.id = Id(1 << 63);
@@ -41,7 +41,7 @@ pub(super) fn asking(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     (node, told)
 }
 
-/// The answer of a node that names these others.
+/// Returns a `Nodes` reply that lists the given nodes.
 pub(super) fn names(nodes: &[u32]) -> Message {
     Message::Nodes(Number(1), nodes.iter().map(|node| near(*node)).collect())
 }

@@ -19,7 +19,7 @@ impl Id {
         Self(content(&node))
     }
 
-    /// The distance between two identifiers: the number that their exclusive or is.
+    /// Returns the XOR distance between two identifiers.
     #[must_use]
     pub const fn distance(self, other: Self) -> u64 {
         self.0 ^ other.0
@@ -38,7 +38,7 @@ impl From<Document> for Id {
 pub struct Contact {
     /// The node.
     pub node: NodeId,
-    /// Its identifier.
+    /// The node's identifier.
     pub id: Id,
 }
 
@@ -48,7 +48,7 @@ impl From<NodeId> for Contact {
     }
 }
 
-/// The number of a lookup, or of the requests that store one document. No node uses one twice.
+/// Identifies a lookup or a store operation. A node does not reuse these numbers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("#{_0}")]
 pub struct Number(pub u64);
@@ -56,23 +56,23 @@ pub struct Number(pub u64);
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
-    /// Which nodes are closest to this identifier?
+    /// Requests the receiver's closest contacts to an identifier.
     FindNode(Number, Id),
-    /// The same for the key of a document, unless the receiver has the document.
+    /// Requests a document or, if the receiver does not have it, the closest contacts to its key.
     FindValue(Number, Document),
     /// The closest nodes that the sender knows.
     Nodes(Number, Rc<[Contact]>),
-    /// The sender has the document.
+    /// Returns the requested document.
     Value(Number, Document),
-    /// The receiver is to keep a replica.
+    /// Asks the receiver to store a replica.
     Store(Number, Document),
-    /// The sender has a replica.
+    /// Acknowledges a `Store` message.
     Stored(Number, Document),
-    /// The receiver may keep a copy for some time.
+    /// Asks the receiver to cache a document.
     Cache(Document),
-    /// Is the receiver up?
+    /// Checks whether the receiver is up.
     Ping,
-    /// The sender is up.
+    /// The reply to a `Ping`.
     Pong,
 }
 
@@ -81,23 +81,23 @@ pub enum Message {
 pub enum Timer {
     /// The node joins, or refreshes its buckets.
     Join,
-    /// The nodes that a lookup asked and that have not answered count as down.
+    /// Checks a lookup for queries that have timed out.
     Lookup(Number),
-    /// The nodes that have not confirmed a replica count as down.
+    /// The timeout for the acknowledgements of a store operation.
     Store(Number),
-    /// The node of this bucket that was pinged counts as down.
+    /// The timeout for the ping to the oldest contact in this bucket.
     Ping(u8),
-    /// Replicas are stored anew, and old cached copies are dropped.
+    /// Republishes replicas and drops expired cached copies.
     Republish,
 }
 
-/// A request of a client: `store 7`, `find 7`.
+/// A client request, written as `store 7` or `find 7`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
     /// Stores a document.
     #[debug("store {_0:?}")]
     Store(Document),
-    /// Asks for it.
+    /// Retrieves a document.
     #[debug("find {_0:?}")]
     Find(Document),
 }
@@ -105,13 +105,13 @@ pub enum Request {
 /// The reply to a client: `stored 7`, `7` or `nothing`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
-    /// The document has replicas.
+    /// The document has been stored on at least one node.
     #[debug("stored {_0:?}")]
     Stored(Document),
     /// The document that was asked for.
     #[debug("{_0:?}")]
     Found(Document),
-    /// The closest nodes do not have it.
+    /// None of the closest nodes has the document.
     #[debug("nothing")]
     Nothing,
 }
