@@ -1,4 +1,4 @@
-//! The invariants and goals of gossip, checked on the records and messages of nodes.
+//! The invariants and liveness properties of gossip, which are checked against the nodes' records and messages.
 
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
@@ -128,7 +128,7 @@ impl Invariant<Gossip> for GossipsWithOthers {
 
 /// `same_copies`: all running nodes have the same values.
 ///
-/// A step costs the same with any number of nodes.
+/// The cost of checking a step does not depend on the number of nodes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameCopies {
     /// The checksum of each node that is up.
@@ -139,7 +139,7 @@ pub struct SameCopies {
 }
 
 impl SameCopies {
-    /// A node has this from now on.
+    /// Records a node's current checksum, or `None` if it has crashed.
     fn has(&mut self, time: Time, node: NodeId, checksum: Option<u64>) {
         let before = std::mem::replace(grow_to(&mut self.nodes, node.index()), checksum);
         if before == checksum {

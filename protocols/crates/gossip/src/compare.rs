@@ -1,4 +1,4 @@
-//! Anti-entropy: two nodes compare digests, and only what one of them lacks travels (Demers et al. 1987, §1.3).
+//! Anti-entropy: two nodes compare digests and exchange only the differences (Demers et al. 1987, §1.3).
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,7 +6,7 @@ use super::Gossip;
 use super::wire::{Copies, Digest, Item, Message};
 
 impl Gossip {
-    /// Shows so many others what this node has.
+    /// Sends this node's digest to `count` random peers.
     pub(super) fn compare(&mut self, cx: &mut Context<Self>, count: u32, [push, pull]: [bool; 2]) {
         self.drop_tombstones(cx);
         let digest = Rc::clone(&self.map.digest);
@@ -14,7 +14,7 @@ impl Gossip {
         cx.multicast(others, Message::Digest { pull, push, digest });
     }
 
-    /// Another node has this. Where both have the same, there is nothing to say.
+    /// Handles a peer's digest. No reply is needed if both nodes have the same data.
     pub(super) fn on_digest(
         &mut self,
         cx: &mut Context<Self>,
@@ -23,7 +23,7 @@ impl Gossip {
         theirs: &Digest,
     ) {
         let differs = theirs.checksum != self.map.digest.checksum;
-        // This node never begins with one that is no member: now both get all that they lack.
+        // This node never initiates gossip with a non-member, so use this exchange to synchronise in both directions.
         let is_outside = self.outside.contains(from);
         let (push, pull) = (push || is_outside, pull || is_outside);
         if pull && differs || self.awaits_answers() {
@@ -48,8 +48,8 @@ impl Gossip {
         cx.send(from, Message::Delta(copies.collect()));
     }
 
-    /// The copies that another node lacks. A tombstone is for nodes that have something to delete: else nodes that have
-    /// dropped it would get it back from those that have not, for ever.
+    /// Returns the copies that a peer lacks. A tombstone is sent only if the peer has an older version. Otherwise,
+    /// nodes that have dropped it would keep getting it back from those that have not.
     fn newer_than(&self, theirs: &Digest) -> Copies {
         let own = self.map.copies.iter().map(|(&item, copy)| (item, copy.stored));
         let lacks = own.filter(|(item, stored)| match theirs.versions.get(item) {
@@ -78,7 +78,7 @@ mod tests {
     use super::super::testing::{DELETE, Node, X, copies, node, put, stored};
     use super::*;
 
-    /// A node shows another what it has, and both go on until they have nothing more to say.
+    /// Runs a complete exchange, started by `one`, and returns the messages sent.
     fn compare(one: &mut Node, other: &mut Node, [push, pull]: [bool; 2]) -> Vec<String> {
         let (mut said, mut from) = (Vec::new(), 0);
         let mut messages = vec![Message::Digest { pull, push, digest: Rc::clone(&one.map.digest) }];

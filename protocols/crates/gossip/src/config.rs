@@ -1,4 +1,4 @@
-//! The configuration of a node, above all how news spreads.
+//! The configuration of a node, including how updates spread.
 
 use std::num::NonZeroU32;
 
@@ -6,29 +6,29 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// A node's constants.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// Whether others gossip with this node from the beginning.
+    /// Whether this node is an initial member, which peers gossip with from the start.
     pub member: bool,
-    /// How news spreads.
+    /// How updates spread.
     pub spread: Spread,
-    /// With how many others a node gossips in a round.
+    /// The number of peers that a node contacts in each round.
     pub fanout: NonZeroU32,
-    /// From one round of a node to its next. Nodes that start together and have rounds of a fixed length gossip at the
-    /// same instants, as in the papers' synchronous model; rounds of exponential length are its asynchronous one.
+    /// The interval between a node's rounds. With a fixed interval, nodes that start together gossip in lockstep, as in
+    /// the papers' synchronous model. An exponential distribution gives the asynchronous model.
     pub round: Delay,
-    /// When a node stops to tell a rumour.
+    /// When a node stops spreading a rumour.
     pub stop: Stop,
-    /// After how many contacts that were no use, for certain or on average: `k` in the paper.
+    /// The exact or mean number of unnecessary contacts after which a node stops spreading a rumour: `k` in the paper.
     pub contacts: NonZeroU32,
-    /// How often nodes that spread rumours also compare what they have.
+    /// How often nodes that spread rumours also run anti-entropy.
     pub anti_entropy: Delay,
     /// How long a node keeps the tombstone of a deleted key.
     pub grace: Duration,
-    /// A mistake to make.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -48,38 +48,38 @@ impl Default for Config {
     }
 }
 
-/// How news spreads (Demers et al. 1987, §1.3 and §1.4).
+/// How updates spread (Demers et al. 1987, §1.3 and §1.4).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Spread {
-    /// A node compares with others what they have, and gives them what they lack.
+    /// A node sends its peers the updates that they lack.
     Push,
-    /// It takes what it lacks.
+    /// A node fetches the updates that it lacks from its peers.
     Pull,
-    /// Both.
+    /// Updates are exchanged in both directions.
     PushPull,
-    /// It tells others what is new to itself, until most of them know it. Comparisons find who was missed.
+    /// A node forwards new updates until most peers already know them. Anti-entropy repairs the nodes that were missed.
     Rumours,
 }
 
-/// When a node stops to tell a rumour (Demers et al. 1987, §1.4: blind or feedback, counter or coin).
+/// When a node stops spreading a rumour (Demers et al. 1987, §1.4: blind or feedback, counter or coin).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Stop {
-    /// After so many others that knew it already.
+    /// Stop after contacting `k` peers that already knew the rumour.
     Counter,
-    /// With a probability of one in so many after each other that knew it already.
+    /// Stop with probability `1 / k` after each peer that already knew the rumour.
     Coin,
-    /// After so many others, whether they knew it or not.
+    /// Stop after contacting `k` peers, whether or not they knew the rumour.
     BlindCounter,
-    /// With a probability of one in so many after each other, whether they knew it or not.
+    /// Stop with probability `1 / k` after each peer, whether or not it knew the rumour.
     BlindCoin,
 }
 
 impl Spread {
-    /// Whether digests push and pull, if news spreads by digests.
+    /// Returns the `[push, pull]` flags for digests, or `None` for rumour mongering.
     pub(super) const fn ways(self) -> Option<[bool; 2]> {
         match self {
             Self::Push => Some([true, false]),
@@ -91,7 +91,7 @@ impl Spread {
 }
 
 impl Stop {
-    /// Whether a node wants to be told that its rumour was no news.
+    /// Returns whether this rule works without feedback on whether a peer already knew the rumour.
     #[must_use]
     pub const fn is_blind(self) -> bool {
         matches!(self, Self::BlindCounter | Self::BlindCoin)

@@ -1,25 +1,25 @@
-//! The copies of a node: for each item the newest write that it has heard of.
+//! A node's local replica, which holds the newest known write for each item.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Gossip;
 use super::wire::{Copies, Digest, Item, Record, Stored, Version};
 
-/// A node's copy of an item, and since when the node has it.
+/// A node's copy of an item, and when the node obtained it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Copy {
     /// The value, with its version.
     pub stored: Stored,
-    /// By its own clock.
+    /// When the node obtained this version, according to its own clock.
     pub since: Time,
 }
 
-/// All that a node has, with the digest that it shows to others.
+/// A node's copies, and the digest that it sends to peers.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Map {
     pub(super) copies: BTreeMap<Item, Copy>,
     pub(super) digest: Rc<Digest>,
-    /// Tombstones, in the order in which they came.
+    /// The tombstones, in order of arrival.
     tombstones: VecDeque<(Time, Item, Version)>,
 }
 
@@ -36,7 +36,7 @@ impl Map {
         }
     }
 
-    /// A process that comes back from a crash does not know how long it was away.
+    /// Resets the age of every copy, because a restarted process does not know how long it was down.
     pub(super) fn begins(&mut self, now: Time) {
         self.copies.values_mut().for_each(|copy| copy.since = now);
         self.tombstones.iter_mut().for_each(|(since, ..)| *since = now);
@@ -50,13 +50,14 @@ impl Map {
     }
 }
 
-/// The share of an item in the checksum. Tombstones have none: where a key is absent, it need not be deleted.
+/// Returns an item's contribution to the checksum. A tombstone contributes nothing, because a node without the key has
+/// nothing to delete.
 fn weight(item: Item, stored: Option<Stored>) -> u64 {
     stored.filter(|stored| stored.value.is_some()).map_or(0, |stored| content(&(item, stored)))
 }
 
 impl Gossip {
-    /// Takes what is newer than what this node has, and puts it on disk; says what that was.
+    /// Stores and persists the copies that are newer than this node's, and returns the updated items.
     pub(super) fn take_in(&mut self, cx: &mut Context<Self>, copies: &Copies) -> Vec<Item> {
         let mut news = Vec::new();
         for &(item, stored) in copies.iter() {
@@ -83,7 +84,7 @@ impl Gossip {
         news
     }
 
-    /// From now on this node has this.
+    /// Applies a write to the in-memory state.
     pub(super) fn keep(&mut self, item: Item, stored: Stored, since: Time) {
         self.clock = self.clock.max(stored.version.counter);
         self.note_member(item, stored.value);
@@ -93,7 +94,7 @@ impl Gossip {
         self.map.set(item, Copy { stored, since });
     }
 
-    /// Forgets the tombstones that are old enough.
+    /// Drops the tombstones whose grace period has expired.
     pub(super) fn drop_tombstones(&mut self, cx: &mut Context<Self>) {
         while let Some(&(since, item, version)) = self.map.tombstones.front()
             && cx.now().since(since) >= self.config.grace

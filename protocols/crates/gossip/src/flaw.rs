@@ -1,8 +1,8 @@
-//! The mistakes that a node can be configured to make.
+//! Known bugs in implementations of gossip that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A mistake to make: `config: { flaw: no_tombstone }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: no_tombstone }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "gossip/swarm")]
@@ -44,8 +44,6 @@ pub enum Flaw {
     PicksItself,
     /// Each round waits for a reply to the previous one, so a crashed node blocks every node that
     /// contacts it.
-    ///
-    /// The next round waits until another node has answered.
     #[breaks(same_copies)]
     #[flaw(trigger = "Digest", scenario = "gossip/one_down")]
     AwaitsAnswers,

@@ -1,4 +1,5 @@
-//! Proven laws of gossip: how long news takes to reach all nodes, and how many nodes rumour mongering misses.
+//! Theoretical results on gossip: how long an update takes to reach all nodes, and how many nodes rumour mongering
+//! misses.
 
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
@@ -8,12 +9,11 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, GossipMap, Spread, Stop};
 
-/// How many rounds news takes on average to reach all `n` nodes, if each node gossips with `fanout` others at random
-/// times, once a round on average.
+/// Returns the expected number of rounds for an update to reach all `n` nodes, if each node contacts `fanout` peers at
+/// random times, once per round on average.
 ///
-/// From `i` nodes that know it, the next ones follow by the law of a Markov chain. With a fan-out of 1 its sum is
-/// `2 (n − 1) H(n − 1) / n` for push and for pull, and half of that for push–pull, `H` being the harmonic numbers
-/// (Janson 1999; Acan et al. 2017).
+/// The number of informed nodes is a Markov chain. With a fan-out of 1, the result is `2 (n − 1) H(n − 1) / n` for push
+/// or pull, and half of that for push–pull, where `H` denotes the harmonic numbers (Janson 1999; Acan et al. 2017).
 #[must_use]
 pub fn rounds_at_random_times(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     let fanout = fanout.min(n - 1);
@@ -37,8 +37,8 @@ pub fn rounds_at_random_times(n: u32, fanout: u32, push: bool, pull: bool) -> f6
     left[1]
 }
 
-/// How likely it is that of so many others drawn from `all`, of which `some` are special, 0, 1, 2, … are special: the
-/// hypergeometric law.
+/// Returns the hypergeometric distribution: the probabilities of 0, 1, 2, … hits in a sample of `drawn` out of `all`
+/// nodes, of which `some` count as hits.
 fn hits(all: u32, some: u32, drawn: u32) -> Vec<f64> {
     let mut chances = vec![1.0];
     for before in 0..drawn {
@@ -53,11 +53,13 @@ fn hits(all: u32, some: u32, drawn: u32) -> Vec<f64> {
     chances
 }
 
-/// How many rounds news takes on average to reach all `n` nodes, if all gossip with `fanout` others at the same instants:
-/// about `log2 n + ln n` for push with a fan-out of 1 (Pittel 1987), and `log3 n` for push–pull (Karp et al. 2000).
+/// Returns the expected number of rounds for an update to reach all `n` nodes, if they all contact `fanout` peers in
+/// lockstep. With a fan-out of 1, this is about `log2 n + ln n` for push (Pittel 1987), and `log3 n` for push–pull
+/// (Karp et al. 2000).
 ///
-/// That is a Markov chain too. Of the nodes that push, each marks some of those that lack the news; the others then
-/// find it by themselves, each with the same probability. Where many push, all are taken to be marked independently.
+/// The number of informed nodes is a Markov chain. In each round, the informed nodes first push to some uninformed
+/// nodes, and each remaining node then pulls successfully with the same probability. When many nodes push, the
+/// recipients are approximated as independent.
 #[must_use]
 pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     const FEW: u32 = 64;
@@ -88,7 +90,8 @@ pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     left[1]
 }
 
-/// One more node pushes: how likely it is that 0, 1, 2, … of those that lack the news are marked now.
+/// Given the distribution of the number of uninformed nodes reached so far, returns the distribution after one more
+/// node has pushed.
 fn mark(marked: &[f64], n: u32, lack: u32, fanout: u32) -> Vec<f64> {
     let mut next = vec![0.0; marked.len() + fanout as usize];
     for (before, chance) in (0..=lack).zip(marked).filter(|(_, chance)| **chance > 1e-15) {
@@ -99,7 +102,8 @@ fn mark(marked: &[f64], n: u32, lack: u32, fanout: u32) -> Vec<f64> {
     next
 }
 
-/// How likely each number of successes is, from the first one that is likely at all.
+/// Returns a binomial distribution without its negligible tails: the lowest number of successes, and the probabilities
+/// from there on.
 fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     let all = f64::from(trials);
     let (mean, spread) = (all * chance, libm::sqrt(all * chance * (1.0 - chance)));
@@ -108,7 +112,7 @@ fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     if chance >= 1.0 {
         return (trials, vec![1.0]);
     }
-    // Each in proportion to the one before, beginning with the likeliest, so that none is too small to be computed.
+    // Compute each term from its neighbour, starting at the most likely one, to avoid underflow.
     let middle = (mean as u32).clamp(first, last);
     let odds = chance / (1.0 - chance);
     let mut shares = vec![1.0; (last - first) as usize + 1];
@@ -127,13 +131,13 @@ fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     (first, shares)
 }
 
-/// The share of the nodes that a rumour does not reach, if a node stops to tell it with a probability of `1 / k` after
-/// each other that knew it already, or, `blind`, after each other: the solution of `s = e^(−(k+1)(1−s))`, and of
-/// `s = e^(−k(1−s))` (Demers et al. 1987, §1.4).
+/// Returns the fraction of nodes that a rumour never reaches. If a node stops with probability `1 / k` after each peer
+/// that already knew the rumour, this is the solution of `s = e^(−(k+1)(1−s))`. If it is `blind` and may stop after any
+/// peer, it is the solution of `s = e^(−k(1−s))` (Demers et al. 1987, §1.4).
 #[must_use]
 pub fn residue(k: u32, blind: bool) -> f64 {
     let exponent = f64::from(k) + f64::from(u8::from(!blind));
-    // From below, for 1 is a solution too.
+    // Iterate from below, because 1 is also a fixed point.
     (0..10_000).fold(0.0, |share, _| libm::exp(-exponent * (1.0 - share)))
 }
 
@@ -164,29 +168,30 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
     Law {
         of: "traffic",
         source: "Demers et al. 1987",
-        // Each node is missed by each of `m n` messages with a probability of `1 − 1/n`.
+        // Each of the `m n` messages misses a given node with probability `1 − 1/n`.
         says: |world, cluster| missed(world, cluster).map(|residue| -libm::log(residue)),
     },
 ];
 
-/// The residue, where nothing but rumours reaches anyone.
+/// Predicts the residue, provided that updates spread only by rumours.
 fn missed(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let config = plain(world, cluster)?;
     let is_law = match config.stop {
         Stop::Coin | Stop::BlindCoin | Stop::BlindCounter => config.spread == Spread::Rumours,
-        // The paper simulates it.
+        // The paper has only simulation results for this rule.
         Stop::Counter => false,
     };
     let is_alone = config.anti_entropy.shortest().as_nanos() > world.end.as_nanos();
-    // The law is that of many nodes, and off by less than `1 / n`.
+    // The formula is asymptotic, with an error of less than `1 / n`.
     let are_many = cluster.size() >= 300;
     (is_law && is_alone && are_many && config.fanout.get() == 1)
         .then(|| residue(config.contacts.get(), config.stop.is_blind()))
-        // Where each node tells one other, the rumour ends with the first that knows it.
+        // If each node contacts only one peer, the rumour dies at the first node that already knows it.
         .filter(|residue| *residue < 0.9)
 }
 
-/// The config of all nodes, where nothing is lost and messages take no time compared with a round.
+/// Returns the configuration that all nodes share, provided that there are no faults and that latency is negligible
+/// compared with a round.
 fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let round = match config.round {
@@ -226,17 +231,17 @@ mod tests {
             assert_close(rounds_at_random_times(n, 1, false, true), one_way, 1e-9);
             assert_close(rounds_at_random_times(n, 1, true, true), one_way / 2.0, 1e-9);
         }
-        // A node that has the news tells all others at once.
+        // The informed node pushes to all other nodes in its first round.
         assert_close(rounds_at_random_times(10, 20, true, false), 1.0, 1e-9);
     }
 
     #[test]
     fn nodes_that_gossip_together_take_as_many_rounds_as_was_published() {
-        // Summed up over all that can happen.
+        // Exact values, obtained by summing over all outcomes.
         for (n, rounds) in [(5, 3.9331), (10, 6.0471), (100, 12.3045)] {
             assert_close(rounds_together(n, 1, true, false), rounds, 0.02);
         }
-        // Push takes a constant more than two logarithms (Daknama, Panagiotou and Reisser 2021).
+        // Push takes log2 n + ln n rounds, plus a constant (Daknama, Panagiotou and Reisser 2021).
         let beyond = |n: u32| {
             let all = f64::from(n);
             rounds_together(n, 1, true, false) - libm::log2(all) - libm::log(all)
@@ -247,7 +252,7 @@ mod tests {
 
     #[test]
     fn a_rumour_misses_as_many_as_was_published() {
-        // Demers et al. 1987, §1.4: 20 % for k = 1, 6 % for k = 2; and, blind, table 2.
+        // Demers et al. 1987, §1.4 gives 20% for k = 1 and 6% for k = 2. The blind cases are from table 2.
         for (k, blind, share) in
             [(1, false, 0.2), (2, false, 0.06), (2, true, 0.205), (3, true, 0.06)]
         {

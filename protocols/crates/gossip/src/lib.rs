@@ -2,42 +2,43 @@
 //!
 //! # Guarantees
 //!
-//! Every node reads and writes by itself, at any time. Nodes tell each other of writes, so that all nodes that can
-//! reach each other come to have the same map. Of two writes of a key the one that knew of the other wins; if neither
-//! did, the one with the higher version wins on every node. A deleted key stays deleted. News reaches all of `n` nodes
-//! within O(log n) rounds, whatever single messages or nodes are lost on the way.
+//! Every node serves reads and writes locally at any time. Nodes exchange writes, so all connected nodes eventually
+//! have the same map. A write supersedes the writes that its node had seen, and among concurrent writes, the one with
+//! the highest version wins on every node. A deleted key stays deleted. An update reaches all `n` nodes within O(log n)
+//! rounds, even if individual messages or nodes are lost.
 //!
 //! # How it works
 //!
-//! A write gets a version: a counter higher than all that its node knew, and the name of the node. A node puts it on
-//! disk before it answers or tells anyone, so it never gives a version twice, not even after a crash.
+//! Each write has a version, which consists of a Lamport counter and the ID of the writing node. The node persists the
+//! write before it replies or gossips, so it never reuses a version, even after a crash.
 //!
-//! In each round a node shows a *digest*, the versions of all that it has, to `fanout` other members, drawn anew each
-//! time. [`Spread`] sets the direction of the data: with *push* the others ask for what they lack, with *pull* they send
-//! what the digest lacks, with *push-pull* both happen. Only the *delta* travels, and nothing at all where both have the
-//! same.
+//! In each round, a node sends a *digest* of its versions to `fanout` randomly chosen members. [`Spread`] sets the
+//! direction of the data: with *push*, the peers request what they lack; with *pull*, they send what the digest lacks;
+//! and with *push-pull*, they do both. Only the *delta* is transferred, so nodes with the same data exchange nothing
+//! further.
 //!
-//! *Rumour mongering* saves the digests: a node tells others what is new to itself, and [stops](Stop) when too many of
-//! them knew it already. It misses a few nodes, the *residue*; rare comparisons find them.
+//! *Rumour mongering* avoids the digests: a node forwards new updates, and [stops](Stop) once too many peers already
+//! knew them. This misses a few nodes, the *residue*, which occasional anti-entropy repairs.
 //!
-//! A deletion leaves a *tombstone*, a version without a value. Without it, the next node that has not heard of the
-//! deletion would bring the value back. Tombstones are dropped after a time of grace, which has to be longer than any
-//! node is cut off.
+//! A deletion leaves a *tombstone*, which is a version without a value. Without it, any node that missed the deletion
+//! would bring the value back. Tombstones are dropped after a grace period, which must be longer than any node is
+//! disconnected.
 //!
-//! The list of members is part of the map. A new node gossips with others from its start on, and they begin to gossip
-//! with it when they hear that it was added. One that was removed goes on until it is shut down, so that others get
-//! what only this one had.
+//! The member list is part of the map. A new node gossips as soon as it starts, and peers begin to contact it once they
+//! learn that it was added. A removed node keeps gossiping until it is shut down, so that writes known only to it are
+//! not lost.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and come back with their disks; messages are lost, delayed, duplicated and reordered. A new node knows
-//! the addresses of the others. Clocks only measure the time of grace. No node is Byzantine.
+//! Nodes may crash and restart with their disks, and messages may be lost, delayed, duplicated and reordered. A new
+//! node knows the addresses of the others. Clocks are used only for the grace period. No node is Byzantine.
 //!
 //! # Differences from the papers
 //!
-//! * Versions are counters, not the time (Lamport 1978). So of two writes that did not know of each other the older one
-//!   may win. `causal_store` keeps both.
-//! * Digests come first also with push, so that a value travels once. The papers count such a contact as one message.
+//! * Versions are logical counters (Lamport 1978) instead of timestamps, so the earlier of two concurrent writes may
+//!   win. The `causal_store` protocol keeps both.
+//! * Even push starts with a digest, so that a value is not sent twice. The papers count the whole exchange as one
+//!   message.
 //! * All tombstones are dropped after the same time. The paper keeps a few for longer, as dormant death certificates.
 //! * Connection limits, hunting and spatial distributions (§1.4 and §3 of the paper) are left out.
 //!
@@ -81,37 +82,37 @@ pub use self::wire::{Copies, Digest, Item, Message, Record, Request, Stored, Tim
 
 sim_protocol_parts::engine!(GossipMap);
 
-/// One node, with all keys.
+/// A gossip node, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Gossip {
     me: NodeId,
     config: Config,
-    /// Its copies, which are on disk too.
+    /// The local replica, which is also stored on disk.
     map: Map,
-    /// The highest counter of a version that it has heard of.
+    /// The highest version counter that this node has seen.
     clock: u64,
-    /// Other nodes that are no members, as far as it knows.
+    /// The peers that this node believes are not members.
     outside: NodeSet,
-    /// The last write of each client that was made here.
+    /// The number of each client's latest write at this node.
     written: BTreeMap<ClientId, u32>,
-    /// The rumours that it tells others, each with the number of contacts that count against it.
+    /// The active rumours, each with the number of contacts counted towards stopping it.
     rumours: BTreeMap<Item, u32>,
 }
 
 impl Gossip {
-    /// The node's copy of every item that it has heard of.
+    /// Returns the node's copy of each known item.
     #[must_use]
     pub const fn copies(&self) -> &BTreeMap<Item, Copy> {
         &self.map.copies
     }
 
-    /// A checksum of all values that it has.
+    /// Returns a checksum of the node's values.
     #[must_use]
     pub fn checksum(&self) -> u64 {
         self.map.digest.checksum
     }
 
-    /// Whether it still tells others of something.
+    /// Returns whether the node is still spreading any rumours.
     #[must_use]
     pub fn has_rumours(&self) -> bool {
         !self.rumours.is_empty()

@@ -1,10 +1,10 @@
-//! With whom a node gossips.
+//! Group membership, which determines the peers that a node gossips with.
 
 use super::Gossip;
 use super::wire::Item;
 
 impl Gossip {
-    /// This node has heard whether another is a member.
+    /// Updates the set of non-members if `item` is a membership entry.
     pub(super) fn note_member(&mut self, item: Item, value: Option<u64>) {
         match item {
             Item::Member(node) if node == self.me => {}

@@ -38,7 +38,7 @@ pub(super) const NUMBERS: &[&str] = &["rounds_to_all", "traffic", "messages_to_a
 
 type Run = RunOf<GossipMap>;
 
-/// How far the newest write of an item has come.
+/// How far the newest write of an item has spread.
 struct Reach {
     version: Version,
     nodes: u64,
@@ -63,7 +63,7 @@ fn reaches(run: &Run) -> BTreeMap<Item, Reach> {
     reaches
 }
 
-/// When the first node had each write that all nodes have, and when the last.
+/// For each write that reached all nodes, returns when the first and the last node obtained it.
 fn complete(run: &Run) -> impl Iterator<Item = (Time, Time)> {
     let all = run.processes().count() as u64;
     let reaches = reaches(run).into_values().filter(move |reach| reach.nodes == all);
@@ -74,7 +74,7 @@ fn time_to_all(run: &Run) -> Vec<Duration> {
     complete(run).map(|(first, last)| last.since(first)).collect()
 }
 
-/// Where all nodes began together, the rounds that began before a time are as many as go into it.
+/// Assumes that all nodes started together, so that dividing a time by the round length gives the round number.
 fn rounds_to_all(run: &Run) -> Vec<Duration> {
     let config = run.processes().next().map(|node| node.config);
     let Some(Delay::Fixed(round)) = config.map(|config| config.round) else { return Vec::new() };
@@ -100,7 +100,7 @@ fn traffic(run: &Run) -> (u64, u64) {
     (sent, run.processes().count() as u64 * reaches(run).len() as u64)
 }
 
-/// Digests are sent at the same rate all the time, so as many of them count as fall into the time of the write.
+/// Digests are sent at a constant rate, so they are counted in proportion to the time that a write took to spread.
 fn messages_to_all(run: &Run) -> (u64, u64) {
     let digest = Message::Digest { pull: true, push: true, digest: Rc::default() };
     let digests = sent(run, &digest);

@@ -1,4 +1,6 @@
-//! The rules on which the gossip rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of gossip depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::peers::sample_without;
 use sim_protocol_parts::prelude::*;
@@ -12,33 +14,33 @@ impl Gossip {
     }
 }
 
-/// Copies.
+/// Versions and tombstones.
 impl Gossip {
-    /// Whether a write is newer than another. Of two with the same counter, that of the higher node is, so that all nodes
-    /// keep the same one.
+    /// Returns whether version `one` is newer than `than`. The node ID breaks ties, so that all nodes keep the same
+    /// write.
     pub(super) fn is_newer(&self, one: Version, than: Version) -> bool {
         if self.has(Flaw::CounterOnly) { one.counter > than.counter } else { one > than }
     }
 
-    /// Whether a copy replaces the one that this node has. Only a newer one does: a delayed message brings old ones.
+    /// Only a newer copy may replace the local one, because a delayed message can carry old copies.
     pub(super) fn replaces(&self, new: Stored, own: Option<Stored>) -> bool {
         let takes_latest = self.has(Flaw::TakesTheLatest);
         own.is_none_or(|own| self.is_newer(new.version, own.version) || takes_latest && own != new)
     }
 
-    /// Whether a deleted key leaves a tombstone, which nodes that have not heard of the deletion cannot override.
+    /// A deletion must leave a tombstone, so that nodes that missed it cannot bring the value back.
     pub(super) fn keeps_tombstones(&self) -> bool {
         !self.has(Flaw::NoTombstone)
     }
 
-    /// Whether the time of a tombstone is over when that of its deletion is. The key may have been written or deleted again
-    /// since, and nodes that have not heard of the later deletion need its tombstone.
+    /// Returns whether to drop the current copy when the grace period of `deletion` ends. The key may have been written
+    /// or deleted again since, and a later tombstone is still needed for nodes that missed it.
     pub(super) fn is_over(&self, deletion: Version, now: Stored) -> bool {
         let drops_later = self.has(Flaw::DropsLaterTombstones) && now.value.is_none();
         now.version == deletion || drops_later
     }
 
-    /// The counter of a node that has restarted: the highest on its disk, so that its next write is newer than its last.
+    /// A restarted node resumes from the highest counter on its disk, so that its next write is newer than its last.
     pub(super) fn restored_clock(&self) -> u64 {
         if self.has(Flaw::CounterNotDurable) { 0 } else { self.clock }
     }
@@ -46,12 +48,13 @@ impl Gossip {
 
 /// Clients.
 impl Gossip {
-    /// Whether a client that reads sees a copy, whichever node has written it.
+    /// A copy is visible to reads regardless of which node wrote it.
     pub(super) fn shows(&self, copy: Stored) -> bool {
         copy.version.by == self.me || !self.has(Flaw::ReadsItsOwnWrites)
     }
 
-    /// Whether a client has sent this write before. It is done once: others may have overwritten it since.
+    /// Returns whether a write is a retry. It must not be executed again, because other clients may have overwritten it
+    /// since.
     #[track_caller]
     pub(super) fn is_done(&self, cx: &mut Context<Self>, id: RequestId) -> bool {
         let is_done = self.written.get(&id.client).is_some_and(|number| *number >= id.number);
@@ -61,7 +64,7 @@ impl Gossip {
         is_done && !self.has(Flaw::WritesAgain)
     }
 
-    /// A write is durable before its client gets the reply: after a crash, its version would be given to another one.
+    /// Flushes a write before the reply. Otherwise, its version could be reused for a different write after a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
         if !self.has(Flaw::AnswersBeforeItStores) {
@@ -72,8 +75,7 @@ impl Gossip {
 
 /// Rounds.
 impl Gossip {
-    /// So many members other than this node, all if there are fewer. Each set is equally likely in each round, so that news
-    /// reaches everyone.
+    /// Picks up to `count` other members. They are sampled uniformly in each round, so that updates reach every node.
     #[track_caller]
     pub(super) fn pick(&self, cx: &mut Context<Self>, count: u32) -> NodeSet {
         let nodes = cx.peers().len() as u32 + 1;
@@ -82,7 +84,7 @@ impl Gossip {
                 let node = u32::try_from(cx.choose(u64::from(nodes))).expect("below a u32");
                 [NodeId(node)].into_iter().collect()
             }
-            // 0 and 1 tell each other, 2 and 3 do, and no news leaves a pair.
+            // Node 0 is paired with 1, 2 with 3, and so on, so updates never leave a pair.
             Some(Flaw::SamePartner) => {
                 [NodeId(self.me.0 ^ 1)].into_iter().filter(|node| node.0 < nodes).collect()
             }
@@ -90,8 +92,7 @@ impl Gossip {
         }
     }
 
-    /// A round is over. The next one follows after a fixed time, whether others answer or not: a node that is down must not
-    /// silence this one.
+    /// Schedules the next round without waiting for replies, so that a crashed peer cannot block this node.
     #[track_caller]
     pub(super) fn end_round(&self, cx: &mut Context<Self>) {
         if !self.awaits_answers() || self.config.spread == Spread::Rumours {
@@ -99,7 +100,7 @@ impl Gossip {
         }
     }
 
-    /// Another node has answered. The next round does not depend on that.
+    /// Handles a peer's reply, which must not affect when the next round starts.
     #[track_caller]
     pub(super) fn on_answer(&self, cx: &mut Context<Self>) {
         if self.awaits_answers() {
@@ -107,12 +108,13 @@ impl Gossip {
         }
     }
 
-    /// Whether others wait for an answer even if this node has no news for them.
+    /// Returns whether nodes wait for a reply to every digest, which correct nodes do not.
     pub(super) fn awaits_answers(&self) -> bool {
         self.has(Flaw::AwaitsAnswers)
     }
 
-    /// Whether a node ends a rumour after so many contacts that count against it: most nodes know it by then.
+    /// Returns whether to stop spreading a rumour after `contacts` unnecessary contacts, which suggest that most nodes
+    /// know it.
     #[track_caller]
     pub(super) fn loses_interest(&self, cx: &mut Context<Self>, contacts: u32) -> bool {
         let most = self.config.contacts.get();

@@ -1,4 +1,4 @@
-//! Rumour mongering: a node tells what is new to it to others, until too many of them know it (Demers et al. 1987, §1.4).
+//! Rumour mongering: a node forwards new updates until too many peers already know them (Demers et al. 1987, §1.4).
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,14 +6,14 @@ use super::wire::{Copies, Item, Message, Version};
 use super::{Gossip, Spread};
 
 impl Gossip {
-    /// These items are news.
+    /// Starts spreading rumours about the given items, if rumour mongering is enabled.
     pub(super) fn spread_rumours(&mut self, news: impl IntoIterator<Item = Item>) {
         if self.config.spread == Spread::Rumours {
             self.rumours.extend(news.into_iter().map(|item| (item, 0)));
         }
     }
 
-    /// Tells others every rumour.
+    /// Sends all active rumours to random peers.
     pub(super) fn tell_rumours(&mut self, cx: &mut Context<Self>) {
         self.drop_tombstones(cx);
         let told = self.rumours.keys();
@@ -24,7 +24,7 @@ impl Gossip {
         }
         let others = self.pick(cx, self.config.fanout.get());
         if others.is_empty() {
-            // A node that is added later compares what it has.
+            // There are no other members. Any node added later will catch up through anti-entropy.
             return self.rumours.clear();
         }
         if self.config.stop.is_blind() {
@@ -48,17 +48,17 @@ impl Gossip {
         self.spread_rumours(news);
     }
 
-    /// Another node knew these rumours already.
+    /// Handles a peer's feedback that it already knew these rumours.
     pub(super) fn on_known(&mut self, cx: &mut Context<Self>, known: &[(Item, Version)]) {
         for (item, version) in known {
-            // By now this node may tell something newer.
+            // Ignore the feedback if this node is now spreading a newer version.
             if self.map.copies.get(item).is_some_and(|copy| copy.stored.version == *version) {
                 self.count_contact(cx, *item);
             }
         }
     }
 
-    /// A contact counts against a rumour.
+    /// Counts a contact towards stopping the rumour about `item`.
     fn count_contact(&mut self, cx: &mut Context<Self>, item: Item) {
         let Some(contacts) = self.rumours.get_mut(&item) else { return };
         *contacts += 1;

@@ -1,4 +1,4 @@
-//! The requests of clients. A node serves them by itself.
+//! Client requests, which a node serves without contacting its peers.
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
@@ -8,7 +8,7 @@ use super::Gossip;
 use super::wire::{Item, Record, Request, Stored, Version};
 
 impl Gossip {
-    /// A client asks, perhaps not for the first time.
+    /// Handles a client request, which may be a retry.
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         match request {
             Request::Command(Command::Get { key }) => {
@@ -20,7 +20,7 @@ impl Gossip {
                 self.write(cx, id, key.into(), Some(value));
             }
             Request::Command(Command::Delete { key }) => self.write(cx, id, key.into(), None),
-            // No node can say what stands there for all.
+            // Compare-and-set is not supported, because no node knows the globally latest value.
             Request::Command(Command::CompareAndSet { .. }) => cx.redirect(id, None),
             Request::Add(node) => self.write(cx, id, Item::Member(node), Some(1)),
             Request::Remove(node) => self.write(cx, id, Item::Member(node), Some(0)),

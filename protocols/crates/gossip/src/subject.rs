@@ -1,4 +1,4 @@
-//! Gossip under its name.
+//! Makes this protocol available to scenarios as `gossip`.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
@@ -71,7 +71,7 @@ impl Subject for GossipMap {
     }
 }
 
-/// A random request. A random order never removes the first node, so that one member is left.
+/// Generates a random request. The first node is never removed, so that at least one member remains.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
     match GossipMap::OPERATIONS.names[operation] {
         "add" => Request::Add(node_after(1, scope, draw)),
@@ -80,7 +80,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     }
 }
 
-/// A request as a script writes it.
+/// Parses a request in a scenario's script.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {

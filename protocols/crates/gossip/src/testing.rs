@@ -11,7 +11,7 @@ pub(super) type Node = Alone<Gossip>;
 
 pub(super) const X: Item = Item::Key(Key(0));
 
-/// One of six.
+/// Returns node `me` of a six-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     with(me, Config { flaw, ..Config::default() })
 }
@@ -30,7 +30,7 @@ pub(super) const fn stored(counter: u64, by: u32, value: Option<u64>) -> Stored 
     Stored { version: Version { counter, by: NodeId(by) }, value }
 }
 
-/// Of `x`.
+/// Returns a payload that contains one copy of the key `x`.
 pub(super) fn copies(stored: Stored) -> Copies {
     [(X, stored)].into()
 }

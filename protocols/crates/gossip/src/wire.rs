@@ -4,16 +4,16 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
-/// A request of a client or an administrator.
+/// A request from a client or an administrator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
     /// An operation on the map.
     #[debug("{_0:?}")]
     Command(Command),
-    /// Makes a node a member: others gossip with it.
+    /// Adds a member, so that peers start gossiping with it.
     #[debug("add {_0}")]
     Add(NodeId),
-    /// Removes a node from the members: others no longer gossip with it.
+    /// Removes a member, so that peers stop gossiping with it.
     #[debug("remove {_0}")]
     Remove(NodeId),
 }
@@ -24,7 +24,7 @@ impl MayBeRead for Request {
     }
 }
 
-/// The name of an entry of the map. The list of members spreads as all other entries do.
+/// Identifies an entry in the map. Membership entries spread in the same way as ordinary keys.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 pub enum Item {
     /// The value of a key.
@@ -35,35 +35,35 @@ pub enum Item {
     Member(NodeId),
 }
 
-/// Which write of an item it is. The higher one wins, and no two writes have the same.
+/// The unique version of a write. The higher version wins.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{counter}/{by}")]
 pub struct Version {
-    /// Higher than every counter that its node knew (Lamport 1978).
+    /// A counter that is higher than any that the writing node had seen (Lamport 1978).
     pub counter: u64,
-    /// The node that gave it: two nodes may count to the same number.
+    /// The writing node, which breaks ties between equal counters.
     pub by: NodeId,
 }
 
 /// The value of an item at a node, with its version.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Stored {
-    /// Since which write.
+    /// The version of the write.
     pub version: Version,
-    /// `None` is a tombstone: the key was deleted.
+    /// The value, or `None` for a tombstone.
     pub value: Option<u64>,
 }
 
 /// A summary of a node's copies.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Digest {
-    /// A checksum of all values. Where it is equal, there is nothing to exchange (Demers et al. 1987, §1.3).
+    /// A checksum of all values. Nodes with equal checksums have nothing to exchange (Demers et al. 1987, §1.3).
     pub checksum: u64,
     /// The version of each item, and whether it is a tombstone.
     pub versions: BTreeMap<Item, (Version, bool)>,
 }
 
-/// Equal checksums stand for equal digests, so that nothing hashes all versions for each message.
+/// Hashes the checksum instead of every version, which would be expensive to do for each message.
 impl Hash for Digest {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.checksum.hash(state);
@@ -71,42 +71,42 @@ impl Hash for Digest {
     }
 }
 
-/// Items with what a node has of them.
+/// A list of items with their versioned values.
 pub type Copies = Rc<[(Item, Stored)]>;
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// Compare with this what you have.
+    /// Starts an anti-entropy exchange.
     #[debug("Digest({digest:?})")]
     Digest {
-        /// Send me what I lack.
+        /// Whether the receiver should reply with the copies that the sender lacks.
         pull: bool,
-        /// Ask me for what you lack.
+        /// Whether the receiver should request the copies that it lacks.
         push: bool,
         /// The digest of the sender's copies.
         digest: Rc<Digest>,
     },
-    /// Send me these.
+    /// Requests the copies of these items.
     #[debug("Wanted({:?})", _0.iter().format(", "))]
     Wanted(Rc<[Item]>),
     /// Copies that the receiver lacks.
     #[debug("Delta({})", list(_0.iter().copied(), " = "))]
     Delta(Copies),
-    /// News that the sender tells every node that it contacts.
+    /// The updates that the sender is currently spreading.
     #[debug("Rumours({})", list(_0.iter().copied(), " = "))]
     Rumours(Copies),
-    /// These rumours were no news.
+    /// Reports that the sender already knew these rumours.
     #[debug("Known({})", list(_0.iter().copied(), " "))]
     Known(Rc<[(Item, Version)]>),
 }
 
-/// A timer.
+/// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// The next round begins.
     Round,
-    /// Time for a comparison besides the rumours.
+    /// The next anti-entropy exchange is due. Only used with rumour mongering.
     AntiEntropy,
 }
 
@@ -115,9 +115,9 @@ pub enum Timer {
 pub struct Record {
     /// The item.
     pub item: Item,
-    /// Its new value, with the version.
+    /// The item's new value and version.
     pub stored: Stored,
-    /// The request that was a write at this node, if it was one.
+    /// The client's request, if the write originated at this node.
     pub written_for: Option<RequestId>,
 }
 
@@ -127,7 +127,7 @@ impl From<Key> for Item {
     }
 }
 
-/// `7 (3/n1)`: a value, and its version.
+/// Prints the value and its version, as in `7 (3/n1)`.
 impl fmt::Debug for Stored {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
@@ -137,7 +137,7 @@ impl fmt::Debug for Stored {
     }
 }
 
-/// `x 3/n1, y 2/n0`
+/// Prints each item and its version, as in `x 3/n1, y 2/n0`.
 impl fmt::Debug for Digest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let versions = self.versions.iter().map(|(item, (version, _))| (*item, version));
@@ -145,7 +145,7 @@ impl fmt::Debug for Digest {
     }
 }
 
-/// Items, each with a sign and what is said of it.
+/// Formats a comma-separated list, with `sign` between each item and its value.
 fn list(items: impl Iterator<Item = (Item, impl fmt::Debug)>, sign: &str) -> String {
     items.map(|(item, what)| format!("{item:?}{sign}{what:?}")).join(", ")
 }
