@@ -6,9 +6,10 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Health, Status, Timer, What};
 use super::{Config, Swim};
 
-/// A member of a group, as the goals see it that judge other failure detectors too.
+/// A node with a failure detector. Implementing this lets [`Completeness`] and [`Accuracy`] check protocols other than
+/// SWIM.
 pub trait Detector: Protocol {
-    /// The members that it believes to be dead.
+    /// Returns the members that this node believes to be dead.
     fn dead(&self) -> &NodeSet;
 }
 
@@ -75,7 +76,7 @@ impl Invariant<Swim> for ViewsNeverRegress {
 
 /// `time_to_refute`: a member is declared dead only after it has had time to refute the suspicion.
 ///
-/// No incarnation of a member is declared dead before it was suspected for as long as it has to refute that.
+/// Each incarnation must have been suspected for the full suspicion timeout.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct TimeToRefute {
     suspicion: Duration,
@@ -83,12 +84,12 @@ pub struct TimeToRefute {
 }
 
 impl TimeToRefute {
-    /// For a cluster.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
         let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)).suspicion);
         let shortest = configs.min().unwrap_or_default();
-        // The clock of a member may be fast by a hundredth.
+        // Allow for a member's clock running up to 1% fast.
         let suspicion = Duration::from_nanos(shortest.as_nanos() / 100 * 99);
         Self { suspicion, suspected: BTreeMap::new() }
     }
@@ -151,13 +152,14 @@ impl Invariant<Swim> for HelpersAreAlive {
 /// `news_is_bounded`: a message carries a bounded number of updates, and a member sends each update
 /// O(log n) times.
 ///
-/// A message has at most `news` items, and a member tells each item O(log n) times (§4.1). The doubt that a receiver
-/// has to refute does not count.
+/// See §4.1. An update about the receiver itself does not count, because it is always included so that the receiver can
+/// refute it.
 #[derive(Clone, Hash, Debug, Described)]
 pub(super) struct NewsIsBounded {
-    /// The bits in the size of the group: its logarithm, rounded up.
+    /// The number of bits in the group size, which approximates its base-2 logarithm.
     logarithm: u32,
-    /// The last statement of a member about another, with the life of its process and how often it was told.
+    /// For each sender and member, the sender's restart count, the last status that it reported, and how many times it
+    /// did so.
     told: BTreeMap<(NodeId, NodeId), ((u32, Status), u32)>,
 }
 
@@ -192,16 +194,17 @@ impl Invariant<Swim> for NewsIsBounded {
     }
 }
 
-/// Which members are up, and which ones those believe to be dead; counted, so that a step costs as much as it changes.
+/// Tracks which members are up and whom they believe to be dead. Running totals keep the cost of a step proportional to
+/// what it changes.
 #[derive(Clone, Default, Hash, Debug)]
 struct Beliefs {
     up: NodeSet,
     count: u64,
-    /// Whom each member that is up believes to be dead.
+    /// For each running member, the members that it believes to be dead.
     dead: Vec<NodeSet>,
-    /// How many members that are up believe this one to be dead.
+    /// For each member, the number of running members that believe it to be dead.
     believers: Vec<u64>,
-    /// The sums of that over all members that are up, and over all that are down.
+    /// The sum of `believers` over all running members. `rightly` is the sum over all crashed members.
     wrongly: u64,
     rightly: u64,
 }
@@ -248,12 +251,12 @@ impl Beliefs {
         if self.up.contains(member) { &mut self.wrongly } else { &mut self.rightly }
     }
 
-    /// How many pairs there are of a member that is up and one that is down and that it believes to be alive.
+    /// Returns the number of pairs in which a running member believes a crashed member to be alive.
     fn missed(&self) -> u64 {
         self.count * (self.dead.len() as u64 - self.count) - self.rightly
     }
 
-    /// The false beliefs that members are in this state, each with the members that have it.
+    /// Describes which members are wrongly believed to be in the state `health`, and by whom.
     fn mistakes(&self, health: Health) -> String {
         let members = || (0..).map(NodeId).take(self.dead.len());
         let mut believers: BTreeMap<Vec<NodeId>, Vec<NodeId>> = BTreeMap::new();
@@ -291,13 +294,13 @@ pub struct Completeness {
 }
 
 impl Completeness {
-    /// For a cluster.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new<C>(cluster: &Cluster<C>) -> Self {
         Self { beliefs: Beliefs::new(cluster.len()), since: None }
     }
 
-    /// Sees a step of any failure detector.
+    /// Observes a step of any protocol that implements [`Detector`].
     pub fn see<D: Detector>(&mut self, step: &Step<'_, D>) {
         if let Some(state) = step.state {
             self.beliefs.see(step.node, state.dead());
@@ -338,13 +341,13 @@ pub struct Accuracy {
 }
 
 impl Accuracy {
-    /// For a cluster.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new<C>(cluster: &Cluster<C>) -> Self {
         Self { beliefs: Beliefs::new(cluster.len()), since: None }
     }
 
-    /// Sees a step of any failure detector.
+    /// Observes a step of any protocol that implements [`Detector`].
     pub fn see<D: Detector>(&mut self, step: &Step<'_, D>) {
         if let Some(state) = step.state {
             self.beliefs.see(step.node, state.dead());
@@ -389,7 +392,7 @@ mod tests {
         Cluster::new(vec![Config::default(); 3])
     }
 
-    /// A member that was told this of the third.
+    /// Returns a member that has learned that n2 has the given status.
     fn told(me: u32, status: Status) -> Swim {
         let mut node = Swim::new(NodeId(me), &cluster());
         node.learn(&mut Context::bare(NodeId(me), 3), NodeId(2), status);

@@ -4,26 +4,26 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// A member's constants.
+/// The configuration of a member.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
     /// How often a member pings another.
     pub period: Duration,
-    /// How long it waits for an acknowledgement before it asks helpers. Their pings have to fit into the period too.
+    /// How long to wait for an acknowledgement before requesting indirect pings. Those must also fit within the period.
     pub timeout: Duration,
-    /// How many others it asks to ping a member that does not answer: `k` in the paper.
+    /// The number of peers that are asked to ping an unresponsive member: `k` in the paper.
     pub helpers: u32,
-    /// How long a suspected member has to refute that.
+    /// How long a suspected member has to refute the suspicion.
     pub suspicion: Duration,
-    /// Whom it pings next.
+    /// How the next member to ping is selected.
     pub targets: Targets,
-    /// How much news a message has at most.
+    /// The maximum number of updates piggybacked on a message.
     pub news: u32,
-    /// How often a member tells news, times the logarithm of the size of the group: `λ` in the paper.
+    /// A member sends each update this many times, multiplied by the logarithm of the group size: `λ` in the paper.
     pub repeats: u32,
-    /// A mistake to make.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -42,13 +42,13 @@ impl Default for Config {
     }
 }
 
-/// Whom a member pings next.
+/// How a member selects the next peer to ping.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Targets {
-    /// Each other member once, in an order drawn anew for each cycle. So none waits for longer than two cycles (§4.3).
+    /// Round-robin, in a new random order for each cycle, so that every member is pinged within two cycles (§4.3).
     InTurn,
-    /// Any other member, each equally likely (§3.1).
+    /// Uniformly at random (§3.1).
     Random,
 }

@@ -1,8 +1,8 @@
-//! The mistakes that a member can be configured to make.
+//! Known bugs in implementations of SWIM that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A mistake to make: `config: { flaw: no_suspicion }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: no_suspicion }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "swim/swarm")]
@@ -15,8 +15,6 @@ pub enum Flaw {
     NoSuspicion,
     /// A member that learns it is suspected does not refute it, so the others keep treating it as
     /// dead.
-    ///
-    /// A member does not answer to suspicions of itself.
     #[breaks(accuracy)]
     #[flaw(trigger = "refuted", scenario = "swim/paused")]
     NeverRefutes,

@@ -1,4 +1,4 @@
-//! Proven laws of SWIM: how long it takes until a crash is noticed, whatever the size of the group.
+//! The theoretical time for SWIM to detect a crash, which barely depends on the size of the group.
 
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
@@ -9,11 +9,11 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, Membership, Targets};
 
-/// After how many periods, on average, the first of the others notices that one of `n` members has crashed; it comes to
+/// Returns the expected number of periods until a crash is first detected in a group of `n` members. It approaches
 /// `e / (e − 1)`, or 1.58 (Das, Gupta and Motivala 2002, §3.1).
 ///
-/// In each period each of the `n − 1` others pings it with a probability of `1 / (n − 1)`. Members that take turns have
-/// not pinged it in `t` periods of a cycle with a probability of `1 − t / (n − 1)`.
+/// With random targets, each of the `n − 1` peers pings the crashed member with probability `1 / (n − 1)` per period.
+/// With round-robin, the probability that a peer has not pinged it after `t` periods of a cycle is `1 − t / (n − 1)`.
 #[must_use]
 pub fn detection(n: u32, targets: Targets) -> f64 {
     let others = f64::from(n - 1);
@@ -31,7 +31,7 @@ pub(super) const LAWS: &[Law<Membership>] = &[Law {
         let [fault] = &world.faults[..] else { return None };
         let FaultKind::Crash { seats, .. } = &fault.kind else { return None };
         let periods = seconds(fault.at.since(Time::ZERO)) / seconds(config.period);
-        // The cycle in which it crashes is not over before it is noticed.
+        // The round-robin formula assumes that the crash is detected within the same cycle.
         let cycle = f64::from(cluster.size() - 1);
         let is_within = periods % cycle + 15.0 < cycle || config.targets == Targets::Random;
         (seats.len() == 1 && fault.until.is_none() && is_within)
@@ -39,7 +39,8 @@ pub(super) const LAWS: &[Law<Membership>] = &[Law {
     },
 }];
 
-/// The config of all members, where nothing is lost and each acknowledgement comes in time.
+/// Returns the configuration that all members share, provided that no message is lost and every acknowledgement arrives
+/// in time.
 fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let link = &world.network.link;

@@ -1,38 +1,40 @@
-//! SWIM: which members of a large group are up (Das, Gupta and Motivala 2002).
+//! SWIM, a membership protocol and failure detector for large groups (Das, Gupta and Motivala 2002).
 //!
 //! # Guarantees
 //!
-//! Every member that crashes is declared dead by all others in the end (*completeness*). No failure detector can also
-//! be always right where messages are lost or late, so one that is up may be declared dead for a while; it hears of
-//! that and refutes it (*eventual accuracy*), and has time to do so before. How many messages a member sends, and how
-//! long it takes until a crash is noticed, do not depend on the size of the group.
+//! Every crashed member is eventually declared dead by all others (*completeness*). No failure detector can also be
+//! always accurate when messages are lost or delayed, so a running member may be declared dead temporarily. It is first
+//! given time to refute the suspicion, and can still refute the declaration afterwards (*eventual accuracy*). Neither
+//! the message load per member nor the detection time depends on the size of the group.
 //!
 //! # How it works
 //!
-//! In each *period* a member pings one other. If no acknowledgement comes within the timeout, it asks a few *helpers*
-//! to ping that member too, for the link between the two may be at fault. If none comes by the end of the period, it
-//! *suspects* the other. A suspicion that is not refuted in time becomes a declaration of death.
+//! In each *period*, a member pings one peer. If no acknowledgement arrives within the timeout, it asks a few *helpers*
+//! to ping that peer too, because the direct link may be at fault. If there is still no acknowledgement by the end of
+//! the period, it *suspects* the peer. A member that does not refute a suspicion in time is declared dead.
 //!
-//! News travels with pings and acknowledgements, a few items in each, the least told first, and each O(log n) times.
+//! Membership updates (*news*) are piggybacked on pings and acknowledgements, a few at a time. The least frequently
+//! sent updates go first, and each is sent O(log n) times.
 //!
-//! A statement about a member belongs to one of its *incarnations*, and only the member itself begins a new one: when it
-//! hears that it is suspected or declared dead. Of two statements the one about the later incarnation wins; within one,
-//! *dead* wins over *suspect*, and that over *alive*. So all members come to the same view, in whatever order they hear.
+//! Every update about a member refers to one of its *incarnations*. Only the member itself starts a new incarnation,
+//! when it learns that it is suspected or declared dead. The update with the later incarnation wins; within one
+//! incarnation, *dead* overrides *suspect*, which overrides *alive*. All members therefore converge on the same view,
+//! regardless of the order in which updates arrive.
 //!
 //! # Assumptions
 //!
-//! Messages are lost, delayed, duplicated and reordered; most arrive within the timeout. The addresses of all members
-//! are known. Nothing is on disk: a restarted member is told which incarnation was declared dead, and begins the next.
-//! No member is Byzantine.
+//! Messages may be lost, delayed, duplicated and reordered, but most arrive within the timeout. The addresses of all
+//! members are known. Nothing is stored on disk: a restarted member learns from its peers which incarnation was
+//! declared dead, and starts the next. No member is Byzantine.
 //!
 //! # Differences from the paper
 //!
-//! * There a declaration of death is final, and a restarted member needs a new name. Here a later incarnation overrides
-//!   it, as in the implementations in use.
-//! * A member goes through the others in a cyclic order drawn anew for each cycle, not in a shuffled list, which would
-//!   take memory for each pair of members. Either way a crash is noticed within `2n − 1` periods (§4.3).
-//! * A message to a member that is not believed to be alive says so, always: it is the one to refute that (Dadgar et al.
-//!   2018).
+//! * In the paper, being declared dead is final, and a restarted member needs a new ID. Here a later incarnation
+//!   overrides it, as in production implementations.
+//! * A member cycles through its peers with a random start and stride, because a shuffled list would need memory for
+//!   every pair of members. Either way, a crash is detected within `2n − 1` periods (§4.3).
+//! * A message to a member that is suspected or declared dead always includes that status, so that the member can
+//!   refute it (Dadgar et al. 2018).
 //!
 //! # Read first
 //!
@@ -69,36 +71,36 @@ pub use self::wire::{Health, Message, News, Status, Timer, What};
 
 sim_protocol_parts::engine!(Membership);
 
-/// One member.
+/// A member of a SWIM group.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Swim {
     me: NodeId,
     config: Config,
-    /// Its own incarnation.
+    /// This member's incarnation number.
     incarnation: u32,
-    /// Its views of other members. Without a view, a member is believed to be alive.
+    /// What this member knows about its peers. A peer without an entry is assumed to be alive.
     views: BTreeMap<NodeId, View>,
-    /// Those that it believes to be dead.
+    /// The peers that this member believes to be dead.
     dead: NodeSet,
-    /// Members of which it tells others, and how often it has.
+    /// The members whose status is being disseminated, and how many times each status has been sent.
     news: BTreeMap<NodeId, u32>,
     probe: Probe,
 }
 
 impl Swim {
-    /// Its own incarnation.
+    /// Returns this member's incarnation number.
     #[must_use]
     pub const fn incarnation(&self) -> u32 {
         self.incarnation
     }
 
-    /// The members that it believes to be dead.
+    /// Returns the peers that this member believes to be dead.
     #[must_use]
     pub const fn dead(&self) -> &NodeSet {
         &self.dead
     }
 
-    /// Its views of other members. Without a view, a member is believed to be alive.
+    /// Returns what this member knows about its peers. A peer without an entry is assumed to be alive.
     #[must_use]
     pub const fn views(&self) -> &BTreeMap<NodeId, View> {
         &self.views

@@ -1,4 +1,4 @@
-//! How news gets to all: in the pings and acknowledgements that are sent anyway (§4.1).
+//! Dissemination of membership updates, which are piggybacked on pings and acknowledgements (§4.1).
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,13 +6,13 @@ use super::Swim;
 use super::wire::{Health, Message, News, Status, What};
 
 impl Swim {
-    /// Sends a message, with news.
+    /// Sends a message with piggybacked updates.
     pub(super) fn send(&mut self, cx: &mut Context<Self>, to: NodeId, what: What) {
         let news = self.news_for(cx, to);
         cx.send(to, Message { what, incarnation: self.incarnation, news });
     }
 
-    /// A message came.
+    /// Applies the updates in a message, which also proves that its sender is alive.
     pub(super) fn hear(
         &mut self,
         cx: &mut Context<Self>,
@@ -29,7 +29,8 @@ impl Swim {
         }
     }
 
-    /// The least told news, and what the receiver has to refute.
+    /// Selects the updates for a message: any status that the receiver needs to refute, followed by the least
+    /// frequently sent updates.
     fn news_for(&mut self, cx: &Context<Self>, to: NodeId) -> News {
         let about_it = self.status_of(to);
         let refutes = (about_it.health != Health::Alive).then_some((to, about_it));

@@ -1,24 +1,25 @@
-//! The failure detector: each period one other member is pinged, and if need be by others too (§3.1).
+//! The failure detector. It pings one peer per period, first directly and then, if necessary, through other members
+//! (§3.1).
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Timer, What};
 use super::{Swim, Targets};
 
-/// Whom a member pings now, and whom next.
+/// The current probe, and the position in the round-robin cycle.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Probe {
     number: u32,
     /// The member that was pinged, until it answers.
     awaited: Option<NodeId>,
-    /// The cycle through all others: how many are left, which was last, and how far it goes with each step.
+    /// The number of peers left in this cycle. `place` is the index of the last target, and advances by `stride`.
     left: u32,
     place: u32,
     stride: u32,
 }
 
 impl Swim {
-    /// The last probe is over, and the next begins.
+    /// Ends the current probe and starts the next.
     pub(super) fn on_period(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Period, self.config.period);
         if let Some(silent) = self.probe.awaited.take() {
@@ -32,7 +33,7 @@ impl Swim {
         cx.set_timer(Timer::Timeout, self.config.timeout);
     }
 
-    /// The member did not answer in time: perhaps it answers others.
+    /// Requests indirect pings if the target has not replied in time.
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Self>) {
         let (Some(target), number) = (self.probe.awaited, self.probe.number) else { return };
         for helper in self.helpers(cx, target).iter() {
@@ -80,7 +81,7 @@ impl Swim {
         self.on_answer(cx, of);
     }
 
-    /// The member to ping, if there is another.
+    /// Selects the next member to ping, if there is one.
     fn next_target(&mut self, cx: &mut Context<Self>) -> Option<NodeId> {
         let others = cx.peers().len() as u64;
         let target = match self.config.targets {
@@ -93,13 +94,13 @@ impl Swim {
         self.is_pinged(target).then_some(target)
     }
 
-    /// The next member of the cycle.
+    /// Advances the round-robin cycle and returns the next member.
     fn step(&mut self, cx: &mut Context<Self>) -> NodeId {
         let others = u32::try_from(cx.peers().len()).expect("below a u32");
         if self.probe.left == 0 {
             let mut draw = || u32::try_from(cx.choose(u64::from(others))).expect("below a u32");
             self.probe.place = draw();
-            // A stride without a common divisor with their number comes to each of them once.
+            // A stride that is coprime to the number of peers visits each of them exactly once.
             let is_prime = |stride: &u32| gcd(*stride, others) == 1;
             self.probe.stride = (draw() + 1..).find(is_prime).expect("a prime");
             self.probe.left = others;

@@ -25,7 +25,7 @@ pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
 
 type Run = RunOf<Membership>;
 
-/// Members that the scenario crashes and does not restart, and when.
+/// Returns the members that the scenario crashes permanently, with the time of each crash.
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     let for_good = run.world().faults.iter().filter(|fault| fault.until.is_none());
     for_good.flat_map(|fault| {
@@ -38,12 +38,12 @@ fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     })
 }
 
-/// Since when each member that is up has not believed this one to be alive.
+/// Returns the time at which each running member stopped believing that `member` is alive.
 fn doubts(run: &Run, member: NodeId) -> impl Iterator<Item = Option<Time>> {
     run.processes().map(move |other| other.views().get(&member).and_then(|view| view.doubted))
 }
 
-/// All members begin their periods together, from which the crash is some time away.
+/// Counts whole periods from the first period boundary after each crash. All members start their periods together.
 fn detection_times(run: &Run) -> Vec<Duration> {
     let Some(period) = run.processes().next().map(|member| member.config.period.as_nanos().max(1))
     else {

@@ -1,4 +1,6 @@
-//! The rules on which the membership rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of SWIM depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::peers::sample_without;
 use sim_protocol_parts::prelude::*;
@@ -11,21 +13,22 @@ impl Swim {
         self.config.flaw == Some(flaw)
     }
 
-    /// The member whose turn it is. Each of the others has one place in the cycle, so that every crash is noticed.
+    /// Returns the peer at position `place` in the cycle. Every peer must have a position, so that every crash is
+    /// detected.
     pub(super) fn member_at(&self, cx: &Context<Self>, place: u32) -> NodeId {
         let place = place as usize;
         let is_skipped = self.has(Flaw::SkipsTheLast) && place + 1 == cx.peers().len();
         cx.peers().get(if is_skipped { 0 } else { place })
     }
 
-    /// Whether a member is pinged when it has its turn. Those that are believed to be dead are too: two sides of a partition
-    /// that have declared each other dead would not find each other again.
+    /// Returns whether to ping a member when its turn comes. Even members believed to be dead are pinged. Otherwise,
+    /// two sides of a partition that have declared each other dead would never reconnect.
     pub(super) fn is_pinged(&self, member: NodeId) -> bool {
         !(self.has(Flaw::ForsakesTheDead) && self.dead.contains(member))
     }
 
-    /// Members that may reach the target where this one does not: none of them is believed to be dead. Where most members
-    /// are dead, one lost ping would otherwise be enough to suspect the target.
+    /// Picks members to ping `target` indirectly, excluding those believed to be dead. Otherwise, if most members are
+    /// dead, a single lost ping would be enough to suspect the target.
     #[track_caller]
     pub(super) fn helpers(&self, cx: &mut Context<Self>, target: NodeId) -> NodeSet {
         let count = self.config.helpers as usize;
@@ -39,14 +42,14 @@ impl Swim {
         sample_without(cx, count, &left_out)
     }
 
-    /// The state of a member that did not answer: suspected, and not dead yet. Messages are lost, and it needs
-    /// time to refute the suspicion.
+    /// An unresponsive member is only suspected at first. Messages can be lost, so it needs time to refute the
+    /// suspicion.
     pub(super) fn health_of_silent(&self) -> Health {
         if self.has(Flaw::NoSuspicion) { Health::Dead } else { Health::Suspect }
     }
 
-    /// A member has answered. That does not refute a suspicion of it, since only the member itself begins its incarnations:
-    /// the ping has told it of the suspicion.
+    /// Handles an acknowledgement. This alone does not clear a suspicion, because only the suspected member may
+    /// increase its incarnation number. It has learned of the suspicion from the ping.
     #[track_caller]
     pub(super) fn on_answer(&mut self, cx: &mut Context<Self>, member: NodeId) {
         let known = self.status_of(member);
@@ -56,18 +59,19 @@ impl Swim {
         }
     }
 
-    /// Whether a statement overrides what this member knows. Only a newer one does, in whatever order they come. A later
-    /// incarnation brings back a dead member too: it may only have been slow.
+    /// Returns whether an update replaces the known status. Only a newer one does, regardless of the order of arrival.
+    /// A later incarnation also revives a dead member, which may only have been slow.
     pub(super) fn overrides(&self, said: Status, known: Status) -> bool {
         match self.config.flaw {
             Some(Flaw::TakesTheLatest) => said != known,
-            // As the paper has it: no member comes back under its name.
+            // As in the paper, a dead member can never return with the same ID.
             Some(Flaw::DeadForEver) => said > known && known.health != Health::Dead,
             _ => said > known,
         }
     }
 
-    /// Others say how this member is. If they doubt that it is alive, it begins another incarnation, which overrides that.
+    /// Handles an update about this member itself. If it is suspected or declared dead, it refutes that by starting a
+    /// new incarnation.
     pub(super) fn refute(&mut self, said: Status) {
         let is_doubted = said.health != Health::Alive && said.incarnation >= self.incarnation;
         // A member that was restarted does not know its last incarnation.

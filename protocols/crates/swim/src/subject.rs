@@ -1,4 +1,4 @@
-//! SWIM under its name.
+//! Makes this protocol available to scenarios as `swim`.
 
 use sim_core::client::NoClient;
 use sim_protocol_parts::prelude::*;
@@ -13,7 +13,7 @@ use super::{
     ViewsNeverRegress,
 };
 
-/// Which members of a group are up.
+/// Group membership with the SWIM protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct Membership;
 

@@ -1,21 +1,21 @@
-//! A member's views of others: suspicions, declarations of death, and how they are refuted (§4.2).
+//! The suspicion mechanism: how members are suspected and declared dead, and how they refute it (§4.2).
 
 use sim_protocol_parts::prelude::*;
 
 use super::Swim;
 use super::wire::{Health, Status, Timer};
 
-/// A member's view of another.
+/// What a member knows about one peer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct View {
-    /// How it is.
+    /// The peer's latest known status.
     pub status: Status,
-    /// Since when it has not been believed to be alive, by the clock of the one that believes that.
+    /// When the observer stopped believing that the peer is alive, according to the observer's clock.
     pub doubted: Option<Time>,
 }
 
 impl Swim {
-    /// How a member is, as far as this one knows.
+    /// Returns the latest known status of `member`.
     #[must_use]
     pub fn status_of(&self, member: NodeId) -> Status {
         if member == self.me {
@@ -24,13 +24,13 @@ impl Swim {
         self.views.get(&member).map_or(Status::FIRST, |view| view.status)
     }
 
-    /// A member did not answer.
+    /// Suspects a member that has not answered a probe.
     pub(super) fn suspect(&mut self, cx: &mut Context<Self>, member: NodeId) {
         let incarnation = self.status_of(member).incarnation;
         self.learn(cx, member, Status { incarnation, health: self.health_of_silent() });
     }
 
-    /// A suspected member had its time.
+    /// Declares a member dead if it has not refuted the suspicion in time.
     pub(super) fn on_suspicion(&mut self, cx: &mut Context<Self>, of: NodeId, incarnation: u32) {
         if self.status_of(of) == (Status { incarnation, health: Health::Suspect }) {
             cx.reached("declared_dead");
@@ -38,7 +38,7 @@ impl Swim {
         }
     }
 
-    /// This is said of a member, perhaps of this one.
+    /// Applies an update about `member`, which may be this member itself.
     pub(super) fn learn(&mut self, cx: &mut Context<Self>, member: NodeId, said: Status) {
         if member == self.me {
             return self.refute(said);

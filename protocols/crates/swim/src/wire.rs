@@ -2,95 +2,95 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// How a member is. A later variant wins over an earlier one in the same incarnation.
+/// The health of a member. Within one incarnation, a later variant overrides an earlier one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Health {
-    /// It answers.
+    /// The member is responding.
     Alive,
-    /// It did not answer, and may refute that it is dead.
+    /// The member failed to answer a probe, but can still refute the suspicion.
     Suspect,
-    /// It did not refute that in time.
+    /// The member did not refute a suspicion in time.
     Dead,
 }
 
-/// A statement about a member. The higher one wins.
+/// A member's incarnation number and health. A greater status overrides a lesser one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{health:?} {incarnation}")]
 pub struct Status {
-    /// Of which of its incarnations.
+    /// The incarnation that this status refers to.
     pub incarnation: u32,
-    /// How that is.
+    /// The health of that incarnation.
     pub health: Health,
 }
 
 impl Status {
-    /// The status of a member that was not heard of yet.
+    /// The initial status of every member.
     pub const FIRST: Self = Self { incarnation: 0, health: Health::Alive };
 }
 
-/// News: members, and how they are.
+/// Membership updates, each consisting of a member and its status.
 pub type News = Rc<[(NodeId, Status)]>;
 
 /// A message between members.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Message {
-    /// Its purpose.
+    /// The kind of the message and its fields.
     pub what: What,
-    /// The incarnation of its sender, which is alive.
+    /// The sender's current incarnation number.
     pub incarnation: u32,
-    /// News of other members.
+    /// The piggybacked membership updates.
     pub news: News,
 }
 
-/// The purpose of a message.
+/// The part of a message that belongs to the probe protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Named)]
 pub enum What {
-    /// Are you there?
+    /// Checks whether the receiver is alive.
     Ping {
         /// The number of the probe.
         number: u32,
-        /// The member whose probe it is, if a helper sends this.
+        /// The member that requested this ping, if it is indirect.
         asked_by: Option<NodeId>,
     },
-    /// Ping this member for me.
+    /// Asks the receiver to ping a member on the sender's behalf.
     PingReq {
         /// The number of the probe.
         number: u32,
-        /// This one.
+        /// The member to ping.
         target: NodeId,
     },
-    /// It is there.
+    /// Acknowledges a ping.
     Ack {
         /// The number of the probe.
         number: u32,
         /// The member that was pinged.
         of: NodeId,
-        /// The member whose probe it is, if the ping came from a helper.
+        /// The member that requested the ping, if it was indirect.
         asked_by: Option<NodeId>,
     },
 }
 
 impl Message {
-    /// Which kind it is.
+    /// Returns the kind of the message.
     #[must_use]
     pub const fn kind(&self) -> Kind {
         self.what.kind()
     }
 }
 
-/// A timer.
+/// The timers of a member.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Named)]
 pub enum Timer {
     /// The next period begins.
     Period,
-    /// The member that was pinged should have answered.
+    /// The timeout for a direct ping has expired.
     Timeout,
-    /// A member had time to refute that it is dead.
+    /// The time for refuting a suspicion has expired.
     #[debug("Suspicion({of}, {incarnation})")]
     Suspicion {
-        /// This one.
+        /// The suspected member.
         of: NodeId,
-        /// In this incarnation.
+        /// The suspected incarnation.
         incarnation: u32,
     },
 }
