@@ -1,24 +1,24 @@
-//! The true order of causes, as the checks follow it from the steps of the nodes. They believe no
-//! stamp.
+//! The true happened-before relation. The checkers reconstruct it from the nodes' steps, without trusting any
+//! timestamp.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Clocks;
 use super::wire::{Event, EventId, Input, Message};
 
-/// The events of a run, each with what a check found out about it.
+/// The events of a run, each annotated with a value of type `F` that a checker computes.
 #[derive(Clone, Hash, Debug)]
 pub(super) struct Causes<F> {
     events: BTreeMap<EventId, Known<F>>,
     /// The latest event of each node.
     latest: BTreeMap<NodeId, EventId>,
-    /// The event of a node whose last step was cut short before the event was certainly on disk.
+    /// For each node, an event that a crash interrupted, and that may or may not have reached the disk.
     cut_short: BTreeMap<NodeId, Rc<Event>>,
-    /// Whether a node is Byzantine: its messages may name causes that never were.
+    /// Whether any node is Byzantine. Its messages could refer to events that never happened.
     is_lost: bool,
 }
 
-/// An event, and what a check found out about it.
+/// An event, and the value that a checker computed for it.
 #[derive(Clone, Hash, Debug)]
 pub(super) struct Known<F> {
     pub(super) event: Rc<Event>,
@@ -33,9 +33,9 @@ impl<F> Default for Causes<F> {
 }
 
 impl<F> Causes<F> {
-    /// Judges the event of a step, if there is one, by its direct causes: the event before it on
-    /// the same node, and the one that sent the message. An order that holds between each event and
-    /// its direct causes holds between all events and all their causes.
+    /// Applies `rule` to the step's event, if any, and its direct predecessors: the previous event on the same node,
+    /// and the event that sent the message. By transitivity, an order that holds for direct predecessors holds for the
+    /// whole causal history.
     pub(super) fn judge(
         &mut self,
         step: &Step<'_, Clocks>,
@@ -58,7 +58,7 @@ impl<F> Causes<F> {
         Ok(())
     }
 
-    /// The event that took place in a step, or turns out to have taken place.
+    /// Returns the event that occurred in this step, or an interrupted event that turns out to have survived a crash.
     fn event(&mut self, step: &Step<'_, Clocks>) -> Option<Rc<Event>> {
         let made = step.effects.iter().find_map(|effect| match effect {
             Effect::Write { record } => Some(record),
@@ -66,7 +66,7 @@ impl<F> Causes<F> {
             _ => None,
         });
         let Some(event) = made else {
-            // After a crash, the disk has kept the event or not.
+            // The first step after a crash shows whether the interrupted event reached the disk.
             let state = step.state?;
             let event = self.cut_short.remove(&step.node)?;
             return (state.journal().last() == Some(&event)).then_some(event);
@@ -80,12 +80,12 @@ impl<F> Causes<F> {
         has_happened.then(|| event.clone())
     }
 
-    /// An event that took place.
+    /// Looks up an event by its ID.
     pub(super) fn event_named(&self, id: EventId) -> Option<&Event> {
         self.events.get(&id).map(|known| &*known.event)
     }
 
-    /// A node is Byzantine, and no promise holds any more.
+    /// Stops checking, because the guarantees do not hold once a node is Byzantine.
     pub(super) const fn lose(&mut self) {
         self.is_lost = true;
     }
@@ -113,7 +113,7 @@ mod tests {
         Time::ZERO + Duration::from_millis(millis)
     }
 
-    /// The journals of three nodes with wrong clocks, one of which crashes.
+    /// Runs three nodes with skewed clocks, one of which crashes, and returns all their events.
     fn journals(seed: u64) -> Vec<Rc<Event>> {
         let mut world = World::calm(3, at(200));
         world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
@@ -134,7 +134,7 @@ mod tests {
         (0..3).flat_map(journal).collect()
     }
 
-    /// The events from which a chain of messages, and of events on one node, leads to this one.
+    /// Returns all events that happened before `of`, found by a graph search.
     fn search(events: &[Rc<Event>], of: EventId) -> BTreeSet<EventId> {
         let (mut found, mut open) = (BTreeSet::new(), vec![of]);
         while let Some(id) = open.pop() {

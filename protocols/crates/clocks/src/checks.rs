@@ -1,11 +1,11 @@
-//! The promises of the clocks, judged by the true order of causes.
+//! The guarantees of the clocks, checked against the true causal order.
 
 use sim_protocol_parts::prelude::*;
 
 use super::causes::Causes;
 use super::{Clocks, Input, Stamp};
 
-/// Judges whether each event of a step has a higher time than its causes.
+/// Checks that the step's event has a higher timestamp than its direct predecessors.
 fn grows<T: Copy + PartialOrd + fmt::Debug>(
     causes: &mut Causes<()>,
     step: &Step<'_, Clocks>,
@@ -45,8 +45,8 @@ impl Invariant<Clocks> for LamportOrder {
 /// `vector_order`: one vector time is less than another if and only if its event happened before
 /// the other.
 ///
-/// That is so if each entry counts the causes on its node, the event included (Mattern 1989, theorem 10), which this
-/// check counts itself.
+/// This holds if each entry equals the number of that node's events in the causal history, including the event itself
+/// (Mattern 1989, theorem 10). The checker counts those events independently.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VectorOrder(Causes<Vec<u64>>);
 
@@ -101,13 +101,13 @@ impl Invariant<Clocks> for HybridOrder {
 /// `hybrid_is_latest_reading`: the hybrid time of an event is the latest wall-clock reading in its
 /// causal history.
 ///
-/// A hybrid time is the latest reading of a wall clock among the event and its causes, and its counter at most the
-/// length of the chain of causes since that reading (Kulkarni et al. 2014, theorems 2 to 4).
+/// In addition, its counter is at most the length of the longest causal chain since that reading (Kulkarni et al. 2014,
+/// theorems 2 to 4).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridIsLatestReading(Causes<Reading>);
 
-/// The latest reading among an event and its causes, and the number of events in the longest chain
-/// that leads from there to the event.
+/// The latest wall-clock reading in an event's causal history, and the length of the longest causal chain from that
+/// reading to the event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct Reading {
     latest: Time,
@@ -117,7 +117,7 @@ struct Reading {
 impl Invariant<Clocks> for HybridIsLatestReading {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
         self.0.judge(step, |event, causes| {
-            // All clocks start at zero, and an event at zero comes after the start.
+            // All clocks start at zero, so an event at time zero already increments the counter.
             let wall = event.stamp.wall;
             let own = Reading { latest: wall, chain: u64::from(wall == Time::ZERO) };
             let after = |cause: Reading| Reading { chain: cause.chain + 1, ..cause };
@@ -153,7 +153,7 @@ pub struct HybridNearWall {
     nodes: BTreeMap<NodeId, Bound>,
 }
 
-/// The bound on the hybrid times of a node.
+/// The upper bound on a node's hybrid times.
 #[derive(Clone, Copy, Default, Hash, Debug)]
 struct Bound {
     max_offset: Duration,

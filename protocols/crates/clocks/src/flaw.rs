@@ -1,8 +1,8 @@
-//! The flaws of clocks that a scenario can configure.
+//! Known bugs in implementations of logical clocks that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: keeps_senders_counter }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: keeps_senders_counter }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "clocks/swarm")]
@@ -10,7 +10,7 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// Events are ordered by wall-clock time, which can put an effect before its cause.
     ///
-    /// The Lamport time is the reading of the wall clock.
+    /// The wall-clock reading is used as the Lamport time.
     #[breaks(lamport_order)]
     #[flaw(trigger = "effect_before_cause", scenario = "clocks/which_came_first")]
     OrdersByWallClock,
@@ -30,8 +30,6 @@ pub enum Flaw {
     TellsTheLiveClock,
     /// A message is sent before its event is on disk, so after a crash another event reuses its
     /// timestamp.
-    ///
-    /// A node sends a message before it writes the event.
     #[breaks(lamport_order, vector_order, hybrid_order, final_stamps)]
     #[flaw(trigger = "Message", scenario = "clocks/restarts")]
     TellsBeforeItWrites,
@@ -46,8 +44,6 @@ pub enum Flaw {
     RestartsFromWallClock,
     /// Any timestamp is accepted, so one wall clock that is far ahead drags every hybrid clock
     /// forward.
-    ///
-    /// A node accepts any hybrid time.
     #[breaks(hybrid_near_wall)]
     #[flaw(trigger = "too_far_ahead", scenario = "clocks/far_ahead")]
     AcceptsAnyTime,

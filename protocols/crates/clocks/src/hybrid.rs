@@ -2,10 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// The time of a hybrid logical clock: the latest reading of a wall clock among the event and its
-/// causes, and a counter for the causes that share this reading.
+/// A hybrid logical timestamp: the latest wall-clock reading in an event's causal history, and a counter that orders
+/// events with the same reading.
 ///
-/// It orders events as a Lamport clock does, and still tells the time of day.
+/// It orders events like a Lamport clock, while staying close to physical time.
 ///
 /// ```
 /// use sim_clocks::Hybrid;
@@ -19,16 +19,16 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{time}+{counter}")]
 pub struct Hybrid {
-    /// The reading: `l` in the paper.
+    /// The wall-clock reading: `l` in the paper.
     pub time: Time,
     /// The counter: `c` in the paper.
     pub counter: u64,
 }
 
 impl Hybrid {
-    /// The time of the next event, at this reading of the node's wall clock. For a received
-    /// message, the clock first takes the greater of both times. These are all cases of the paper's
-    /// figure 5: the counter that goes on is the one that belongs to the greater reading.
+    /// Returns the timestamp of the next event, given the node's wall clock. When receiving a message, call this on the
+    /// greater of the local and received timestamps. That covers every case in figure 5 of the paper, because the
+    /// counter that continues is the one that belongs to the greater reading.
     #[must_use]
     pub const fn next(self, wall: Time) -> Self {
         if wall.as_nanos() > self.time.as_nanos() {
@@ -38,7 +38,7 @@ impl Hybrid {
         }
     }
 
-    /// How far it is ahead of a reading of a wall clock.
+    /// Returns how far this timestamp is ahead of `wall`.
     #[must_use]
     pub const fn ahead_of(self, wall: Time) -> Duration {
         self.time.since(wall)
@@ -49,7 +49,7 @@ impl Hybrid {
 mod tests {
     use super::*;
 
-    /// The algorithm as the paper's figure 5 prints it, for the receipt of a message.
+    /// The rule for receiving a message, exactly as in figure 5 of the paper.
     fn figure_5(own: Hybrid, received: Hybrid, wall: Time) -> Hybrid {
         let time = own.time.max(received.time).max(wall);
         let counter = if time == own.time && time == received.time {

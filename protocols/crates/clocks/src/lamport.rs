@@ -2,10 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// The time of a Lamport clock: a number that is higher than those of all causes of the event.
+/// A Lamport timestamp. If one event happened before another, it has a lower timestamp.
 ///
-/// The converse fails: of two events with different times, the earlier one need not be a cause of
-/// the later one. Ties between nodes are broken by the node, which gives a total order.
+/// The converse does not hold: an event with a lower timestamp may be concurrent with the other. Breaking ties by node
+/// ID gives a total order.
 ///
 /// ```
 /// use sim_clocks::Lamport;
@@ -18,8 +18,8 @@ use sim_protocol_parts::prelude::*;
 pub struct Lamport(pub u64);
 
 impl Lamport {
-    /// The time of the next event (rule IR1). For a received message, the clock first takes the
-    /// greater of both times (rule IR2).
+    /// Returns the timestamp of the next event (rule IR1). When receiving a message, call this on the greater of the
+    /// local and received timestamps (rule IR2).
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)

@@ -1,4 +1,4 @@
-//! How often a receipt has an earlier wall-clock reading than the sending of the message.
+//! The probability that, according to the wall clocks, a message is received before it was sent.
 
 #![expect(clippy::float_arithmetic, reason = "this is a law about probabilities")]
 
@@ -22,8 +22,8 @@ pub(super) const LAWS: &[Law<LogicalClocks>] = &[Law {
     },
 }];
 
-/// The share of messages whose receipt has an earlier reading than their sending, if each clock is
-/// wrong by up to `skew` in either direction, and a message takes any time between the two delays.
+/// Returns the fraction of messages that appear to be received before they were sent, if each clock is off by up to
+/// `skew` in either direction and delays are uniform between `from` and `to`.
 #[must_use]
 pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
     // The sender's clock must be ahead of the receiver's by more than the delay d. The difference
@@ -41,7 +41,7 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
     }
 }
 
-/// Whether clocks differ by their skew alone, every message is received, and none waits for a disk.
+/// Returns whether skew is the only clock error, every message is accepted, and disks add no delay.
 fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
     let (clocks, network) = (&world.clocks, &world.network);
     let (least, skew) = clocks.skew;
@@ -58,7 +58,7 @@ fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
         && world.disk.fsync.longest().is_zero()
         && world.faults.is_empty()
         && world.traps.is_empty()
-        // No wall clock shows a time before the beginning of the run.
+        // A wall clock never reads less than zero, which would distort the skew early in the run.
         && world.clients.from >= Time::ZERO + skew
         && (0..cluster.size()).all(hears_all)
 }
@@ -74,7 +74,8 @@ mod tests {
         assert_eq!(percent(10.0, [10.0, 10.0]), 12.5);
         assert_eq!(percent(10.0, [20.0, 30.0]), 0.0);
         assert_eq!(percent(0.0, [1.0, 1.0]), 0.0);
-        // A range has the average of its delays, also where it reaches beyond the greatest error.
+        // The result for a range is the mean over its delays, even if the range extends beyond the maximum clock
+        // difference.
         for (from, to) in [(0.0, 8.0), (5.0, 40.0)] {
             let delays = (0..10_000).map(|step| from + (to - from) * (f64::from(step) + 0.5) / 1e4);
             let sum: f64 = delays.map(|delay| effect_before_cause(10.0, [delay, delay])).sum();

@@ -2,53 +2,48 @@
 //!
 //! # Guarantees
 //!
-//! An event is a *cause* of another one if it came earlier on the same node, or if a chain of
-//! messages leads from the one to the other (Lamport's *happened before*). Events without such a
-//! chain are concurrent. Each node stamps each of its events with three logical clocks. Their
-//! guarantees hold for any readings of the wall clocks, and also across restarts:
+//! An event *happened before* another, and is called one of its *causes*, if it came earlier on the same node or a
+//! chain of messages leads from it to the other. Otherwise, the events are concurrent. Each node stamps its events with
+//! three logical clocks, whose guarantees hold regardless of the wall clocks, and across restarts:
 //!
-//! * [`Lamport`] times never contradict the order of causes: an event has a higher time than each
-//!   of its causes. Concurrent events are ordered as well, arbitrarily.
-//! * [`Vector`] times are equivalent to it: one is below the other exactly if its event is a cause
-//!   of the other. They need an entry for each node.
-//! * [`Hybrid`] times never contradict it either, are as small as a Lamport time, and stay near the
-//!   wall clock: they are the latest reading among the event and its causes.
+//! * [`Lamport`] timestamps are consistent with the causal order: an event has a higher timestamp than each of its
+//!   causes. Concurrent events are ordered arbitrarily.
+//! * [`Vector`] timestamps capture the causal order exactly: one is less than another if and only if its event happened
+//!   before the other. They need one entry per node.
+//! * [`Hybrid`] timestamps are consistent with the causal order and have a constant size, like Lamport timestamps. They
+//!   also stay close to the wall clock, because they hold the latest reading in the event's causal history.
 //!
-//! The stamp has the reading of the wall clock too, which promises nothing: with wrong clocks an
-//! effect often has an earlier reading than its cause. The quantity `effect_before_cause` says how
-//! often.
+//! Each event also records the wall-clock time, which guarantees nothing: with skewed clocks, an effect often appears
+//! to precede its cause. The quantity `effect_before_cause` measures how often.
 //!
 //! # How it works
 //!
-//! All three clocks follow the same two rules. Each event advances the clock of its node. A message
-//! carries the stamp of the event that sent it, and its receiver first takes the greater of both
-//! times. A node writes each event to its journal before any message or reply tells of it. After a
-//! crash the clocks go on from the last event in the journal, so no stamp is given twice.
+//! All three clocks follow the same two rules. Each event advances its node's clock. A message carries the timestamp of
+//! its send event, and the receiver first takes the maximum of that and its own. A node writes each event to its
+//! journal before any message or reply reveals it. After a crash, the clocks resume from the last event in the journal,
+//! so no timestamp is issued twice.
 //!
-//! A wall clock that is far ahead would take the hybrid clocks of all nodes with it, for ever. So a
-//! node drops messages whose hybrid time is more than `max_offset` ahead of its own wall clock.
-//! Its hybrid time is then never further ahead of the latest reading of that clock, even if the
-//! clock jumps back. If no wall clock is wrong by more than e, no hybrid time is wrong by more than
-//! e either, so none is more than 2e ahead of the node's wall clock (corollary 1 of the paper, whose
-//! ε is the difference of two clocks).
+//! A single wall clock that is far ahead would permanently drag every hybrid clock forward. A node therefore drops
+//! messages whose hybrid time is more than `max_offset` ahead of its own wall clock. Its hybrid time then never exceeds
+//! that clock's highest reading by more than `max_offset`, even if the clock jumps back. If no wall clock is off by
+//! more than e, neither is any hybrid time, so a hybrid time is at most 2e ahead of its node's wall clock (corollary 1
+//! of the paper, whose ε is the difference between two clocks).
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks, and are not Byzantine. Messages are lost, delayed,
-//! duplicated and reordered; wall clocks are wrong, drift, stop and jump. Nodes may join at any time.
-//! Causes outside the messages are invisible: a client that tells one node what another one replied
-//! would have to send the stamp along.
+//! Nodes may crash and restart with their disks, but are not Byzantine. Messages may be lost, delayed, duplicated and
+//! reordered, and wall clocks may be skewed, drift, stop and jump. Nodes may join at any time. Causality outside the
+//! system's messages is invisible: a client that passes one node's reply to another node would have to include the
+//! timestamp.
 //!
 //! # Differences from the papers
 //!
-//! * A journal with one sync for each event makes the clocks durable. A node could write an upper
-//!   bound for the next thousand times instead, and go on from there after a crash; but a vector
-//!   clock would forget what it had received.
-//! * The hybrid clock reads nanoseconds. The paper's bound on its counter, N(ε + 1), counts the
-//!   ticks of a wall clock that advances between any two events of a node. Here the counter is
-//!   compared with the longest chain of causes that share the reading (theorem 4), which needs no
-//!   such assumption.
-//! * A message that is dropped for its hybrid time is no event for the other clocks either.
+//! * The clocks are made durable by a journal, with one sync per event. A node could instead persist an upper bound for
+//!   its next thousand timestamps and resume from there, but a vector clock would then forget what it had received.
+//! * The hybrid clock has nanosecond resolution. The paper's bound on the counter, N(ε + 1), assumes that the wall
+//!   clock ticks between any two events on a node. Here the counter is compared with the longest causal chain that
+//!   shares the reading (theorem 4), which needs no such assumption.
+//! * A message that is dropped because of its hybrid time does not advance the other clocks either.
 //!
 //! # Read first
 //!
@@ -92,7 +87,7 @@ sim_protocol_parts::engine!(LogicalClocks);
 pub struct Config {
     /// How far the hybrid time of a message may be ahead of the node's wall clock.
     pub max_offset: Duration,
-    /// The flaw of this node, if any.
+    /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -107,9 +102,9 @@ impl Default for Config {
 pub struct Clocks {
     me: NodeId,
     config: Config,
-    /// The time of its clocks: the stamp of its last event.
+    /// The timestamps of the node's latest event.
     clocks: Stamp,
-    /// All its events, which are also on its disk.
+    /// All of the node's events, which are also stored on disk.
     journal: Vec<Rc<Event>>,
     /// The event of each client's latest request.
     answered: BTreeMap<ClientId, Rc<Event>>,
@@ -140,7 +135,7 @@ impl Protocol for Clocks {
         if let Some(event) = self.answered.get(&id.client) {
             match event.input {
                 Input::Request(latest) if latest == id => return self.answer_again(cx, id),
-                // A delayed retry: the client has its answer.
+                // This is a delayed retry of a request that the client has already completed.
                 Input::Request(latest) if latest.number > id.number => return,
                 _ => {}
             }
@@ -168,7 +163,7 @@ impl Protocol for Clocks {
 }
 
 impl Clocks {
-    /// The next event of this node. For the receipt of a message, with the stamp that it carries.
+    /// Creates and records the node's next event. For a receive event, `received` is the message's timestamp.
     fn next_event(
         &mut self,
         cx: &mut Context<Self>,
@@ -191,13 +186,13 @@ impl Clocks {
         self.journal.push(event);
     }
 
-    /// Answers the latest request of a client once more, with the same event.
+    /// Answers a retry of a client's latest request with the original event.
     fn answer_again(&self, cx: &mut Context<Self>, id: RequestId) {
         cx.reached("asked_again");
         cx.reply(id, rules::repeated(self.config.flaw, &self.answered[&id.client], &self.clocks));
     }
 
-    /// Notes the coverage points of an event.
+    /// Reports the coverage points that the next event reaches.
     fn note_points(&self, cx: &mut Context<Self>, received: Option<&Stamp>) {
         let (latest, wall) = (&self.clocks, cx.wall());
         if wall < latest.wall {
@@ -227,13 +222,13 @@ impl Clocks {
 
 /// Accessors for invariants, quantities and tests.
 impl Clocks {
-    /// All its events, the first one first.
+    /// Returns all of the node's events, oldest first.
     #[must_use]
     pub fn journal(&self) -> &[Rc<Event>] {
         &self.journal
     }
 
-    /// How far the hybrid time of a message may be ahead of its wall clock.
+    /// Returns how far a message's hybrid time may be ahead of the node's wall clock.
     #[must_use]
     pub const fn max_offset(&self) -> Duration {
         self.config.max_offset

@@ -1,4 +1,4 @@
-//! Quantities of the journals that a run leaves behind.
+//! Measurements taken from the nodes' journals at the end of a run.
 
 use sim_protocol_parts::prelude::*;
 
@@ -44,7 +44,7 @@ impl<'a> Journals<'a> {
         self.0.iter().flat_map(|journal| journal.iter()).map(AsRef::as_ref)
     }
 
-    /// The first events of a node.
+    /// Returns the first `count` events of `node`.
     fn first(&self, node: NodeId, count: u64) -> &'a [Rc<Event>] {
         let journal = self.0.get(node.index()).copied().unwrap_or_default();
         &journal[..journal.len().min(usize::try_from(count).unwrap_or(usize::MAX))]
@@ -54,8 +54,8 @@ impl<'a> Journals<'a> {
         self.first(id.node, id.number).last().filter(|event| event.id == id).map(AsRef::as_ref)
     }
 
-    /// For each event and each other node, the causes of the event on that node. Vector times say
-    /// which they are (`vector_order`).
+    /// For each event and each other node, yields that node's events that happened before it. This relies on the vector
+    /// timestamps, which `vector_order` checks.
     fn causes(&self) -> impl Iterator<Item = (&'a Event, &'a [Rc<Event>])> {
         let others = |event: &Event| {
             let me = event.id.node;
@@ -83,8 +83,8 @@ fn effect_before_cause(run: &Run) -> (u64, u64) {
 
 fn wrong_order(run: &Run) -> (u64, u64) {
     let journals = Journals::of(run);
-    // The latest reading of each node up to an event: a search for later ones can end early, also
-    // if a clock has jumped.
+    // The running maximum of each node's wall-clock readings. It lets the backward search below stop early, even if a
+    // clock has jumped.
     let latest_so_far: Vec<Vec<Time>> = journals
         .0
         .iter()

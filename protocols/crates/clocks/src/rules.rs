@@ -1,11 +1,13 @@
-//! The rules on which the clocks rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the correctness of logical clocks depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Clocks, Event, Flaw, Hybrid, Lamport, Message, Request, Stamp, Vector};
 
-/// The stamp of a node's next event, given that of its latest one, that of the message which it
-/// receives, if any, and the reading of its wall clock.
+/// Computes the timestamps of a node's next event from those of its latest event, those of the received message (if
+/// any), and the wall clock.
 pub(super) fn next(
     flaw: Option<Flaw>,
     me: NodeId,
@@ -21,7 +23,8 @@ pub(super) fn next(
     }
 }
 
-/// An event is later than the node's latest one and than the sending of its message (Lamport 1978, IR1 and IR2).
+/// An event is later than the node's previous event, and a receive event is later than the corresponding send (Lamport
+/// 1978, IR1 and IR2).
 fn lamport(flaw: Option<Flaw>, latest: Lamport, sent: Option<Lamport>, wall: Time) -> Lamport {
     let next = latest.max(sent.unwrap_or_default()).next();
     match (flaw, sent) {
@@ -31,7 +34,7 @@ fn lamport(flaw: Option<Flaw>, latest: Lamport, sent: Option<Lamport>, wall: Tim
     }
 }
 
-/// The causes of a receipt are those of both vectors. The longer one has the events of nodes that joined later.
+/// A receive event merges both vectors in full. The longer one has entries for nodes that joined later.
 fn vector(flaw: Option<Flaw>, latest: Vector, sent: Option<&Vector>) -> Vector {
     let Some(sent) = sent else { return latest };
     if flaw != Some(Flaw::StopsAtShorterVector) {
@@ -41,8 +44,8 @@ fn vector(flaw: Option<Flaw>, latest: Vector, sent: Option<&Vector>) -> Vector {
     latest.merge(&Vector(sent.0[..known].to_vec()))
 }
 
-/// The time is the latest reading of a wall clock among the event and its causes. The counter belongs to that reading,
-/// and begins again with the next one, or it would grow without a bound (Kulkarni et al. 2014, Figure 5).
+/// The time is the latest wall-clock reading in the event's causal history. The counter is reset whenever that reading
+/// advances, or it would grow without bound (Kulkarni et al. 2014, Figure 5).
 fn hybrid(flaw: Option<Flaw>, latest: Hybrid, sent: Option<Hybrid>, wall: Time) -> Hybrid {
     let greater = latest.max(sent.unwrap_or_default());
     let next = greater.next(wall);
@@ -55,12 +58,14 @@ fn hybrid(flaw: Option<Flaw>, latest: Hybrid, sent: Option<Hybrid>, wall: Time) 
     }
 }
 
-/// After a restart the hybrid clock goes on from the last event on disk, because the wall clock may be behind that event.
+/// After a restart, the hybrid clock resumes from the last event on disk, because the wall clock may be behind that
+/// event.
 pub(super) fn restored(flaw: Option<Flaw>, last: Hybrid) -> Hybrid {
     if flaw != Some(Flaw::RestartsFromWallClock) { last } else { Hybrid::default() }
 }
 
-/// An event is durable before another node gets its stamp. Otherwise a crash gives that stamp to a second event.
+/// Persists an event before sending its timestamp. Otherwise, a second event could get the same timestamp after a
+/// crash.
 #[track_caller]
 pub(super) fn persist_and_send(
     flaw: Option<Flaw>,
@@ -80,12 +85,13 @@ pub(super) fn persist_and_send(
     }
 }
 
-/// A node drops a message from too far in the future, or one wrong wall clock would take all hybrid clocks with it.
+/// A node drops messages from too far in the future. Otherwise, one faulty wall clock would drag every hybrid clock
+/// forward.
 pub(super) fn refuses_times_far_ahead(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::AcceptsAnyTime)
 }
 
-/// The reply to a retry is the event as it was stamped. The clocks have gone on since.
+/// A retry gets the event with its original timestamps, even though the clocks have advanced since.
 pub(super) fn repeated(flaw: Option<Flaw>, event: &Event, clocks: &Stamp) -> Event {
     let mut event = event.clone();
     if flaw == Some(Flaw::TellsTheLiveClock) {

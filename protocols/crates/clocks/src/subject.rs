@@ -1,4 +1,4 @@
-//! The subject `clocks`.
+//! Makes this protocol available to scenarios as `clocks`.
 
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::early::StateIsDurable;

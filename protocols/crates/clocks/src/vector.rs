@@ -4,11 +4,11 @@ use std::cmp::Ordering;
 
 use sim_protocol_parts::prelude::*;
 
-/// The time of a vector clock: for each node, the number of its events that the event may depend
-/// on, itself included.
+/// A vector timestamp. For each node, it counts that node's events in the causal history of an event, including the
+/// event itself.
 ///
-/// Times are compared entry by entry, and are unordered exactly if the events are concurrent. An
-/// absent entry is zero, so that nodes can join: vectors of different lengths are comparable.
+/// Timestamps are compared element-wise, and are unordered if and only if the events are concurrent. A missing entry
+/// counts as zero, so vectors of different lengths are comparable and nodes can join later.
 ///
 /// ```
 /// use sim_clocks::Vector;
@@ -26,13 +26,13 @@ use sim_protocol_parts::prelude::*;
 pub struct Vector(pub(super) Vec<u64>);
 
 impl Vector {
-    /// The entry of a node.
+    /// Returns the entry for `node`.
     #[must_use]
     pub fn of(&self, node: NodeId) -> u64 {
         self.0.get(node.index()).copied().unwrap_or(0)
     }
 
-    /// The time of the next event of a node.
+    /// Returns the timestamp of the next event on `node`.
     #[must_use]
     pub fn next(mut self, node: NodeId) -> Self {
         self.0.resize(self.0.len().max(node.index() + 1), 0);
@@ -40,7 +40,7 @@ impl Vector {
         self
     }
 
-    /// The greater of both times, entry by entry.
+    /// Returns the element-wise maximum of two timestamps.
     #[must_use]
     pub fn merge(mut self, other: &Self) -> Self {
         self.0.resize(self.0.len().max(other.0.len()), 0);
@@ -71,7 +71,7 @@ mod tests {
     fn vectors_of_different_lengths_are_compared_by_all_entries() {
         let order =
             |one: &[u64], other: &[u64]| Vector(one.to_vec()).partial_cmp(&Vector(other.to_vec()));
-        // A comparison that stops at the shorter one says "before".
+        // A comparison that stopped at the end of the shorter vector would wrongly return `Less`.
         assert_eq!(order(&[1, 1, 9], &[2, 2]), None);
         assert_eq!(order(&[1, 1], &[1, 1, 1]), Some(Ordering::Less));
         assert_eq!(order(&[2, 1], &[1, 1]), Some(Ordering::Greater));

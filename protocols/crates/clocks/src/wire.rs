@@ -1,83 +1,82 @@
-//! Events and their stamps, messages and requests.
+//! Events, timestamps, messages and requests.
 
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
 use super::{Hybrid, Lamport, Vector};
 
-/// The name of an event.
+/// Identifies an event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{node}#{number}")]
 pub struct EventId {
-    /// Its node.
+    /// The node on which the event occurred.
     pub node: NodeId,
-    /// Its number among the events of that node, from one.
+    /// The position among that node's events, starting at 1.
     pub number: u64,
 }
 
-/// An event of a node. It never changes: the clocks go on, and the stamp stays.
+/// An event on a node. Its timestamps never change once they are assigned.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 #[debug("{id:?}({input:?}: {stamp:?})")]
 pub struct Event {
-    /// Its name.
+    /// The event's ID.
     pub id: EventId,
-    /// The input of the node that it is about.
+    /// The request or message that triggered the event.
     pub input: Input,
-    /// Its time by each clock.
+    /// The event's timestamps.
     pub stamp: Stamp,
 }
 
 impl Event {
-    /// Its place in a total order of all events, in which no effect comes before its cause: by the
-    /// Lamport time, and then by the node. Vector times alone cannot sort events, because
-    /// concurrent ones are in no order.
+    /// Returns a sort key for a total order that respects causality: the Lamport time, followed by the node. Vector
+    /// timestamps cannot be used for sorting, because they leave concurrent events unordered.
     #[must_use]
     pub const fn place(&self) -> (Lamport, NodeId) {
         (self.stamp.lamport, self.id.node)
     }
 }
 
-/// The input that made an event.
+/// The input that triggered an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Input {
-    /// A client's request: the node works, or sends a message.
+    /// A client's request to do local work or send a message.
     #[debug("{_0}")]
     Request(RequestId),
-    /// The receipt of a message, which another event sent.
+    /// A message that was sent by the given event.
     #[debug("message of {_0:?}")]
     Message(EventId),
 }
 
-/// The time of an event by each clock.
+/// An event's timestamp according to each clock.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 #[debug("wall {wall}, Lamport {lamport:?}, vector {vector:?}, hybrid {hybrid:?}")]
 pub struct Stamp {
     /// The reading of the node's wall clock.
     pub wall: Time,
-    /// By the Lamport clock.
+    /// The Lamport timestamp.
     pub lamport: Lamport,
-    /// By the vector clock.
+    /// The vector timestamp.
     pub vector: Vector,
-    /// By the hybrid logical clock.
+    /// The hybrid logical timestamp.
     pub hybrid: Hybrid,
 }
 
-/// A message to another node: the event that sent it, with its stamp.
+/// A message between nodes, which carries its send event and that event's timestamps.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 #[debug("Message({:?}: {:?})", self.0.id, self.0.stamp)]
 pub struct Message(pub Rc<Event>);
 
-/// A client's request. The reply is the event, with its stamp.
+/// A client request. The reply is the resulting event, with its timestamps.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
-    /// Something happens at the node.
+    /// Creates a local event.
     #[debug("work")]
     Work,
-    /// The node sends a message to this one.
+    /// Sends a message to the given node.
     #[debug("send {_0}")]
     Send(NodeId),
 }
