@@ -65,7 +65,7 @@ pub(super) struct Authenticator {
 }
 
 /// The part of a statement that the proof covers.
-enum Covered<'a, T> {
+enum SealedContent<'a, T> {
     All(&'a T),
     Digest(Digest),
 }
@@ -107,11 +107,11 @@ impl Authenticator {
         }
     }
 
-    fn covered<'a, T: Statement>(&self, statement: &'a T) -> Covered<'a, T> {
+    fn covered<'a, T: Statement>(&self, statement: &'a T) -> SealedContent<'a, T> {
         if self.digest_only {
-            return Covered::Digest(statement.digest());
+            return SealedContent::Digest(statement.digest());
         }
-        Covered::All(statement)
+        SealedContent::All(statement)
     }
 }
 
@@ -131,15 +131,16 @@ impl<T> Sealed<T> {
         Authenticator { keyring, digest_only: false }.seal(cx, statement)
     }
 
-    /// Returns a copy that only the nodes selected by `believes` can verify. Returns `None` for a signature, which
+    /// Returns a copy that only the nodes selected by `can_verify` can verify. Returns `None` for a signature, which
     /// every node can verify.
-    pub(super) fn proved_to(&self, believes: impl Fn(NodeId) -> bool) -> Option<Self>
+    pub(super) fn proved_to(&self, can_verify: impl Fn(NodeId) -> bool) -> Option<Self>
     where
         T: Clone,
     {
         let Seal::Authenticator { by, codes } = &self.seal else { return None };
         let nodes = (0..).map(NodeId);
-        let code = |(node, code): (_, &Code)| if believes(node) { *code } else { Code::default() };
+        let code =
+            |(node, code): (_, &Code)| if can_verify(node) { *code } else { Code::default() };
         let codes = nodes.zip(&**codes).map(code).collect();
         let (statement, by) = (self.statement.clone(), *by);
         Some(Self { statement, seal: Seal::Authenticator { by, codes } })
@@ -169,7 +170,7 @@ impl Hash for Seal {
     }
 }
 
-impl<T: Hash> Hash for Covered<'_, T> {
+impl<T: Hash> Hash for SealedContent<'_, T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
             Self::All(statement) => statement.hash(state),
@@ -199,19 +200,19 @@ mod tests {
     fn a_proof_convinces_every_node_of_one_statement_only() {
         for auth in BOTH {
             let (author, cx) = of_four(2, auth);
-            let said = author.seal(&cx, prepare());
+            let signed = author.seal(&cx, prepare());
             let others = [
                 Vote { phase: Phase::Commit, ..prepare() },
                 Vote { view: View(1), ..prepare() },
                 Vote { sequence: Sequence(2), ..prepare() },
                 Vote { digest: Digest(8), ..prepare() },
             ];
-            for judge in 0..4 {
-                let judge = of_four(judge, auth).0;
-                assert_eq!(judge.author(&said), Some(NodeId(2)), "{auth:?}");
+            for verifier in 0..4 {
+                let verifier = of_four(verifier, auth).0;
+                assert_eq!(verifier.author(&signed), Some(NodeId(2)), "{auth:?}");
                 for other in others {
                     assert_eq!(
-                        judge.author(&said.with_statement(other)),
+                        verifier.author(&signed.with_statement(other)),
                         None,
                         "{auth:?}: {other:?}"
                     );
@@ -223,11 +224,11 @@ mod tests {
     #[test]
     fn a_byzantine_node_has_no_keys_but_its_own() {
         for auth in BOTH {
-            let (judge, (author, cx)) = (of_four(0, auth).0, of_four(2, auth));
-            let said = author.seal(&cx, prepare());
+            let (verifier, (author, cx)) = (of_four(0, auth).0, of_four(2, auth));
+            let signed = author.seal(&cx, prepare());
             let commit = Vote { phase: Phase::Commit, ..prepare() };
-            let resealed = said.reseal(&of_four(3, auth).1, commit);
-            assert_eq!(judge.author(&resealed), Some(NodeId(3)), "{auth:?}");
+            let resealed = signed.reseal(&of_four(3, auth).1, commit);
+            assert_eq!(verifier.author(&resealed), Some(NodeId(3)), "{auth:?}");
         }
         let (byzantine, cx) = of_four(3, Auth::Hmac);
         let Seal::Authenticator { codes, .. } = byzantine.seal(&cx, prepare()).seal else {
@@ -235,17 +236,20 @@ mod tests {
         };
         let forged =
             Sealed { statement: prepare(), seal: Seal::Authenticator { by: NodeId(2), codes } };
-        for judge in 0..3 {
-            assert_eq!(of_four(judge, Auth::Hmac).0.author(&forged), None);
+        for verifier in 0..3 {
+            assert_eq!(of_four(verifier, Auth::Hmac).0.author(&forged), None);
         }
     }
 
     #[test]
     fn an_authenticator_may_convince_only_some_nodes_and_a_signature_convinces_all() {
         let (author, cx) = of_four(3, Auth::Hmac);
-        let said = author.seal(&cx, prepare()).proved_to(|node| node == NodeId(0)).expect("codes");
-        assert_eq!(of_four(0, Auth::Hmac).0.author(&said), Some(NodeId(3)));
-        assert_eq!(of_four(1, Auth::Hmac).0.author(&said), None);
+        let signed = author
+            .seal(&cx, prepare())
+            .proved_to(|node| node == NodeId(0))
+            .expect("the seal is an authenticator");
+        assert_eq!(of_four(0, Auth::Hmac).0.author(&signed), Some(NodeId(3)));
+        assert_eq!(of_four(1, Auth::Hmac).0.author(&signed), None);
         let (author, cx) = of_four(3, Auth::Signed);
         assert!(author.seal(&cx, prepare()).proved_to(|node| node == NodeId(0)).is_none());
     }
@@ -254,8 +258,8 @@ mod tests {
     fn a_proof_of_the_digest_alone_is_valid_for_every_statement_about_it() {
         for auth in BOTH {
             let flawed = Authenticator::new(NodeId(2), 4, auth, true);
-            let said = flawed.seal(&of_four(2, auth).1, prepare());
-            let commit = said.with_statement(Vote { phase: Phase::Commit, ..prepare() });
+            let signed = flawed.seal(&of_four(2, auth).1, prepare());
+            let commit = signed.with_statement(Vote { phase: Phase::Commit, ..prepare() });
             assert_eq!(flawed.author(&commit), Some(NodeId(2)), "{auth:?}");
         }
     }

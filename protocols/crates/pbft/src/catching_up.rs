@@ -43,7 +43,8 @@ impl<M: Machine> Pbft<M> {
                 cx.send(stuck, Message::Committed(Rc::clone(certificate)));
                 continue;
             }
-            let proposal = slot.proposal.as_ref().filter(|it| it.vote.view == self.view);
+            let proposal =
+                slot.proposal.as_ref().filter(|proposal| proposal.vote.view == self.view);
             if let Some(proposal) = proposal.filter(|_| self.is_primary()) {
                 cx.send(stuck, Message::PrePrepare(proposal.clone()));
             }

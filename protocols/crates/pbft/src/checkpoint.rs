@@ -7,20 +7,20 @@ use super::Pbft;
 use super::authenticator::Sealed;
 use super::execution::{Executions, State};
 use super::ordering::Slot;
-use super::statements::{Mark, Sequence};
+use super::statements::{CheckpointVote, Sequence};
 use super::wire::{Message, Record};
 
 /// A stable checkpoint: a state that a quorum vouches for.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("checkpoint {}", self.sequence())]
-pub struct Stable<M: Machine> {
+pub struct StableCheckpoint<M: Machine> {
     /// The checkpoint messages of the quorum. The initial state needs none.
-    pub proof: Rc<[Sealed<Mark>]>,
+    pub proof: Rc<[Sealed<CheckpointVote>]>,
     /// The state.
     pub state: Rc<State<M>>,
 }
 
-impl<M: Machine> Stable<M> {
+impl<M: Machine> StableCheckpoint<M> {
     /// Returns the last sequence number that the checkpoint includes.
     #[must_use]
     pub fn sequence(&self) -> Sequence {
@@ -28,7 +28,7 @@ impl<M: Machine> Stable<M> {
     }
 }
 
-impl<M: Machine> Default for Stable<M> {
+impl<M: Machine> Default for StableCheckpoint<M> {
     fn default() -> Self {
         Self { proof: [].into(), state: Rc::default() }
     }
@@ -37,7 +37,7 @@ impl<M: Machine> Default for Stable<M> {
 impl<M: Machine> Pbft<M> {
     pub(super) fn take_checkpoint(&mut self, cx: &mut Context<Self>) {
         let state = Rc::new(self.state.clone());
-        let mark = Mark { sequence: state.executed(), digest: state.digest() };
+        let mark = CheckpointVote { sequence: state.executed(), digest: state.digest() };
         let sealed = self.authenticator.seal(cx, mark);
         self.taken.insert(mark.sequence, (mark, state));
         self.marks.insert((mark.sequence, self.me), sealed.clone());
@@ -45,7 +45,7 @@ impl<M: Machine> Pbft<M> {
         self.stabilise(cx, mark.sequence);
     }
 
-    pub(super) fn on_checkpoint(&mut self, cx: &mut Context<Self>, mark: Sealed<Mark>) {
+    pub(super) fn on_checkpoint(&mut self, cx: &mut Context<Self>, mark: Sealed<CheckpointVote>) {
         let Some(author) = self.authenticator.author(&mark) else { return };
         let (low, high) = self.water_marks();
         if low < mark.sequence && mark.sequence <= high {
@@ -58,17 +58,18 @@ impl<M: Machine> Pbft<M> {
     /// Makes a checkpoint stable if a quorum has the same state as this replica.
     fn stabilise(&mut self, cx: &mut Context<Self>, sequence: Sequence) {
         let Some((mark, state)) = self.taken.get(&sequence) else { return };
-        let marks = self.marks.iter().filter(|((of, _), said)| *of == sequence && ***said == *mark);
-        let proof: Rc<[_]> = marks.map(|(_, said)| said.clone()).collect();
+        let marks =
+            self.marks.iter().filter(|((of, _), signed)| *of == sequence && ***signed == *mark);
+        let proof: Rc<[_]> = marks.map(|(_, signed)| signed.clone()).collect();
         if self.is_stable(*mark, &proof) {
             let state = Rc::clone(state);
-            self.keep(cx, Rc::new(Stable { proof, state }));
+            self.store_checkpoint(cx, Rc::new(StableCheckpoint { proof, state }));
             self.propose(cx);
         }
     }
 
     /// Stores a stable checkpoint and discards the log up to it.
-    fn keep(&mut self, cx: &mut Context<Self>, stable: Rc<Stable<M>>) {
+    fn store_checkpoint(&mut self, cx: &mut Context<Self>, stable: Rc<StableCheckpoint<M>>) {
         cx.reached("checkpoint_stable");
         let sequence = stable.sequence();
         self.stable = stable;
@@ -80,33 +81,33 @@ impl<M: Machine> Pbft<M> {
 
     /// Adopts a checkpoint that is ahead of this replica. The checkpoint carries its own proof, so the sender does not
     /// matter.
-    pub(super) fn on_state(&mut self, cx: &mut Context<Self>, stable: Rc<Stable<M>>) {
-        let mark = Mark { sequence: stable.sequence(), digest: stable.state.digest() };
+    pub(super) fn on_state(&mut self, cx: &mut Context<Self>, stable: Rc<StableCheckpoint<M>>) {
+        let mark = CheckpointVote { sequence: stable.sequence(), digest: stable.state.digest() };
         if mark.sequence <= self.state.executed() || !self.is_stable(mark, &stable.proof) {
             return;
         }
         cx.reached("state_transferred");
         self.adopt(Rc::clone(&stable));
-        self.keep(cx, stable);
+        self.store_checkpoint(cx, stable);
         self.made_progress(cx);
         self.execute(cx);
     }
 
     /// Replaces the replicated state with that of a stable checkpoint.
-    pub(super) fn adopt(&mut self, stable: Rc<Stable<M>>) {
+    pub(super) fn adopt(&mut self, stable: Rc<StableCheckpoint<M>>) {
         self.state = State::clone(&stable.state);
         self.executions = Executions { after: stable.sequence(), done: Vec::new() };
         self.stable = stable;
     }
 
     /// Restores an accepted proposal or a prepared batch from the disk.
-    pub(super) fn recall(
+    pub(super) fn restore_slot(
         &mut self,
         sequence: Sequence,
-        take_in: impl FnOnce(&mut Slot<M::Command>),
+        restore: impl FnOnce(&mut Slot<M::Command>),
     ) {
         if self.is_within(sequence) {
-            take_in(self.slots.entry(sequence).or_default());
+            restore(self.slots.entry(sequence).or_default());
         }
     }
 
@@ -115,8 +116,10 @@ impl<M: Machine> Pbft<M> {
         let mut records = vec![Record::Stable(Rc::clone(&self.stable))];
         records.extend(self.new_view.iter().map(|new_view| Record::Entered(Rc::clone(new_view))));
         for slot in self.slots.values() {
-            records.extend(slot.proposal.iter().map(|it| Record::Accepted(it.clone())));
-            records.extend(slot.prepared.iter().map(|it| Record::Prepared(Rc::clone(it))));
+            records.extend(slot.proposal.iter().map(|proposal| Record::Accepted(proposal.clone())));
+            records.extend(
+                slot.prepared.iter().map(|certificate| Record::Prepared(Rc::clone(certificate))),
+            );
         }
         if !self.entered {
             records.push(Record::Wanted(self.view));
@@ -127,21 +130,21 @@ impl<M: Machine> Pbft<M> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{asked, deliver, node, pre_prepare, said, vote};
+    use super::super::testing::{batch_of, deliver, node, pre_prepare, signed, vote};
     use super::super::{Phase, Sequence};
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
     /// Returns a checkpoint of the state after one batch, signed by the nodes in `by`.
-    fn checkpoint(by: &[u32]) -> Stable<Kv> {
-        let (mut other, batch) = (node(1), asked(1));
+    fn checkpoint(by: &[u32]) -> StableCheckpoint<Kv> {
+        let (mut other, batch) = (node(1), batch_of(1));
         deliver(&mut other, pre_prepare(0, 1, &batch));
         for by in [0, 2, 3] {
             deliver(&mut other, vote(by, Phase::Commit, 0, 1, &batch));
         }
         let state = Rc::new(other.state().clone());
-        let mark = Mark { sequence: Sequence(1), digest: state.digest() };
-        Stable { proof: by.iter().map(|by| said(*by, mark)).collect(), state }
+        let mark = CheckpointVote { sequence: Sequence(1), digest: state.digest() };
+        StableCheckpoint { proof: by.iter().map(|by| signed(*by, mark)).collect(), state }
     }
 
     #[test]
@@ -149,7 +152,7 @@ mod tests {
         let mut node = node(3);
         let two = Message::State(Rc::new(checkpoint(&[0, 1])));
         assert!(deliver(&mut node, two).is_empty());
-        let another = Stable { state: Rc::default(), ..checkpoint(&[0, 1, 2]) };
+        let another = StableCheckpoint { state: Rc::default(), ..checkpoint(&[0, 1, 2]) };
         assert!(deliver(&mut node, Message::State(Rc::new(another))).is_empty());
         let effects = deliver(&mut node, Message::State(Rc::new(checkpoint(&[0, 1, 2]))));
         assert_eq!(effects[0], "reached state_transferred");

@@ -4,21 +4,23 @@ use sim_core::protocol::Found;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Replica, Seen};
+use sim_protocol_parts::rows::grow_to;
 
 use super::Pbft;
 use super::ordering::Slot;
 use super::statements::{Digest, Phase, Sequence, View, Vote};
-use super::view_change::Awaited;
+use super::view_change::AwaitedEvent;
 use super::wire::{Message, Timer};
 
 /// Tracks which executions have already been checked. For each replica, it holds the incarnation, the starting sequence
 /// number and the number of batches executed since.
 #[derive(Clone, Default, Hash, Debug)]
-struct Progress(Seen<(u32, Sequence, usize)>);
+struct ExecutionCursor(Seen<(u32, Sequence, usize)>);
 
-impl Progress {
+impl ExecutionCursor {
     /// Returns the number of batches that the replica had executed since it started or adopted a checkpoint, and the
     /// batches that it executed in this step.
+    #[inline]
     fn new_executions<'a, M: Machine>(
         &mut self,
         step: &'a Step<'_, Pbft<M>>,
@@ -48,8 +50,8 @@ fn votes<'a, M: Machine>(
 /// `agreement`: no two honest replicas execute different batches at the same sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
-    executed: BTreeMap<Sequence, (NodeId, Digest)>,
-    progress: Progress,
+    executed: SortedMap<Sequence, (NodeId, Digest)>,
+    progress: ExecutionCursor,
 }
 
 impl<M: Machine> Invariant<Pbft<M>> for Agreement {
@@ -74,7 +76,7 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
 
 /// `in_order`: each replica executes the sequence numbers in order, and each only once.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InOrder(Progress);
+pub struct InOrder(ExecutionCursor);
 
 impl<M: Machine> Invariant<Pbft<M>> for InOrder {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
@@ -108,7 +110,7 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
 /// See §4.2. A replica's `Commit` message shows that it has prepared the batch.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneCertificate {
-    prepared: BTreeMap<(View, Sequence), (NodeId, Digest)>,
+    prepared: SortedMap<(View, Sequence), (NodeId, Digest)>,
 }
 
 impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
@@ -135,7 +137,7 @@ impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
 /// `one_proposal`: no honest primary proposes two batches for the same view and sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneProposal {
-    proposed: BTreeMap<(View, Sequence), Digest>,
+    proposed: SortedMap<(View, Sequence), Digest>,
 }
 
 impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
@@ -165,24 +167,28 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (low, high) = state.water_marks();
-        let slots = state.slots.keys().next().into_iter().chain(state.slots.keys().next_back());
-        let marks = state.marks.keys().next().into_iter().chain(state.marks.keys().next_back());
-        let mut kept = slots.chain(state.taken.keys().next()).chain(marks.map(|(of, _)| of));
-        match votes(step, Phase::Prepare).find(|vote| vote.sequence > high) {
-            Some(vote) => {
-                let (node, sequence) = (step.node, vote.sequence);
-                Err(format!(
-                    "{node} voted for sequence number {sequence}, above its high water mark {high}"
-                ))
-            }
-            None => kept.find(|it| **it <= low || **it > high).map_or(Ok(()), |sequence| {
-                Err(format!(
-                    "{} retained sequence number {sequence}, which was outside its water \
-                     marks ({low} and {high})",
-                    step.node
-                ))
-            }),
+        let node = step.node;
+        if let Some(vote) = votes(step, Phase::Prepare).find(|vote| vote.sequence > high) {
+            let sequence = vote.sequence;
+            return Err(format!(
+                "{node} voted for sequence number {sequence}, above its high water mark {high}"
+            ));
         }
+        let outside = |sequence: Option<&Sequence>| {
+            sequence.copied().filter(|&sequence| sequence <= low || sequence > high)
+        };
+        let marks = || state.marks.keys().map(|(sequence, _)| sequence);
+        let retained = outside(state.slots.keys().next())
+            .or_else(|| outside(state.slots.keys().next_back()))
+            .or_else(|| outside(state.taken.keys().next()))
+            .or_else(|| outside(marks().next()))
+            .or_else(|| outside(marks().next_back()));
+        retained.map_or(Ok(()), |sequence| {
+            Err(format!(
+                "{node} retained sequence number {sequence}, which was outside its water marks \
+                 ({low} and {high})"
+            ))
+        })
     }
 }
 
@@ -192,7 +198,7 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
 /// The timeout may grow only while the backup's requests are not being executed (§4.5.2). Otherwise, each fault would
 /// slow down the recovery from the next.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PatienceReturns(Seen<(View, Option<Awaited>)>);
+pub struct PatienceReturns(Seen<(View, Option<AwaitedEvent>)>);
 
 impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
@@ -202,7 +208,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
             return Ok(());
         }
         let (view, awaited) = self.0.note(step.seat.index(), now);
-        let Some(Awaited::Execution(id)) = awaited.filter(|_| view == now.0) else {
+        let Some(AwaitedEvent::Execution(id)) = awaited.filter(|_| view == now.0) else {
             return Ok(());
         };
         let given = step.effects.iter().find_map(|effect| match effect {
@@ -229,8 +235,9 @@ pub(super) struct RequestsAreTimed;
 
 impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
-        let idle =
-            step.state.filter(|it| it.awaited.is_none() && it.suspects() && !it.is_primary());
+        let idle = step
+            .state
+            .filter(|state| state.awaited.is_none() && state.suspects() && !state.is_primary());
         idle.and_then(|state| state.waiting.first()).map_or(Ok(()), |request| {
             Err(format!(
                 "{} waited for {} without a running view-change timer",
@@ -263,13 +270,14 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
 ///
 /// The checker maintains a shadow copy of each replica, which it restores from the records that the replica writes.
 #[derive(Clone, Default, Hash, Described)]
-pub(super) struct PromisesAreDurable<M: Machine>(BTreeMap<NodeId, (u32, Pbft<M>)>);
+pub(super) struct PromisesAreDurable<M: Machine>(Vec<Option<(u32, Pbft<M>)>>);
 
 impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
-        let Some((_, double)) = self.0.get_mut(&node).filter(|it| it.0 == step.incarnation) else {
-            self.0.insert(node, (step.incarnation, state.clone()));
+        let row = grow_to(&mut self.0, node.index());
+        let Some((_, shadow)) = row.as_mut().filter(|(known, _)| *known == step.incarnation) else {
+            *row = Some((step.incarnation, state.clone()));
             return Ok(());
         };
         let mut has_promised = false;
@@ -277,49 +285,70 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
             let records = match effect {
                 Effect::Write { record } => std::slice::from_ref(record),
                 Effect::Checkpoint { records } => {
-                    *double =
+                    *shadow =
                         Pbft::new(node, &Cluster::new(vec![state.config.clone(); state.nodes]));
                     records
                 }
                 Effect::Send { message: Message::Vote(_) | Message::ViewChange(_), .. } => &[],
                 _ => continue,
             };
-            double.restore(Recovered::new(records.iter().cloned().map(Found::Record).collect()));
+            if !records.is_empty() {
+                let records = records.iter().cloned().map(Found::Record).collect();
+                shadow.restore(Recovered::new(records));
+            }
             has_promised = true;
         }
-        let place = |it: &Pbft<M>| (it.view, it.entered, it.reign(), it.stable.sequence());
-        if place(state) != place(double) {
+        let place =
+            |state: &Pbft<M>| (state.view, state.entered, state.reign(), state.stable.sequence());
+        if place(state) != place(shadow) {
             return Err(format!(
-                "{node} is in state {state:?}, but would restart in state {double:?}"
+                "{node} is in state {state:?}, but would restart in state {shadow:?}"
             ));
         }
-        for (sequence, slot) in state.slots.iter().take_while(|_| has_promised) {
-            let promises = |slot: &Slot<M::Command>| {
-                let accepted = slot.proposal.as_ref().map(|it| *it.vote);
-                // A primary's own proposals are checked by `one_proposal`.
-                let accepted = accepted.filter(|vote| vote.view.primary(state.nodes) != node);
-                [accepted, slot.prepared.as_ref().and_then(|it| it.about())]
-            };
-            let found = double.slots.get(sequence).map(promises).unwrap_or_default();
-            if let Some((Some(vote), _)) = promises(slot)
-                .into_iter()
-                .zip(found)
-                .find(|(made, found)| made.is_some() && made != found)
-            {
-                return Err(format!(
-                    "{node} voted for {vote:?}, but would have lost that vote in a restart"
-                ));
-            }
+        if has_promised && let Some(vote) = lost_vote(state, shadow) {
+            return Err(format!(
+                "{node} voted for {vote:?}, but would have lost that vote in a restart"
+            ));
         }
         Ok(())
     }
+}
+
+/// Returns the first proposal that `live` has accepted or prepared, but `restored` has not.
+fn lost_vote<M: Machine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote> {
+    let empty = Slot::default();
+    // Both maps are sorted, so a single pass pairs up their slots.
+    let mut remaining = restored.slots.iter();
+    let mut next = remaining.next();
+    for (sequence, slot) in &live.slots {
+        while next.is_some_and(|(other, _)| other < sequence) {
+            next = remaining.next();
+        }
+        let durable = next.filter(|(other, _)| *other == sequence).map_or(&empty, |(_, slot)| slot);
+        // A primary's own proposals are checked by `one_proposal`.
+        if let Some(proposal) = &slot.proposal
+            && durable.proposal.as_ref().is_none_or(|other| *other.vote != *proposal.vote)
+            && proposal.vote.view.primary(live.nodes) != live.me
+        {
+            return Some(*proposal.vote);
+        }
+        if let Some(prepared) = &slot.prepared
+            && durable.prepared.as_ref().is_none_or(|other| {
+                !Rc::ptr_eq(other, prepared) && other.about() != prepared.about()
+            })
+            && let Some(vote) = prepared.about()
+        {
+            return Some(vote);
+        }
+    }
+    None
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::Batch;
     use super::super::flaw::Flaw;
-    use super::super::testing::{asked, deliver, effects, flawed, node, pre_prepare, vote};
+    use super::super::testing::{batch_of, deliver, effects, flawed, node, pre_prepare, vote};
     use super::*;
     use sim_protocol_parts::kv::{Command, Kv};
     use sim_protocol_parts::testing::step;
@@ -336,18 +365,18 @@ mod tests {
     #[test]
     fn two_replicas_execute_the_same() {
         let mut check = Agreement::default();
-        assert_eq!(check.observe(&step(1, &executes(node(1), 1, &asked(1)), &[])), Ok(()));
-        assert_eq!(check.observe(&step(2, &executes(node(2), 1, &asked(1)), &[])), Ok(()));
-        assert!(check.observe(&step(3, &executes(node(3), 1, &asked(2)), &[])).is_err());
+        assert_eq!(check.observe(&step(1, &executes(node(1), 1, &batch_of(1)), &[])), Ok(()));
+        assert_eq!(check.observe(&step(2, &executes(node(2), 1, &batch_of(1)), &[])), Ok(()));
+        assert!(check.observe(&step(3, &executes(node(3), 1, &batch_of(2)), &[])).is_err());
     }
 
     #[test]
     fn every_number_is_executed_in_its_turn() {
         let mut check = InOrder::default();
-        let first = executes(node(1), 1, &asked(1));
+        let first = executes(node(1), 1, &batch_of(1));
         assert_eq!(check.observe(&step(1, &first, &[])), Ok(()));
-        assert_eq!(check.observe(&step(1, &executes(first, 2, &asked(2)), &[])), Ok(()));
-        let early = executes(flawed(2, Flaw::ExecutesOutOfOrder), 2, &asked(2));
+        assert_eq!(check.observe(&step(1, &executes(first, 2, &batch_of(2)), &[])), Ok(()));
+        let early = executes(flawed(2, Flaw::ExecutesOutOfOrder), 2, &batch_of(2));
         let error = check.observe(&step(2, &early, &[])).expect_err("1 is missing");
         assert_eq!(error, "n2 executed sequence number 2 when 1 was next");
     }
@@ -355,7 +384,7 @@ mod tests {
     #[test]
     fn a_backup_waits_for_a_request_with_a_timer() {
         let mut backup = node(1);
-        deliver(&mut backup, pre_prepare(0, 1, &asked(1)));
+        deliver(&mut backup, pre_prepare(0, 1, &batch_of(1)));
         assert_eq!(RequestsAreTimed.observe(&step(1, &backup, &[])), Ok(()));
         backup.awaited = None;
         let error = RequestsAreTimed.observe(&step(1, &backup, &[]));
@@ -364,7 +393,7 @@ mod tests {
 
     #[test]
     fn a_replica_votes_only_in_the_view_that_it_has_entered() {
-        let (mut backup, batch) = (node(2), asked(1));
+        let (mut backup, batch) = (node(2), batch_of(1));
         let votes = effects(&mut backup, pre_prepare(0, 1, &batch));
         assert_eq!(VotesInItsView.observe(&step(2, &backup, &votes)), Ok(()));
         let vote = format!("Prepare(view 0, seq 1: {})", batch.digest());
@@ -376,8 +405,8 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_writes_the_proposal_that_it_votes_for() {
-        let (mut check, mut backup, batch) = (PromisesAreDurable::default(), node(1), asked(1));
+    fn a_replica_persists_the_proposal_that_it_votes_for() {
+        let (mut check, mut backup, batch) = (PromisesAreDurable::default(), node(1), batch_of(1));
         assert_eq!(check.observe(&step(1, &backup, &[])), Ok(()));
         let mut votes = effects(&mut backup, pre_prepare(0, 1, &batch));
         assert_eq!(check.clone().observe(&step(1, &backup, &votes)), Ok(()));

@@ -15,15 +15,15 @@ pub struct EqualReplies<M: Machine> {
     /// The view of the last accepted reply, which identifies the primary.
     view: View,
     operations: u32,
-    waiting: Option<Waiting<M>>,
+    waiting: Option<PendingRequest<M>>,
 }
 
 #[derive(Clone, Debug)]
-struct Waiting<M: Machine> {
+struct PendingRequest<M: Machine> {
     id: RequestId,
     command: M::Command,
-    replies: BTreeMap<NodeId, M::Output>,
-    gives_up: Time,
+    replies: SortedMap<NodeId, M::Output>,
+    deadline: Time,
 }
 
 impl<M: Machine> Client<Pbft<M>> for EqualReplies<M> {
@@ -39,12 +39,12 @@ impl<M: Machine> Client<Pbft<M>> for EqualReplies<M> {
     fn next(&mut self, cx: &mut ClientContext<Pbft<M>, Self>, command: M::Command) {
         self.operations += 1;
         let id = RequestId { client: cx.setup().me, number: self.operations };
-        let gives_up = cx.now().saturating_add(cx.setup().timeout);
+        let deadline = cx.now().saturating_add(cx.setup().timeout);
         cx.invoke(id, command.clone());
         let primary = self.view.primary(cx.setup().nodes as usize);
         cx.send(cx.setup().beside.unwrap_or(primary), id, command.clone());
         cx.set_timer(cx.setup().timeout.min(cx.setup().retry));
-        self.waiting = Some(Waiting { id, command, replies: BTreeMap::new(), gives_up });
+        self.waiting = Some(PendingRequest { id, command, replies: SortedMap::new(), deadline });
     }
 
     fn on_answer(
@@ -59,7 +59,7 @@ impl<M: Machine> Client<Pbft<M>> for EqualReplies<M> {
         };
         let Answer::Reply(Reply { view, output }) = answer else { return };
         waiting.replies.insert(from, output.clone());
-        let same = waiting.replies.values().filter(|said| **said == output).count();
+        let same = waiting.replies.values().filter(|other| **other == output).count();
         if same > tolerated(cx.setup().nodes as usize) {
             // A wrong view from a Byzantine node does no harm: every replica forwards requests to
             // the primary.
@@ -72,11 +72,11 @@ impl<M: Machine> Client<Pbft<M>> for EqualReplies<M> {
 
     fn on_timer(&mut self, cx: &mut ClientContext<Pbft<M>, Self>) {
         let Some(waiting) = &self.waiting else { return };
-        if cx.now() >= waiting.gives_up {
+        if cx.now() >= waiting.deadline {
             self.waiting = None;
             return cx.complete(Outcome::Unknown);
         }
-        let left = waiting.gives_up.since(cx.now());
+        let left = waiting.deadline.since(cx.now());
         cx.send_to_all(waiting.id, &waiting.command);
         cx.set_timer(left.min(cx.setup().retry));
     }

@@ -102,7 +102,7 @@ fn relabels(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message
     match message {
         Message::Committed(certificate) => Some(Message::Committed(relabelled(certificate))),
         Message::ViewChange(change) => {
-            let prepared = change.prepared.iter().map(|it| relabelled(it)).collect();
+            let prepared = change.prepared.iter().map(|original| relabelled(original)).collect();
             let (view, stable) = (change.view, Rc::clone(&change.stable));
             let relabelled = ViewChange { view, stable, prepared };
             Some(Message::ViewChange(Rc::new(change.reseal(cx, relabelled))))
@@ -121,35 +121,39 @@ fn relabelled(certificate: &Certificate<Command>) -> Rc<Certificate<Command>> {
 
 /// Invalidates the MACs for odd-numbered nodes, so that a proof that one replica accepts is rejected by the next.
 fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
-    let believes = |node: NodeId| node.0.is_multiple_of(2);
+    let can_verify = |node: NodeId| node.0.is_multiple_of(2);
     match message {
-        Message::Vote(vote) => vote.proved_to(believes).map(Message::Vote),
-        Message::Checkpoint(mark) => mark.proved_to(believes).map(Message::Checkpoint),
+        Message::Vote(vote) => vote.proved_to(can_verify).map(Message::Vote),
+        Message::Checkpoint(mark) => mark.proved_to(can_verify).map(Message::Checkpoint),
         _ => None,
     }
 }
 
 /// Replaces the batch but keeps the genuine votes, so that only the digest reveals the forgery.
 fn swaps_the_batch(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
-    let proposal =
-        |it: &Proposal<Command>| Proposal { vote: it.vote.clone(), batch: Batch::null() };
-    let certificate = |it: &Rc<Certificate<Command>>| {
-        Rc::new(Certificate { batch: Batch::null(), votes: it.votes.clone() })
+    let proposal = |original: &Proposal<Command>| Proposal {
+        vote: original.vote.clone(),
+        batch: Batch::null(),
+    };
+    let certificate = |original: &Rc<Certificate<Command>>| {
+        Rc::new(Certificate { batch: Batch::null(), votes: original.votes.clone() })
     };
     Some(match message {
-        Message::PrePrepare(it) => Message::PrePrepare(proposal(it)),
-        Message::Committed(it) => Message::Committed(certificate(it)),
-        Message::ViewChange(it) => {
+        Message::PrePrepare(original) => Message::PrePrepare(proposal(original)),
+        Message::Committed(original) => Message::Committed(certificate(original)),
+        Message::ViewChange(original) => {
             let (stable, prepared) =
-                (Rc::clone(&it.stable), it.prepared.iter().map(certificate).collect());
+                (Rc::clone(&original.stable), original.prepared.iter().map(certificate).collect());
             Message::ViewChange(Rc::new(
-                it.reseal(cx, ViewChange { view: it.view, stable, prepared }),
+                original.reseal(cx, ViewChange { view: original.view, stable, prepared }),
             ))
         }
-        Message::NewView(it) => {
+        Message::NewView(original) => {
             let (changes, proposals) =
-                (it.changes.clone(), it.proposals.iter().map(proposal).collect());
-            Message::NewView(Rc::new(it.reseal(cx, NewView { view: it.view, changes, proposals })))
+                (original.changes.clone(), original.proposals.iter().map(proposal).collect());
+            Message::NewView(Rc::new(
+                original.reseal(cx, NewView { view: original.view, changes, proposals }),
+            ))
         }
         _ => return None,
     })

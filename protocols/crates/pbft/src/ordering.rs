@@ -15,7 +15,7 @@ pub(super) struct Slot<C> {
     /// The latest proposal accepted from a primary.
     pub(super) proposal: Option<Proposal<C>>,
     /// Each replica's vote in each phase, from the highest view in which it voted.
-    votes: BTreeMap<(Phase, NodeId), Sealed<Vote>>,
+    votes: SortedMap<(Phase, NodeId), Sealed<Vote>>,
     /// The prepare certificate from the latest view in which a batch was prepared.
     pub(super) prepared: Option<Rc<Certificate<C>>>,
     /// The commit certificate.
@@ -24,7 +24,7 @@ pub(super) struct Slot<C> {
 
 impl<C> Default for Slot<C> {
     fn default() -> Self {
-        Self { proposal: None, votes: BTreeMap::new(), prepared: None, committed: None }
+        Self { proposal: None, votes: SortedMap::new(), prepared: None, committed: None }
     }
 }
 
@@ -63,7 +63,7 @@ impl<M: Machine> Pbft<M> {
     /// As the primary, assigns sequence numbers to waiting requests.
     pub(super) fn propose(&mut self, cx: &mut Context<Self>) {
         while let Some(batch) = self.next_batch() {
-            let sequence = self.last_given().next();
+            let sequence = self.last_assigned().next();
             if !self.is_within(sequence) {
                 return cx.reached("window_full");
             }
@@ -77,12 +77,15 @@ impl<M: Machine> Pbft<M> {
     }
 
     fn next_batch(&self) -> Option<Batch<M::Command>> {
-        let in_flight = || self.last_given().0 - self.state.executed().0;
-        if !self.is_primary() || in_flight() >= self.config.max_in_flight.get() {
+        let in_flight = || self.last_assigned().0 - self.state.executed().0;
+        if self.waiting.is_empty()
+            || !self.is_primary()
+            || in_flight() >= self.config.max_in_flight.get()
+        {
             return None;
         }
         let given = self.proposals().flat_map(|proposal| proposal.batch.requests());
-        let given: BTreeSet<RequestId> = given.map(Request::id).collect();
+        let given: SortedSet<RequestId> = given.map(Request::id).collect();
         let waiting = self.waiting.iter().filter(|request| !given.contains(&request.id()));
         let requests: Vec<_> = waiting.take(self.config.max_batch.get()).cloned().collect();
         (!requests.is_empty()).then(|| Batch::new(requests))
@@ -96,9 +99,9 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Returns the highest sequence number that is in use in this view.
-    fn last_given(&self) -> Sequence {
+    fn last_assigned(&self) -> Sequence {
         let carried = self.new_view.as_ref().map_or(Sequence(0), |new_view| new_view.reaches());
-        let proposed = self.proposals().next_back().map_or(Sequence(0), |it| it.vote.sequence);
+        let proposed = self.proposals().next_back().map_or(Sequence(0), |last| last.vote.sequence);
         self.state.executed().max(carried).max(proposed)
     }
 
@@ -169,22 +172,25 @@ impl<M: Machine> Pbft<M> {
 
     /// Prepares and commits the proposal for `sequence`, if it has enough votes.
     fn advance(&mut self, cx: &mut Context<Self>, sequence: Sequence) {
-        let slot = self.slots.entry(sequence).or_default();
-        let Some(proposal) = slot.proposal.clone() else { return };
+        let Some(slot) = self.slots.get(&sequence) else { return };
+        let Some(proposal) = &slot.proposal else { return };
         let about = *proposal.vote;
-        let prepared = slot.prepared.as_ref().and_then(|known| known.about()).map(|it| it.view);
+        let is_committed = slot.committed.is_some();
+        let prepared = slot.prepared.as_ref().and_then(|known| known.about()).map(|vote| vote.view);
         // During a view change, the replica has already reported its prepared batches and must not prepare more.
         if self.entered && about.view == self.view && prepared < Some(self.view) {
-            self.prepare(cx, &proposal);
+            self.prepare(cx, about);
         }
-        self.commit(cx, &proposal);
+        if !is_committed {
+            self.commit(cx, about);
+        }
     }
 
     /// Prepares a batch once a quorum has accepted it. No conflicting batch can then be prepared in this view.
-    fn prepare(&mut self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
-        let about = *proposal.vote;
+    fn prepare(&mut self, cx: &mut Context<Self>, about: Vote) {
         let Some(slot) = self.slots.get(&about.sequence) else { return };
-        let preparers = self.preparers(slot.votes_by_node(), about);
+        let Some(proposal) = &slot.proposal else { return };
+        let preparers = self.preparers(slot.votes_in(Phase::Prepare), about);
         if preparers.len() < self.prepare_quorum() {
             return;
         }
@@ -196,11 +202,11 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Commits a batch once a quorum has prepared it, which guarantees that every later primary will find it.
-    fn commit(&mut self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
-        let about = *proposal.vote;
+    fn commit(&mut self, cx: &mut Context<Self>, about: Vote) {
         let Some(slot) = self.slots.get(&about.sequence) else { return };
-        let voters = self.voters(slot.votes_by_node(), Phase::Commit, about);
-        if slot.committed.is_none() && voters.len() >= self.commit_quorum() {
+        let Some(proposal) = &slot.proposal else { return };
+        let voters = self.voters(slot.votes_in(Phase::Commit), Phase::Commit, about);
+        if voters.len() >= self.commit_quorum() {
             let certificate = slot.prove(proposal, Phase::Commit, |node| voters.contains(node));
             self.slots.entry(about.sequence).or_default().committed = Some(certificate);
             if about.sequence > self.state.executed().next() {
@@ -218,7 +224,7 @@ impl<M: Machine> Pbft<M> {
                 self.vote(cx, Phase::Prepare, about);
             }
             let prepared = self.slots[&about.sequence].prepared.as_ref();
-            if prepared.and_then(|known| known.about()).is_some_and(|it| it.view == self.view) {
+            if prepared.and_then(|known| known.about()).is_some_and(|vote| vote.view == self.view) {
                 self.vote(cx, Phase::Commit, about);
             }
         }
@@ -227,9 +233,10 @@ impl<M: Machine> Pbft<M> {
 }
 
 impl<C: Clone> Slot<C> {
-    /// Returns the votes with their authors. The seals were verified on arrival.
-    fn votes_by_node(&self) -> impl Iterator<Item = (NodeId, &Vote)> {
-        self.votes.iter().map(|((_, node), vote)| (*node, &**vote))
+    /// Returns the votes in `phase` with their authors. The seals were verified on arrival.
+    fn votes_in(&self, phase: Phase) -> impl Iterator<Item = (NodeId, &Vote)> {
+        let votes = self.votes.iter().filter(move |((of, _), _)| *of == phase);
+        votes.map(|((_, node), vote)| (*node, &**vote))
     }
 
     /// Builds a certificate from the votes of the nodes selected by `counts`.
@@ -239,9 +246,10 @@ impl<C: Clone> Slot<C> {
         phase: Phase,
         counts: impl Fn(NodeId) -> bool,
     ) -> Rc<Certificate<C>> {
-        let first = (phase == Phase::Prepare).then(|| proposal.vote.clone());
-        let votes = self.votes.iter().filter(|((of, node), _)| *of == phase && counts(*node));
-        let votes = first.into_iter().chain(votes.map(|(_, vote)| vote.clone())).collect();
+        let mut votes = Vec::with_capacity(self.votes.len() + 1);
+        votes.extend((phase == Phase::Prepare).then(|| proposal.vote.clone()));
+        let counted = self.votes.iter().filter(|((of, node), _)| *of == phase && counts(*node));
+        votes.extend(counted.map(|(_, vote)| vote.clone()));
         Rc::new(Certificate { batch: proposal.batch.clone(), votes })
     }
 
@@ -254,12 +262,12 @@ impl<C: Clone> Slot<C> {
 #[cfg(test)]
 mod tests {
     use super::super::flaw::Flaw;
-    use super::super::testing::{asked, deliver, flawed, node, pre_prepare, vote};
+    use super::super::testing::{batch_of, deliver, flawed, node, pre_prepare, vote};
     use super::*;
 
     #[test]
     fn a_quorum_prepares_and_commits_a_batch_before_it_is_executed() {
-        let (mut node, batch) = (node(1), asked(1));
+        let (mut node, batch) = (node(1), batch_of(1));
         let accepted = ["write Accepted", "flush", "-> * Prepare", "timer Patience in 400ms"];
         assert_eq!(deliver(&mut node, pre_prepare(0, 1, &batch)), accepted);
         let prepared = ["write Prepared", "flush", "-> * Commit"];
@@ -271,7 +279,7 @@ mod tests {
 
     #[test]
     fn neither_votes_for_another_batch_count_nor_those_of_the_primary() {
-        let (batch, other) = (asked(1), Batch::null());
+        let (batch, other) = (batch_of(1), Batch::null());
         let other_vote = || vote(2, Phase::Prepare, 0, 1, &other);
         let primarys = || vote(0, Phase::Prepare, 0, 1, &batch);
         let mut correct = node(1);
@@ -289,9 +297,9 @@ mod tests {
     #[test]
     fn a_number_has_one_batch_in_a_view_and_lies_between_the_water_marks() {
         let mut node = node(1);
-        deliver(&mut node, pre_prepare(0, 1, &asked(1)));
-        assert_eq!(deliver(&mut node, pre_prepare(0, 1, &asked(2))), ["reached two_proposals"]);
-        let beyond = pre_prepare(0, 33, &asked(2));
+        deliver(&mut node, pre_prepare(0, 1, &batch_of(1)));
+        assert_eq!(deliver(&mut node, pre_prepare(0, 1, &batch_of(2))), ["reached two_proposals"]);
+        let beyond = pre_prepare(0, 33, &batch_of(2));
         assert_eq!(deliver(&mut node, beyond), ["reached beyond_water_marks"]);
     }
 }

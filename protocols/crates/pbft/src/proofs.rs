@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::Pbft;
 use super::authenticator::{Sealed, Statement};
 use super::statements::{
-    Batch, Certificate, Mark, NewView, Phase, Proposal, Sequence, ViewChange, Vote,
+    Batch, Certificate, CheckpointVote, NewView, Phase, Proposal, Sequence, ViewChange, Vote,
 };
 
 impl<M: Machine> Pbft<M> {
@@ -17,8 +17,8 @@ impl<M: Machine> Pbft<M> {
         phase: Phase,
         about: Vote,
     ) -> NodeSet {
-        let said = Vote { phase, ..about };
-        votes.filter(|(_, vote)| self.is_for(**vote, said)).map(|(voter, _)| voter).collect()
+        let expected = Vote { phase, ..about };
+        votes.filter(|(_, vote)| self.is_for(**vote, expected)).map(|(voter, _)| voter).collect()
     }
 
     /// Returns the backups that sent a `Prepare` matching `about`.
@@ -54,8 +54,8 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Whether these messages prove that a checkpoint is stable.
-    pub(super) fn is_stable(&self, mark: Mark, proof: &[Sealed<Mark>]) -> bool {
-        let same = self.proved(proof).filter(|(_, said)| **said == mark);
+    pub(super) fn is_stable(&self, mark: CheckpointVote, proof: &[Sealed<CheckpointVote>]) -> bool {
+        let same = self.proved(proof).filter(|(_, signed)| **signed == mark);
         same.map(|(author, _)| author).collect::<NodeSet>().len() >= self.quorum()
     }
 
@@ -82,7 +82,9 @@ impl<M: Machine> Pbft<M> {
         let begins = changes.iter().map(|change| change.stable()).max().unwrap_or_default();
         let latest = self.may_be_executed(changes, begins);
         let reaches = latest.keys().next_back().copied().unwrap_or(begins);
-        let batch = |sequence| latest.get(&sequence).map_or_else(Batch::null, |it| it.1.clone());
+        let batch = |sequence| {
+            latest.get(&sequence).map_or_else(Batch::null, |prepared| prepared.1.clone())
+        };
         (begins.0 + 1..=reaches.0).map(Sequence).map(|number| (number, batch(number))).collect()
     }
 
@@ -92,7 +94,8 @@ impl<M: Machine> Pbft<M> {
         let primary = Some(view.primary(self.nodes));
         let by = self.proved(new_view.changes.iter().map(|change| &**change));
         let by: NodeSet = by.map(|(author, _)| author).collect();
-        let are_sound = || new_view.changes.iter().all(|it| it.view == view && self.is_sound(it));
+        let are_sound =
+            || new_view.changes.iter().all(|change| change.view == view && self.is_sound(change));
         if self.authenticator.author(new_view) != primary
             || by.len() < self.quorum()
             || !are_sound()
@@ -109,14 +112,20 @@ impl<M: Machine> Pbft<M> {
                 && self.authenticator.author(&proposal.vote) == primary
         };
         new_view.proposals.len() == carried.len()
-            && new_view.proposals.iter().zip(&carried).all(|(it, carried)| is_expected(it, carried))
+            && new_view
+                .proposals
+                .iter()
+                .zip(&carried)
+                .all(|(proposal, carried)| is_expected(proposal, carried))
     }
 
     /// Returns the statements that have a valid seal, with their authors.
     fn proved<'a, T: Statement + 'a>(
         &self,
-        said: impl IntoIterator<Item = &'a Sealed<T>>,
+        signed: impl IntoIterator<Item = &'a Sealed<T>>,
     ) -> impl Iterator<Item = (NodeId, &'a T)> {
-        said.into_iter().filter_map(|said| Some((self.authenticator.author(said)?, &**said)))
+        signed
+            .into_iter()
+            .filter_map(|signed| Some((self.authenticator.author(signed)?, &**signed)))
     }
 }

@@ -23,8 +23,9 @@ impl<M: Machine> Pbft<M> {
 
     /// A vote counts only for the batch that it names.
     pub(super) fn is_for(&self, vote: Vote, meant: Vote) -> bool {
-        let any_batch = self.flaw == Some(Flaw::VotesNotPerDigest);
-        vote == meant || any_batch && Vote { digest: meant.digest, ..vote } == meant
+        vote == meant
+            || self.flaw == Some(Flaw::VotesNotPerDigest)
+                && Vote { digest: meant.digest, ..vote } == meant
     }
 
     /// Removes the primary from `preparers`. Its proposal already counts as its vote, so it must not be counted twice
@@ -80,10 +81,10 @@ impl<M: Machine> Pbft<M> {
             let certificate = self.slots.get(&sequence)?.committed.as_ref()?;
             Some((sequence, Rc::clone(certificate)))
         };
-        if self.flaw == Some(Flaw::ExecutesOutOfOrder) {
-            return self.slots.range(next..).find_map(|(&sequence, _)| committed(sequence));
+        if self.flaw != Some(Flaw::ExecutesOutOfOrder) {
+            return committed(next);
         }
-        committed(next)
+        self.slots.range(next..).find_map(|(&sequence, _)| committed(sequence))
     }
 }
 
@@ -91,7 +92,7 @@ impl<M: Machine> Pbft<M> {
 impl<M: Machine> Pbft<M> {
     /// Returns whether this replica is the primary of a view that has started.
     pub(super) fn is_primary(&self) -> bool {
-        let view = if self.flaw == Some(Flaw::RoleIsFixed) { View(0) } else { self.view };
+        let view = if self.flaw != Some(Flaw::RoleIsFixed) { self.view } else { View(0) };
         self.entered && view.primary(self.nodes) == self.me
     }
 
@@ -103,7 +104,7 @@ impl<M: Machine> Pbft<M> {
     /// Receiving a message must not restart the view-change timer, because a faulty primary can keep sending messages
     /// without serving requests. Only the execution of a request restarts it (§4.5.2).
     #[track_caller]
-    pub(super) fn hear(&mut self, cx: &mut Context<Self>, from: NodeId) {
+    pub(super) fn note_sender(&mut self, cx: &mut Context<Self>, from: NodeId) {
         if self.flaw == Some(Flaw::SignOfLifeSuffices)
             && from == self.view.primary(self.nodes)
             && let Some(awaited) = self.awaited.take()
@@ -115,7 +116,7 @@ impl<M: Machine> Pbft<M> {
     /// Executing a request resets the count of consecutive timeouts. Otherwise, each fault would slow down the recovery
     /// from the next.
     pub(super) fn timeouts_after_execution(&self) -> u32 {
-        if self.flaw == Some(Flaw::StaysPatient) { self.timeouts } else { 0 }
+        if self.flaw != Some(Flaw::StaysPatient) { 0 } else { self.timeouts }
     }
 
     /// Returns the batches that may have been executed, according to the certificates in `changes`. For each sequence
@@ -124,23 +125,24 @@ impl<M: Machine> Pbft<M> {
         &self,
         changes: &'a [Rc<Sealed<ViewChange<M::Command>>>],
         after: Sequence,
-    ) -> BTreeMap<Sequence, (View, &'a Batch<M::Command>)> {
-        let mut latest = BTreeMap::new();
-        if self.flaw == Some(Flaw::NewViewIgnoresCertificates) {
-            return latest;
-        }
+    ) -> SortedMap<Sequence, (View, &'a Batch<M::Command>)> {
+        let mut latest = SortedMap::new();
         for certificate in changes.iter().flat_map(|change| &change.prepared) {
             let Some(about) = certificate.about().filter(|about| about.sequence > after) else {
                 continue;
             };
             let known = latest.entry(about.sequence).or_insert((about.view, &certificate.batch));
-            let is_later = match self.flaw {
-                Some(Flaw::OldestCertificateWins) => about.view < known.0,
-                _ => known.0 < about.view,
+            let is_later = if self.flaw != Some(Flaw::OldestCertificateWins) {
+                known.0 < about.view
+            } else {
+                about.view < known.0
             };
             if is_later {
                 *known = (about.view, &certificate.batch);
             }
+        }
+        if self.flaw == Some(Flaw::NewViewIgnoresCertificates) {
+            latest.clear();
         }
         latest
     }

@@ -62,7 +62,7 @@ pub struct Vote {
 /// A checkpoint message, which carries the digest of a replica's state at a sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("Checkpoint(seq {sequence}: {digest})")]
-pub struct Mark {
+pub struct CheckpointVote {
     /// The sequence number.
     pub sequence: Sequence,
     /// The digest of the state.
@@ -97,7 +97,7 @@ pub struct ViewChange<C> {
     /// The requested view.
     pub view: View,
     /// The proof of the replica's stable checkpoint. It is empty for the initial state.
-    pub stable: Rc<[Sealed<Mark>]>,
+    pub stable: Rc<[Sealed<CheckpointVote>]>,
     /// The latest prepare certificate for each sequence number after the checkpoint.
     pub prepared: Vec<Rc<Certificate<C>>>,
 }
@@ -124,7 +124,7 @@ impl View {
     /// Returns the primary of this view in a cluster of `nodes` nodes.
     #[must_use]
     pub fn primary(self, nodes: usize) -> NodeId {
-        NodeId(u32::try_from(self.0 % nodes as u64).expect("fewer than there are nodes"))
+        NodeId(u32::try_from(self.0 % nodes as u64).expect("node IDs fit in a u32"))
     }
 }
 
@@ -223,7 +223,7 @@ impl Statement for Vote {
     }
 }
 
-impl Statement for Mark {
+impl Statement for CheckpointVote {
     fn digest(&self) -> Digest {
         self.digest
     }

@@ -71,7 +71,9 @@ impl Subject for PbftKv {
             let slot = node.slots.get(&super::statements::Sequence(index))?;
             match (&slot.committed, &slot.proposal) {
                 (Some(proof), _) => Some((proof.about()?.view.0, &proof.batch as _)),
-                (None, proposal) => proposal.as_ref().map(|it| (it.vote.view.0, &it.batch as _)),
+                (None, proposal) => {
+                    proposal.as_ref().map(|proposal| (proposal.vote.view.0, &proposal.batch as _))
+                }
             }
         });
     }

@@ -40,27 +40,27 @@ pub(super) fn deliver(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<String> 
 
 /// Delivers `message` to `node` and returns the messages sent in response.
 pub(super) fn sent(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Message<Kv>> {
-    let said = |effect| match effect {
+    let sent = |effect| match effect {
         Effect::Send { message, .. } => Some(message),
         _ => None,
     };
-    effects(node, message).into_iter().filter_map(said).collect()
+    effects(node, message).into_iter().filter_map(sent).collect()
 }
 
 /// A statement sealed by a node.
-pub(super) fn said<T: Statement>(by: u32, statement: T) -> Sealed<T> {
+pub(super) fn signed<T: Statement>(by: u32, statement: T) -> Sealed<T> {
     let (by, auth) = (NodeId(by), Auth::default());
     Authenticator::new(by, 4, auth, false).seal(&Context::<Pbft<Kv>>::bare(by, 4), statement)
 }
 
 /// Returns a batch that contains request `number` of the first client.
-pub(super) fn asked(number: u32) -> Batch<Command> {
+pub(super) fn batch_of(number: u32) -> Batch<Command> {
     Batch::new(vec![Request::from_client(request(number), Command::Put { key: Key(0), value: 1 })])
 }
 
 fn sealed(by: u32, phase: Phase, view: u64, at: u64, batch: &Batch<Command>) -> Sealed<Vote> {
     let (view, sequence, digest) = (View(view), Sequence(at), batch.digest());
-    said(by, Vote { phase, view, sequence, digest })
+    signed(by, Vote { phase, view, sequence, digest })
 }
 
 pub(super) fn vote(

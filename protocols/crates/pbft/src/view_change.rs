@@ -10,7 +10,7 @@ use super::wire::{Message, Record, Timer};
 
 /// The event that the view-change timer is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Awaited {
+pub(super) enum AwaitedEvent {
     /// The execution of this request.
     Execution(RequestId),
     /// The start of the requested view.
@@ -24,7 +24,7 @@ impl<M: Machine> Pbft<M> {
         if !self.suspects() {
             return;
         }
-        if let Some(Awaited::Execution(id)) = self.awaited {
+        if let Some(AwaitedEvent::Execution(id)) = self.awaited {
             // Keep waiting even if the client has given up and sent a new request, because the primary still failed to
             // serve this one.
             if !self.state.is_past(id) {
@@ -34,7 +34,7 @@ impl<M: Machine> Pbft<M> {
             self.timeouts = self.timeouts_after_execution();
         }
         if let Some(oldest) = self.waiting.first().filter(|_| !self.is_primary()) {
-            self.start_timer(cx, Awaited::Execution(oldest.id()));
+            self.start_timer(cx, AwaitedEvent::Execution(oldest.id()));
         }
     }
 
@@ -44,7 +44,7 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
-    pub(super) fn start_timer(&mut self, cx: &mut Context<Self>, awaited: Awaited) {
+    pub(super) fn start_timer(&mut self, cx: &mut Context<Self>, awaited: AwaitedEvent) {
         if self.awaited.replace(awaited) != Some(awaited) {
             let times = 1 << self.timeouts.min(16);
             let nanos = self.config.patience.as_nanos().saturating_mul(times);
@@ -102,16 +102,16 @@ impl<M: Machine> Pbft<M> {
 
     fn count_view_changes(&mut self, cx: &mut Context<Self>) {
         let wanted = || self.changes.values().map(|change| change.view);
-        let ahead = wanted().filter(|view| *view > self.view);
+        let ahead = || wanted().filter(|view| *view > self.view);
         // At least one of f + 1 replicas is honest, so join them even if the local timer has not expired.
-        if ahead.clone().count() >= self.one_honest()
-            && let Some(first) = ahead.min()
+        if ahead().count() >= self.one_honest()
+            && let Some(first) = ahead().min()
         {
             cx.reached("joined_view_change");
             return self.change_view(cx, first);
         }
-        let with_it = wanted().filter(|view| *view >= self.view).count();
-        if self.entered || with_it < self.quorum() {
+        let supporters = wanted().filter(|view| *view >= self.view).count();
+        if self.entered || supporters < self.quorum() {
             return;
         }
         if self.view.primary(self.nodes) == self.me
@@ -121,7 +121,7 @@ impl<M: Machine> Pbft<M> {
         }
         // The timer starts only once a quorum has requested the view, so that a lone replica cannot run ahead of the
         // others (§4.5.2).
-        self.start_timer(cx, Awaited::NewView);
+        self.start_timer(cx, AwaitedEvent::NewView);
     }
 
     /// Starts the view that a quorum has requested. Only the primary of that view calls this.
@@ -186,14 +186,14 @@ impl<M: Machine> Pbft<M> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{asked, deliver, node, prepared, said, sent};
+    use super::super::testing::{batch_of, deliver, node, prepared, sent, signed};
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
     fn change(by: u32, proven: bool) -> Message<Kv> {
-        let prepared = if proven { vec![prepared(0, 1, &asked(1))] } else { Vec::new() };
+        let prepared = if proven { vec![prepared(0, 1, &batch_of(1))] } else { Vec::new() };
         let change = ViewChange { view: View(1), stable: [].into(), prepared };
-        Message::ViewChange(Rc::new(said(by, change)))
+        Message::ViewChange(Rc::new(signed(by, change)))
     }
 
     #[test]
@@ -201,14 +201,17 @@ mod tests {
         let mut primary = node(1);
         assert!(deliver(&mut primary, change(2, true)).is_empty(), "one may be Byzantine");
         let effects = sent(&mut primary, change(3, false));
-        let is_new_view = |message: &&Message<Kv>| matches!(message, Message::NewView(_));
-        let new_view = effects.iter().find(is_new_view).expect("three want it").clone();
-        let Message::NewView(proven) = &new_view else { unreachable!("it is one") };
+        let proven = effects.iter().find_map(|message| match message {
+            Message::NewView(new_view) => Some(new_view),
+            _ => None,
+        });
+        let proven = proven.expect("a quorum has requested the view");
+        let new_view = Message::NewView(Rc::clone(proven));
         assert_eq!(proven.proposals.len(), 1);
 
         let mut backup = node(2);
         let (view, changes) = (proven.view, proven.changes.clone());
-        let concealed = said(1, NewView { view, changes, proposals: Vec::new() });
+        let concealed = signed(1, NewView { view, changes, proposals: Vec::new() });
         let refused = deliver(&mut backup, Message::NewView(Rc::new(concealed)));
         assert_eq!(refused, ["reached new_view_refused"]);
         let effects = deliver(&mut backup, new_view);
@@ -227,7 +230,7 @@ mod tests {
     fn a_request_that_its_client_gave_up_does_not_extend_the_timer() {
         let mut backup = node(2);
         let mut asks = |number| {
-            let request = asked(number).requests()[0].clone();
+            let request = batch_of(number).requests()[0].clone();
             deliver(&mut backup, Message::Request(request))
         };
         assert!(asks(1).contains(&"timer Patience in 400ms".to_owned()));
@@ -236,10 +239,10 @@ mod tests {
 
     #[test]
     fn a_view_change_needs_proofs() {
-        let mut certificate = (*prepared(0, 1, &asked(1))).clone();
+        let mut certificate = (*prepared(0, 1, &batch_of(1))).clone();
         certificate.votes.pop();
         let prepared = vec![Rc::new(certificate)];
-        let change = said(2, ViewChange { view: View(1), stable: [].into(), prepared });
+        let change = signed(2, ViewChange { view: View(1), stable: [].into(), prepared });
         let effects = deliver(&mut node(1), Message::ViewChange(Rc::new(change)));
         assert_eq!(effects, ["reached unsound_view_change"]);
     }

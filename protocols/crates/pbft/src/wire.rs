@@ -4,9 +4,10 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::authenticator::Sealed;
-use super::checkpoint::Stable;
+use super::checkpoint::StableCheckpoint;
 use super::statements::{
-    Certificate, Mark, NewView, Phase, Proposal, Request, Sequence, View, ViewChange, Vote,
+    Certificate, CheckpointVote, NewView, Phase, Proposal, Request, Sequence, View, ViewChange,
+    Vote,
 };
 
 /// A message between nodes. A signed statement is valid regardless of which node forwards it.
@@ -24,7 +25,7 @@ pub enum Message<M: Machine> {
     Vote(Sealed<Vote>),
     /// A replica took a checkpoint.
     #[debug("{:?}", **_0)]
-    Checkpoint(Sealed<Mark>),
+    Checkpoint(Sealed<CheckpointVote>),
     /// A replica requests a new view.
     #[debug("{:?}", ***_0)]
     ViewChange(Rc<Sealed<ViewChange<M::Command>>>),
@@ -41,7 +42,7 @@ pub enum Message<M: Machine> {
     Fetch,
     /// A stable checkpoint, with its proof.
     #[debug("State({_0:?})")]
-    State(Rc<Stable<M>>),
+    State(Rc<StableCheckpoint<M>>),
 }
 
 /// A replica's progress report.
@@ -87,7 +88,7 @@ pub enum Record<M: Machine> {
     #[debug("Prepared{_0:?}")]
     Prepared(Rc<Certificate<M::Command>>),
     /// A stable checkpoint, which supersedes the log up to its sequence number.
-    Stable(Rc<Stable<M>>),
+    Stable(Rc<StableCheckpoint<M>>),
 }
 
 /// The timers of a node.

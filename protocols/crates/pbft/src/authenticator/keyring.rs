@@ -35,28 +35,28 @@ impl Keyring {
     }
 
     /// Computes the statement's MAC for each node.
-    pub(super) fn codes(&self, said: &impl Hash) -> Rc<[Code]> {
-        let code = |key| mac(key, said).finalize().into_bytes().into();
+    pub(super) fn codes(&self, statement: &impl Hash) -> Rc<[Code]> {
+        let code = |key| mac(key, statement).finalize().into_bytes().into();
         self.keys.iter().map(code).collect()
     }
 
     /// Returns whether the owner's MAC in `codes` proves that `by` made the statement.
-    pub(super) fn verify(&self, by: NodeId, codes: &[Code], said: &impl Hash) -> bool {
+    pub(super) fn verify(&self, by: NodeId, codes: &[Code], statement: &impl Hash) -> bool {
         let (key, code) = (self.keys.get(by.index()), codes.get(self.owner.index()));
-        key.zip(code).is_some_and(|(key, code)| mac(key, said).verify_slice(code).is_ok())
+        key.zip(code).is_some_and(|(key, code)| mac(key, statement).verify_slice(code).is_ok())
     }
 }
 
-fn mac(key: &Hmac<Sha256>, said: &impl Hash) -> Hmac<Sha256> {
-    let mut fields = Fields(key.clone());
-    said.hash(&mut fields);
+fn mac(key: &Hmac<Sha256>, statement: &impl Hash) -> Hmac<Sha256> {
+    let mut fields = MacHasher(key.clone());
+    statement.hash(&mut fields);
     fields.0
 }
 
 /// Feeds the fields of a statement to the MAC, with a platform-independent width and byte order.
-struct Fields(Hmac<Sha256>);
+struct MacHasher(Hmac<Sha256>);
 
-impl Hasher for Fields {
+impl Hasher for MacHasher {
     fn write(&mut self, bytes: &[u8]) {
         self.0.update(bytes);
     }
