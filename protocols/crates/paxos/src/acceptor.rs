@@ -12,7 +12,7 @@ impl Paxos {
     pub(super) fn on_prepare(&mut self, cx: &mut Context<Self>, from: NodeId, ballot: Ballot) {
         match self.promised {
             Some(promised) if promised > ballot => {
-                self.tell(cx, from, Message::Refused { promised });
+                self.send(cx, from, Message::Refused { promised });
             }
             // This is a duplicate, which has already been answered.
             _ if self.is_promised(ballot) => {}
@@ -23,7 +23,7 @@ impl Paxos {
                 self.promised = Some(ballot);
                 self.persist(cx, Record::Promised(ballot));
                 let accepted = self.accepted;
-                self.tell(cx, from, Message::Promise { ballot, accepted });
+                self.send(cx, from, Message::Promise { ballot, accepted });
             }
         }
     }
@@ -36,7 +36,7 @@ impl Paxos {
             Ordering::Less => cx.reached("accepted_unpromised"),
         }
         if let Some(promised) = self.forbids(proposal.ballot) {
-            return self.tell(cx, from, Message::Refused { promised });
+            return self.send(cx, from, Message::Refused { promised });
         }
         if !self.accept(proposal) {
             return;
@@ -44,7 +44,7 @@ impl Paxos {
         self.persist(cx, Record::Accepted(proposal));
         let mut concerned = self.roles.learners.clone();
         concerned.insert(from);
-        self.tell_all(cx, concerned, Message::Accepted { proposal });
+        self.multicast(cx, concerned, Message::Accepted { proposal });
     }
 }
 
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn flawed_an_acceptor_forgets_or_breaks_its_promise() {
+    fn a_flawed_acceptor_forgets_or_breaks_its_promise() {
         let mut forgetful = node(Some(Flaw::PromiseNotDurable));
         assert_eq!(forgetful.hears(1, prepare(1, 1)), ["-> n1 Promise(ballot 1/n1)"]);
         let mut unfaithful = node(Some(Flaw::AcceptsAgainstPromise));

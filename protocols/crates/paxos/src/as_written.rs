@@ -37,7 +37,7 @@ impl Paxos {
         self.waiting = vec![(id, value)];
         self.tally = None;
         self.attempt = Some(Attempt { ballot, promises: NodeSet::new(), highest: None });
-        self.tell_all(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
+        self.multicast(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
 
     pub(super) fn on_message_as_written(
@@ -51,13 +51,13 @@ impl Paxos {
             Message::Prepare { ballot } if Some(ballot) > self.promised => {
                 self.promised = Some(ballot);
                 let accepted = self.accepted;
-                self.tell(cx, from, Message::Promise { ballot, accepted });
+                self.send(cx, from, Message::Promise { ballot, accepted });
             }
             // `handle_accept`
             Message::Accept { proposal } if Some(proposal.ballot) >= self.promised => {
                 self.promised = Some(proposal.ballot);
                 self.accepted = Some(proposal);
-                self.tell(cx, from, Message::Accepted { proposal });
+                self.send(cx, from, Message::Accepted { proposal });
             }
             Message::Promise { accepted, .. } => self.on_promise_as_written(cx, accepted),
             Message::Accepted { .. } => self.on_accepted_as_written(cx),
@@ -90,7 +90,7 @@ impl Paxos {
         let value = attempt.highest.map_or(own, |highest| highest.value);
         let proposal = Proposal { ballot: attempt.ballot, value };
         self.tally = Some(Tally { latest: proposal, by: NodeSet::new() });
-        self.tell_all(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
+        self.multicast(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
     }
 
     /// The end of `propose(value)`: collects acceptances, and returns.
@@ -105,8 +105,8 @@ impl Paxos {
         (self.tally, self.attempt) = (None, None);
         for (request, asked) in std::mem::take(&mut self.waiting) {
             // The exercise returns `True`, which the client takes to mean that its own value was chosen.
-            let is_told = self.flaw == Some(Flaw::LectureAsWritten);
-            cx.reply(request, if is_told { value } else { asked });
+            let returns_chosen = self.flaw == Some(Flaw::LectureAsWritten);
+            cx.reply(request, if returns_chosen { value } else { asked });
         }
     }
 }

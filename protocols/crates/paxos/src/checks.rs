@@ -12,11 +12,11 @@ use super::{Ballot, Config, Message, Paxos, Proposal, Request, Roles, Value};
 /// Returns the proposal that the node has accepted. If the node crashed during the step, only its outgoing messages
 /// reveal this (rule 13 of the engine's contract).
 fn accepted(step: &Step<'_, Paxos>) -> Option<Proposal> {
-    step.state.map_or_else(|| said(step).next(), |state| state.accepted)
+    step.state.map_or_else(|| announced(step).next(), |state| state.accepted)
 }
 
 /// The acceptances that the node announces in this step.
-fn said(step: &Step<'_, Paxos>) -> impl Iterator<Item = Proposal> {
+fn announced(step: &Step<'_, Paxos>) -> impl Iterator<Item = Proposal> {
     step.messages().filter_map(|message| match message {
         Message::Accepted { proposal } => Some(*proposal),
         _ => None,
@@ -102,30 +102,30 @@ impl Invariant<Paxos> for OneValuePerBallot {
 /// See Paxos Made Simple, P1a. Accepting a proposal also counts as promising its ballot.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesKept {
-    nodes: Unordered<BTreeMap<NodeId, Kept>>,
+    nodes: Unordered<BTreeMap<NodeId, AcceptorState>>,
 }
 
 /// An acceptor's highest promise and latest acceptance.
 #[derive(Clone, Copy, Default, Hash, Debug)]
-struct Kept {
+struct AcceptorState {
     promised: Option<Ballot>,
     accepted: Option<Proposal>,
 }
 
 impl Invariant<Paxos> for PromisesKept {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
-        let kept = self.nodes.entry(step.node).or_default();
-        let before = kept.promised;
+        let acceptor = self.nodes.entry(step.node).or_default();
+        let before = acceptor.promised;
         let promised = step.messages().filter_map(|message| match message {
             Message::Promise { ballot, .. } => Some(*ballot),
             _ => None,
         });
         let promised = promised.max();
-        let accepted = accepted(step).filter(|new| kept.accepted != Some(*new));
-        kept.accepted = accepted.or(kept.accepted);
+        let accepted = accepted(step).filter(|new| acceptor.accepted != Some(*new));
+        acceptor.accepted = accepted.or(acceptor.accepted);
         let binding =
             [promised, accepted.map(|new| new.ballot), step.state.and_then(Paxos::promised)];
-        kept.promised = binding.into_iter().fold(before, Option::max);
+        acceptor.promised = binding.into_iter().fold(before, Option::max);
         let Some(before) = before else { return Ok(()) };
         let (did, ballot) = match (promised, accepted) {
             (Some(ballot), _) if ballot < before => ("promised", ballot),
@@ -223,14 +223,14 @@ impl Judge<Request, Value> for Validity {
     fn judge(&mut self, history: &History<Request, Value>) -> Judgement {
         let operations = history.operations();
         for operation in operations {
-            let (Outcome::Ok(told), Some(ended)) = (&operation.outcome, operation.ended) else {
+            let (Outcome::Ok(reply), Some(ended)) = (&operation.outcome, operation.ended) else {
                 continue;
             };
             let proposed = operations.iter().take_while(|other| other.invoked < ended);
-            if !proposed.into_iter().any(|other| other.asked == Request(*told)) {
+            if !proposed.into_iter().any(|other| other.asked == Request(*reply)) {
                 let id = operation.id;
                 return Judgement::Violated(format!(
-                    "{id} returned value {told}, which no client had proposed"
+                    "{id} returned value {reply}, which no client had proposed"
                 ));
             }
         }
@@ -258,7 +258,7 @@ impl Learned {
         }
     }
 
-    fn look(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         let all = !self.up.is_empty() && self.up.values().all(|knows| *knows);
         self.since = if all { self.since.or(Some(time)) } else { None };
     }
@@ -267,17 +267,17 @@ impl Learned {
 impl Goal<Paxos> for Learned {
     fn observe(&mut self, step: &Step<'_, Paxos>) {
         self.has_proposal |=
-            step.state.is_some_and(|it| !it.waiting.is_empty() || it.accepted.is_some());
+            step.state.is_some_and(|state| !state.waiting.is_empty() || state.accepted.is_some());
         let Some(state) = step.state.filter(|_| self.learners.contains(step.node)) else { return };
         let knows = state.chosen.is_some();
         if self.up.insert(step.node, knows) != Some(knows) {
-            self.look(step.time);
+            self.update_since(step.time);
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.up.remove(&node);
-        self.look(time);
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -327,7 +327,7 @@ mod tests {
         check.observe(&step(node, &state, effects))
     }
 
-    fn says(message: Message) -> Effect<Paxos> {
+    fn sends(message: Message) -> Effect<Paxos> {
         Effect::Send { to: Destination::One(NodeId(2)), message }
     }
 
@@ -348,7 +348,7 @@ mod tests {
     fn the_messages_of_an_interrupted_step_count() {
         let (mut check, node) = (OneValuePerBallot::default(), node(None));
         assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
-        let cut = [says(Message::Accepted { proposal: proposal(1, 0, 8) })];
+        let cut = [sends(Message::Accepted { proposal: proposal(1, 0, 8) })];
         let cut = Step { state: None, ..step(1, &*node, &cut) };
         let error = check.observe(&cut).expect_err("another value");
         assert_eq!(
@@ -360,7 +360,7 @@ mod tests {
     #[test]
     fn a_promise_binds_an_acceptor_after_a_restart() {
         let mut check = PromisesKept::default();
-        let promise = |round| says(Message::Promise { ballot: ballot(round, 0), accepted: None });
+        let promise = |round| sends(Message::Promise { ballot: ballot(round, 0), accepted: None });
         assert_eq!(see(&mut check, 0, None, &[promise(2)]), Ok(()));
         assert_eq!(see(&mut check, 1, None, &[promise(1)]), Ok(()), "another node");
         assert_eq!(see(&mut check, 0, Some(proposal(2, 0, 7)), &[]), Ok(()), "as it promised");
@@ -377,7 +377,7 @@ mod tests {
     #[test]
     fn a_proposal_above_a_chosen_value_has_that_value() {
         let mut check = ChosenStays::among(&cluster(3));
-        let accept = |proposal| [says(Message::Accept { proposal })];
+        let accept = |proposal| [sends(Message::Accept { proposal })];
         assert_eq!(see(&mut check, 0, None, &accept(proposal(3, 0, 8))), Ok(()));
         assert_eq!(see(&mut check, 0, Some(proposal(2, 1, 7)), &[]), Ok(()));
         let error = see(&mut check, 1, Some(proposal(2, 1, 7)), &[]).expect_err("chosen below it");
@@ -388,23 +388,27 @@ mod tests {
     }
 
     #[test]
-    fn a_client_is_told_the_chosen_value() {
+    fn a_reply_contains_the_chosen_value() {
         let mut check = AnsweredIsChosen::among(&cluster(3));
         let request = request(1);
-        let told = [Effect::Reply { request, reply: Value(7) }];
+        let reply = [Effect::Reply { request, reply: Value(7) }];
         assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
-        let error = see(&mut check, 2, None, &told).expect_err("one acceptor");
+        let error = see(&mut check, 2, None, &reply).expect_err("one acceptor");
         assert_eq!(error, "n2 returned value 7 for c1#1, although that value had not been chosen");
-        assert_eq!(see(&mut check, 1, Some(proposal(1, 0, 7)), &told), Ok(()), "in that very step");
+        assert_eq!(
+            see(&mut check, 1, Some(proposal(1, 0, 7)), &reply),
+            Ok(()),
+            "in that very step"
+        );
     }
 
     #[test]
     fn a_reply_has_a_proposed_value() {
-        let judge = |told| {
+        let judge = |reply| {
             let id = request(1);
             let mut history = History::default();
             history.invoke(id, Request(Value(7)), Time::ZERO);
-            history.complete(id.client, Outcome::Ok(Value(told)), Time::ZERO);
+            history.complete(id.client, Outcome::Ok(Value(reply)), Time::ZERO);
             Validity.judge(&history)
         };
         assert_eq!(judge(7), Judgement::Holds);

@@ -56,13 +56,13 @@ impl Paxos {
     /// Asks for the chosen value. The query goes to every proposer, because many of them may be down.
     pub(super) fn ask(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Ask, self.config.ask);
-        self.tell_all(cx, self.roles.proposers.clone(), Message::Ask);
+        self.multicast(cx, self.roles.proposers.clone(), Message::Ask);
     }
 
     /// Answers a learner's query. A proposer that does not know the chosen value starts a ballot to discover it.
     pub(super) fn on_ask(&mut self, cx: &mut Context<Self>, from: NodeId) {
         match self.chosen {
-            Some(value) => self.tell(cx, from, Message::Chosen { value }),
+            Some(value) => self.send(cx, from, Message::Chosen { value }),
             None if self.attempt.is_none() => self.begin(cx),
             None => {}
         }
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn every_client_is_told_the_chosen_value() {
+    fn every_client_receives_the_chosen_value() {
         let tells = |flaw| {
             let mut node = node(flaw);
             node.asked(1, Request(Value(7)));

@@ -221,7 +221,7 @@ impl Protocol for Paxos {
 /// Helpers shared by all roles.
 impl Paxos {
     /// Sends to one node, which may be this one.
-    fn tell(&mut self, cx: &mut Context<Self>, to: NodeId, message: Message) {
+    fn send(&mut self, cx: &mut Context<Self>, to: NodeId, message: Message) {
         if to == self.me {
             self.on_message(cx, to, message);
         } else {
@@ -230,12 +230,12 @@ impl Paxos {
     }
 
     /// Sends to several nodes, which may include this one.
-    fn tell_all(&mut self, cx: &mut Context<Self>, mut to: NodeSet, message: Message) {
-        let hears_itself = to.remove(self.me);
+    fn multicast(&mut self, cx: &mut Context<Self>, mut to: NodeSet, message: Message) {
+        let includes_self = to.remove(self.me);
         if !to.is_empty() {
             cx.multicast(to, message.clone());
         }
-        if hears_itself {
+        if includes_self {
             self.on_message(cx, self.me, message);
         }
     }

@@ -41,7 +41,7 @@ impl Paxos {
         let ballot = self.ballot(round);
         self.attempt = Some(Attempt { ballot, promises: NodeSet::new(), highest: None });
         cx.set_timer(Timer::Retry, self.config.patience);
-        self.tell_all(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
+        self.multicast(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
 
     /// Counts a promise, and records the accepted proposal that it reports.
@@ -99,7 +99,7 @@ impl Paxos {
             return cx.cancel_timer(Timer::Retry);
         };
         let proposal = Proposal { ballot, value };
-        self.tell_all(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
+        self.multicast(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
     }
 
     /// Backs off, because an acceptor has promised a higher ballot and the current one may fail.
@@ -159,7 +159,8 @@ mod tests {
     fn the_value_accepted_in_the_highest_ballot_is_adopted() {
         let adopts = |flaw| {
             let mut node = proposing(flaw);
-            node.attempt.as_mut().expect("it has one").highest = Some(proposal(1, 1, 8));
+            node.attempt.as_mut().expect("a ballot is in progress").highest =
+                Some(proposal(1, 1, 8));
             let effects = node.hears(1, promise(1, Some(proposal(2, 2, 9))));
             proposes(&effects).map(str::to_owned)
         };

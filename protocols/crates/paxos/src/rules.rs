@@ -27,14 +27,18 @@ impl Paxos {
     /// Persists a record before the corresponding message is sent, because other nodes rely on it even after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
-        let forgets = match record {
-            Record::Tried(_) => Flaw::BallotNotDurable,
-            Record::Promised(_) => Flaw::PromiseNotDurable,
-            Record::Accepted(_) => Flaw::AcceptanceNotDurable,
-        };
-        if self.flaw != Some(forgets) {
+        if self.flaw != Some(flaw_that_skips(&record)) {
             cx.persist(record);
         }
+    }
+}
+
+/// Returns the flaw under which `record` is not persisted.
+const fn flaw_that_skips(record: &Record) -> Flaw {
+    match record {
+        Record::Tried(_) => Flaw::BallotNotDurable,
+        Record::Promised(_) => Flaw::PromiseNotDurable,
+        Record::Accepted(_) => Flaw::AcceptanceNotDurable,
     }
 }
 
@@ -43,7 +47,7 @@ impl Paxos {
     /// Returns this proposer's ballot for `round`. The node ID makes the ballot unique, so that only one value is
     /// proposed in it.
     pub(super) fn ballot(&self, round: u32) -> Ballot {
-        let proposer = if self.flaw == Some(Flaw::BallotsShared) { NodeId(0) } else { self.me };
+        let proposer = if self.flaw != Some(Flaw::BallotsShared) { self.me } else { NodeId(0) };
         Ballot { round, proposer }
     }
 
@@ -61,10 +65,11 @@ impl Paxos {
     /// A preempted proposer pauses before it retries. Otherwise, two proposers could preempt each other forever.
     #[track_caller]
     pub(super) fn back_off(&mut self, cx: &mut Context<Self>) {
-        if self.flaw == Some(Flaw::NoBackOff) {
-            return self.begin(cx);
+        if self.flaw != Some(Flaw::NoBackOff) {
+            cx.set_timer(Timer::Retry, self.config.back_off);
+        } else {
+            self.begin(cx);
         }
-        cx.set_timer(Timer::Retry, self.config.back_off);
     }
 }
 
@@ -90,7 +95,7 @@ pub(super) fn count(
 /// Returns whichever of two accepted proposals may have been chosen. This is the one with the higher ballot, whose
 /// proposer adopted any value chosen in a lower ballot.
 pub(super) fn may_be_chosen(one: Proposal, other: Proposal, flaw: Option<Flaw>) -> Proposal {
-    if flaw == Some(Flaw::AdoptsLowest) { one.min(other) } else { one.max(other) }
+    if flaw != Some(Flaw::AdoptsLowest) { one.max(other) } else { one.min(other) }
 }
 
 /// The acceptor.
@@ -132,7 +137,6 @@ impl Paxos {
         proposed: Value,
         chosen: Value,
     ) {
-        let believes = self.flaw == Some(Flaw::AnswersAsAsked);
-        cx.reply(id, if believes { proposed } else { chosen });
+        cx.reply(id, if self.flaw != Some(Flaw::AnswersAsAsked) { chosen } else { proposed });
     }
 }
