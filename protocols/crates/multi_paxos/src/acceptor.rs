@@ -123,7 +123,10 @@ mod tests {
         node.hears(1, accept(1, 3));
         let prepare = Message::Prepare { ballot: ballot(2, 2), from: Slot(2) };
         let effects = node.hears(2, prepare);
-        assert_eq!(effects.last().expect("it answers"), "-> n2 Promise(ballot 2/n2, 1 accepted)");
+        assert_eq!(
+            effects.last().expect("the node replies"),
+            "-> n2 Promise(ballot 2/n2, 1 accepted)"
+        );
         assert_eq!(node.hears(1, accept(1, 9)), ["-> n1 Refused(promised 2/n2)"]);
     }
 }

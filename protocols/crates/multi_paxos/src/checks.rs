@@ -35,6 +35,19 @@ impl<C: Clone + Eq> Acceptances<C> {
         Self { majority: cluster.len() / 2 + 1, slots: Vec::new(), incarnations: Seen::default() }
     }
 
+    /// Returns whether a step may contain an acceptance, which takes either a write or a restart.
+    #[inline]
+    fn is_relevant<M: Machine>(&self, step: &Step<'_, MultiPaxos<M>>) -> bool {
+        let accepts = |effect: &Effect<MultiPaxos<M>>| {
+            matches!(
+                effect,
+                Effect::Write { record: Record::Accepted(..) } | Effect::Checkpoint { .. }
+            )
+        };
+        !self.incarnations.is_last(step.seat.index(), step.incarnation)
+            || step.effects.iter().any(accepts)
+    }
+
     /// Records the step, and returns the proposals that became chosen in it.
     fn newly_chosen<'a, M: Machine<Command = C>>(
         &mut self,
@@ -78,6 +91,9 @@ impl<C: Clone + Eq> Agreement<C> {
 
 impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
+        if !self.acceptances.is_relevant(step) {
+            return Ok(());
+        }
         for (slot, new) in self.acceptances.newly_chosen(step) {
             let first = grow_to(&mut self.chosen, slot.row()).get_or_insert_with(|| new.clone());
             if first.entry != new.entry {
@@ -134,8 +150,10 @@ impl<C: Clone + Eq> AcknowledgedIsChosen<C> {
 
 impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
-        let new = self.acceptances.newly_chosen(step);
-        self.chosen.extend(new.filter_map(|(_, proposal)| proposal.entry.request()));
+        if self.acceptances.is_relevant(step) {
+            let new = self.acceptances.newly_chosen(step);
+            self.chosen.extend(new.filter_map(|(_, proposal)| proposal.entry.request()));
+        }
         step.replies().find(|(id, _)| !self.chosen.contains(id)).map_or(Ok(()), |(id, _)| {
             Err(format!("{} replied to {id}, whose command had not been chosen", step.node))
         })
@@ -150,7 +168,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsItsOwnBallot {
     /// The highest slot that each acceptor has acknowledged, for each ballot in which it replied.
-    answers: BTreeMap<(Ballot, NodeId), Slot>,
+    answers: Vec<SortedMap<Ballot, Slot>>,
 }
 
 impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
@@ -161,7 +179,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
                 Message::Accepted { ballot, upto, .. } => (ballot, upto),
                 _ => continue,
             };
-            let last = self.answers.entry((ballot, step.node)).or_insert(upto);
+            let last = grow_to(&mut self.answers, step.node.index()).entry(ballot).or_insert(upto);
             *last = upto.max(*last);
         }
         let Some(MultiPaxos {
@@ -172,14 +190,18 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
         };
         let (leader, slot) = (step.node, chosen.next());
         let (answered, accepted) = leadership.counted();
-        let last = |node| self.answers.get(&(*ballot, node)).copied();
+        let last = |node: NodeId| {
+            // Search backwards, because the leader's ballot is usually the latest.
+            let mut answers = self.answers.get(node.index())?.iter();
+            answers.rfind(|(other, _)| *other == ballot).map(|(_, slot)| *slot)
+        };
         if let Some(node) = answered.iter().find(|node| last(*node).is_none()) {
             return Err(format!(
                 "{leader} counted a reply from {node}, although {node} had not \
                  replied in ballot {ballot}"
             ));
         }
-        let mut accepted = accepted.into_iter().flat_map(NodeSet::iter);
+        let Some(mut accepted) = accepted.map(NodeSet::iter) else { return Ok(()) };
         accepted.find(|node| *node != leader && last(*node) < Some(slot)).map_or(Ok(()), |node| {
             Err(format!(
                 "{leader} counted an acceptance from {node} for slot {slot}, \
@@ -194,20 +216,20 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesAreKept {
     /// The highest ballot that each node has promised or started.
-    sent: BTreeMap<NodeId, Ballot>,
+    sent: Vec<Option<Ballot>>,
 }
 
 impl<M: Machine> Invariant<MultiPaxos<M>> for PromisesAreKept {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         let node = step.node;
+        let highest = grow_to(&mut self.sent, node.index());
         for message in step.messages() {
             if let Message::Promise { ballot, .. } | Message::Prepare { ballot, .. } = *message {
-                let highest = self.sent.entry(node).or_insert(ballot);
-                *highest = ballot.max(*highest);
+                *highest = Some(ballot).max(*highest);
             }
         }
-        match (step.state, self.sent.get(&node)) {
-            (Some(state), Some(&ballot)) if state.promised < Some(ballot) => {
+        match (step.state, *highest) {
+            (Some(state), Some(ballot)) if state.promised < Some(ballot) => {
                 Err(format!("{node} forgot its promise for ballot {ballot}"))
             }
             _ => Ok(()),

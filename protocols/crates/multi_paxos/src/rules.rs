@@ -38,13 +38,14 @@ impl<M: Machine> MultiPaxos<M> {
 
     /// Returns the entry that a new leader proposes for a slot: the one that may have been chosen, or else a no-op, so
     /// that later slots can be applied.
-    pub(super) fn taken_up(
+    pub(super) fn recovered_entry(
         &self,
         found: Option<&Proposal<M::Command>>,
     ) -> Option<Entry<M::Command>> {
+        let entry = found.map_or(Entry::Noop, |found| found.entry.clone());
         match (self.flaw, found) {
             (Some(Flaw::StartsAfresh), Some(_)) | (Some(Flaw::StopsAtGap), None) => None,
-            (_, found) => Some(found.map_or(Entry::Noop, |found| found.entry.clone())),
+            _ => Some(entry),
         }
     }
 
@@ -57,7 +58,7 @@ impl<M: Machine> MultiPaxos<M> {
 
 /// Records a proposal that an acceptor reported for `slot`. The highest ballot wins, because its leader adopted any
 /// entry chosen in a lower ballot.
-pub(super) fn take_in<C: Clone>(
+pub(super) fn keep_highest<C: Clone>(
     found: &mut BTreeMap<Slot, Proposal<C>>,
     slot: Slot,
     accepted: &Proposal<C>,
@@ -80,9 +81,10 @@ impl<M: Machine> MultiPaxos<M> {
         id: RequestId,
         command: M::Command,
     ) {
-        if self.flaw == Some(Flaw::AnswersBeforeChosen) {
-            cx.reply(id, self.machine.clone().apply(&command));
+        if self.flaw != Some(Flaw::AnswersBeforeChosen) {
+            return self.propose(cx, vec![Entry::Command { id, command }]);
         }
+        cx.reply(id, self.machine.clone().apply(&command));
         self.propose(cx, vec![Entry::Command { id, command }]);
     }
 
@@ -120,8 +122,9 @@ pub(super) fn apply<M: Machine>(
     command: &M::Command,
     flaw: Option<Flaw>,
 ) -> Option<M::Output> {
-    if flaw == Some(Flaw::RetryAppliedAgain) {
-        return Some(machine.apply(command));
+    if flaw != Some(Flaw::RetryAppliedAgain) {
+        sessions.apply(machine, id, command)
+    } else {
+        Some(machine.apply(command))
     }
-    sessions.apply(machine, id, command)
 }

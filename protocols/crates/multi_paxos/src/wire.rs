@@ -146,7 +146,7 @@ impl Slot {
     /// The number of slots from an earlier one to this one.
     #[must_use]
     pub fn since(self, earlier: Self) -> usize {
-        usize::try_from(self.0.saturating_sub(earlier.0)).expect("it fits in memory")
+        usize::try_from(self.0.saturating_sub(earlier.0)).expect("a slot count fits in a usize")
     }
 }
 
@@ -175,22 +175,24 @@ impl<C> fmt::Debug for Message<C> {
                 write!(f, "(ballot {ballot}, nothing, chosen {chosen})")
             }
             Self::Accept { ballot, from, entries, chosen } => {
-                write!(f, "(ballot {ballot}, {}, chosen {chosen})", Slots(*from, entries.len()))
+                write!(f, "(ballot {ballot}, {}, chosen {chosen})", SlotRange(*from, entries.len()))
             }
             Self::Accepted { ballot, from, upto } => {
-                write!(f, "(ballot {ballot}, {})", Slots(*from, upto.next().since(*from)))
+                write!(f, "(ballot {ballot}, {})", SlotRange(*from, upto.next().since(*from)))
             }
             Self::Refused { promised } => write!(f, "(promised {promised})"),
             Self::Fetch { from } => write!(f, "(from slot {from})"),
-            Self::Chosen { from, proposals } => write!(f, "({})", Slots(*from, proposals.len())),
+            Self::Chosen { from, proposals } => {
+                write!(f, "({})", SlotRange(*from, proposals.len()))
+            }
         }
     }
 }
 
 /// A range of slots, given by its start and length.
-struct Slots(Slot, usize);
+struct SlotRange(Slot, usize);
 
-impl fmt::Display for Slots {
+impl fmt::Display for SlotRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(from, count) = *self;
         if count == 1 {
