@@ -26,19 +26,21 @@ impl Invariant<BenOr> for Agreement {
 /// `validity`: only values that a client proposed are decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Validity {
-    told: Vec<Value>,
+    proposed: Vec<Value>,
 }
 
 impl Invariant<BenOr> for Validity {
     fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
         match step.state {
-            Some(state) => self.told.extend(state.told().filter(|told| !self.told.contains(told))),
+            Some(state) => {
+                self.proposed.extend(state.told().filter(|value| !self.proposed.contains(value)))
+            }
             // The node crashed during this step. Any value that it reported in round 1 was proposed by a client, to
             // this node or another.
-            None => self.told.extend(step.messages().filter_map(first_report)),
+            None => self.proposed.extend(step.messages().filter_map(first_report)),
         }
         match step.state.and_then(BenOr::decided) {
-            Some(value) if !self.told.contains(&value) => {
+            Some(value) if !self.proposed.contains(&value) => {
                 Err(format!("{} decided {value}, which no client proposed", step.node))
             }
             _ => Ok(()),
@@ -142,7 +144,7 @@ impl Invariant<BenOr> for TimeoutsGrow {
         }
         for ((_, other), (_, suspected)) in self.timeouts.iter_mut().filter(|(of, _)| of.0 == node)
         {
-            *suspected = state.detector.trusted().all(|it| it != *other);
+            *suspected = state.detector.trusted().all(|peer| peer != *other);
         }
         Ok(())
     }
@@ -158,10 +160,10 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing;
 
-    type Moved = (BenOr, Vec<Effect<BenOr>>);
+    type StepResult = (BenOr, Vec<Effect<BenOr>>);
 
     /// Delivers `messages` to a node in a three-node cluster, and returns its state and effects.
-    fn heard(me: u32, messages: &[Message]) -> Moved {
+    fn after_receiving(me: u32, messages: &[Message]) -> StepResult {
         let mut node = BenOr::new(NodeId(me), &Cluster::new(vec![Config::default(); 3]));
         let mut cx = Context::bare(NodeId(me), 3);
         for message in messages {
@@ -170,14 +172,14 @@ mod tests {
         (node, cx.take_effects())
     }
 
-    fn step(time: u64, me: u32, moved: &Moved) -> Step<'_, BenOr> {
-        Step { time: Time::from_nanos(time), ..testing::step(me, &moved.0, &moved.1) }
+    fn step(time: u64, me: u32, result: &StepResult) -> Step<'_, BenOr> {
+        Step { time: Time::from_nanos(time), ..testing::step(me, &result.0, &result.1) }
     }
 
     #[test]
     fn all_nodes_decide_the_same_value_and_a_client_proposed_it() {
         let (zero, one) = (Message::Decided(Value::Zero), Message::Decided(Value::One));
-        let (zero, one) = (heard(0, &[zero]), heard(1, &[one]));
+        let (zero, one) = (after_receiving(0, &[zero]), after_receiving(1, &[one]));
         let mut agreement = Agreement::default();
         assert_eq!(agreement.observe(&step(1, 0, &zero)), Ok(()));
         assert_eq!(agreement.observe(&step(1, 2, &zero)), Ok(()));
@@ -189,7 +191,7 @@ mod tests {
 
     #[test]
     fn a_round_has_votes_for_one_value() {
-        let votes = |me, value| heard(me, &[Message::Report { round: 1, value }]);
+        let votes = |me, value| after_receiving(me, &[Message::Report { round: 1, value }]);
         let mut check = OneVote::default();
         assert_eq!(check.observe(&step(1, 0, &votes(0, Value::Zero))), Ok(()));
         let error = check.observe(&step(1, 1, &votes(1, Value::One)));
@@ -199,7 +201,8 @@ mod tests {
     #[test]
     fn every_node_that_is_up_must_decide() {
         let mut goal = Decides::default();
-        let (undecided, decided) = (heard(0, &[]), heard(1, &[Message::Decided(Value::One)]));
+        let (undecided, decided) =
+            (after_receiving(0, &[]), after_receiving(1, &[Message::Decided(Value::One)]));
         goal.observe(&step(1, 0, &undecided));
         goal.observe(&step(1, 1, &decided));
         assert_eq!((goal.met_since(), goal.waiting_for()), (None, "n0 has not decided".into()));
@@ -209,7 +212,7 @@ mod tests {
 
     #[test]
     fn a_timeout_grows_after_a_wrong_suspicion_and_only_then() {
-        let (mut check, trusts) = (TimeoutsGrow::default(), heard(0, &[Message::Alive]));
+        let (mut check, trusts) = (TimeoutsGrow::default(), after_receiving(0, &[Message::Alive]));
         let (mut node, mut cx) = (trusts.0.clone(), Context::bare(NodeId(0), 3));
         node.on_timer(&mut cx, Timer::Silence(NodeId(1)));
         let suspects = (node.clone(), cx.take_effects());

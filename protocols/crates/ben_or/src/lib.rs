@@ -49,7 +49,7 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 use self::detector::Detector;
-use self::rounds::Received;
+use self::rounds::PhaseMessages;
 
 pub use self::checks::{Agreement, Decides, OneVote, Validity};
 pub use self::released::Flaw;
@@ -124,7 +124,7 @@ pub struct BenOr {
     /// Whether the timeout for the current phase has expired.
     is_timed_out: bool,
     /// The messages received for the current phase and later ones.
-    received: BTreeMap<(u32, Phase), Received>,
+    received: BTreeMap<(u32, Phase), PhaseMessages>,
     detector: Detector,
     decided: Option<Value>,
     /// The client requests that are waiting for the decision.

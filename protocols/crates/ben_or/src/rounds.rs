@@ -7,7 +7,7 @@ use super::wire::{Message, Phase, Value};
 use super::{BenOr, Escape, Timer};
 
 /// The value that each node sent in one phase, or `None` if the node abstained.
-pub(super) type Received = BTreeMap<NodeId, Option<Value>>;
+pub(super) type PhaseMessages = BTreeMap<NodeId, Option<Value>>;
 
 impl BenOr {
     /// Handles a client's proposal, which is answered once the node decides. The node adopts only the first value that
@@ -163,7 +163,7 @@ impl BenOr {
     }
 }
 
-pub(super) fn count(received: &Received, value: Value) -> usize {
+pub(super) fn count(received: &PhaseMessages, value: Value) -> usize {
     received.values().filter(|received| **received == Some(value)).count()
 }
 
@@ -224,14 +224,14 @@ mod tests {
     }
 
     #[test]
-    fn with_a_timeout_it_waits_for_all_nodes_but_not_for_ever() {
+    fn with_a_timeout_a_node_waits_for_all_peers_but_not_forever() {
         let mut node = node(Escape::Timeout, None);
         for from in [1, 2, 3] {
             assert!(node.hears(from, report(1, Value::Zero)).is_empty());
         }
         let votes = node.rings(Timer::Patience);
         assert_eq!(votes[1], "-> * Vote(round 1, 0)");
-        assert_eq!(votes[2], "timer Patience in 50ms", "anew for each phase");
+        assert_eq!(votes[2], "timer Patience in 50ms", "the timer restarts in each phase");
     }
 
     #[test]

@@ -5,7 +5,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::rounds::{Received, count};
+use super::rounds::{PhaseMessages, count};
 use super::wire::{Phase, Value};
 use super::{BenOr, Escape, quorum};
 
@@ -23,37 +23,39 @@ impl BenOr {
 
     /// Returns n − f, the number of nodes to wait for. The rest may have crashed.
     pub(super) fn awaited(&self) -> usize {
-        if self.flaw == Some(Flaw::WaitsForAll) { self.nodes } else { quorum(self.nodes) }
+        if self.flaw != Some(Flaw::WaitsForAll) { quorum(self.nodes) } else { self.nodes }
     }
 
     /// Returns the phase that a message counts towards, or `None` if its phase is already over.
     pub(super) fn counts_for(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
         let present = (self.round, self.phase);
-        let counts_late = self.flaw == Some(Flaw::LateOnesCounted);
-        if phase < present && counts_late {
-            Some(present)
-        } else {
+        if self.flaw != Some(Flaw::LateOnesCounted) {
             (phase >= present).then_some(phase)
+        } else {
+            Some(phase.max(present))
         }
     }
 
     /// Returns the value that a majority reported, if any. To be unique, it needs a majority of all nodes, not just of
     /// the reports received.
-    pub(super) fn majority(&self, reports: &Received) -> Option<Value> {
-        let of = match self.flaw {
-            Some(Flaw::MostOfThoseHeard) => reports.len(),
-            Some(Flaw::HalfQuorumOfEven) => self.nodes - 1,
-            _ => self.nodes,
-        };
-        Value::BOTH.into_iter().find(|value| 2 * count(reports, *value) > of)
+    pub(super) fn majority(&self, reports: &PhaseMessages) -> Option<Value> {
+        let majority_of =
+            |total| Value::BOTH.into_iter().find(|value| 2 * count(reports, *value) > total);
+        let majority = majority_of(self.nodes);
+        match self.flaw {
+            Some(Flaw::MostOfThoseHeard) => majority_of(reports.len()),
+            Some(Flaw::HalfQuorumOfEven) => majority_of(self.nodes - 1),
+            _ => majority,
+        }
     }
 
     /// Votes for the majority value. The node must not decide yet, because other nodes may not see the same majority.
     #[track_caller]
     pub(super) fn cast_vote(&mut self, cx: &mut Context<Self>, most: Option<Value>) {
-        match most {
-            Some(value) if self.flaw == Some(Flaw::BelievesThePoll) => self.decide(cx, value),
-            _ => self.enter_phase(cx, Phase::Vote, most),
+        if self.flaw != Some(Flaw::BelievesThePoll) || most.is_none() {
+            self.enter_phase(cx, Phase::Vote, most);
+        } else if let Some(value) = most {
+            self.decide(cx, value);
         }
     }
 
@@ -74,7 +76,7 @@ impl BenOr {
 
 /// Counts each node once, even if its message is duplicated. Returns whether the message is new.
 pub(super) fn receive(
-    received: &mut Received,
+    received: &mut PhaseMessages,
     from: NodeId,
     value: Option<Value>,
     nodes: usize,

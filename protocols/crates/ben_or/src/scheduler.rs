@@ -34,13 +34,13 @@ fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
     let of = |value: Value| move |(_, node): &(NodeId, &BenOr)| node.value() == Some(value);
     let size = |value: &Value| due.processes().filter(of(*value)).count();
     let Some(larger) = Value::BOTH.into_iter().max_by_key(size) else { return false };
-    let herald = due.processes().find(of(larger)).map(|(node, _)| node);
+    let voter = due.processes().find(of(larger)).map(|(node, _)| node);
     let Some((_, receiver)) = due.processes().find(|(node, _)| *node == due.to) else {
         return false;
     };
     let is_chosen = |from: NodeId, node: &BenOr| match phase {
-        Phase::Report => (node.value() == Some(larger)) == (Some(due.to) == herald),
-        Phase::Vote => (Some(from) == herald) == (receiver.value() == Some(larger)),
+        Phase::Report => (node.value() == Some(larger)) == (Some(due.to) == voter),
+        Phase::Vote => (Some(from) == voter) == (receiver.value() == Some(larger)),
     };
     let place = |(from, node): (NodeId, &BenOr)| (!is_chosen(from, node), from);
     let others = || due.processes().filter(|(node, _)| *node != due.to);
@@ -70,10 +70,10 @@ mod tests {
         setup.world.network.link.latency = (ms(1)..=ms(2)).into();
         setup.world.network.scheduler = Some(("keep_undecided", ms(10)));
         setup.schedulers = vec![("keep_undecided", keep_undecided)];
-        let told = |node| if node <= nodes / 2 { Value::Zero } else { Value::One };
+        let proposal = |node| if node <= nodes / 2 { Value::Zero } else { Value::One };
         let lines = (0..nodes).map(|node| {
             let (at, through) = (Time::ZERO, NodeId(node));
-            Scripted { at, through, task: Request(told(node)), expect: None }
+            Scripted { at, through, task: Request(proposal(node)), expect: None }
         });
         setup.script = lines.collect();
         let mut run = Simulation::new(setup);
