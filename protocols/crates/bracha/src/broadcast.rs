@@ -18,9 +18,17 @@ pub struct Broadcast {
     /// The value that this node delivered.
     delivered: Option<Value>,
     /// The nodes that echoed each value.
-    echoes: BTreeMap<Value, NodeSet>,
+    echoes: SortedMap<Value, NodeSet>,
     /// The nodes that sent `Ready` for each value.
-    readies: BTreeMap<Value, NodeSet>,
+    readies: SortedMap<Value, NodeSet>,
+}
+
+/// The number of messages needed for each step of a broadcast.
+#[derive(Clone, Copy)]
+struct Thresholds {
+    echoes_to_send: usize,
+    readies_to_send: usize,
+    readies_to_deliver: usize,
 }
 
 impl Broadcast {
@@ -42,6 +50,43 @@ impl Broadcast {
 
     fn readies(&self, value: Value) -> usize {
         self.readies.get(&value).map_or(0, NodeSet::len)
+    }
+
+    /// Returns whether enough nodes vouch for `value` that this node should do so too.
+    fn has_support(&self, value: Value, thresholds: Thresholds) -> bool {
+        self.echoes(value) >= thresholds.echoes_to_send
+            || self.readies(value) >= thresholds.readies_to_send
+    }
+
+    /// Sends `Echo` and `Ready` as their thresholds are reached, and returns whether to deliver `value` now. This
+    /// node's own messages count immediately, so one step can enable the next.
+    fn advance(
+        &mut self,
+        cx: &mut Context<Bracha>,
+        thresholds: Thresholds,
+        id: Id,
+        value: Value,
+        is_initial: bool,
+    ) -> bool {
+        if self.echoed.is_none() && (is_initial || self.has_support(value, thresholds)) {
+            self.echoed = Some(value);
+            self.echoes.entry(value).or_default().insert(cx.me());
+            cx.broadcast(Message::Echo { id, value });
+        }
+        if self.readied.is_none() && self.has_support(value, thresholds) {
+            if self.echoes(value) < thresholds.echoes_to_send {
+                cx.reached("joined_the_ready");
+            }
+            self.readied = Some(value);
+            self.readies.entry(value).or_default().insert(cx.me());
+            cx.broadcast(Message::Ready { id, value });
+        }
+        let delivers =
+            self.delivered.is_none() && self.readies(value) >= thresholds.readies_to_deliver;
+        if delivers {
+            self.delivered = Some(value);
+        }
+        delivers
     }
 }
 
@@ -65,15 +110,19 @@ impl Bracha {
         if !self.may_begin(from, id) {
             return cx.reached("false_name");
         }
+        let thresholds = self.thresholds();
         let broadcast = self.broadcasts.entry(id).or_default();
         let first = *broadcast.initial.get_or_insert(value);
         if first != value {
             cx.reached("two_initials");
         }
-        self.advance(cx, id, value, first == value);
+        if broadcast.advance(cx, thresholds, id, value, first == value) {
+            self.deliver(cx, id);
+        }
     }
 
     pub(super) fn on_echo(&mut self, cx: &mut Context<Self>, from: NodeId, id: Id, value: Value) {
+        let thresholds = self.thresholds();
         let broadcast = self.broadcasts.entry(id).or_default();
         let elsewhere =
             |(other, nodes): (&Value, &NodeSet)| *other != value && nodes.contains(from);
@@ -84,44 +133,33 @@ impl Bracha {
         if !count(echoes, from, self.nodes, self.flaw) {
             cx.reached("copied_echo");
         }
-        self.advance(cx, id, value, false);
+        if broadcast.advance(cx, thresholds, id, value, false) {
+            self.deliver(cx, id);
+        }
     }
 
     pub(super) fn on_ready(&mut self, cx: &mut Context<Self>, from: NodeId, id: Id, value: Value) {
+        let thresholds = self.thresholds();
         let broadcast = self.broadcasts.entry(id).or_default();
         broadcast.readies.entry(value).or_default().insert(from);
-        self.advance(cx, id, value, false);
+        if broadcast.advance(cx, thresholds, id, value, false) {
+            self.deliver(cx, id);
+        }
     }
 
-    /// Sends `Echo`, sends `Ready` and delivers `value` as each threshold is reached. This node's own messages count
-    /// immediately, so one step can enable the next.
-    fn advance(&mut self, cx: &mut Context<Self>, id: Id, value: Value, initial: bool) {
-        let (me, quorum) = (self.me, self.echo_quorum());
-        let (enough_to_join, deliverable) = (self.enough_to_join(), self.ready_quorum());
-        let broadcast = self.broadcasts.entry(id).or_default();
-        let amplified = broadcast.readies(value) >= enough_to_join;
-        if broadcast.echoed.is_none() && (initial || amplified || broadcast.echoes(value) >= quorum)
-        {
-            broadcast.echoed = Some(value);
-            broadcast.echoes.entry(value).or_default().insert(me);
-            cx.broadcast(Message::Echo { id, value });
+    fn deliver(&mut self, cx: &mut Context<Self>, id: Id) {
+        *self.last_delivered = Some(id);
+        cx.reached("delivered");
+        if let Some(request) = self.waiting.remove(&id) {
+            cx.reply(request, ());
         }
-        let echoed = broadcast.echoes(value) >= quorum;
-        if broadcast.readied.is_none() && (echoed || amplified) {
-            if !echoed {
-                cx.reached("joined_the_ready");
-            }
-            broadcast.readied = Some(value);
-            broadcast.readies.entry(value).or_default().insert(me);
-            cx.broadcast(Message::Ready { id, value });
-        }
-        if broadcast.delivered.is_none() && broadcast.readies(value) >= deliverable {
-            broadcast.delivered = Some(value);
-            *self.last_delivered = Some(id);
-            cx.reached("delivered");
-            if let Some(request) = self.waiting.remove(&id) {
-                cx.reply(request, ());
-            }
+    }
+
+    fn thresholds(&self) -> Thresholds {
+        Thresholds {
+            echoes_to_send: self.echo_quorum(),
+            readies_to_send: self.enough_to_join(),
+            readies_to_deliver: self.ready_quorum(),
         }
     }
 }
@@ -167,7 +205,7 @@ mod tests {
         assert!(node.hears(2, ready(7)).is_empty());
         assert_eq!(node.hears(3, ready(7)), ["reached delivered"]);
         assert_eq!(node.broadcasts()[&ID].delivered(), Some(Value(7)));
-        assert!(node.hears(1, ready(7)).is_empty(), "once");
+        assert!(node.hears(1, ready(7)).is_empty(), "a value is delivered only once");
     }
 
     #[test]

@@ -32,6 +32,9 @@ pub struct Agreement {
 
 impl Invariant<Bracha> for Agreement {
     fn observe(&mut self, step: &Step<'_, Bracha>) -> Result<(), String> {
+        if step.effects.is_empty() {
+            return Ok(());
+        }
         for (id, broadcast) in touched(step) {
             let Some(value) = broadcast.and_then(Broadcast::delivered) else { continue };
             let (first, other) = *self.delivered.entry(id).or_insert((step.node, value));
@@ -90,6 +93,9 @@ pub struct Integrity {
 
 impl Invariant<Bracha> for Integrity {
     fn observe(&mut self, step: &Step<'_, Bracha>) -> Result<(), String> {
+        if step.effects.is_empty() {
+            return Ok(());
+        }
         for message in step.messages() {
             if let Message::Initial { id, value } = message {
                 self.begun.insert(*id, *value);
@@ -124,32 +130,42 @@ impl Invariant<Bracha> for Integrity {
 
 /// Tracks the broadcasts that all honest nodes must deliver.
 #[derive(Clone, Default, Hash, Debug)]
-struct Deliveries {
+struct DeliveryTracker {
     /// The honest nodes that are up.
     present: NodeSet,
     /// For each required broadcast, the nodes that have delivered it.
     due: BTreeMap<Id, NodeSet>,
     /// The required broadcasts that some running node has not delivered.
-    lacking: BTreeSet<Id>,
+    lacking: SortedSet<Id>,
     /// The time since which every running node has delivered every required broadcast.
     since: Option<Time>,
 }
 
-impl Deliveries {
+impl DeliveryTracker {
     fn update(&mut self, step: &Step<'_, Bracha>, is_due: impl Fn(Id, &Broadcast) -> bool) {
-        if self.present.insert(step.node) {
+        if !self.present.contains(step.node) {
+            self.present.insert(step.node);
             self.review_all();
+        } else if step.effects.is_empty() {
+            return;
         }
         for (id, broadcast) in touched(step) {
             let Some(broadcast) = broadcast else { continue };
-            if is_due(id, broadcast) {
-                self.due.entry(id).or_default();
+            let is_delivered = broadcast.delivered().is_some();
+            let nodes = if is_due(id, broadcast) {
+                self.due.entry(id).or_default()
+            } else if is_delivered && let Some(nodes) = self.due.get_mut(&id) {
+                nodes
+            } else {
+                continue;
+            };
+            if is_delivered {
+                nodes.insert(step.node);
             }
-            if let Some(nodes) = self.due.get_mut(&id) {
-                if broadcast.delivered().is_some() {
-                    nodes.insert(step.node);
-                }
-                self.review(id);
+            if nodes.overlap(&self.present) < self.present.len() {
+                self.lacking.insert(id);
+            } else {
+                self.lacking.remove(&id);
             }
         }
         self.update_since(step.time);
@@ -161,20 +177,11 @@ impl Deliveries {
         self.update_since(time);
     }
 
-    /// Updates whether broadcast `id` is still missing at some running node.
-    fn review(&mut self, id: Id) {
-        if self.due.get(&id).is_some_and(|nodes| self.present.iter().any(|it| !nodes.contains(it)))
-        {
-            self.lacking.insert(id);
-        } else {
-            self.lacking.remove(&id);
-        }
-    }
-
+    /// Recomputes `lacking` after the set of running nodes has changed.
     fn review_all(&mut self) {
-        self.lacking.clear();
-        let ids: Vec<Id> = self.due.keys().copied().collect();
-        ids.into_iter().for_each(|id| self.review(id));
+        let is_lacking = |nodes: &NodeSet| nodes.overlap(&self.present) < self.present.len();
+        self.lacking =
+            self.due.iter().filter(|(_, nodes)| is_lacking(nodes)).map(|(id, _)| *id).collect();
     }
 
     fn update_since(&mut self, time: Time) {
@@ -197,7 +204,7 @@ impl Deliveries {
 
 /// `totality`: if one honest node delivers a broadcast, all honest nodes do.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Totality(Deliveries);
+pub struct Totality(DeliveryTracker);
 
 impl Goal<Bracha> for Totality {
     fn observe(&mut self, step: &Step<'_, Bracha>) {
@@ -224,15 +231,14 @@ impl Goal<Bracha> for Totality {
 /// `validity`: all honest nodes deliver what an honest node broadcasts.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Validity {
-    deliveries: Deliveries,
+    deliveries: DeliveryTracker,
 }
 
 impl Goal<Bracha> for Validity {
     fn observe(&mut self, step: &Step<'_, Bracha>) {
         // A Byzantine node may echo a broadcast that this node never began.
         let begun = |id: Id| {
-            let is_it = |it: &Message| matches!(it, Message::Initial { id: it, .. } if *it == id);
-            step.messages().any(is_it)
+            step.messages().any(|sent| matches!(sent, Message::Initial { .. }) && id_of(sent) == id)
         };
         self.deliveries.update(step, |id, _| id.origin == step.node && begun(id));
     }
@@ -277,8 +283,8 @@ mod tests {
         (node, cx.take_effects())
     }
 
-    fn step<'a>(time: u64, me: u32, it: &'a (Bracha, Vec<Effect<Bracha>>)) -> Step<'a, Bracha> {
-        Step { time: Time::from_nanos(time), ..testing::step(me, &it.0, &it.1) }
+    fn step<'a>(time: u64, me: u32, result: &'a (Bracha, Vec<Effect<Bracha>>)) -> Step<'a, Bracha> {
+        Step { time: Time::from_nanos(time), ..testing::step(me, &result.0, &result.1) }
     }
 
     /// Returns the state and effects of n1 after a client has asked it to broadcast 7.
@@ -294,7 +300,7 @@ mod tests {
         let mut check = Agreement::default();
         assert_eq!(check.observe(&step(1, 0, &delivered(0, 7))), Ok(()));
         assert_eq!(check.observe(&step(1, 2, &delivered(2, 7))), Ok(()));
-        let error = check.observe(&step(1, 3, &delivered(3, 8))).expect_err("another");
+        let error = check.observe(&step(1, 3, &delivered(3, 8))).expect_err("the values differ");
         assert_eq!(error, "for broadcast n1/1, n0 delivered 7, but n3 delivered 8");
         let mut ready = OneReadyValue::default();
         assert_eq!(ready.observe(&step(1, 0, &delivered(0, 7))), Ok(()));
@@ -328,7 +334,11 @@ mod tests {
         assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
         goal.observe(&step(4, 3, &nothing));
         goal.corrupted(Time::from_nanos(5), NodeId(3));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(5)), "a Byzantine node need not");
+        assert_eq!(
+            goal.met_since(),
+            Some(Time::from_nanos(5)),
+            "a Byzantine node need not deliver"
+        );
     }
 
     #[test]
