@@ -99,15 +99,15 @@ pub(super) struct RelaysAreSound;
 
 impl Invariant<General> for RelaysAreSound {
     fn observe(&mut self, step: &Step<'_, General>) -> Result<(), String> {
-        let is_way = |path: &[NodeId]| {
+        let is_valid_path = |path: &[NodeId]| {
             path.first() == Some(&COMMANDER)
                 && path.iter().copied().collect::<NodeSet>().len() == path.len()
         };
         let is_sound = |message: &Message| match message {
-            Message::Oral { path, .. } => is_way(path),
+            Message::Oral { path, .. } => is_valid_path(path),
             Message::Written(all) => {
-                is_way(&all.iter().map(|it| it.by()).collect::<Vec<_>>())
-                    && all.iter().all(|it| **it == *all[0])
+                is_valid_path(&all.iter().map(|signature| signature.by()).collect::<Vec<_>>())
+                    && all.iter().all(|signature| **signature == *all[0])
             }
         };
         let unsound = step.messages().find(|message| !is_sound(message));
@@ -139,7 +139,7 @@ mod tests {
         assert_eq!(
             check.observe(&step(0, &retreats, &[])),
             Ok(()),
-            "the commander is judged by another invariant"
+            "another invariant checks the commander"
         );
         assert_eq!(check.observe(&step(1, &attacks, &[])), Ok(()));
         let error = Err("n1 decided to attack, but n2 decided to retreat".into());

@@ -207,7 +207,7 @@ impl General {
     fn decide(&mut self, cx: &mut Context<Self>) {
         let order = match (self.order, self.config.messages) {
             (Some(order), _) => order,
-            (None, Messages::Oral) => self.believed(&mut vec![COMMANDER]),
+            (None, Messages::Oral) => self.majority_order(&mut vec![COMMANDER]),
             (None, Messages::Signed) => self.single_signed_order(cx),
         };
         self.obeys = Some(order);

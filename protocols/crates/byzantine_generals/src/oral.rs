@@ -22,8 +22,8 @@ impl General {
             return cx.reached("out_of_time");
         }
         let through: NodeSet = path.iter().copied().collect();
-        let is_way = through.len() == path.len() && !through.contains(self.me);
-        if path.first() != Some(&COMMANDER) || !is_way {
+        let is_valid_path = through.len() == path.len() && !through.contains(self.me);
+        if path.first() != Some(&COMMANDER) || !is_valid_path {
             return;
         }
         if path.len() > 2 {
@@ -47,7 +47,7 @@ impl General {
 
     /// The order that the last general on this path seems to have sent: the majority of what this
     /// lieutenant and all others received from him.
-    pub(super) fn believed(&self, path: &mut Vec<NodeId>) -> Order {
+    pub(super) fn majority_order(&self, path: &mut Vec<NodeId>) -> Order {
         let received = self.received.get(path).copied().unwrap_or(Order::Retreat);
         if path.len() >= self.longest_path() {
             return received;
@@ -56,7 +56,7 @@ impl General {
         let mut attack = usize::from(received == Order::Attack);
         for other in others.iter().filter(|other| *other != self.me) {
             path.push(other);
-            attack += usize::from(self.believed(path) == Order::Attack);
+            attack += usize::from(self.majority_order(path) == Order::Attack);
             path.pop();
         }
         // `others` includes this lieutenant, whose vote is the order that he received directly.
@@ -86,7 +86,10 @@ mod tests {
         assert!(general.hears(2, oral(&[0, 2], Order::Attack)).is_empty());
         assert_eq!(general.hears(0, oral(&[0], Order::Attack)), ["reached out_of_time"]);
         assert_eq!(general.hears(2, oral(&[0, 3], Order::Attack)), ["reached false_name"]);
-        assert!(general.hears(2, oral(&[0, 2], Order::Retreat)).is_empty(), "said before");
+        assert!(
+            general.hears(2, oral(&[0, 2], Order::Retreat)).is_empty(),
+            "the path is already known"
+        );
         general.round = 3;
         assert!(general.hears(2, oral(&[0, 1, 2], Order::Attack)).is_empty(), "through himself");
         assert_eq!(general.received.values().collect::<Vec<_>>(), [&Order::Attack]);
@@ -112,22 +115,22 @@ mod tests {
     #[test]
     fn four_generals_tolerate_any_traitor() {
         for traitor in 0..4 {
-            for lies in 0..64_u32 {
-                let mut said = 0;
+            for forges in 0..64_u32 {
+                let mut sent = 0;
                 let army = Army::fight(4, config(Messages::Oral, 1), |from, _, message| {
                     let Message::Oral { path, .. } = message else { return None };
                     if from != NodeId(traitor) {
                         return None;
                     }
-                    said += 1;
+                    sent += 1;
                     let order =
-                        if lies >> (said - 1) & 1 == 1 { Order::Attack } else { Order::Retreat };
+                        if forges >> (sent - 1) & 1 == 1 { Order::Attack } else { Order::Retreat };
                     Some(Message::Oral { path: path.clone(), order })
                 });
                 let loyal: Vec<Order> =
-                    (1..4).filter(|it| *it != traitor).map(|it| army.obeys(it)).collect();
-                assert!(loyal.iter().all(|order| *order == loyal[0]), "IC1: {traitor} {lies:b}");
-                assert!(traitor == 0 || loyal[0] == Order::Attack, "IC2: {traitor} {lies:b}");
+                    (1..4).filter(|node| *node != traitor).map(|node| army.obeys(node)).collect();
+                assert!(loyal.iter().all(|order| *order == loyal[0]), "IC1: {traitor} {forges:b}");
+                assert!(traitor == 0 || loyal[0] == Order::Attack, "IC2: {traitor} {forges:b}");
             }
         }
     }

@@ -11,8 +11,11 @@ impl General {
     /// Returns m + 1, so that an order relayed in every round passes through at least one loyal general. The generals
     /// must agree on m, which cannot be derived from their number.
     pub(super) fn rounds(&self) -> u32 {
-        let by_number = self.flaw == Some(Flaw::TraitorsByNumber);
-        let traitors = if by_number { (self.nodes - 1) / 3 } else { self.config.traitors };
+        let traitors = if self.flaw != Some(Flaw::TraitorsByNumber) {
+            self.config.traitors
+        } else {
+            (self.nodes - 1) / 3
+        };
         traitors + 1
     }
 
@@ -24,16 +27,16 @@ impl General {
     /// Stores the first order received along each path. Orders that one general relays along different paths are
     /// separate pieces of evidence.
     pub(super) fn keep(&mut self, from: NodeId, path: Vec<NodeId>, order: Order) {
-        if path.len() > 2 && self.flaw == Some(Flaw::OverwritesRelays) {
-            self.received.insert(vec![COMMANDER, from], order);
-        } else {
+        if self.flaw != Some(Flaw::OverwritesRelays) || path.len() <= 2 {
             self.received.entry(path).or_insert(order);
+        } else {
+            self.received.insert(vec![COMMANDER, from], order);
         }
     }
 
     /// Returns the maximum length of a path, which grows by one general per round.
     pub(super) fn longest_path(&self) -> usize {
-        let rounds = if self.flaw == Some(Flaw::OverwritesRelays) { 2 } else { self.rounds() };
+        let rounds = if self.flaw != Some(Flaw::OverwritesRelays) { self.rounds() } else { 2 };
         rounds as usize
     }
 

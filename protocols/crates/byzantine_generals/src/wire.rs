@@ -55,9 +55,10 @@ impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (order, through): (_, Vec<NodeId>) = match self {
             Self::Oral { path, order } => (Some(*order), path.clone()),
-            Self::Written(signatures) => {
-                (signatures.first().map(|it| **it), signatures.iter().map(Signed::by).collect())
-            }
+            Self::Written(signatures) => (
+                signatures.first().map(|signature| **signature),
+                signatures.iter().map(Signed::by).collect(),
+            ),
         };
         let by = if through.is_empty() { "" } else { " by " };
         write!(f, "{}({}{by}{})", self.name(), order.iter().format(""), through.iter().format(", "))

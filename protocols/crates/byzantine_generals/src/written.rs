@@ -13,7 +13,7 @@ impl General {
             return;
         };
         let signers: NodeSet = signatures.iter().map(Signed::by).collect();
-        let is_one_order = signatures.iter().all(|it| **it == *first);
+        let is_one_order = signatures.iter().all(|signature| **signature == *first);
         if signers.len() != signatures.len() || !is_one_order {
             return;
         }
@@ -35,7 +35,7 @@ impl General {
             }
             signatures.push(cx.sign(*order));
             let others: NodeSet =
-                cx.peers().into_iter().filter(|it| !signers.contains(*it)).collect();
+                cx.peers().into_iter().filter(|peer| !signers.contains(*peer)).collect();
             if !others.is_empty() {
                 cx.multicast(others, Message::Written(signatures.clone()));
             }
@@ -92,8 +92,8 @@ mod tests {
     #[test]
     fn two_signed_orders_prove_that_the_commander_is_a_traitor() {
         let forged = |from: NodeId, to: NodeId, _: &Message| {
-            let lies = from == COMMANDER && to == NodeId(2);
-            lies.then(|| Message::Written(signed(&[0], Order::Retreat)))
+            let forges = from == COMMANDER && to == NodeId(2);
+            forges.then(|| Message::Written(signed(&[0], Order::Retreat)))
         };
         let army = Army::fight(3, config(Messages::Signed, 1), forged);
         assert_eq!((army.obeys(1), army.obeys(2)), (Order::Retreat, Order::Retreat));
