@@ -1,6 +1,7 @@
 //! The invariants and the liveness property of proof of work. They apply only to honest nodes.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::block::{Block, BlockId, Coin, Payment};
 use super::wire::{Record, Timer};
@@ -26,11 +27,29 @@ fn shipped<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = Payment> + use
     })
 }
 
+/// The last observed incarnation and tip of each node. Most steps change neither, and need no further check.
+#[derive(Clone, Default, Hash, Debug)]
+struct TipTracker(Vec<Option<(u32, BlockId)>>);
+
+impl TipTracker {
+    /// Records the node's incarnation and tip, and returns the previous ones.
+    #[inline]
+    fn replace(&mut self, step: &Step<'_, Nakamoto>, tip: BlockId) -> Option<(u32, BlockId)> {
+        grow_to(&mut self.0, step.node.index()).replace((step.incarnation, tip))
+    }
+
+    /// Records the node's incarnation and tip, and returns whether either has changed.
+    #[inline]
+    fn update(&mut self, step: &Step<'_, Nakamoto>, tip: BlockId) -> bool {
+        self.replace(step, tip) != Some((step.incarnation, tip))
+    }
+}
+
 /// The total work of each chain, keyed by its tip.
 #[derive(Clone, Default, Hash, Debug)]
-struct Work(BTreeMap<BlockId, u64>);
+struct ChainWork(BTreeMap<BlockId, u64>);
 
-impl Work {
+impl ChainWork {
     /// Records the blocks accepted in a step, and returns the highest total work among their chains.
     fn learn(&mut self, step: &Step<'_, Nakamoto>) -> u64 {
         let mut most = 0;
@@ -51,22 +70,26 @@ impl Work {
 /// work.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MostWork {
-    work: Work,
+    tips: TipTracker,
+    work: ChainWork,
     /// For each node, its incarnation and the highest total work that it has seen.
-    known: BTreeMap<NodeId, (u32, u64)>,
+    known: SortedMap<NodeId, (u32, u64)>,
 }
 
 impl Invariant<Nakamoto> for MostWork {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
-        let heard = self.work.learn(step);
+        let received = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
+        if !self.tips.update(step, state.tree().tip()) && received == 0 {
+            return Ok(());
+        }
         let (incarnation, most) = self.known.entry(step.node).or_default();
         if *incarnation != step.incarnation {
             // A node may restart with stricter validation rules, and accept fewer blocks than before.
             let known = state.tree().blocks().map(|block| self.work.of(block.id()));
             (*incarnation, *most) = (step.incarnation, known.max().unwrap_or(0));
         }
-        *most = heard.max(*most);
+        *most = received.max(*most);
         let own = self.work.of(state.tree().tip());
         if own >= *most {
             return Ok(());
@@ -84,8 +107,8 @@ impl Invariant<Nakamoto> for MostWork {
 /// This also holds across restarts. It does not apply to nodes that break ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstSeenKept {
-    work: Work,
-    tips: BTreeMap<NodeId, (u32, BlockId)>,
+    work: ChainWork,
+    tips: TipTracker,
 }
 
 impl Invariant<Nakamoto> for FirstSeenKept {
@@ -93,7 +116,7 @@ impl Invariant<Nakamoto> for FirstSeenKept {
         let _ = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
         let (incarnation, tip) = (step.incarnation, state.tree().tip());
-        let Some((before, left)) = self.tips.insert(step.node, (incarnation, tip)) else {
+        let Some((before, left)) = self.tips.replace(step, tip) else {
             return Ok(());
         };
         // A node may restart with different validation rules, and reject its previous tip.
@@ -122,24 +145,35 @@ impl Invariant<Nakamoto> for FirstSeenKept {
 pub struct SpentOnce {
     /// The tips of chains that are known to contain no double spend.
     clean: BTreeSet<BlockId>,
+    /// How often each coin has occurred in the blocks examined so far, on any chain.
+    occurrences: BTreeMap<Coin, u32>,
+    tips: TipTracker,
 }
 
 impl Invariant<Nakamoto> for SpentOnce {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
-        let chain = state.tree().chain(state.tree().tip());
-        for block in chain.take_while(|block| !self.clean.contains(&block.id())) {
-            let below = state.tree().chain(block.header().parent);
-            let mut spent: BTreeSet<Coin> = BTreeSet::new();
-            if !block.payments().is_empty() {
-                spent.extend(below.flat_map(|block| block.payments()).map(|payment| payment.coin));
-            }
-            if let Some(twice) = block.payments().iter().find(|it| !spent.insert(it.coin)) {
+        let (tree, tip) = (state.tree(), state.tree().tip());
+        if !self.tips.update(step, tip) || self.clean.contains(&tip) {
+            return Ok(());
+        }
+        let unchecked = || tree.chain(tip).take_while(|block| !self.clean.contains(&block.id()));
+        for payment in unchecked().flat_map(|block| block.payments()) {
+            *self.occurrences.entry(payment.coin).or_default() += 1;
+        }
+        for block in unchecked() {
+            let is_repeated = |&(index, payment): &(usize, &Payment)| {
+                let below = tree.chain(block.header().parent).flat_map(|block| block.payments());
+                let mut earlier = block.payments()[..index].iter().chain(below);
+                self.occurrences[&payment.coin] > 1
+                    && earlier.any(|other| other.coin == payment.coin)
+            };
+            if let Some((_, twice)) = block.payments().iter().enumerate().find(is_repeated) {
                 let (node, coin) = (step.node, twice.coin);
                 return Err(format!("{coin} was spent twice on {node}'s chain"));
             }
         }
-        self.clean.insert(state.tree().tip());
+        self.clean.insert(tip);
         Ok(())
     }
 }
@@ -173,8 +207,9 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
 pub(super) struct ShipsOnce {
     /// The shipments that payees have recorded, and whether each record is known to be durable.
     shipped: BTreeMap<(NodeId, Coin), bool>,
-    /// The confirmed blocks that were checked, by node and incarnation.
-    checked: BTreeSet<(NodeId, u32, BlockId)>,
+    tips: TipTracker,
+    /// The newest confirmed block of each node. It has been checked, along with its ancestors.
+    checked: TipTracker,
 }
 
 impl Invariant<Nakamoto> for ShipsOnce {
@@ -192,12 +227,21 @@ impl Invariant<Nakamoto> for ShipsOnce {
             }
         }
         let Some(state) = honest(step) else { return Ok(()) };
+        let tree = state.tree();
+        if !self.tips.update(step, tree.tip()) {
+            return Ok(());
+        }
         let unconfirmed = state.config().confirmations.saturating_sub(1) as usize;
-        let confirmed = state.tree().chain(state.tree().tip()).skip(unconfirmed);
-        let new = confirmed.take_while(|it| self.checked.insert((node, step.incarnation, it.id())));
+        let Some(confirmed) = tree.chain(tree.tip()).nth(unconfirmed) else { return Ok(()) };
+        let checked = match self.checked.replace(step, confirmed.id()) {
+            Some((incarnation, checked)) if incarnation == step.incarnation => checked,
+            _ => BlockId::GENESIS,
+        };
+        let new = tree.beyond(confirmed.id(), checked);
+        let mut payments = new.iter().flat_map(|block| block.payments());
         let is_shipped =
             |coin| self.shipped.contains_key(&(node, coin)) && state.has_shipped_for(coin);
-        match new.flat_map(|it| it.payments()).find(|it| it.to == node && !is_shipped(it.coin)) {
+        match payments.find(|payment| payment.to == node && !is_shipped(payment.coin)) {
             Some(payment) => Err(format!(
                 "{node} did not ship goods, although the payment of {payment} was confirmed"
             )),
@@ -210,17 +254,27 @@ impl Invariant<Nakamoto> for ShipsOnce {
 ///
 /// In other words, the mining timer must have been set for the difficulty that the block will claim.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct WorkIsDone(BTreeMap<NodeId, u64>);
+pub(super) struct WorkIsDone {
+    /// The difficulty for which each miner last set its timer.
+    attempted: SortedMap<NodeId, u64>,
+    tips: TipTracker,
+}
 
 impl Invariant<Nakamoto> for WorkIsDone {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
-        let due = state.work_after(state.tree().tip());
-        if step.effects.iter().any(|it| matches!(it, Effect::SetTimer { timer: Timer::Found, .. }))
-        {
-            self.0.insert(node, due);
+        let sets_timer = step
+            .effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::SetTimer { timer: Timer::Found, .. }));
+        if !self.tips.update(step, state.tree().tip()) && !sets_timer {
+            return Ok(());
         }
-        match self.0.get(&node) {
+        let due = state.work_after(state.tree().tip());
+        if sets_timer {
+            self.attempted.insert(node, due);
+        }
+        match self.attempted.get(&node) {
             Some(done) if *done != due && !state.config().hash_power.is_never() => {
                 Err(format!("{node} did {done} units of work for a block that claimed {due}"))
             }
@@ -233,7 +287,7 @@ impl Invariant<Nakamoto> for WorkIsDone {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ShippedGoodsStayPaid {
     shipped: BTreeSet<(NodeId, Coin)>,
-    tips: BTreeMap<NodeId, BlockId>,
+    tips: SortedMap<NodeId, BlockId>,
 }
 
 impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
@@ -243,7 +297,9 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
         let before = self.tips.insert(node, tip).unwrap_or(BlockId::GENESIS);
         if before != tip && !self.shipped.is_empty() {
             let new = state.tree().beyond(tip, before);
-            let is_lost = |it: &&Payment| it.to != node && self.shipped.contains(&(node, it.coin));
+            let is_lost = |payment: &&Payment| {
+                payment.to != node && self.shipped.contains(&(node, payment.coin))
+            };
             if let Some(lost) = new.iter().flat_map(|block| block.payments()).find(is_lost) {
                 return Err(format!(
                     "{node} shipped goods in exchange for {}, but later switched to a \
@@ -265,7 +321,7 @@ pub struct FairShare {
     powers: Vec<u64>,
     all: u64,
     /// The number of windows of [`BLOCKS`](Self::BLOCKS) blocks that have been checked on each node's chain.
-    checked: BTreeMap<NodeId, u32>,
+    checked: SortedMap<NodeId, u32>,
 }
 
 impl FairShare {
@@ -280,7 +336,7 @@ impl FairShare {
         let power = |node| u64::from(cluster.config(NodeId(node)).hash_power.ppm());
         let powers: Vec<u64> = (0..cluster.size()).map(power).collect();
         let all = powers.iter().sum();
-        Self { powers, all, checked: BTreeMap::new() }
+        Self { powers, all, checked: SortedMap::new() }
     }
 }
 
@@ -315,12 +371,12 @@ impl Invariant<Nakamoto> for FairShare {
 /// `one_chain`: at some point, all nodes mine on the same chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneChain {
-    tips: BTreeMap<NodeId, BlockId>,
+    tips: SortedMap<NodeId, BlockId>,
     since: Option<Time>,
 }
 
 impl OneChain {
-    fn look(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         let is_one = self.tips.values().all_equal_value().is_ok();
         self.since = is_one.then(|| self.since.unwrap_or(time));
     }
@@ -331,13 +387,13 @@ impl Goal<Nakamoto> for OneChain {
         let Some(state) = honest(step) else { return };
         let tip = state.tree().tip();
         if self.tips.insert(step.node, tip) != Some(tip) {
-            self.look(step.time);
+            self.update_since(step.time);
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.tips.remove(&node);
-        self.look(time);
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -402,8 +458,8 @@ mod tests {
             for secs in [1, 2] {
                 let found = block(&node, BlockId::GENESIS, secs, vec![]);
                 grow(&mut node, BlockId::GENESIS, secs, vec![]);
-                let judged = check.observe(&step(0, &node, &[writes(&found)]));
-                assert_eq!(judged.is_ok(), holds || secs == 1, "{flaw:?}");
+                let verdict = check.observe(&step(0, &node, &[writes(&found)]));
+                assert_eq!(verdict.is_ok(), holds || secs == 1, "{flaw:?}");
             }
         }
     }
@@ -455,7 +511,7 @@ mod tests {
     #[test]
     fn no_miner_finds_much_more_than_its_share() {
         let config = Config { hash_power: Chance::from_percent(20), ..Config::default() };
-        let judged = |of_one: u32| {
+        let verdict = |of_one: u32| {
             let mut node = node(config.clone());
             let mut last = block(&node, BlockId::GENESIS, 1, vec![]);
             for height in 1..=FairShare::BLOCKS {
@@ -467,10 +523,10 @@ mod tests {
             }
             FairShare::new(&Cluster::new(vec![config.clone(); 3])).observe(&step(0, &node, &[]))
         };
-        assert_eq!(judged(166), Ok(()));
-        assert_eq!(judged(219), Ok(()), "the mean 167 and five standard deviations of 10.5");
+        assert_eq!(verdict(166), Ok(()));
+        assert_eq!(verdict(219), Ok(()), "the mean 167 and five standard deviations of 10.5");
         assert_eq!(
-            judged(220),
+            verdict(220),
             Err("n1 found 220 of 500 blocks, with 33 % of the hash power".into())
         );
     }
@@ -508,7 +564,7 @@ mod tests {
     }
 
     #[test]
-    fn a_miner_begins_anew_when_the_difficulty_changes() {
+    fn a_miner_restarts_when_the_difficulty_changes() {
         let config = Config { retarget: Some(1), ..Config::default() };
         let mines = [Effect::SetTimer { timer: Timer::Found, delay: config.interval.into() }];
         let (mut check, mut node) = (WorkIsDone::default(), node(config));

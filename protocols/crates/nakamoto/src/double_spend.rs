@@ -12,11 +12,11 @@ use super::{Nakamoto, Strategy};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Attack {
     paid: Payment,
-    goods: Goods,
+    goods: DeliveryState,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Goods {
+enum DeliveryState {
     /// The payment does not have enough confirmations yet.
     Unpaid,
     /// The payment is confirmed: the goods are on their way.
@@ -33,7 +33,7 @@ impl Nakamoto {
             return;
         }
         cx.reached("attacked");
-        self.attack = Some(Attack { paid, goods: Goods::Unpaid });
+        self.attack = Some(Attack { paid, goods: DeliveryState::Unpaid });
         self.secret = Some(Secret::on(self.tree.tip()));
         self.advance_attack(cx);
     }
@@ -45,7 +45,7 @@ impl Nakamoto {
 
     pub(super) fn on_goods(&mut self, cx: &mut Context<Self>) {
         if let Some(attack) = &mut self.attack {
-            attack.goods = Goods::Received;
+            attack.goods = DeliveryState::Received;
         }
         self.advance_attack(cx);
         self.mine(cx);
@@ -57,12 +57,14 @@ impl Nakamoto {
         let (Some(mut attack), Some(secret)) = (self.attack, &self.secret) else { return };
         let (own, public) = (secret.tip(), self.tree.tip());
         let enough = |(made, depth)| made == attack.paid && depth >= self.config.confirmations;
-        if attack.goods == Goods::Unpaid && self.standing(attack.paid).is_some_and(enough) {
-            attack.goods = Goods::Shipped;
+        if attack.goods == DeliveryState::Unpaid
+            && self.confirmation_status(attack.paid).is_some_and(enough)
+        {
+            attack.goods = DeliveryState::Shipped;
             self.attack = Some(attack);
             cx.set_timer(Timer::Goods, self.config.withdrawal);
         }
-        if attack.goods == Goods::Received && self.tree.work(own) > self.tree.work(public) {
+        if attack.goods == DeliveryState::Received && self.tree.work(own) > self.tree.work(public) {
             cx.reached("secret_told");
             self.publish(cx, u32::MAX);
         } else if self.tree.height(public) >= self.tree.height(own) + self.config.gives_up {
@@ -95,14 +97,14 @@ mod tests {
     fn an_attacker_publishes_its_chain_when_it_has_the_goods_and_the_most_work() {
         let mut node = attacker();
         for _ in 0..2 {
-            let told = node.does(|node, cx| node.on_found(cx));
-            assert!(told.iter().all(|effect| effect.starts_with("timer")), "{told:?}");
+            let effects = node.does(|node, cx| node.on_found(cx));
+            assert!(effects.iter().all(|effect| effect.starts_with("timer")), "{effects:?}");
         }
         grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
         assert!(node.secret.is_some(), "the goods are on their way");
-        let told = node.does(|node, cx| node.on_goods(cx));
-        assert_eq!(told[0], "reached secret_told");
-        assert_eq!(told.iter().filter(|effect| effect.starts_with("-> ")).count(), 2);
+        let effects = node.does(|node, cx| node.on_goods(cx));
+        assert_eq!(effects[0], "reached secret_told");
+        assert_eq!(effects.iter().filter(|effect| effect.starts_with("-> ")).count(), 2);
         assert_eq!(node.tree.spent(pay(7, 1).coin, node.tree.tip()), Some((pay(7, 0), 2)));
         assert!(node.secret.is_none());
     }

@@ -94,13 +94,13 @@ mod tests {
     fn a_new_block_is_forwarded_and_mined_on() {
         let mut node = node(Config::default());
         let found = Rc::new(block(&node, BlockId::GENESIS, 1, vec![]));
-        let told = node.hears(1, Message::Block(found.clone()));
+        let effects = node.hears(1, Message::Block(found.clone()));
         let shown = format!("Block({found:?})");
         assert_eq!(
-            told[..3],
+            effects[..3],
             [format!("write {shown}"), "flush".into(), format!("-> {{n2}} {shown}")]
         );
-        assert_eq!((told.len(), node.tree.tip()), (4, found.id()), "and it mines the next one");
+        assert_eq!((effects.len(), node.tree.tip()), (4, found.id()), "and it mines the next one");
         assert!(node.hears(1, Message::Block(found)).is_empty(), "once");
     }
 
@@ -111,7 +111,8 @@ mod tests {
         for secs in 1..=3 {
             chain.push(grow(&mut ahead, chain[chain.len() - 1], secs, vec![]));
         }
-        let known = |id| Message::Block(ahead.tree.get(id).expect("it was found").clone());
+        let known =
+            |id| Message::Block(ahead.tree.get(id).expect("the block has been mined").clone());
         let asks = |id| vec!["reached orphaned".to_owned(), format!("-> n1 Ask({id})")];
         assert_eq!(node.hears(1, known(chain[3])), asks(chain[2]));
         assert_eq!(node.hears(1, known(chain[2])), asks(chain[1]));

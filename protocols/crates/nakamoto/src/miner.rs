@@ -57,7 +57,7 @@ impl Nakamoto {
         // The mempool reflects the public chain, but a secret chain may have spent different coins.
         let back = self.conflicting_payment();
         let others = self.mempool.values().copied().filter(|_| back.is_none());
-        let is_unspent = |it: &Payment| self.tree.spent(it.coin, parent).is_none();
+        let is_unspent = |payment: &Payment| self.tree.spent(payment.coin, parent).is_none();
         back.into_iter().chain(others).filter(is_unspent).take(most).collect()
     }
 }

@@ -11,8 +11,7 @@ use super::{Nakamoto, Ties};
 
 impl Nakamoto {
     /// Returns whether the chain ending in `new` should replace the one ending in `old`. Total work decides, not
-    /// length, because work reflects the hash power spent. In a tie, a node keeps the chain that it received first, so
-    /// that the miners do not split again with every block.
+    /// length, because work reflects the hash power spent.
     #[track_caller]
     pub(super) fn prefers(&self, cx: &mut Context<Self>, new: BlockId, old: BlockId) -> bool {
         let (is, was) = (self.tree.work(new), self.tree.work(old));
@@ -20,15 +19,23 @@ impl Nakamoto {
         if is_longer != (is > was) {
             cx.reached("length_misleads");
         }
-        if self.flaw == Some(Flaw::CountsBlocks) {
-            return is_longer;
+        if self.flaw != Some(Flaw::CountsBlocks) {
+            is > was || is == was && self.wins_tie(cx)
+        } else {
+            is_longer
         }
-        if is != was {
-            return is > was;
-        }
+    }
+
+    /// In a tie, a node keeps the chain that it received first, so that the miners do not split again with every block.
+    /// It can also be configured to choose at random.
+    #[track_caller]
+    fn wins_tie(&self, cx: &mut Context<Self>) -> bool {
         cx.reached("tied");
-        self.flaw == Some(Flaw::LeavesFirstSeen)
-            || self.config.ties == Ties::Random && cx.choose(2) == 1
+        if self.flaw != Some(Flaw::LeavesFirstSeen) {
+            self.config.ties == Ties::Random && cx.choose(2) == 1
+        } else {
+            true
+        }
     }
 
     /// Asks for the missing parent of an orphan: without it, the node could not follow this chain.
@@ -47,14 +54,16 @@ impl Nakamoto {
 
     /// Returns the payment that spends the same coin as `payment`, and its number of confirmations, which is 0 while it
     /// is in the mempool. Only blocks on the node's current chain count as confirmations.
-    pub(super) fn standing(&self, payment: Payment) -> Option<(Payment, u32)> {
+    pub(super) fn confirmation_status(&self, payment: Payment) -> Option<(Payment, u32)> {
+        let waiting = || Some((*self.mempool.get(&payment.coin)?, 0));
+        let status = self.tree.spent(payment.coin, self.tree.tip()).or_else(waiting);
         if self.flaw == Some(Flaw::CountsOnAnyChain)
-            && let Some(block) = self.tree.blocks().find(|it| it.payments().contains(&payment))
+            && let Some(block) =
+                self.tree.blocks().find(|block| block.payments().contains(&payment))
         {
             let tip = self.tree.height(self.tree.tip());
             return Some((payment, (tip + 1).saturating_sub(block.header().height)));
         }
-        let waiting = || Some((*self.mempool.get(&payment.coin)?, 0));
-        self.tree.spent(payment.coin, self.tree.tip()).or_else(waiting)
+        status
     }
 }

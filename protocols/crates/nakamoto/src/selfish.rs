@@ -40,8 +40,8 @@ mod tests {
 
     /// Makes the node mine a block, and returns the number of blocks that it publishes.
     fn finds(node: &mut Node) -> usize {
-        let told = node.does(|node, cx| node.on_found(cx));
-        told.iter().filter(|effect| effect.starts_with("-> ")).count()
+        let effects = node.does(|node, cx| node.on_found(cx));
+        effects.iter().filter(|effect| effect.starts_with("-> ")).count()
     }
 
     /// Delivers a public block, and returns the number of blocks that the node still withholds.

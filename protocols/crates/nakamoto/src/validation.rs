@@ -9,7 +9,7 @@ use super::block::{Block, BlockId, Coin};
 pub(super) const FIRST_WORK: u64 = 1_000;
 
 /// The maximum factor by which one adjustment changes the difficulty.
-const MOST: u128 = 4;
+const MAX_ADJUSTMENT: u128 = 4;
 
 impl Nakamoto {
     /// Returns whether a block is valid and within this node's size limit. The node must already have seen its parent.
@@ -39,7 +39,8 @@ impl Nakamoto {
         let before = self.tree.chain(parent).nth(period as usize);
         let took = header.time.since(before.map_or(Time::ZERO, |block| block.header().time));
         let should = u128::from(self.config.interval.as_nanos()) * u128::from(period);
-        let took = u128::from(took.as_nanos()).clamp(should / MOST, should * MOST);
+        let took =
+            u128::from(took.as_nanos()).clamp(should / MAX_ADJUSTMENT, should * MAX_ADJUSTMENT);
         let work = u128::from(header.work) * should / took.max(1);
         u64::try_from(work).unwrap_or(u64::MAX).max(1)
     }

@@ -73,15 +73,17 @@ impl Nakamoto {
     /// are considered.
     pub(super) fn settle(&mut self, cx: &mut Context<Self>, is_touched: impl Fn(Coin) -> bool) {
         let enough = |(_, depth): &(Payment, u32)| *depth >= self.config.confirmations;
-        let made = |payment: &Payment| self.standing(*payment).filter(enough).map(|it| it.0);
+        let made = |payment: &Payment| {
+            self.confirmation_status(*payment).filter(enough).map(|status| status.0)
+        };
         let due: Vec<(Payment, Payment)> =
             (self.wallet.due.iter().filter(|due| is_touched(due.coin)))
                 .filter_map(|due| Some((*due, made(due)?)))
                 .collect();
-        let told: Vec<(RequestId, Reply)> = (self.wallet.waiting.iter())
+        let replies: Vec<(RequestId, Reply)> = (self.wallet.waiting.iter())
             .filter(|(_, wanted)| is_touched(wanted.coin))
             .filter_map(|(id, wanted)| Some((*id, made(wanted)? == *wanted)))
-            .map(|(id, is_so)| (id, if is_so { Reply::Paid } else { Reply::Spent }))
+            .map(|(id, is_paid)| (id, if is_paid { Reply::Paid } else { Reply::Spent }))
             .collect();
         for (payment, made) in due {
             self.wallet.due.remove(&payment);
@@ -91,7 +93,7 @@ impl Nakamoto {
                 cx.reached("shipped");
             }
         }
-        for (id, reply) in told {
+        for (id, reply) in replies {
             self.wallet.waiting.remove(&id);
             cx.reply(id, reply);
         }
@@ -117,23 +119,23 @@ mod tests {
     #[test]
     fn goods_are_shipped_when_enough_blocks_confirm_the_payment() {
         let mut node = node(Config { confirmations: 2, ..Config::default() });
-        let told = node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 0)));
-        assert_eq!(told, ["-> {n1, n2} Payment(coin 7 to n0)"]);
+        let effects = node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 0)));
+        assert_eq!(effects, ["-> {n1, n2} Payment(coin 7 to n0)"]);
         let first = grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
         let second = block(&node, first, 2, vec![]);
-        let told = node.hears(1, Message::Block(second.into()));
+        let effects = node.hears(1, Message::Block(second.into()));
         let ships = ["write Shipped(coin 7 to n0)", "flush", "reached shipped", "=> c1#1 paid"];
-        assert_eq!(told[3..7], ships);
+        assert_eq!(effects[3..7], ships);
     }
 
     #[test]
     fn a_coin_that_paid_another_node_is_spent() {
         let mut node = node(Config { confirmations: 1, ..Config::default() });
         node.hears(1, Message::Payment(pay(7, 1)));
-        let told = node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 2)));
-        assert_eq!(told[0], "reached spent_twice");
+        let effects = node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 2)));
+        assert_eq!(effects[0], "reached spent_twice");
         let first = block(&node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
-        let told = node.hears(1, Message::Block(first.into()));
-        assert_eq!(told[3], "=> c1#1 spent");
+        let effects = node.hears(1, Message::Block(first.into()));
+        assert_eq!(effects[3], "=> c1#1 spent");
     }
 }
