@@ -2,11 +2,12 @@
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::flaw::Flaw;
 use super::{
-    Bucket, Contact, Document, Heard, Id, Kademlia, Lookup, Message, Number, Progress, Purpose,
-    Reply, Request, Seen, Timer,
+    Bucket, BucketEntry, Candidate, Contact, Document, Id, Kademlia, Lookup, Message, OperationId,
+    Purpose, QueryState, Reply, Request, Timer,
 };
 
 /// `buckets_in_order`: a bucket holds at most k contacts, least recently seen first, and never the
@@ -19,13 +20,21 @@ impl Invariant<Kademlia> for BucketsInOrder {
         let Some(node) = step.state else { return Ok(()) };
         let is_wrong = |bucket: &&Bucket| {
             let contacts = &bucket.contacts;
-            contacts.iter().filter(|seen| !seen.is_neighbor).count() > node.config.k()
-                || !contacts.is_sorted_by_key(|seen| seen.at)
-                || contacts.iter().any(|seen| seen.contact == node.me)
+            let mut previous = Time::ZERO;
+            for seen in contacts {
+                if seen.at < previous || seen.contact == node.me {
+                    return true;
+                }
+                previous = seen.at;
+            }
+            let k = node.config.k();
+            contacts.len() > k && contacts.iter().filter(|seen| !seen.is_neighbor).count() > k
         };
-        let Some(bucket) = node.table.buckets().iter().find(is_wrong) else { return Ok(()) };
-        let mut list =
-            bucket.contacts.iter().map(|it| format!("{} seen at {}", it.contact.node, it.at));
+        let Some(bucket) = node.table.used_buckets().iter().find(is_wrong) else { return Ok(()) };
+        let mut list = bucket
+            .contacts
+            .iter()
+            .map(|entry| format!("{} seen at {}", entry.contact.node, entry.at));
         Err(format!(
             "{} has a bucket that is overfull, out of order or contains the \
              node itself: {}",
@@ -52,7 +61,7 @@ impl Invariant<Kademlia> for LiveAreKept {
 }
 
 /// The bucket for a contact.
-fn bucket(node: &Kademlia, contact: Contact) -> &[Seen] {
+fn bucket(node: &Kademlia, contact: Contact) -> &[BucketEntry] {
     let place = node.table.place(contact.id);
     place.map_or(&[], |place| &node.table.buckets()[usize::from(place)].contacts)
 }
@@ -64,17 +73,19 @@ fn bucket(node: &Kademlia, contact: Contact) -> &[Seen] {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct SilentAreReplaced {
     /// The newcomer and the pinged contact, by node, incarnation and bucket.
-    pings: BTreeMap<(NodeId, u32, u8), (Contact, Seen)>,
+    pings: SortedMap<(NodeId, u32, u8), (Contact, BucketEntry)>,
 }
 
 impl Invariant<Kademlia> for SilentAreReplaced {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let (Some(node), me) = (step.state, step.node) else { return Ok(()) };
         for lookup in &node.ended {
-            for Heard { contact, .. } in lookup.heard().filter(|it| it.progress == Progress::Silent)
+            for Candidate { contact, .. } in
+                lookup.heard().filter(|peer| peer.progress == QueryState::Silent)
             {
-                let is_trusted =
-                    |it: &Seen| it.contact == *contact && it.at < lookup.began && !it.silent;
+                let is_trusted = |entry: &BucketEntry| {
+                    entry.contact == *contact && entry.at < lookup.began && !entry.silent
+                };
                 if bucket(node, *contact).iter().any(is_trusted) {
                     return Err(format!(
                         "{me} treated {} as alive, although that node had not answered",
@@ -92,15 +103,16 @@ impl Invariant<Kademlia> for SilentAreReplaced {
         if let Some((&over, &(newcomer, pinged))) = over {
             self.pings.remove(&over);
             let (contacts, other) = (&of(over.2).contacts, pinged.contact.node);
-            let is_pinged = |it: &Seen| (it.contact, it.at) == (pinged.contact, pinged.at);
-            if let Some(removed) = node.table.removed.filter(|it| !is_pinged(it)) {
+            let is_pinged =
+                |entry: &BucketEntry| (entry.contact, entry.at) == (pinged.contact, pinged.at);
+            if let Some(removed) = node.table.removed.filter(|entry| !is_pinged(entry)) {
                 return Err(format!(
                     "{me} pinged {other} and then evicted {}, which was alive",
                     removed.contact.node
                 ));
             }
             let is_due = node.table.removed.is_some() || contacts.iter().any(is_pinged);
-            if is_due && contacts.iter().all(|it| it.contact != newcomer) {
+            if is_due && contacts.iter().all(|entry| entry.contact != newcomer) {
                 return Err(format!(
                     "{me} did not add {} to its bucket, although its ping to {other} \
                      went unanswered",
@@ -112,7 +124,7 @@ impl Invariant<Kademlia> for SilentAreReplaced {
             Effect::SetTimer { timer: Timer::Ping(place), .. } => Some(*place),
             _ => None,
         });
-        let pings = step.messages().any(|it| *it == Message::Ping);
+        let pings = step.messages().any(|message| *message == Message::Ping);
         match timer.and_then(|place| Some((place, of(place).waiting?.0, of(place).contacts[0]))) {
             // A node with the `JoinsHalfway` flaw also pings its bootstrap node.
             None if !pings || node.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
@@ -138,8 +150,8 @@ impl Invariant<Kademlia> for SilentAreReplaced {
 /// that bucket is full of live contacts and `k` others are closer (§2.2, §2.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct LookupsAreServed {
-    /// The target of each lookup, or `None` if a node with a stopped clock has reused the lookup number.
-    targets: BTreeMap<(NodeId, Number), Option<Id>>,
+    /// The targets of each node's lookups, or `None` if a node with a stopped clock has reused the lookup number.
+    targets: Vec<SortedMap<OperationId, Option<Id>>>,
 }
 
 impl Invariant<Kademlia> for LookupsAreServed {
@@ -151,11 +163,14 @@ impl Invariant<Kademlia> for LookupsAreServed {
                 (Message::FindNode(number, target), _) => (*number, *target),
                 (Message::FindValue(number, document), _) => (*number, Id::from(*document)),
                 (Message::Nodes(number, named), Some(node)) => {
-                    let Some(&Some(target)) = self.targets.get(&(*to, *number)) else { continue };
-                    let all = || node.table.buckets().iter().flat_map(|bucket| &bucket.contacts);
-                    let live = all().filter(|it| !it.silent && it.contact.node != *to);
-                    let mut due: Vec<Contact> = live.map(|it| it.contact).collect();
-                    due.sort_unstable_by_key(|it| it.id.distance(target));
+                    let targets = grow_to(&mut self.targets, to.index());
+                    let Some(&Some(target)) = targets.get(number) else { continue };
+                    let all =
+                        || node.table.used_buckets().iter().flat_map(|bucket| &bucket.contacts);
+                    let live = all().filter(|entry| !entry.silent && entry.contact.node != *to);
+                    let mut due = Vec::with_capacity(all().count());
+                    live.for_each(|entry| due.push(entry.contact));
+                    due.sort_unstable_by_key(|contact| contact.id.distance(target));
                     due.truncate(node.config.k());
                     if **named != *due {
                         return Err(format!(
@@ -165,13 +180,16 @@ impl Invariant<Kademlia> for LookupsAreServed {
                     }
                     let (asker, k) = (Contact::from(*to), node.config.k());
                     let contacts = bucket(node, asker);
-                    let is_closer =
-                        |it: &&Seen| node.table.place(it.contact.id) < node.table.place(asker.id);
-                    let is_noted = match contacts.iter().find(|it| it.contact == asker) {
-                        Some(seen) => !seen.silent && contacts.iter().all(|it| it.at <= seen.at),
+                    let is_closer = |entry: &&BucketEntry| {
+                        node.table.place(entry.contact.id) < node.table.place(asker.id)
+                    };
+                    let is_noted = match contacts.iter().find(|entry| entry.contact == asker) {
+                        Some(seen) => {
+                            !seen.silent && contacts.iter().all(|entry| entry.at <= seen.at)
+                        }
                         None => {
                             contacts.len() >= k
-                                && contacts.iter().all(|it| !it.silent)
+                                && contacts.iter().all(|entry| !entry.silent)
                                 && all().take_while(is_closer).count() >= k
                         }
                     };
@@ -184,7 +202,8 @@ impl Invariant<Kademlia> for LookupsAreServed {
                 }
                 _ => continue,
             };
-            let known = self.targets.entry((me, number)).or_insert(Some(target));
+            let known =
+                grow_to(&mut self.targets, me.index()).entry(number).or_insert(Some(target));
             *known = known.filter(|known| *known == target);
         }
         Ok(())
@@ -193,9 +212,9 @@ impl Invariant<Kademlia> for LookupsAreServed {
 
 /// Returns a lookup's contacts that have not timed out, closest first. The distances are recomputed, because the node's
 /// own may be wrong.
-fn by_distance(lookup: &Lookup) -> Vec<&Heard> {
-    let mut heard: Vec<&Heard> =
-        lookup.heard().filter(|heard| heard.progress != Progress::Silent).collect();
+fn by_distance(lookup: &Lookup) -> Vec<&Candidate> {
+    let mut heard: Vec<&Candidate> =
+        lookup.heard().filter(|heard| heard.progress != QueryState::Silent).collect();
     heard.sort_by_key(|heard| heard.contact.id.distance(lookup.target));
     heard
 }
@@ -210,7 +229,7 @@ impl Invariant<Kademlia> for ClosestAreAsked {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
             let mut closest = by_distance(lookup).into_iter().take(node.config.k());
-            if let Some(open) = closest.find(|it| it.progress != Progress::Answered) {
+            if let Some(open) = closest.find(|peer| peer.progress != QueryState::Answered) {
                 let (me, target, other) = (step.node, lookup.target, open.contact.node);
                 return Err(format!(
                     "{me} ended its lookup of {target:?} without waiting for {other}"
@@ -230,13 +249,14 @@ impl Invariant<Kademlia> for StoredAtClosest {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
             let Purpose::Store(_, document) = lookup.purpose else { continue };
-            let answered =
-                by_distance(lookup).into_iter().filter(|it| it.progress == Progress::Answered);
+            let answered = by_distance(lookup)
+                .into_iter()
+                .filter(|peer| peer.progress == QueryState::Answered);
             let closest = answered.take(node.config.k()).map(|heard| heard.contact.node);
             let others: NodeSet = closest.filter(|holder| *holder != step.node).collect();
             let asked = step.effects.iter().find_map(|effect| match effect {
-                Effect::Send { to: Destination::Many(to), message: Message::Store(_, it) } => {
-                    (*it == document).then_some(to)
+                Effect::Send { to: Destination::Many(to), message: Message::Store(_, sent) } => {
+                    (*sent == document).then_some(to)
                 }
                 _ => None,
             });
@@ -286,7 +306,8 @@ impl Judge<Request, Reply> for ReturnedWasStored {
 /// The running nodes and the replicas that they hold.
 #[derive(Clone, Default, Debug)]
 struct Network {
-    up: BTreeMap<NodeId, Id>,
+    /// The identifier of each node, or `None` if the node is down.
+    up: Vec<Option<Id>>,
     replicas: BTreeMap<Document, NodeSet>,
 }
 
@@ -297,11 +318,11 @@ impl Network {
         if let Some(document) = node.new_replica {
             self.replicas.entry(document).or_default().insert(step.node);
         }
-        self.up.insert(step.node, node.me.id).is_none()
+        grow_to(&mut self.up, step.node.index()).replace(node.me.id).is_none()
     }
 
     fn crashed(&mut self, node: NodeId) {
-        self.up.remove(&node);
+        *grow_to(&mut self.up, node.index()) = None;
         self.replicas.values_mut().for_each(|nodes| {
             nodes.remove(node);
         });
@@ -315,8 +336,10 @@ impl Network {
     /// Returns one of the `k` closest nodes that has no replica of `document`, if any.
     fn lacking(&self, document: Document, k: usize) -> Option<NodeId> {
         let key = Id::from(document);
-        let mut nodes: Vec<(u64, NodeId)> =
-            self.up.iter().map(|(node, id)| (id.distance(key), *node)).collect();
+        let mut nodes: Vec<(u64, NodeId)> = (0..)
+            .zip(&self.up)
+            .filter_map(|(node, &id)| Some((id?.distance(key), NodeId(node))))
+            .collect();
         if k < nodes.len() {
             nodes.select_nth_unstable(k);
             nodes.truncate(k);
@@ -337,7 +360,7 @@ pub struct Replicated {
 }
 
 impl Replicated {
-    fn look(&mut self, time: Time, documents: impl IntoIterator<Item = Document>) {
+    fn update(&mut self, time: Time, documents: impl IntoIterator<Item = Document>) {
         for document in documents {
             let lacking = self.network.lacking(document, self.k);
             match lacking.filter(|_| self.network.exists(document)) {
@@ -348,9 +371,9 @@ impl Replicated {
         self.since = self.lacking.is_empty().then(|| self.since.unwrap_or(time));
     }
 
-    fn look_at_all(&mut self, time: Time) {
+    fn update_all(&mut self, time: Time) {
         let all: BTreeSet<Document> = self.network.replicas.keys().copied().collect();
-        self.look(time, all);
+        self.update(time, all);
     }
 }
 
@@ -359,15 +382,15 @@ impl Goal<Kademlia> for Replicated {
         let Some(node) = step.state else { return };
         self.k = node.config.k();
         if self.network.observe(step) {
-            self.look_at_all(step.time);
+            self.update_all(step.time);
         } else if node.new_replica.is_some() {
-            self.look(step.time, node.new_replica);
+            self.update(step.time, node.new_replica);
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.network.crashed(node);
-        self.look_at_all(time);
+        self.update_all(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -375,11 +398,11 @@ impl Goal<Kademlia> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self
+        let missing = self
             .lacking
             .iter()
             .map(|(document, node)| format!("{node} is missing document {document:?}"));
-        told.take(10).join("; ")
+        missing.take(10).join("; ")
     }
 }
 
@@ -443,13 +466,13 @@ mod tests {
     use sim_core::id::{ClientId, RequestId};
 
     use super::super::testing::{asking, names, near, node};
-    use super::super::{Number, Table};
+    use super::super::{OperationId, Table};
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
     #[test]
     fn a_client_gets_only_what_was_stored() {
-        let judged = |script: &[(Request, Reply)]| {
+        let verdict = |script: &[(Request, Reply)]| {
             let mut history = History::default();
             for (number, (request, reply)) in (1..).zip(script) {
                 let id = RequestId { client: ClientId(0), number };
@@ -460,14 +483,17 @@ mod tests {
         };
         let [seven, eight] = [7, 8].map(Document);
         let store = (Request::Store(seven), Reply::Stored(seven));
-        assert_eq!(judged(&[store, (Request::Find(seven), Reply::Found(seven))]), Judgement::Holds);
-        assert_eq!(judged(&[store, (Request::Find(eight), Reply::Nothing)]), Judgement::Holds);
-        let other = judged(&[store, (Request::Find(eight), Reply::Found(seven))]);
+        assert_eq!(
+            verdict(&[store, (Request::Find(seven), Reply::Found(seven))]),
+            Judgement::Holds
+        );
+        assert_eq!(verdict(&[store, (Request::Find(eight), Reply::Nothing)]), Judgement::Holds);
+        let other = verdict(&[store, (Request::Find(eight), Reply::Found(seven))]);
         assert_eq!(
             other,
             Judgement::Violated("c1#2 looked up document 8 and received document 7".into())
         );
-        let early = judged(&[(Request::Find(seven), Reply::Found(seven)), store]);
+        let early = verdict(&[(Request::Find(seven), Reply::Found(seven)), store]);
         let why = "c1#1 looked up document 7 and received document 7, which no client had stored";
         assert_eq!(early, Judgement::Violated(why.into()));
     }
@@ -478,7 +504,7 @@ mod tests {
         let (mut first, other) = (node(None), node(None));
         goal.observe(&step(1, &other, &[]));
         assert!(goal.met_since().is_some(), "there is no document");
-        first.hears(1, Message::Store(Number(1), Document(7)));
+        first.hears(1, Message::Store(OperationId(1), Document(7)));
         goal.observe(&step(0, &first, &[]));
         assert_eq!(goal.waiting_for(), "n1 is missing document 7");
         goal.crashed(Time::from_nanos(2), NodeId(1));
@@ -486,12 +512,12 @@ mod tests {
     }
 
     #[test]
-    fn a_document_that_was_lost_is_not_expected_until_it_is_stored_anew() {
+    fn a_lost_document_is_not_expected_until_it_is_stored_again() {
         let goal = &mut Found::default();
         let document = Document(7);
         let stored = [Effect::Reply { request: request(1), reply: Reply::Stored(document) }];
         let mut holder = node(None);
-        holder.hears(1, Message::Store(Number(1), document));
+        holder.hears(1, Message::Store(OperationId(1), document));
         goal.observe(&step(0, &*holder, &stored));
         assert!(goal.stored.contains_key(&document));
         Goal::<Kademlia>::crashed(goal, Time::from_nanos(2), NodeId(0));
@@ -553,12 +579,12 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_is_asked_names_the_closest_and_notes_who_asked() {
+    fn a_queried_node_returns_the_closest_contacts_and_records_the_sender() {
         let (mut check, mut node) = (LookupsAreServed::default(), node(None));
-        let question = Message::FindNode(Number(1), Id(0));
+        let question = Message::FindNode(OperationId(1), Id(0));
         assert_eq!(check.observe(&step(1, &node, &[sends(0, question.clone())])), Ok(()));
         node.hears(2, Message::Pong);
-        let answer = [sends(1, Message::Nodes(Number(1), [NodeId(2).into()].into()))];
+        let answer = [sends(1, Message::Nodes(OperationId(1), [NodeId(2).into()].into()))];
         let error = check.observe(&step(0, &node, &answer));
         assert_eq!(
             error,

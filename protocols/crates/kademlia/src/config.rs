@@ -35,8 +35,8 @@ impl Default for Config {
     fn default() -> Self {
         let ten_seconds = Duration::from_secs(10);
         Self {
-            k: NonZeroU32::new(20).expect("twenty"),
-            alpha: NonZeroU32::new(3).expect("three"),
+            k: NonZeroU32::new(20).expect("20 is not zero"),
+            alpha: NonZeroU32::new(3).expect("3 is not zero"),
             join: Delay::NONE,
             settled: false,
             patience: Duration::from_millis(200),

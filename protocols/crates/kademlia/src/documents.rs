@@ -2,11 +2,11 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Contact, Cx, Document, Id, Kademlia, Message, Number, Purpose, Reply, Timer};
+use super::{Contact, Cx, Document, Id, Kademlia, Message, OperationId, Purpose, Reply, Timer};
 
 /// A copy of a document.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Copy {
+pub enum DocumentCopy {
     /// A replica, and when it was last stored.
     Replica(Time),
     /// A cached copy, and when it expires.
@@ -14,8 +14,8 @@ pub enum Copy {
 }
 
 /// A store operation that is waiting for acknowledgements.
-#[derive(Clone, Debug)]
-pub(super) struct Storing {
+#[derive(Clone)]
+pub(super) struct PendingStore {
     request: Option<RequestId>,
     document: Document,
     /// The nodes that have not acknowledged yet.
@@ -24,10 +24,22 @@ pub(super) struct Storing {
     is_stored: bool,
 }
 
+/// Keeps the name that appears in the traces of earlier releases.
+impl fmt::Debug for PendingStore {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Storing")
+            .field("request", &self.request)
+            .field("document", &self.document)
+            .field("waiting", &self.waiting)
+            .field("is_stored", &self.is_stored)
+            .finish()
+    }
+}
+
 impl Kademlia {
     fn keep(&mut self, document: Document, now: Time) {
-        let before = self.copies.insert(document, Copy::Replica(now));
-        if !matches!(before, Some(Copy::Replica(_))) {
+        let before = self.copies.insert(document, DocumentCopy::Replica(now));
+        if !matches!(before, Some(DocumentCopy::Replica(_))) {
             self.new_replica = Some(document);
         }
     }
@@ -47,7 +59,8 @@ impl Kademlia {
         let number = self.number();
         let others = holders.into_iter().filter(|holder| *holder != self.me);
         let waiting: NodeSet = others.map(|holder| holder.node).collect();
-        let storing = Storing { request, document, waiting: waiting.clone(), is_stored: is_holder };
+        let storing =
+            PendingStore { request, document, waiting: waiting.clone(), is_stored: is_holder };
         if waiting.is_empty() {
             return self.confirm(cx, &storing);
         }
@@ -61,14 +74,14 @@ impl Kademlia {
         &mut self,
         cx: &mut Cx,
         from: NodeId,
-        number: Number,
+        number: OperationId,
         document: Document,
     ) {
         self.keep(document, cx.now());
         cx.send(from, Message::Stored(number, document));
     }
 
-    pub(super) fn on_stored(&mut self, cx: &mut Cx, from: NodeId, number: Number) {
+    pub(super) fn on_stored(&mut self, cx: &mut Cx, from: NodeId, number: OperationId) {
         let Some(storing) = self.storing.get_mut(&number) else { return };
         storing.waiting.remove(from);
         storing.is_stored = true;
@@ -79,14 +92,14 @@ impl Kademlia {
     }
 
     /// Finishes a store operation once every node has acknowledged it or timed out.
-    pub(super) fn on_store_over(&mut self, cx: &mut Cx, number: Number) {
+    pub(super) fn on_store_over(&mut self, cx: &mut Cx, number: OperationId) {
         let Some(storing) = self.storing.remove(&number) else { return };
-        storing.waiting.iter().for_each(|node| self.table.miss(node.into()));
+        storing.waiting.iter().for_each(|node| self.table.mark_silent(node.into()));
         self.confirm(cx, &storing);
     }
 
     /// Replies to the client if at least one replica was stored. Otherwise, the client will retry.
-    fn confirm(&self, cx: &mut Cx, storing: &Storing) {
+    fn confirm(&self, cx: &mut Cx, storing: &PendingStore) {
         if let Some(request) = storing.request.filter(|_| storing.is_stored) {
             cx.reply(request, Reply::Stored(storing.document));
         }
@@ -97,13 +110,13 @@ impl Kademlia {
     pub(super) fn hand_over(&mut self, cx: &mut Cx, newcomer: Contact) {
         for (&document, copy) in &self.copies {
             let key = Id::from(document);
-            let is_closer = |it: &Contact| key.distance(it.id) < key.distance(self.me.id);
-            if matches!(copy, Copy::Replica(_)) {
+            let is_closer = |peer: &Contact| key.distance(peer.id) < key.distance(self.me.id);
+            if matches!(copy, DocumentCopy::Replica(_)) {
                 let closest = self.table.closest(key, self.config.k());
-                let is_first = !closest.iter().any(|it| *it != newcomer && is_closer(it));
+                let is_first = !closest.iter().any(|peer| *peer != newcomer && is_closer(peer));
                 if is_first && closest.contains(&newcomer) {
                     cx.reached("handed_over");
-                    cx.send(newcomer.node, Message::Store(Number(0), document));
+                    cx.send(newcomer.node, Message::Store(OperationId(0), document));
                 }
             }
         }
@@ -112,13 +125,13 @@ impl Kademlia {
     /// Caches a document after a peer's lookup, in which this was the closest node without a copy.
     pub(super) fn on_cache(&mut self, cx: &mut Cx, document: Document) {
         let key = Id::from(document);
-        let is_closer = |it: &&Contact| key.distance(it.id) < key.distance(self.me.id);
+        let is_closer = |peer: &&Contact| key.distance(peer.id) < key.distance(self.me.id);
         let closer = self.table.closest(key, self.config.k()).iter().filter(is_closer).count();
         // Halve the lifetime for each closer node, because a copy far from the key is less useful.
         let length = self.config.cache.as_nanos() >> closer.min(63);
         let until = cx.now().saturating_add(Duration::from_nanos(length));
-        let copy = self.copies.entry(document).or_insert(Copy::Cached(until));
-        if let Copy::Cached(end) = copy {
+        let copy = self.copies.entry(document).or_insert(DocumentCopy::Cached(until));
+        if let DocumentCopy::Cached(end) = copy {
             *end = until;
             cx.reached("cached");
         }
@@ -128,11 +141,11 @@ impl Kademlia {
     pub(super) fn republish(&mut self, cx: &mut Cx) {
         let now = cx.now();
         cx.set_timer(Timer::Republish, self.config.republish);
-        self.copies.retain(|_, copy| !matches!(copy, Copy::Cached(until) if *until <= now));
+        self.copies.retain(|_, copy| !matches!(copy, DocumentCopy::Cached(until) if *until <= now));
         for document in self.copies.keys().copied().collect::<Vec<_>>() {
-            let Some(&Copy::Replica(at)) = self.copies.get(&document) else { continue };
+            let Some(&DocumentCopy::Replica(at)) = self.copies.get(&document) else { continue };
             if self.is_due(at, now) {
-                self.copies.insert(document, Copy::Replica(now));
+                self.copies.insert(document, DocumentCopy::Replica(now));
                 cx.reached("republished");
                 self.look_up(cx, document.into(), Purpose::Store(None, document));
             }
@@ -141,7 +154,7 @@ impl Kademlia {
 }
 
 /// The replicas and cached copies that a node holds.
-pub(super) type Copies = BTreeMap<Document, Copy>;
+pub(super) type Copies = BTreeMap<Document, DocumentCopy>;
 
 #[cfg(test)]
 mod tests {
@@ -159,7 +172,7 @@ mod tests {
     }
 
     fn stores(node: &mut Node, effects: &[String]) -> usize {
-        node.begins();
+        node.begin_step();
         effects.iter().filter(|effect| effect.contains("Store(")).count()
     }
 
@@ -170,23 +183,24 @@ mod tests {
         let mut node = joined(None);
         node.does(|node, cx| node.store(cx, Some(request), SEVEN, holders()));
         let mut silent = node.clone();
-        assert!(node.hears(1, Message::Stored(Number(1), SEVEN)).is_empty());
-        let told = node.hears(2, Message::Stored(Number(1), SEVEN));
-        assert_eq!(told, ["cancel Store(#1)", "=> c1#1 stored 7"]);
-        assert!(silent.rings(Timer::Store(Number(1))).is_empty(), "no node has it");
+        assert!(node.hears(1, Message::Stored(OperationId(1), SEVEN)).is_empty());
+        let effects = node.hears(2, Message::Stored(OperationId(1), SEVEN));
+        assert_eq!(effects, ["cancel Store(#1)", "=> c1#1 stored 7"]);
+        assert!(silent.rings(Timer::Store(OperationId(1))).is_empty(), "no node has it");
     }
 
     #[test]
     fn a_newcomer_gets_a_document_from_the_closest_node_alone() {
         for flaw in [None, Some(Flaw::IgnoresNewcomers)] {
             let mut node = node(flaw);
-            node.hears(7, Message::Store(Number(1), SEVEN));
-            let newcomer = by_distance().into_iter().find(|other| *other != 7).expect("others");
-            let told = node.hears(newcomer, Message::Ping);
+            node.hears(7, Message::Store(OperationId(1), SEVEN));
+            let newcomer =
+                by_distance().into_iter().find(|other| *other != 7).expect("there are other nodes");
+            let effects = node.hears(newcomer, Message::Ping);
             let me_first = Id::of(NodeId(0)).distance(SEVEN.into());
             let others_first = Id::of(NodeId(7)).distance(SEVEN.into());
             let expected = usize::from(flaw.is_none() && me_first < others_first);
-            assert_eq!(stores(&mut node, &told), expected);
+            assert_eq!(stores(&mut node, &effects), expected);
         }
     }
 
@@ -196,14 +210,19 @@ mod tests {
         let mut node = joined(None);
         node.config.cache = Duration::from_secs(8);
         node.hears(1, Message::Cache(SEVEN));
-        let Copy::Cached(until) = node.copies[&SEVEN] else { panic!("it is cached") };
+        let DocumentCopy::Cached(until) = node.copies[&SEVEN] else {
+            panic!("the copy should be cached")
+        };
         assert!(until > Time::ZERO && until <= second(8));
-        assert_eq!((node.look(SEVEN, Time::ZERO), node.look(SEVEN, until)), (Some(SEVEN), None));
-        node.hears(1, Message::Store(Number(1), SEVEN));
+        assert_eq!(
+            (node.local_copy(SEVEN, Time::ZERO), node.local_copy(SEVEN, until)),
+            (Some(SEVEN), None)
+        );
+        node.hears(1, Message::Store(OperationId(1), SEVEN));
         node.hears(1, Message::Cache(SEVEN));
-        assert_eq!(node.look(SEVEN, second(9)), Some(SEVEN));
-        assert_eq!(node.look(Document(8), second(9)), None);
+        assert_eq!(node.local_copy(SEVEN, second(9)), Some(SEVEN));
+        assert_eq!(node.local_copy(Document(8), second(9)), None);
         node.flaw = Some(Flaw::AnswersWithTheNearest);
-        assert_eq!(node.look(Document(8), second(9)), Some(SEVEN));
+        assert_eq!(node.local_copy(Document(8), second(9)), Some(SEVEN));
     }
 }

@@ -26,7 +26,9 @@ pub(super) const NUMBERS: &[&str] = &["hops", "copies"];
 fn copies(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
     let nodes = run.processes();
     let mut copies = BTreeMap::new();
-    nodes.flat_map(|node| node.copies.keys()).for_each(|it| *copies.entry(it).or_default() += 1);
+    nodes
+        .flat_map(|node| node.copies.keys())
+        .for_each(|document| *copies.entry(document).or_default() += 1);
     copies.into_values().map(Duration::from_secs).collect()
 }
 

@@ -61,19 +61,19 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::documents::{Copies, Storing};
-use self::table::Seeing;
+use self::documents::{Copies, PendingStore};
+use self::table::TableUpdate;
 
 pub use self::checks::{
     BucketsInOrder, ClosestAreAsked, Found, LiveAreKept, Replicated, StoredAtClosest,
 };
 pub use self::config::Config;
-pub use self::documents::Copy;
-pub use self::lookup::{Heard, Lookup, Progress, Purpose};
-pub use self::released::Flaw;
+pub use self::documents::DocumentCopy;
+pub use self::lookup::{Candidate, Lookup, Purpose, QueryState};
+pub use self::released::{Copy, Flaw, Heard, Number, Progress, Seen};
 pub use self::subject::DistributedHashTable;
-pub use self::table::{Bucket, Seen, Table};
-pub use self::wire::{Contact, Document, Id, Message, Number, Reply, Request, Timer};
+pub use self::table::{Bucket, BucketEntry, Table};
+pub use self::wire::{Contact, Document, Id, Message, OperationId, Reply, Request, Timer};
 
 sim_protocol_parts::engine!(DistributedHashTable);
 
@@ -93,10 +93,10 @@ pub struct Kademlia {
     /// The number of attempts to join so far.
     attempts: u32,
     /// The lookups in progress.
-    lookups: BTreeMap<Number, Lookup>,
-    storing: BTreeMap<Number, Storing>,
+    lookups: SortedMap<OperationId, Lookup>,
+    storing: SortedMap<OperationId, PendingStore>,
     /// The most recently assigned operation number.
-    last: Number,
+    last: OperationId,
     /// The lookups that ended in the latest step.
     ended: Vec<Lookup>,
     /// The replica that the node gained in the latest step.
@@ -118,24 +118,24 @@ impl Kademlia {
         &self.copies
     }
 
-    const fn number(&mut self) -> Number {
-        self.last = Number(self.last.0 + 1);
+    const fn number(&mut self) -> OperationId {
+        self.last = OperationId(self.last.0 + 1);
         self.last
     }
 
     /// Clears what the previous step recorded for the checkers.
-    fn begins(&mut self) {
+    fn begin_step(&mut self) {
         self.ended.clear();
         self.new_replica = None;
         self.table.removed = None;
     }
 
     /// Updates the routing table after a message from `node`.
-    fn sees(&mut self, cx: &mut Cx, node: NodeId) {
+    fn note_sender(&mut self, cx: &mut Cx, node: NodeId) {
         match self.table.see(node.into(), cx.now()) {
-            Seeing::NoNews => {}
-            Seeing::New => self.welcome(cx, node.into()),
-            Seeing::Ping(first, place) => {
+            TableUpdate::Unchanged => {}
+            TableUpdate::New => self.welcome(cx, node.into()),
+            TableUpdate::Ping(first, place) => {
                 cx.reached("pinged");
                 cx.send(first, Message::Ping);
                 cx.set_timer(Timer::Ping(place), self.config.patience);
@@ -147,7 +147,7 @@ impl Kademlia {
     }
 
     /// Returns the next bootstrap node, cycling through all peers.
-    fn known_node(&mut self, cx: &Cx) -> Option<Contact> {
+    fn bootstrap_node(&mut self, cx: &Cx) -> Option<Contact> {
         let peers = cx.peers();
         let attempt = self.attempts as usize;
         self.attempts += 1;
@@ -199,9 +199,9 @@ impl Protocol for Kademlia {
             copies: BTreeMap::new(),
             is_joined: false,
             attempts: 0,
-            lookups: BTreeMap::new(),
-            storing: BTreeMap::new(),
-            last: Number(0),
+            lookups: SortedMap::new(),
+            storing: SortedMap::new(),
+            last: OperationId(0),
             ended: Vec::new(),
             new_replica: None,
             hops: Vec::new(),
@@ -210,7 +210,7 @@ impl Protocol for Kademlia {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         // Start above any number that was used before a crash.
-        self.last = Number(cx.now().as_nanos());
+        self.last = OperationId(cx.now().as_nanos());
         if self.config.settled {
             let others = cx.peers().into_iter().map(Contact::from).collect();
             let order = cx.choose(u64::MAX);
@@ -224,7 +224,7 @@ impl Protocol for Kademlia {
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
-        self.begins();
+        self.begin_step();
         if !self.is_joined {
             return cx.redirect(id, None);
         }
@@ -232,7 +232,7 @@ impl Protocol for Kademlia {
             Request::Store(document) => {
                 self.look_up(cx, document.into(), Purpose::Store(Some(id), document));
             }
-            Request::Find(document) => match self.look(document, cx.now()) {
+            Request::Find(document) => match self.local_copy(document, cx.now()) {
                 Some(document) => cx.reply(id, Reply::Found(document)),
                 None => self.look_up(cx, document.into(), Purpose::Find(id, document)),
             },
@@ -240,14 +240,14 @@ impl Protocol for Kademlia {
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
-        self.begins();
-        self.sees(cx, from);
+        self.begin_step();
+        self.note_sender(cx, from);
         // Leave out the sender, which would displace a contact that it may not know yet.
-        let closest = |to| self.table.closest_but(from, to, self.config.k()).into();
+        let closest = |to| self.table.closest_except(from, to, self.config.k()).into();
         match message {
             Message::FindNode(number, to) => cx.send(from, Message::Nodes(number, closest(to))),
             Message::FindValue(number, document) => {
-                let answer = match self.look(document, cx.now()) {
+                let answer = match self.local_copy(document, cx.now()) {
                     Some(document) => Message::Value(number, document),
                     None => Message::Nodes(number, closest(document.into())),
                 };
@@ -264,10 +264,10 @@ impl Protocol for Kademlia {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
-        self.begins();
+        self.begin_step();
         match timer {
             Timer::Join => self.join(cx),
-            Timer::Lookup(number) => self.on_patience(cx, number),
+            Timer::Lookup(number) => self.on_lookup_timeout(cx, number),
             Timer::Store(number) => self.on_store_over(cx, number),
             Timer::Ping(place) => {
                 if let Some(newcomer) = self.table.pinged(place) {

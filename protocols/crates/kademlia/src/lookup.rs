@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rules::distance;
-use super::{Contact, Cx, Document, Id, Kademlia, Message, Number, Reply, Timer};
+use super::{Contact, Cx, Document, Id, Kademlia, Message, OperationId, Reply, Timer};
 
 /// A lookup of the nodes that are closest to an identifier.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ pub struct Lookup {
     /// When the lookup started, according to the local clock.
     pub began: Time,
     /// The contacts discovered so far, keyed by their distance to the target.
-    heard: BTreeMap<u64, Heard>,
+    heard: SortedMap<u64, Candidate>,
     /// The number of consecutive replies that contained no closer node.
     pub(super) stalled: u32,
 }
@@ -35,19 +35,30 @@ pub enum Purpose {
 }
 
 /// A contact that a lookup has discovered.
-#[derive(Clone, Copy, Debug)]
-pub struct Heard {
+#[derive(Clone, Copy)]
+pub struct Candidate {
     /// The contact.
     pub contact: Contact,
     /// The number of hops needed to reach this contact.
     pub hops: u32,
     /// The state of the query to this contact.
-    pub progress: Progress,
+    pub progress: QueryState,
+}
+
+/// Keeps the name that appears in the traces of earlier releases.
+impl fmt::Debug for Candidate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Heard")
+            .field("contact", &self.contact)
+            .field("hops", &self.hops)
+            .field("progress", &self.progress)
+            .finish()
+    }
 }
 
 /// The state of a lookup's query to one contact.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Progress {
+pub enum QueryState {
     /// The contact has not been queried yet.
     Unasked,
     /// The contact was queried at this time.
@@ -60,21 +71,21 @@ pub enum Progress {
 
 impl Lookup {
     /// Iterates over the contacts that the lookup has discovered, closest first.
-    pub fn heard(&self) -> impl Iterator<Item = &Heard> {
+    pub fn heard(&self) -> impl Iterator<Item = &Candidate> {
         self.heard.values()
     }
 
     /// Iterates over the contacts that have replied, closest first.
-    pub(super) fn answered(&self) -> impl Iterator<Item = &Heard> {
-        self.heard().filter(|heard| heard.progress == Progress::Answered)
+    pub(super) fn answered(&self) -> impl Iterator<Item = &Candidate> {
+        self.heard().filter(|heard| heard.progress == QueryState::Answered)
     }
 
-    fn add(&mut self, contact: Contact, hops: u32, progress: Progress, flaw: Option<Flaw>) {
+    fn add(&mut self, contact: Contact, hops: u32, progress: QueryState, flaw: Option<Flaw>) {
         let distance = distance(self.target, contact.id, flaw);
-        self.heard.entry(distance).or_insert(Heard { contact, hops, progress });
+        self.heard.entry(distance).or_insert(Candidate { contact, hops, progress });
     }
 
-    fn find(&mut self, node: NodeId) -> Option<&mut Heard> {
+    fn find(&mut self, node: NodeId) -> Option<&mut Candidate> {
         self.heard.values_mut().find(|heard| heard.contact.node == node)
     }
 }
@@ -83,38 +94,45 @@ impl Kademlia {
     /// Starts a lookup from the closest known contacts.
     pub(super) fn look_up(&mut self, cx: &mut Cx, target: Id, purpose: Purpose) {
         let (now, flaw) = (cx.now(), self.flaw);
-        let mut lookup = Lookup { target, purpose, began: now, heard: BTreeMap::new(), stalled: 0 };
+        let mut lookup =
+            Lookup { target, purpose, began: now, heard: SortedMap::new(), stalled: 0 };
         // This node counts as a candidate, except when it looks up its own identifier.
         let is_join = purpose == Purpose::Join;
-        let own = if is_join { Progress::Silent } else { Progress::Answered };
+        let own = if is_join { QueryState::Silent } else { QueryState::Answered };
         lookup.add(self.me, 0, own, flaw);
         // A join starts with only the bootstrap node. After a partition, that node may be in a separate network, which
         // the lookup would never reach if it started from closer contacts.
-        let known = if is_join { self.known_node(cx) } else { None };
+        let known = if is_join { self.bootstrap_node(cx) } else { None };
         let first =
-            known.map_or_else(|| self.table.closest(target, self.config.k()), |it| vec![it]);
+            known.map_or_else(|| self.table.closest(target, self.config.k()), |peer| vec![peer]);
         for contact in first {
-            lookup.add(contact, 1, Progress::Unasked, flaw);
+            lookup.add(contact, 1, QueryState::Unasked, flaw);
         }
-        self.table.looks_up(target, now);
+        self.table.note_lookup(target, now);
         let number = self.number();
         cx.set_timer(Timer::Lookup(number), self.config.patience);
-        self.go_on(cx, number, lookup);
+        self.advance(cx, number, lookup);
     }
 
     /// Asks the next nodes, or ends the lookup if the closest ones have answered.
-    fn go_on(&mut self, cx: &mut Cx, number: Number, mut lookup: Lookup) {
+    fn advance(&mut self, cx: &mut Cx, number: OperationId, mut lookup: Lookup) {
         let (k, alpha) = (self.config.k(), self.config.alpha.get());
-        let counts = |heard: &&mut Heard| self.counts(heard);
-        let mut closest: Vec<&mut Heard> =
-            lookup.heard.values_mut().filter(counts).take(k).collect();
-        let is_asked = |heard: &&&mut Heard| matches!(heard.progress, Progress::Asked(_));
-        let in_flight = closest.iter().filter(is_asked).count();
+        let (mut in_flight, mut unasked) = (0, 0);
+        for heard in lookup.heard().filter(|heard| self.counts(heard)).take(k) {
+            match heard.progress {
+                QueryState::Unasked => unasked += 1,
+                QueryState::Asked(_) => in_flight += 1,
+                QueryState::Answered | QueryState::Silent => {}
+            }
+        }
         let most = if lookup.stalled < alpha { alpha as usize } else { k };
-        let unasked = closest.iter_mut().filter(|heard| heard.progress == Progress::Unasked);
+        let next = lookup
+            .heard
+            .values_mut()
+            .filter(|heard| heard.progress == QueryState::Unasked && self.counts(heard));
         let mut have_answered = in_flight == 0;
-        for heard in unasked.take(most.saturating_sub(in_flight)) {
-            heard.progress = Progress::Asked(cx.now());
+        for heard in next.take(most.saturating_sub(in_flight).min(unasked)) {
+            heard.progress = QueryState::Asked(cx.now());
             have_answered = false;
             let question = match lookup.purpose {
                 Purpose::Find(_, document) => Message::FindValue(number, document),
@@ -135,17 +153,17 @@ impl Kademlia {
         &mut self,
         cx: &mut Cx,
         from: NodeId,
-        number: Number,
+        number: OperationId,
         contacts: &[Contact],
     ) {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
         let closest = lookup.heard.keys().next().copied();
         if let Some(heard) = lookup.find(from) {
             // A reply counts even after its query has timed out.
-            heard.progress = Progress::Answered;
+            heard.progress = QueryState::Answered;
             let hops = heard.hops + 1;
             for contact in contacts {
-                lookup.add(*contact, hops, Progress::Unasked, self.flaw);
+                lookup.add(*contact, hops, QueryState::Unasked, self.flaw);
             }
         }
         let is_closer = lookup.heard.keys().next().copied() < closest;
@@ -153,27 +171,27 @@ impl Kademlia {
         if lookup.stalled == self.config.alpha.get() {
             cx.reached("stalled");
         }
-        self.go_on(cx, number, lookup);
+        self.advance(cx, number, lookup);
     }
 
     /// Marks overdue queries as timed out, and continues the lookup without those nodes.
-    pub(super) fn on_patience(&mut self, cx: &mut Cx, number: Number) {
+    pub(super) fn on_lookup_timeout(&mut self, cx: &mut Cx, number: OperationId) {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
         for heard in lookup.heard.values_mut() {
-            if let Progress::Asked(at) = heard.progress
+            if let QueryState::Asked(at) = heard.progress
                 && self.gives_up(at, cx.now())
             {
-                heard.progress = Progress::Silent;
-                self.table.miss(heard.contact);
+                heard.progress = QueryState::Silent;
+                self.table.mark_silent(heard.contact);
                 cx.reached("silent");
             }
         }
         // Replace the unresponsive contacts with others from the routing table.
         for contact in self.table.closest(lookup.target, self.config.k()) {
-            lookup.add(contact, 1, Progress::Unasked, self.flaw);
+            lookup.add(contact, 1, QueryState::Unasked, self.flaw);
         }
         cx.set_timer(Timer::Lookup(number), self.config.patience);
-        self.go_on(cx, number, lookup);
+        self.advance(cx, number, lookup);
     }
 
     /// Finishes a lookup once the closest nodes have replied.
@@ -182,7 +200,7 @@ impl Kademlia {
         if matches!(lookup.purpose, Purpose::Store(Some(_), _) | Purpose::Find(..)) {
             self.hops.extend(lookup.answered().next().map(|closest| closest.hops));
         }
-        let is_cut_off = lookup.heard().any(|heard| heard.progress == Progress::Silent);
+        let is_cut_off = lookup.heard().any(|heard| heard.progress == QueryState::Silent);
         match lookup.purpose {
             Purpose::Join => self.on_joined(cx, others),
             Purpose::Refresh => {}
@@ -206,7 +224,7 @@ impl Kademlia {
         &mut self,
         cx: &mut Cx,
         from: NodeId,
-        number: Number,
+        number: OperationId,
         document: Document,
     ) {
         let Some(lookup) = self.lookups.remove(&number) else { return };
@@ -236,20 +254,23 @@ mod tests {
     /// Returns the nodes to which `effects` send a query.
     fn asked(effects: &[String]) -> Vec<u32> {
         let finds = effects.iter().filter(|effect| effect.contains("Find"));
-        finds.map(|effect| effect[4..5].parse().expect("a node")).collect()
+        finds.map(|effect| effect[4..5].parse().expect("the effect names a node")).collect()
     }
 
     #[test]
     fn a_lookup_asks_ever_closer_nodes_until_the_closest_have_answered() {
-        let (mut node, told) = asking(None, &[7]);
-        assert_eq!(asked(&told), [7]);
+        let (mut node, effects) = asking(None, &[7]);
+        assert_eq!(asked(&effects), [7]);
         assert_eq!(asked(&node.hears(7, names(&[2, 3]))), [2, 3]);
         assert_eq!(asked(&node.hears(3, names(&[1, 7]))), [1]);
         assert!(asked(&node.hears(1, names(&[2]))).is_empty());
         assert_eq!((node.lookups.len(), node.ended.len()), (1, 0), "2 may know a closer one");
         node.hears(2, names(&[]));
         let ended = &node.ended[0];
-        assert_eq!(ended.answered().next().map(|it| (it.contact.node.0, it.hops)), Some((1, 3)));
+        assert_eq!(
+            ended.answered().next().map(|peer| (peer.contact.node.0, peer.hops)),
+            Some((1, 3))
+        );
     }
 
     #[test]
@@ -258,23 +279,23 @@ mod tests {
         (node.config.k, node.me.id) = (NonZeroU32::MIN, Id(1));
         node.table = Table::new(node.me.id, node.config, node.flaw);
         node.table.see(near(2), Time::ZERO);
-        let told = node.does(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
-        assert_eq!(asked(&told), [2]);
-        let told = node.does(|node, cx| node.look_up(cx, Id(1), Purpose::Join));
-        assert_eq!(asked(&told), [1], "2 is closer");
+        let effects = node.does(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
+        assert_eq!(asked(&effects), [2]);
+        let effects = node.does(|node, cx| node.look_up(cx, Id(1), Purpose::Join));
+        assert_eq!(asked(&effects), [1], "2 is closer");
     }
 
     #[test]
     fn a_lookup_goes_on_without_silent_nodes() {
         let goes_on = |flaw| {
-            let (mut node, told) = asking(flaw, &[1, 2]);
-            assert_eq!(asked(&told), [1, 2]);
+            let (mut node, effects) = asking(flaw, &[1, 2]);
+            assert_eq!(asked(&effects), [1, 2]);
             node.table.see(Contact { node: NodeId(4), id: Id(3 << 62) }, Time::ZERO);
-            let told = node.does(|node, cx| {
+            let effects = node.does(|node, cx| {
                 cx.set_clocks(Time::from_nanos(1_000_000_000), Time::ZERO);
-                node.on_patience(cx, Number(1));
+                node.on_lookup_timeout(cx, OperationId(1));
             });
-            asked(&told)
+            asked(&effects)
         };
         assert_eq!(goes_on(None), [4]);
         assert!(goes_on(Some(Flaw::WaitsForTheSilent)).is_empty());
@@ -286,8 +307,11 @@ mod tests {
         let mut node = joined(None);
         let document = Document(7);
         node.asked(1, super::super::Request::Find(document));
-        let told = node.hears(3, Message::Value(Number(1), document));
-        assert!(told.contains(&format!("=> {} 7", request(1))), "{told:?}");
-        assert!(node.hears(3, Message::Value(Number(1), document)).is_empty(), "it was told");
+        let effects = node.hears(3, Message::Value(OperationId(1), document));
+        assert!(effects.contains(&format!("=> {} 7", request(1))), "{effects:?}");
+        assert!(
+            node.hears(3, Message::Value(OperationId(1), document)).is_empty(),
+            "the client already has its reply"
+        );
     }
 }

@@ -5,9 +5,9 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::lookup::{Heard, Lookup, Progress, Purpose};
-use super::table::Seen;
-use super::{Contact, Copy, Cx, Document, Id, Kademlia, Message};
+use super::lookup::{Candidate, Lookup, Purpose, QueryState};
+use super::table::BucketEntry;
+use super::{Contact, Cx, Document, DocumentCopy, Id, Kademlia, Message};
 
 /// The distance between two identifiers is their XOR, so a longer common prefix means a smaller distance, and there is
 /// one bucket per prefix length. Numbers with a small difference may have no common prefix at all.
@@ -18,19 +18,24 @@ pub(super) fn distance(one: Id, other: Id, flaw: Option<Flaw>) -> u64 {
 
 /// Moves a contact that was just seen to the end of its bucket, so that the first contact is the most likely to be
 /// down.
-pub(super) fn move_to_end(contacts: &mut Vec<Seen>, at: usize, seen: Seen, flaw: Option<Flaw>) {
-    if flaw == Some(Flaw::KeepsItsPlace) {
+pub(super) fn move_to_end(
+    contacts: &mut Vec<BucketEntry>,
+    at: usize,
+    seen: BucketEntry,
+    flaw: Option<Flaw>,
+) {
+    if flaw != Some(Flaw::KeepsItsPlace) {
+        let is_neighbor = contacts.remove(at).is_neighbor;
+        contacts.push(BucketEntry { is_neighbor, ..seen });
+    } else {
         contacts[at] = seen;
-        return;
     }
-    let is_neighbor = contacts.remove(at).is_neighbor;
-    contacts.push(Seen { is_neighbor, ..seen });
 }
 
 /// Returns the index of a contact to evict from a full bucket. Only unresponsive contacts qualify, because nodes with a
 /// long uptime are the most likely to stay up.
-pub(super) fn replaceable(contacts: &[Seen], flaw: Option<Flaw>) -> Option<usize> {
-    let silent = contacts.iter().position(|it| it.silent);
+pub(super) fn replaceable(contacts: &[BucketEntry], flaw: Option<Flaw>) -> Option<usize> {
+    let silent = contacts.iter().position(|entry| entry.silent);
     if flaw == Some(Flaw::ReplacesTheOldest) { Some(0) } else { silent }
 }
 
@@ -40,25 +45,26 @@ impl Kademlia {
     /// for it.
     #[track_caller]
     pub(super) fn introduce_itself(&mut self, cx: &mut Cx) {
-        if self.flaw == Some(Flaw::JoinsHalfway) {
-            self.is_joined = true;
-            let known = self.known_node(cx);
-            return known.into_iter().for_each(|known| cx.send(known.node, Message::Ping));
+        if self.flaw != Some(Flaw::JoinsHalfway) {
+            return self.look_up(cx, self.me.id, Purpose::Join);
         }
-        self.look_up(cx, self.me.id, Purpose::Join);
+        self.is_joined = true;
+        if let Some(known) = self.bootstrap_node(cx) {
+            cx.send(known.node, Message::Ping);
+        }
     }
 
     /// Returns whether a contact counts towards the `k` closest nodes that a lookup waits for. Unresponsive nodes do
     /// not. Neither does this node, because others may know a closer node that it does not.
-    pub(super) fn counts(&self, heard: &Heard) -> bool {
-        let is_up = heard.progress != Progress::Silent || self.flaw == Some(Flaw::CountsTheSilent);
+    pub(super) fn counts(&self, heard: &Candidate) -> bool {
+        let is_up =
+            heard.progress != QueryState::Silent || self.flaw == Some(Flaw::CountsTheSilent);
         is_up && heard.contact != self.me
     }
 
     /// A lookup ends only when all the closest nodes have replied, because any of them may know a closer one.
     pub(super) fn is_over(&self, lookup: &Lookup, have_answered: bool) -> bool {
-        let stops = self.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0;
-        have_answered || stops
+        have_answered || self.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0
     }
 
     /// A lookup stops waiting for a node that has not replied in time.
@@ -72,7 +78,7 @@ impl Kademlia {
 impl Kademlia {
     /// Returns the nodes that should store a document: those closest to its key, because lookups end there.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
-        let mut closest: Vec<&Heard> = lookup.answered().collect();
+        let mut closest: Vec<&Candidate> = lookup.answered().collect();
         if self.flaw == Some(Flaw::StoresAtTheFirst) {
             closest.sort_by_key(|heard| heard.hops);
         }
@@ -80,16 +86,16 @@ impl Kademlia {
     }
 
     /// Returns the document if this node has a copy that has not expired. The key must match exactly.
-    pub(super) fn look(&self, document: Document, now: Time) -> Option<Document> {
-        if self.flaw == Some(Flaw::AnswersWithTheNearest) {
-            let distance = |it: &&Document| Id::from(document).distance(Id::from(**it));
-            return self.copies.keys().min_by_key(distance).copied();
+    pub(super) fn local_copy(&self, document: Document, now: Time) -> Option<Document> {
+        if self.flaw != Some(Flaw::AnswersWithTheNearest) {
+            let is_there = match self.copies.get(&document)? {
+                DocumentCopy::Replica(_) => true,
+                DocumentCopy::Cached(until) => now < *until,
+            };
+            return is_there.then_some(document);
         }
-        let is_there = match self.copies.get(&document)? {
-            Copy::Replica(_) => true,
-            Copy::Cached(until) => now < *until,
-        };
-        is_there.then_some(document)
+        let distance = |other: &&Document| Id::from(document).distance(Id::from(**other));
+        self.copies.keys().min_by_key(distance).copied()
     }
 
     /// Hands a newcomer the documents for which it is among the closest nodes, because lookups will now end there.

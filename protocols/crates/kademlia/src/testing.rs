@@ -6,13 +6,13 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
-use super::{Config, Contact, Id, Kademlia, Message, Number, Purpose, Table};
+use super::{Config, Contact, Id, Kademlia, Message, OperationId, Purpose, Table};
 
 pub(super) type Node = Alone<Kademlia>;
 
 /// Returns node 0 of an eight-node cluster with `k` = 2.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {
-    let k = NonZeroU32::new(2).expect("two");
+    let k = NonZeroU32::new(2).expect("2 is not zero");
     Node::flawed(0, 8, Config { k, ..Config::default() }, flaw.map(|flaw| flaw.name()))
 }
 
@@ -37,11 +37,11 @@ pub(super) fn asking(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     for other in known {
         node.table.see(near(*other), Time::ZERO);
     }
-    let told = node.does(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
-    (node, told)
+    let effects = node.does(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
+    (node, effects)
 }
 
 /// Returns a `Nodes` reply that lists the given nodes.
 pub(super) fn names(nodes: &[u32]) -> Message {
-    Message::Nodes(Number(1), nodes.iter().map(|node| near(*node)).collect())
+    Message::Nodes(OperationId(1), nodes.iter().map(|node| near(*node)).collect())
 }

@@ -51,23 +51,23 @@ impl From<NodeId> for Contact {
 /// Identifies a lookup or a store operation. A node does not reuse these numbers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("#{_0}")]
-pub struct Number(pub u64);
+pub struct OperationId(pub u64);
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
     /// Requests the receiver's closest contacts to an identifier.
-    FindNode(Number, Id),
+    FindNode(OperationId, Id),
     /// Requests a document or, if the receiver does not have it, the closest contacts to its key.
-    FindValue(Number, Document),
+    FindValue(OperationId, Document),
     /// The closest nodes that the sender knows.
-    Nodes(Number, Rc<[Contact]>),
+    Nodes(OperationId, Rc<[Contact]>),
     /// Returns the requested document.
-    Value(Number, Document),
+    Value(OperationId, Document),
     /// Asks the receiver to store a replica.
-    Store(Number, Document),
+    Store(OperationId, Document),
     /// Acknowledges a `Store` message.
-    Stored(Number, Document),
+    Stored(OperationId, Document),
     /// Asks the receiver to cache a document.
     Cache(Document),
     /// Checks whether the receiver is up.
@@ -82,9 +82,9 @@ pub enum Timer {
     /// The node joins, or refreshes its buckets.
     Join,
     /// Checks a lookup for queries that have timed out.
-    Lookup(Number),
+    Lookup(OperationId),
     /// The timeout for the acknowledgements of a store operation.
-    Store(Number),
+    Store(OperationId),
     /// The timeout for the ping to the oldest contact in this bucket.
     Ping(u8),
     /// Republishes replicas and drops expired cached copies.
