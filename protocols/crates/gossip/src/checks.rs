@@ -6,20 +6,21 @@ use sim_protocol_parts::rows::grow_to;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::Gossip;
-use super::wire::{Item, Message, Stored, Version};
+use super::wire::{Item, Message, Version, VersionedValue};
 
 /// `versions_never_regress`: no node replaces a value with an older version or resurrects a deleted
 /// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VersionsNeverRegress {
-    latest: BTreeMap<(NodeId, Item), Stored>,
+    /// The latest write of each item, indexed by node.
+    latest: Vec<BTreeMap<Item, VersionedValue>>,
 }
 
 impl Invariant<Gossip> for VersionsNeverRegress {
     fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
         for record in step.records() {
             let (node, item, stored) = (step.node, record.item, record.stored);
-            let latest = self.latest.entry((node, item)).or_insert(stored);
+            let latest = grow_to(&mut self.latest, node.index()).entry(item).or_insert(stored);
             if stored.version < latest.version {
                 return Err(format!(
                     "node {node} replaced version {:?} of {item:?} with the older version {:?}",
@@ -35,16 +36,17 @@ impl Invariant<Gossip> for VersionsNeverRegress {
 /// `one_value_per_version`: a version has the same value on every node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerVersion {
-    values: BTreeMap<(Item, Version), Option<u64>>,
+    values: BTreeMap<Item, SortedMap<Version, Option<u64>>>,
 }
 
 impl Invariant<Gossip> for OneValuePerVersion {
     fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
         for record in step.records() {
             let (item, stored) = (record.item, record.stored);
-            let first = *self.values.entry((item, stored.version)).or_insert(stored.value);
+            let first =
+                *self.values.entry(item).or_default().entry(stored.version).or_insert(stored.value);
             if first != stored.value {
-                let (node, first) = (step.node, Stored { value: first, ..stored });
+                let (node, first) = (step.node, VersionedValue { value: first, ..stored });
                 return Err(format!(
                     "{node} has {item:?} = {stored:?}, but another node has {first:?}"
                 ));
@@ -75,28 +77,20 @@ impl Invariant<Gossip> for WrittenOnce {
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
-    nodes: BTreeMap<NodeId, (u32, BTreeMap<Item, Version>)>,
+    /// For each node, the last incarnation that was checked and the writes that it has acknowledged.
+    nodes: Vec<(u32, BTreeMap<Item, Version>)>,
 }
 
 impl Invariant<Gossip> for AnsweredIsKept {
     fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
-        let is_answered = step.replies().next().is_some();
-        let written = step.effects.iter().filter_map(|effect| match effect {
-            Effect::Write { record } if is_answered => Some((record.item, record.stored.version)),
-            _ => None,
-        });
-        let mut written = written.peekable();
-        if !self.nodes.contains_key(&step.node) && written.peek().is_none() {
-            return Ok(());
-        }
-        let first = || (step.incarnation, BTreeMap::new());
-        let (incarnation, told) = self.nodes.entry(step.node).or_insert_with(first);
+        let (incarnation, acknowledged) = grow_to(&mut self.nodes, step.node.index());
         if let Some(state) = step.state
             && *incarnation != step.incarnation
         {
             *incarnation = step.incarnation;
             let has = |item| state.copies().get(item).map(|copy| copy.stored.version);
-            if let Some((item, version)) = told.iter().find(|(item, told)| has(item) < Some(**told))
+            if let Some((item, version)) =
+                acknowledged.iter().find(|(item, acknowledged)| has(item) < Some(**acknowledged))
             {
                 let node = step.node;
                 return Err(format!(
@@ -104,7 +98,12 @@ impl Invariant<Gossip> for AnsweredIsKept {
                 ));
             }
         }
-        told.extend(written);
+        if step.replies().next().is_some() {
+            acknowledged.extend(step.effects.iter().filter_map(|effect| match effect {
+                Effect::Write { record } => Some((record.item, record.stored.version)),
+                _ => None,
+            }));
+        }
         Ok(())
     }
 }
@@ -191,26 +190,26 @@ impl Goal<Gossip> for SameCopies {
 /// `rumours_end`: every node has stopped spreading rumours.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RumoursEnd {
-    telling: Waiting<()>,
+    spreading: Waiting<()>,
 }
 
 impl Goal<Gossip> for RumoursEnd {
     fn observe(&mut self, step: &Step<'_, Gossip>) {
         let Some(state) = step.state else { return };
-        self.telling.see(step.time, step.node, state.has_rumours().then_some(()));
+        self.spreading.see(step.time, step.node, state.has_rumours().then_some(()));
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.telling.lose(time, node);
+        self.spreading.lose(time, node);
     }
 
     fn met_since(&self) -> Option<Time> {
-        self.telling.nobody_since()
+        self.spreading.nobody_since()
     }
 
     fn waiting_for(&self) -> String {
-        let telling: Vec<NodeId> = self.telling.nodes().map(|(node, ())| node).collect();
-        format!("rumours are still being spread by {}", names(&telling))
+        let spreading: Vec<NodeId> = self.spreading.nodes().map(|(node, ())| node).collect();
+        format!("rumours are still being spread by {}", names(&spreading))
     }
 }
 
@@ -259,7 +258,7 @@ mod tests {
             Step { incarnation: 1, ..step(0, node, &[]) }
         }
         assert_eq!(check.clone().observe(&restarted(&kept)), Ok(()));
-        let error = check.observe(&restarted(&fresh)).expect_err("nothing is there");
+        let error = check.observe(&restarted(&fresh)).expect_err("the write was lost");
         assert!(error.ends_with("lost version 1/n0 of x after acknowledging the write"), "{error}");
     }
 
@@ -276,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_that_are_up_have_the_same_in_the_end() {
+    fn running_nodes_must_converge() {
         let mut nodes = [0, 1, 2].map(|me| node(me, None));
         let mut goal = SameCopies::default();
         for (me, node) in (0..).zip(&nodes) {

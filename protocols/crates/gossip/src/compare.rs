@@ -80,13 +80,13 @@ mod tests {
 
     /// Runs a complete exchange, started by `one`, and returns the messages sent.
     fn compare(one: &mut Node, other: &mut Node, [push, pull]: [bool; 2]) -> Vec<String> {
-        let (mut said, mut from) = (Vec::new(), 0);
+        let (mut sent, mut from) = (Vec::new(), 0);
         let mut messages = vec![Message::Digest { pull, push, digest: Rc::clone(&one.map.digest) }];
         while !messages.is_empty() {
             let to = if from == 0 { &mut *other } else { &mut *one };
             let mut cx = Context::bare(to.me, 6);
             for message in std::mem::take(&mut messages) {
-                said.push(format!("{message:?}"));
+                sent.push(format!("{message:?}"));
                 to.on_message(&mut cx, NodeId(from), message);
             }
             messages.extend(cx.take_effects().into_iter().filter_map(|effect| match effect {
@@ -95,20 +95,20 @@ mod tests {
             }));
             from = 1 - from;
         }
-        said
+        sent
     }
 
     #[test]
-    fn only_what_one_of_them_lacks_travels() {
+    fn only_missing_copies_are_sent() {
         let [mut one, mut other] = [0, 1].map(|me| node(me, None));
         one.asked(1, put(7));
-        let said = compare(&mut one, &mut other, [true, true]);
-        assert_eq!(said, ["Digest(x 1/n0)", "Wanted(x)", "Delta(x = 7 (1/n0))"]);
+        let sent = compare(&mut one, &mut other, [true, true]);
+        assert_eq!(sent, ["Digest(x 1/n0)", "Wanted(x)", "Delta(x = 7 (1/n0))"]);
         assert_eq!(compare(&mut one, &mut other, [true, true]), ["Digest(x 1/n0)"]);
         other.asked(1, put(8));
         assert_eq!(compare(&mut one, &mut other, [true, false]), ["Digest(x 1/n0)"]);
-        let said = compare(&mut one, &mut other, [false, true]);
-        assert_eq!(said, ["Digest(x 1/n0)", "Delta(x = 8 (2/n1))"]);
+        let sent = compare(&mut one, &mut other, [false, true]);
+        assert_eq!(sent, ["Digest(x 1/n0)", "Delta(x = 8 (2/n1))"]);
         assert_eq!(one.checksum(), other.checksum());
     }
 
@@ -120,8 +120,8 @@ mod tests {
         assert_eq!(compare(&mut one, &mut other, [true, true]), ["Digest(x 2/n0)"]);
         assert!(other.copies().is_empty());
         other.hears(0, Message::Delta(copies(stored(1, 0, Some(7)))));
-        let said = compare(&mut one, &mut other, [true, true]);
-        assert_eq!(said, ["Digest(x 2/n0)", "Wanted(x)", "Delta(x = deleted (2/n0))"]);
+        let sent = compare(&mut one, &mut other, [true, true]);
+        assert_eq!(sent, ["Digest(x 2/n0)", "Wanted(x)", "Delta(x = deleted (2/n0))"]);
         assert_eq!(other.copies()[&X].stored.value, None);
     }
 }

@@ -37,10 +37,10 @@ impl Default for Config {
         Self {
             member: true,
             spread: Spread::PushPull,
-            fanout: NonZeroU32::new(3).expect("three"),
+            fanout: NonZeroU32::new(3).expect("3 is not zero"),
             round: Duration::from_millis(100).into(),
             stop: Stop::Counter,
-            contacts: NonZeroU32::new(2).expect("two"),
+            contacts: NonZeroU32::new(2).expect("2 is not zero"),
             anti_entropy: Duration::from_secs(1).into(),
             grace: Duration::from_secs(3_600),
             flaw: None,
@@ -80,7 +80,7 @@ pub enum Stop {
 
 impl Spread {
     /// Returns the `[push, pull]` flags for digests, or `None` for rumour mongering.
-    pub(super) const fn ways(self) -> Option<[bool; 2]> {
+    pub(super) const fn directions(self) -> Option<[bool; 2]> {
         match self {
             Self::Push => Some([true, false]),
             Self::Pull => Some([false, true]),

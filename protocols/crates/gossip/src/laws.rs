@@ -148,7 +148,7 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         says: |world, cluster| {
             let config = plain(world, cluster)?;
             let Delay::Exponential { mean, max } = config.round else { return None };
-            let [push, pull] = config.spread.ways()?;
+            let [push, pull] = config.spread.directions()?;
             let is_cut = seconds(max) < 20.0 * seconds(mean);
             let rounds = rounds_at_random_times(cluster.size(), config.fanout.get(), push, pull);
             (!is_cut).then_some(rounds * seconds(mean))
@@ -160,7 +160,7 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         says: |world, cluster| {
             let config = plain(world, cluster)?;
             let Delay::Fixed(_) = config.round else { return None };
-            let [push, pull] = config.spread.ways()?;
+            let [push, pull] = config.spread.directions()?;
             Some(rounds_together(cluster.size(), config.fanout.get(), push, pull))
         },
     },

@@ -57,6 +57,7 @@ mod flaw;
 pub mod laws;
 mod members;
 mod quantities;
+mod released;
 mod rules;
 mod rumours;
 mod serving;
@@ -75,10 +76,13 @@ pub use self::checks::{
     VersionsNeverRegress, WrittenOnce,
 };
 pub use self::config::{Config, Spread, Stop};
-pub use self::copies::Copy;
+pub use self::copies::LocalCopy;
 pub use self::flaw::Flaw;
+pub use self::released::{Copy, Stored};
 pub use self::subject::GossipMap;
-pub use self::wire::{Copies, Digest, Item, Message, Record, Request, Stored, Timer, Version};
+pub use self::wire::{
+    Copies, Digest, Item, Message, Record, Request, Timer, Version, VersionedValue,
+};
 
 sim_protocol_parts::engine!(GossipMap);
 
@@ -102,7 +106,7 @@ pub struct Gossip {
 impl Gossip {
     /// Returns the node's copy of each known item.
     #[must_use]
-    pub const fn copies(&self) -> &BTreeMap<Item, Copy> {
+    pub const fn copies(&self) -> &BTreeMap<Item, LocalCopy> {
         &self.map.copies
     }
 
@@ -119,8 +123,10 @@ impl Gossip {
     }
 
     fn round(&mut self, cx: &mut Context<Self>) {
-        let Some(ways) = self.config.spread.ways() else { return self.tell_rumours(cx) };
-        self.compare(cx, self.config.fanout.get(), ways);
+        let Some(directions) = self.config.spread.directions() else {
+            return self.send_rumours(cx);
+        };
+        self.compare(cx, self.config.fanout.get(), directions);
     }
 }
 
@@ -154,7 +160,7 @@ impl Protocol for Gossip {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.map.begins(cx.now());
+        self.map.reset_ages(cx.now());
         cx.set_timer(Timer::Round, self.config.round);
         if self.config.spread == Spread::Rumours {
             cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
@@ -172,7 +178,7 @@ impl Protocol for Gossip {
             }
             Message::Wanted(items) => self.on_wanted(cx, from, &items),
             Message::Delta(copies) => {
-                let news = self.take_in(cx, &copies);
+                let news = self.merge(cx, &copies);
                 if self.config.spread == Spread::Rumours && !news.is_empty() {
                     cx.reached("missed");
                 }

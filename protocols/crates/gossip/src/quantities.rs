@@ -39,18 +39,18 @@ pub(super) const NUMBERS: &[&str] = &["rounds_to_all", "traffic", "messages_to_a
 type Run = RunOf<GossipMap>;
 
 /// How far the newest write of an item has spread.
-struct Reach {
+struct WriteCoverage {
     version: Version,
     nodes: u64,
     first: Time,
     last: Time,
 }
 
-fn reaches(run: &Run) -> BTreeMap<Item, Reach> {
-    let mut reaches: BTreeMap<Item, Reach> = BTreeMap::new();
+fn reaches(run: &Run) -> BTreeMap<Item, WriteCoverage> {
+    let mut reaches: BTreeMap<Item, WriteCoverage> = BTreeMap::new();
     for (&item, copy) in run.processes().flat_map(Gossip::copies) {
         let (version, since) = (copy.stored.version, copy.since);
-        let one = || Reach { version, nodes: 0, first: since, last: since };
+        let one = || WriteCoverage { version, nodes: 0, first: since, last: since };
         let reach = reaches.entry(item).or_insert_with(one);
         if version > reach.version {
             *reach = one();

@@ -5,7 +5,7 @@
 use sim_protocol_parts::peers::sample_without;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Stored, Timer, Version};
+use super::wire::{Timer, Version, VersionedValue};
 use super::{Flaw, Gossip, Spread, Stop};
 
 impl Gossip {
@@ -19,13 +19,14 @@ impl Gossip {
     /// Returns whether version `one` is newer than `than`. The node ID breaks ties, so that all nodes keep the same
     /// write.
     pub(super) fn is_newer(&self, one: Version, than: Version) -> bool {
-        if self.has(Flaw::CounterOnly) { one.counter > than.counter } else { one > than }
+        if !self.has(Flaw::CounterOnly) { one > than } else { one.counter > than.counter }
     }
 
     /// Only a newer copy may replace the local one, because a delayed message can carry old copies.
-    pub(super) fn replaces(&self, new: Stored, own: Option<Stored>) -> bool {
-        let takes_latest = self.has(Flaw::TakesTheLatest);
-        own.is_none_or(|own| self.is_newer(new.version, own.version) || takes_latest && own != new)
+    pub(super) fn replaces(&self, new: VersionedValue, own: Option<VersionedValue>) -> bool {
+        own.is_none_or(|own| {
+            self.is_newer(new.version, own.version) || self.has(Flaw::TakesTheLatest) && own != new
+        })
     }
 
     /// A deletion must leave a tombstone, so that nodes that missed it cannot bring the value back.
@@ -35,21 +36,20 @@ impl Gossip {
 
     /// Returns whether to drop the current copy when the grace period of `deletion` ends. The key may have been written
     /// or deleted again since, and a later tombstone is still needed for nodes that missed it.
-    pub(super) fn is_over(&self, deletion: Version, now: Stored) -> bool {
-        let drops_later = self.has(Flaw::DropsLaterTombstones) && now.value.is_none();
-        now.version == deletion || drops_later
+    pub(super) fn is_over(&self, deletion: Version, now: VersionedValue) -> bool {
+        now.version == deletion || self.has(Flaw::DropsLaterTombstones) && now.value.is_none()
     }
 
     /// A restarted node resumes from the highest counter on its disk, so that its next write is newer than its last.
     pub(super) fn restored_clock(&self) -> u64 {
-        if self.has(Flaw::CounterNotDurable) { 0 } else { self.clock }
+        if !self.has(Flaw::CounterNotDurable) { self.clock } else { 0 }
     }
 }
 
 /// Clients.
 impl Gossip {
     /// A copy is visible to reads regardless of which node wrote it.
-    pub(super) fn shows(&self, copy: Stored) -> bool {
+    pub(super) fn shows(&self, copy: VersionedValue) -> bool {
         copy.version.by == self.me || !self.has(Flaw::ReadsItsOwnWrites)
     }
 
@@ -78,18 +78,17 @@ impl Gossip {
     /// Picks up to `count` other members. They are sampled uniformly in each round, so that updates reach every node.
     #[track_caller]
     pub(super) fn pick(&self, cx: &mut Context<Self>, count: u32) -> NodeSet {
-        let nodes = cx.peers().len() as u32 + 1;
-        match self.config.flaw {
-            Some(Flaw::PicksItself) => {
-                let node = u32::try_from(cx.choose(u64::from(nodes))).expect("below a u32");
-                [NodeId(node)].into_iter().collect()
-            }
-            // Node 0 is paired with 1, 2 with 3, and so on, so updates never leave a pair.
-            Some(Flaw::SamePartner) => {
-                [NodeId(self.me.0 ^ 1)].into_iter().filter(|node| node.0 < nodes).collect()
-            }
-            _ => sample_without(cx, count as usize, &self.outside),
+        if !self.has(Flaw::PicksItself) && !self.has(Flaw::SamePartner) {
+            return sample_without(cx, count as usize, &self.outside);
         }
+        let nodes = cx.peers().len() as u32 + 1;
+        let partner = if self.has(Flaw::PicksItself) {
+            u32::try_from(cx.choose(u64::from(nodes))).expect("node IDs fit in a u32")
+        } else {
+            // Node 0 is paired with 1, 2 with 3, and so on, so updates never leave a pair.
+            self.me.0 ^ 1
+        };
+        [NodeId(partner)].into_iter().filter(|node| node.0 < nodes).collect()
     }
 
     /// Schedules the next round without waiting for replies, so that a crashed peer cannot block this node.

@@ -14,11 +14,11 @@ impl Gossip {
     }
 
     /// Sends all active rumours to random peers.
-    pub(super) fn tell_rumours(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn send_rumours(&mut self, cx: &mut Context<Self>) {
         self.drop_tombstones(cx);
-        let told = self.rumours.keys();
+        let items = self.rumours.keys();
         let copies: Copies =
-            told.filter_map(|&item| Some((item, self.map.copies.get(&item)?.stored))).collect();
+            items.filter_map(|&item| Some((item, self.map.copies.get(&item)?.stored))).collect();
         if copies.is_empty() {
             return;
         }
@@ -44,7 +44,7 @@ impl Gossip {
         if !known.is_empty() && !self.config.stop.is_blind() {
             cx.send(from, Message::Known(known));
         }
-        let news = self.take_in(cx, copies);
+        let news = self.merge(cx, copies);
         self.spread_rumours(news);
     }
 
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rumour_is_told_until_two_others_knew_it() {
+    fn a_rumour_is_spread_until_two_peers_already_know_it() {
         let mut node = with(0, config(Stop::Counter));
         node.asked(1, put(7));
         let tells = node.rings(Timer::Round);
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn news_is_told_on_and_other_rumours_are_known() {
+    fn new_rumours_are_forwarded_and_known_ones_are_reported() {
         let mut node = with(0, config(Stop::Counter));
         let rumour = || Message::Rumours(copies(stored(1, 1, Some(7))));
         assert_eq!(node.hears(1, rumour()), ["write Copy(x = 7 (1/n1))", "flush"]);
@@ -103,6 +103,6 @@ mod tests {
         blind.hears(1, rumour());
         assert!(blind.hears(1, rumour()).is_empty());
         blind.rings(Timer::Round);
-        assert!(!blind.has_rumours(), "three others were told");
+        assert!(!blind.has_rumours(), "three peers were contacted");
     }
 }

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::Accountable;
 
 use super::Gossip;
-use super::wire::{Item, Record, Request, Stored, Version};
+use super::wire::{Item, Record, Request, Version, VersionedValue};
 
 impl Gossip {
     /// Handles a client request, which may be a retry.
@@ -32,7 +32,7 @@ impl Gossip {
             return cx.reply(id, Output::Done);
         }
         let version = Version { counter: self.clock + 1, by: self.me };
-        let stored = Stored { version, value };
+        let stored = VersionedValue { version, value };
         self.written.insert(id.client, id.number);
         cx.write(Record { item, stored, written_for: Some(id) });
         self.make_durable(cx);

@@ -129,6 +129,8 @@ mod tests {
             assert_eq!(parsed(text), Ok(means.into()));
         }
         assert_eq!(parsed("add E"), Err("unknown node `E`".into()));
-        assert!(parsed("cas x 1 2").expect_err("no map can say that").ends_with("or `remove A`"));
+        assert!(
+            parsed("cas x 1 2").expect_err("`cas` is not supported").ends_with("or `remove A`")
+        );
     }
 }

@@ -4,7 +4,7 @@ use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::Alone;
 
-use super::wire::{Copies, Item, Request, Stored, Version};
+use super::wire::{Copies, Item, Request, Version, VersionedValue};
 use super::{Config, Flaw, Gossip};
 
 pub(super) type Node = Alone<Gossip>;
@@ -26,11 +26,11 @@ pub(super) const fn put(value: u64) -> Request {
 
 pub(super) const DELETE: Request = Request::Command(Command::Delete { key: Key(0) });
 
-pub(super) const fn stored(counter: u64, by: u32, value: Option<u64>) -> Stored {
-    Stored { version: Version { counter, by: NodeId(by) }, value }
+pub(super) const fn stored(counter: u64, by: u32, value: Option<u64>) -> VersionedValue {
+    VersionedValue { version: Version { counter, by: NodeId(by) }, value }
 }
 
 /// Returns a payload that contains one copy of the key `x`.
-pub(super) fn copies(stored: Stored) -> Copies {
+pub(super) fn copies(stored: VersionedValue) -> Copies {
     [(X, stored)].into()
 }

@@ -47,7 +47,7 @@ pub struct Version {
 
 /// The value of an item at a node, with its version.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Stored {
+pub struct VersionedValue {
     /// The version of the write.
     pub version: Version,
     /// The value, or `None` for a tombstone.
@@ -72,7 +72,7 @@ impl Hash for Digest {
 }
 
 /// A list of items with their versioned values.
-pub type Copies = Rc<[(Item, Stored)]>;
+pub type Copies = Rc<[(Item, VersionedValue)]>;
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
@@ -116,7 +116,7 @@ pub struct Record {
     /// The item.
     pub item: Item,
     /// The item's new value and version.
-    pub stored: Stored,
+    pub stored: VersionedValue,
     /// The client's request, if the write originated at this node.
     pub written_for: Option<RequestId>,
 }
@@ -128,7 +128,7 @@ impl From<Key> for Item {
 }
 
 /// Prints the value and its version, as in `7 (3/n1)`.
-impl fmt::Debug for Stored {
+impl fmt::Debug for VersionedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
             Some(value) => write!(f, "{value} ({:?})", self.version),
