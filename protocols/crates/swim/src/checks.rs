@@ -2,8 +2,9 @@
 
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
-use super::wire::{Health, Status, Timer, What};
+use super::wire::{Health, Payload, Status, Timer};
 use super::{Config, Swim};
 
 /// A node with a failure detector. Implementing this lets [`Completeness`] and [`Accuracy`] check protocols other than
@@ -23,20 +24,17 @@ impl Detector for Swim {
 /// itself.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OwnIncarnation {
-    latest: BTreeMap<NodeId, u32>,
+    /// The highest incarnation that each member has reached.
+    latest: Vec<u32>,
 }
 
 impl Invariant<Swim> for OwnIncarnation {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
-        let told = step.messages().map(|message| message.incarnation);
-        if let Some(own) = told.chain(step.state.map(Swim::incarnation)).max()
-            && own > 0
-        {
-            let latest = self.latest.entry(step.node).or_default();
-            *latest = own.max(*latest);
-        }
+        let own = grow_to(&mut self.latest, step.node.index());
+        let current = step.state.map_or(0, Swim::incarnation).max(*own);
+        *own = step.messages().map(|message| message.incarnation).fold(current, u32::max);
         for (member, status) in step.messages().flat_map(|message| message.news.iter()) {
-            let latest = self.latest.get(member).copied().unwrap_or_default();
+            let latest = self.latest.get(member.index()).copied().unwrap_or_default();
             if status.incarnation > latest {
                 let node = step.node;
                 return Err(format!(
@@ -49,26 +47,31 @@ impl Invariant<Swim> for OwnIncarnation {
     }
 }
 
+/// A reported status, preceded by the number of times that its sender had restarted.
+type Report = (u32, Status);
+
 /// `views_never_regress`: the status that a member reports for a peer never reverts to an older
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ViewsNeverRegress {
-    said: BTreeMap<(NodeId, NodeId), (u32, Status)>,
+    /// For each sender, its last report about each member.
+    reported: Vec<SortedMap<NodeId, Report>>,
 }
 
 impl Invariant<Swim> for ViewsNeverRegress {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         for &(member, status) in step.messages().flat_map(|message| message.news.iter()) {
             let now = (step.incarnation, status);
-            let said = self.said.entry((step.node, member)).or_insert(now);
-            if now < *said {
-                let (node, before) = (step.node, said.1);
+            let reported =
+                grow_to(&mut self.reported, step.node.index()).entry(member).or_insert(now);
+            if now < *reported {
+                let (node, before) = (step.node, reported.1);
                 return Err(format!(
                     "{node} reported {member} as `{before:?}`, but later reverted to the \
                      older status `{status:?}`"
                 ));
             }
-            *said = now;
+            *reported = now;
         }
         Ok(())
     }
@@ -80,7 +83,7 @@ impl Invariant<Swim> for ViewsNeverRegress {
 #[derive(Clone, Hash, Debug, Described)]
 pub struct TimeToRefute {
     suspicion: Duration,
-    suspected: BTreeMap<(NodeId, u32), Time>,
+    suspected: SortedMap<(NodeId, u32), Time>,
 }
 
 impl TimeToRefute {
@@ -91,7 +94,7 @@ impl TimeToRefute {
         let shortest = configs.min().unwrap_or_default();
         // Allow for a member's clock running up to 1% fast.
         let suspicion = Duration::from_nanos(shortest.as_nanos() / 100 * 99);
-        Self { suspicion, suspected: BTreeMap::new() }
+        Self { suspicion, suspected: SortedMap::new() }
     }
 }
 
@@ -135,7 +138,7 @@ impl Invariant<Swim> for HelpersAreAlive {
         let Some(state) = step.state else { return Ok(()) };
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(helper), message } = effect
-                && let What::PingReq { target, .. } = message.what
+                && let Payload::PingReq { target, .. } = message.what
                 && (state.dead().contains(*helper) || *helper == target)
             {
                 let node = step.node;
@@ -158,14 +161,13 @@ impl Invariant<Swim> for HelpersAreAlive {
 pub(super) struct NewsIsBounded {
     /// The number of bits in the group size, which approximates its base-2 logarithm.
     logarithm: u32,
-    /// For each sender and member, the sender's restart count, the last status that it reported, and how many times it
-    /// did so.
-    told: BTreeMap<(NodeId, NodeId), ((u32, Status), u32)>,
+    /// For each sender, its last report about each member and how many times it has sent that report.
+    sent: Vec<SortedMap<NodeId, (Report, u32)>>,
 }
 
 impl NewsIsBounded {
     pub(super) fn new(cluster: &Cluster<Config>) -> Self {
-        Self { logarithm: cluster.size().max(1).ilog2() + 1, told: BTreeMap::new() }
+        Self { logarithm: cluster.size().max(1).ilog2() + 1, sent: Vec::new() }
     }
 }
 
@@ -177,8 +179,9 @@ impl Invariant<Swim> for NewsIsBounded {
             let news = message.news.iter().filter(|(member, _)| member != to);
             for (&(member, status), items) in news.zip(1..) {
                 let now = (step.incarnation, status);
-                let (said, times) = self.told.entry((node, member)).or_insert((now, 0));
-                *times = if std::mem::replace(said, now) == now { *times + 1 } else { 1 };
+                let (reported, times) =
+                    grow_to(&mut self.sent, node.index()).entry(member).or_insert((now, 0));
+                *times = if std::mem::replace(reported, now) == now { *times + 1 } else { 1 };
                 if items > config.news {
                     return Err(format!(
                         "{node} sent {to} more than {} updates in one message",
@@ -197,7 +200,7 @@ impl Invariant<Swim> for NewsIsBounded {
 /// Tracks which members are up and whom they believe to be dead. Running totals keep the cost of a step proportional to
 /// what it changes.
 #[derive(Clone, Default, Hash, Debug)]
-struct Beliefs {
+struct BeliefTracker {
     up: NodeSet,
     count: u64,
     /// For each running member, the members that it believes to be dead.
@@ -209,13 +212,14 @@ struct Beliefs {
     rightly: u64,
 }
 
-impl Beliefs {
+impl BeliefTracker {
     fn new(nodes: usize) -> Self {
         Self { dead: vec![NodeSet::new(); nodes], believers: vec![0; nodes], ..Self::default() }
     }
 
     fn see(&mut self, node: NodeId, dead: &NodeSet) {
-        if self.up.insert(node) {
+        if !self.up.contains(node) {
+            self.up.insert(node);
             self.count += 1;
             let believers = self.believers[node.index()];
             self.rightly -= believers;
@@ -273,23 +277,23 @@ impl Beliefs {
             }
         }
         let health = if health == Health::Dead { "dead" } else { "alive" };
-        let told = believers.iter().take(3).map(|(members, nodes)| {
+        let sentences = believers.iter().take(3).map(|(members, nodes)| {
             let believe = if nodes.len() == 1 { "believes" } else { "believe" };
             let are = if members.len() == 1 { "is" } else { "are" };
             format!("{} {believe} that {} {are} {health}", names(nodes), names(members))
         });
-        let mut told: Vec<String> = told.collect();
-        if let more @ 1.. = believers.len().saturating_sub(told.len()) {
-            told.push(format!("{more} more such beliefs"));
+        let mut sentences: Vec<String> = sentences.collect();
+        if let more @ 1.. = believers.len().saturating_sub(sentences.len()) {
+            sentences.push(format!("{more} more such beliefs"));
         }
-        told.join("; ")
+        sentences.join("; ")
     }
 }
 
 /// `completeness`: every running member has marked every crashed member as dead.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Completeness {
-    beliefs: Beliefs,
+    beliefs: BeliefTracker,
     since: Option<Time>,
 }
 
@@ -297,18 +301,18 @@ impl Completeness {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new<C>(cluster: &Cluster<C>) -> Self {
-        Self { beliefs: Beliefs::new(cluster.len()), since: None }
+        Self { beliefs: BeliefTracker::new(cluster.len()), since: None }
     }
 
     /// Observes a step of any protocol that implements [`Detector`].
     pub fn see<D: Detector>(&mut self, step: &Step<'_, D>) {
         if let Some(state) = step.state {
             self.beliefs.see(step.node, state.dead());
-            self.look(step.time);
+            self.update_since(step.time);
         }
     }
 
-    fn look(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         let is_met = self.beliefs.missed() == 0;
         self.since = is_met.then(|| self.since.unwrap_or(time));
     }
@@ -321,7 +325,7 @@ impl Goal<Swim> for Completeness {
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.beliefs.lose(node);
-        self.look(time);
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -336,7 +340,7 @@ impl Goal<Swim> for Completeness {
 /// `accuracy`: no running member is believed to be dead.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Accuracy {
-    beliefs: Beliefs,
+    beliefs: BeliefTracker,
     since: Option<Time>,
 }
 
@@ -344,18 +348,18 @@ impl Accuracy {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new<C>(cluster: &Cluster<C>) -> Self {
-        Self { beliefs: Beliefs::new(cluster.len()), since: None }
+        Self { beliefs: BeliefTracker::new(cluster.len()), since: None }
     }
 
     /// Observes a step of any protocol that implements [`Detector`].
     pub fn see<D: Detector>(&mut self, step: &Step<'_, D>) {
         if let Some(state) = step.state {
             self.beliefs.see(step.node, state.dead());
-            self.look(step.time);
+            self.update_since(step.time);
         }
     }
 
-    fn look(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         self.since = (self.beliefs.wrongly == 0).then(|| self.since.unwrap_or(time));
     }
 }
@@ -367,7 +371,7 @@ impl Goal<Swim> for Accuracy {
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.beliefs.lose(node);
-        self.look(time);
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -393,15 +397,15 @@ mod tests {
     }
 
     /// Returns a member that has learned that n2 has the given status.
-    fn told(me: u32, status: Status) -> Swim {
+    fn believing(me: u32, status: Status) -> Swim {
         let mut node = Swim::new(NodeId(me), &cluster());
         node.learn(&mut Context::bare(NodeId(me), 3), NodeId(2), status);
         node
     }
 
-    fn says(incarnation: u32, health: Health) -> Vec<Effect<Swim>> {
+    fn reports(incarnation: u32, health: Health) -> Vec<Effect<Swim>> {
         let news = [(NodeId(2), Status { incarnation, health })].into();
-        let what = What::Ping { number: 1, asked_by: None };
+        let what = Payload::Ping { number: 1, asked_by: None };
         let message = Message { what, incarnation: 0, news };
         vec![Effect::Send { to: Destination::One(NodeId(1)), message }]
     }
@@ -409,8 +413,8 @@ mod tests {
     #[test]
     fn only_a_member_itself_begins_an_incarnation_of_it() {
         let (mut check, node) = (OwnIncarnation::default(), Swim::new(NodeId(0), &cluster()));
-        assert_eq!(check.observe(&step(0, &node, &says(0, Health::Dead))), Ok(()));
-        let later = says(1, Health::Alive);
+        assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
+        let later = reports(1, Health::Alive);
         let error = check.clone().observe(&step(0, &node, &later)).expect_err("not begun");
         assert!(
             error.ends_with("n2 as `Alive 1`, but that member had only reached incarnation 0"),
@@ -424,16 +428,16 @@ mod tests {
     }
 
     #[test]
-    fn no_member_takes_back_what_it_said() {
+    fn a_reported_status_never_regresses() {
         let (mut check, node) = (ViewsNeverRegress::default(), Swim::new(NodeId(0), &cluster()));
-        assert_eq!(check.observe(&step(0, &node, &says(0, Health::Dead))), Ok(()));
-        let error = check.clone().observe(&step(0, &node, &says(0, Health::Suspect)));
+        assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
+        let error = check.clone().observe(&step(0, &node, &reports(0, Health::Suspect)));
         assert_eq!(
             error,
             Err("n0 reported n2 as `Dead 0`, but later reverted to the older status `Suspect 0`"
                 .into())
         );
-        assert_eq!(check.observe(&step(0, &node, &says(1, Health::Alive))), Ok(()));
+        assert_eq!(check.observe(&step(0, &node, &reports(1, Health::Alive))), Ok(()));
     }
 
     #[test]
@@ -443,7 +447,7 @@ mod tests {
         let timer = Timer::Suspicion { of: NodeId(2), incarnation: 0 };
         let suspects = [Effect::SetTimer { timer, delay: suspicion.into() }];
         assert_eq!(check.observe(&step(0, &node, &suspects)), Ok(()));
-        let buries = says(0, Health::Dead);
+        let buries = reports(0, Health::Dead);
         let error = check.observe(&step(0, &node, &buries)).expect_err("at once");
         assert_eq!(
             error,
@@ -455,10 +459,10 @@ mod tests {
 
     #[test]
     fn a_helper_is_believed_to_be_alive() {
-        let what = What::PingReq { number: 1, target: NodeId(1) };
+        let what = Payload::PingReq { number: 1, target: NodeId(1) };
         let message = Message { what, incarnation: 0, news: [].into() };
         let asks = [Effect::Send { to: Destination::One(NodeId(2)), message }];
-        let dead = told(0, Status { incarnation: 0, health: Health::Dead });
+        let dead = believing(0, Status { incarnation: 0, health: Health::Dead });
         let alive = Swim::new(NodeId(0), &cluster());
         assert_eq!(HelpersAreAlive.observe(&step(0, &alive, &asks)), Ok(()));
         let error = "n0 asked n2 to ping n1, although it believed that n2 was dead";
@@ -479,29 +483,29 @@ mod tests {
             (complete.met_since().is_some(), accurate.met_since().is_some())
         };
         assert_eq!(met(&complete, &accurate), (true, true));
-        accurate.observe(&step(0, &told(0, dead), &[]));
-        complete.observe(&step(0, &told(0, dead), &[]));
+        accurate.observe(&step(0, &believing(0, dead), &[]));
+        complete.observe(&step(0, &believing(0, dead), &[]));
         assert_eq!(met(&complete, &accurate), (true, false));
         assert_eq!(accurate.waiting_for(), "n0 believes that n2 is dead");
         complete.crashed(Time::ZERO, NodeId(2));
         accurate.crashed(Time::ZERO, NodeId(2));
         assert_eq!(met(&complete, &accurate), (false, true), "n1 has not heard of it");
         assert_eq!(complete.waiting_for(), "n1 believes that n2 is alive");
-        complete.observe(&step(1, &told(1, dead), &[]));
+        complete.observe(&step(1, &believing(1, dead), &[]));
         assert!(complete.met_since().is_some());
     }
 
     #[test]
-    fn news_is_told_only_so_often_and_fits_in_a_message() {
+    fn updates_are_limited_in_repetitions_and_per_message() {
         let (mut check, mut node) =
             (NewsIsBounded::new(&cluster()), Swim::new(NodeId(0), &cluster()));
-        let buries = says(0, Health::Dead);
+        let buries = reports(0, Health::Dead);
         for _ in 0..6 {
             assert_eq!(check.observe(&step(0, &node, &buries)), Ok(()));
         }
         let error = check.observe(&step(0, &node, &buries));
         assert_eq!(error, Err("n0 reported n2 as `Dead 0` 7 times".into()));
-        let later = says(1, Health::Alive);
+        let later = reports(1, Health::Alive);
         assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));
         node.config.news = 0;
         let error = check.observe(&step(0, &node, &later));

@@ -50,6 +50,7 @@ pub mod laws;
 mod news;
 mod probe;
 mod quantities;
+mod released;
 mod rules;
 mod subject;
 mod views;
@@ -65,9 +66,10 @@ pub use self::checks::{
 };
 pub use self::config::{Config, Targets};
 pub use self::flaw::Flaw;
+pub use self::released::What;
 pub use self::subject::Membership;
 pub use self::views::View;
-pub use self::wire::{Health, Message, News, Status, Timer, What};
+pub use self::wire::{Health, Message, News, Payload, Status, Timer};
 
 sim_protocol_parts::engine!(Membership);
 
@@ -83,7 +85,7 @@ pub struct Swim {
     /// The peers that this member believes to be dead.
     dead: NodeSet,
     /// The members whose status is being disseminated, and how many times each status has been sent.
-    news: BTreeMap<NodeId, u32>,
+    news: SortedMap<NodeId, u32>,
     probe: Probe,
 }
 
@@ -122,7 +124,7 @@ impl Protocol for Swim {
             incarnation: 0,
             views: BTreeMap::new(),
             dead: NodeSet::new(),
-            news: BTreeMap::new(),
+            news: SortedMap::new(),
             probe: Probe::default(),
         }
     }
@@ -132,11 +134,11 @@ impl Protocol for Swim {
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
-        self.hear(cx, from, message.incarnation, &message.news);
+        self.receive_updates(cx, from, message.incarnation, &message.news);
         match message.what {
-            What::Ping { number, asked_by } => self.on_ping(cx, from, number, asked_by),
-            What::PingReq { number, target } => self.on_ping_req(cx, from, number, target),
-            What::Ack { number, of, asked_by } => self.on_ack(cx, number, of, asked_by),
+            Payload::Ping { number, asked_by } => self.on_ping(cx, from, number, asked_by),
+            Payload::PingReq { number, target } => self.on_ping_req(cx, from, number, target),
+            Payload::Ack { number, of, asked_by } => self.on_ack(cx, number, of, asked_by),
         }
     }
 

@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Timer, What};
+use super::wire::{Payload, Timer};
 use super::{Swim, Targets};
 
 /// The current probe, and the position in the round-robin cycle.
@@ -29,7 +29,7 @@ impl Swim {
         self.probe.number += 1;
         self.probe.awaited = Some(target);
         let number = self.probe.number;
-        self.send(cx, target, What::Ping { number, asked_by: None });
+        self.send(cx, target, Payload::Ping { number, asked_by: None });
         cx.set_timer(Timer::Timeout, self.config.timeout);
     }
 
@@ -37,7 +37,7 @@ impl Swim {
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Self>) {
         let (Some(target), number) = (self.probe.awaited, self.probe.number) else { return };
         for helper in self.helpers(cx, target).iter() {
-            self.send(cx, helper, What::PingReq { number, target });
+            self.send(cx, helper, Payload::PingReq { number, target });
         }
     }
 
@@ -48,7 +48,7 @@ impl Swim {
         number: u32,
         target: NodeId,
     ) {
-        self.send(cx, target, What::Ping { number, asked_by: Some(from) });
+        self.send(cx, target, Payload::Ping { number, asked_by: Some(from) });
     }
 
     pub(super) fn on_ping(
@@ -58,7 +58,7 @@ impl Swim {
         number: u32,
         asked_by: Option<NodeId>,
     ) {
-        self.send(cx, from, What::Ack { number, of: self.me, asked_by });
+        self.send(cx, from, Payload::Ack { number, of: self.me, asked_by });
     }
 
     pub(super) fn on_ack(
@@ -69,7 +69,7 @@ impl Swim {
         asked_by: Option<NodeId>,
     ) {
         if let Some(asked_by) = asked_by.filter(|member| *member != self.me) {
-            return self.send(cx, asked_by, What::Ack { number, of, asked_by: Some(asked_by) });
+            return self.send(cx, asked_by, Payload::Ack { number, of, asked_by: Some(asked_by) });
         }
         if self.probe.awaited != Some(of) || self.probe.number != number {
             return cx.reached("late_ack");
@@ -87,27 +87,31 @@ impl Swim {
         let target = match self.config.targets {
             _ if others == 0 => return None,
             Targets::InTurn => self.step(cx),
-            Targets::Random => {
-                cx.peers().get(usize::try_from(cx.choose(others)).expect("below a usize"))
-            }
+            Targets::Random => cx
+                .peers()
+                .get(usize::try_from(cx.choose(others)).expect("a peer index fits in a usize")),
         };
         self.is_pinged(target).then_some(target)
     }
 
     /// Advances the round-robin cycle and returns the next member.
     fn step(&mut self, cx: &mut Context<Self>) -> NodeId {
-        let others = u32::try_from(cx.peers().len()).expect("below a u32");
+        let others = u32::try_from(cx.peers().len()).expect("the group size fits in a u32");
         if self.probe.left == 0 {
-            let mut draw = || u32::try_from(cx.choose(u64::from(others))).expect("below a u32");
+            let mut draw = || {
+                u32::try_from(cx.choose(u64::from(others))).expect("the group size fits in a u32")
+            };
             self.probe.place = draw();
             // A stride that is coprime to the number of peers visits each of them exactly once.
-            let is_prime = |stride: &u32| gcd(*stride, others) == 1;
-            self.probe.stride = (draw() + 1..).find(is_prime).expect("a prime");
+            let is_coprime = |stride: &u32| gcd(*stride, others) == 1;
+            self.probe.stride =
+                (draw() + 1..).find(is_coprime).expect("some number is coprime to `others`");
             self.probe.left = others;
         }
         self.probe.left -= 1;
         let place = u64::from(self.probe.place) + u64::from(self.probe.stride);
-        self.probe.place = u32::try_from(place % u64::from(others)).expect("below a u32");
+        self.probe.place =
+            u32::try_from(place % u64::from(others)).expect("the group size fits in a u32");
         self.member_at(cx, self.probe.place)
     }
 }

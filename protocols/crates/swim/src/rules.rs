@@ -16,9 +16,9 @@ impl Swim {
     /// Returns the peer at position `place` in the cycle. Every peer must have a position, so that every crash is
     /// detected.
     pub(super) fn member_at(&self, cx: &Context<Self>, place: u32) -> NodeId {
-        let place = place as usize;
-        let is_skipped = self.has(Flaw::SkipsTheLast) && place + 1 == cx.peers().len();
-        cx.peers().get(if is_skipped { 0 } else { place })
+        let (peers, place) = (cx.peers(), place as usize);
+        let member = peers.get(place);
+        if self.has(Flaw::SkipsTheLast) && place + 1 == peers.len() { peers.get(0) } else { member }
     }
 
     /// Returns whether to ping a member when its turn comes. Even members believed to be dead are pinged. Otherwise,
@@ -32,28 +32,31 @@ impl Swim {
     #[track_caller]
     pub(super) fn helpers(&self, cx: &mut Context<Self>, target: NodeId) -> NodeSet {
         let count = self.config.helpers as usize;
-        if self.has(Flaw::AsksTheDead) {
-            let mut drawn = cx.sample(count);
-            drawn.remove(target);
-            return drawn;
+        if !self.has(Flaw::AsksTheDead) {
+            let mut left_out = self.dead.clone();
+            left_out.insert(target);
+            return sample_without(cx, count, &left_out);
         }
-        let mut left_out = self.dead.clone();
-        left_out.insert(target);
-        sample_without(cx, count, &left_out)
+        let mut drawn = cx.sample(count);
+        drawn.remove(target);
+        drawn
     }
 
     /// An unresponsive member is only suspected at first. Messages can be lost, so it needs time to refute the
     /// suspicion.
     pub(super) fn health_of_silent(&self) -> Health {
-        if self.has(Flaw::NoSuspicion) { Health::Dead } else { Health::Suspect }
+        if !self.has(Flaw::NoSuspicion) { Health::Suspect } else { Health::Dead }
     }
 
     /// Handles an acknowledgement. This alone does not clear a suspicion, because only the suspected member may
     /// increase its incarnation number. It has learned of the suspicion from the ping.
     #[track_caller]
     pub(super) fn on_answer(&mut self, cx: &mut Context<Self>, member: NodeId) {
+        if !self.has(Flaw::RefutesForOthers) {
+            return;
+        }
         let known = self.status_of(member);
-        if self.has(Flaw::RefutesForOthers) && known.health == Health::Suspect {
+        if known.health == Health::Suspect {
             let incarnation = known.incarnation + 1;
             self.learn(cx, member, Status { incarnation, health: Health::Alive });
         }
@@ -61,23 +64,25 @@ impl Swim {
 
     /// Returns whether an update replaces the known status. Only a newer one does, regardless of the order of arrival.
     /// A later incarnation also revives a dead member, which may only have been slow.
-    pub(super) fn overrides(&self, said: Status, known: Status) -> bool {
+    pub(super) fn overrides(&self, reported: Status, known: Status) -> bool {
+        let is_newer = reported > known;
         match self.config.flaw {
-            Some(Flaw::TakesTheLatest) => said != known,
+            Some(Flaw::TakesTheLatest) => reported != known,
             // As in the paper, a dead member can never return with the same ID.
-            Some(Flaw::DeadForEver) => said > known && known.health != Health::Dead,
-            _ => said > known,
+            Some(Flaw::DeadForEver) => is_newer && known.health != Health::Dead,
+            _ => is_newer,
         }
     }
 
     /// Handles an update about this member itself. If it is suspected or declared dead, it refutes that by starting a
     /// new incarnation.
-    pub(super) fn refute(&mut self, said: Status) {
-        let is_doubted = said.health != Health::Alive && said.incarnation >= self.incarnation;
+    pub(super) fn refute(&mut self, reported: Status) {
+        let is_doubted =
+            reported.health != Health::Alive && reported.incarnation >= self.incarnation;
         // A member that was restarted does not know its last incarnation.
-        let is_behind = said.incarnation > self.incarnation;
+        let is_behind = reported.incarnation > self.incarnation;
         if (is_doubted || is_behind) && !self.has(Flaw::NeverRefutes) {
-            self.incarnation = said.incarnation + u32::from(is_doubted);
+            self.incarnation = reported.incarnation + u32::from(is_doubted);
             self.news.insert(self.me, 0);
         }
     }

@@ -7,7 +7,7 @@ use super::checks::NewsIsBounded;
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
-use super::wire::{Timer, What};
+use super::wire::{Payload, Timer};
 use super::{
     Accuracy, Completeness, Config, HelpersAreAlive, OwnIncarnation, Swim, TimeToRefute,
     ViewsNeverRegress,
@@ -24,7 +24,7 @@ impl Subject for Membership {
     const NAME: &'static str = "swim";
     const PROMISE: &'static str = "all members detect a crashed member, and a running member refutes any claim that it \
          has failed";
-    const MESSAGES: &'static [&'static str] = What::NAMES;
+    const MESSAGES: &'static [&'static str] = Payload::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;

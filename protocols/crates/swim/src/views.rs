@@ -39,31 +39,31 @@ impl Swim {
     }
 
     /// Applies an update about `member`, which may be this member itself.
-    pub(super) fn learn(&mut self, cx: &mut Context<Self>, member: NodeId, said: Status) {
+    pub(super) fn learn(&mut self, cx: &mut Context<Self>, member: NodeId, reported: Status) {
         if member == self.me {
-            return self.refute(said);
+            return self.refute(reported);
         }
         let known = self.status_of(member);
-        if said < known {
+        if reported < known {
             cx.reached("outdated");
         }
-        if !self.overrides(said, known) {
+        if !self.overrides(reported, known) {
             return;
         }
         let before = self.views.get(&member).and_then(|view| view.doubted);
-        let is_alive = said.health == Health::Alive;
+        let is_alive = reported.health == Health::Alive;
         let doubted = if is_alive { None } else { before.or_else(|| Some(cx.now())) };
-        self.views.insert(member, View { status: said, doubted });
-        match said.health {
+        self.views.insert(member, View { status: reported, doubted });
+        match reported.health {
             Health::Alive if before.is_some() => cx.reached("refuted"),
             Health::Alive => {}
             Health::Suspect => {
-                let timer = Timer::Suspicion { of: member, incarnation: said.incarnation };
+                let timer = Timer::Suspicion { of: member, incarnation: reported.incarnation };
                 cx.set_timer(timer, self.config.suspicion);
             }
             Health::Dead => drop(self.dead.insert(member)),
         }
-        if said.health != Health::Dead {
+        if reported.health != Health::Dead {
             self.dead.remove(member);
         }
         self.news.insert(member, 0);
@@ -82,9 +82,9 @@ mod tests {
         Status { incarnation, health }
     }
 
-    fn learns(member: &mut Swim, of: u32, said: Status) -> Vec<String> {
+    fn learns(member: &mut Swim, of: u32, reported: Status) -> Vec<String> {
         let mut cx = Context::bare(member.me, 3);
-        member.learn(&mut cx, NodeId(of), said);
+        member.learn(&mut cx, NodeId(of), reported);
         told(&cx)
     }
 

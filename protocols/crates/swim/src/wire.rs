@@ -35,7 +35,7 @@ pub type News = Rc<[(NodeId, Status)]>;
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Message {
     /// The kind of the message and its fields.
-    pub what: What,
+    pub what: Payload,
     /// The sender's current incarnation number.
     pub incarnation: u32,
     /// The piggybacked membership updates.
@@ -44,7 +44,7 @@ pub struct Message {
 
 /// The part of a message that belongs to the probe protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Named)]
-pub enum What {
+pub enum Payload {
     /// Checks whether the receiver is alive.
     Ping {
         /// The number of the probe.
@@ -99,10 +99,10 @@ impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}(", self.what.name())?;
         match self.what {
-            What::Ping { number, asked_by: None } => write!(f, "{number}")?,
-            What::Ping { number, asked_by: Some(by) } => write!(f, "{number} for {by}")?,
-            What::PingReq { number, target } => write!(f, "{number}, {target}")?,
-            What::Ack { number, of, .. } => write!(f, "{number}, {of}")?,
+            Payload::Ping { number, asked_by: None } => write!(f, "{number}")?,
+            Payload::Ping { number, asked_by: Some(by) } => write!(f, "{number} for {by}")?,
+            Payload::PingReq { number, target } => write!(f, "{number}, {target}")?,
+            Payload::Ack { number, of, .. } => write!(f, "{number}, {of}")?,
         }
         for (member, status) in self.news.iter() {
             write!(f, ", {member} {status:?}")?;
