@@ -2,59 +2,63 @@
 //! timestamp.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::Clocks;
 use super::wire::{Event, EventId, Input, Message};
 
 /// The events of a run, each annotated with a value of type `F` that a checker computes.
 #[derive(Clone, Hash, Debug)]
-pub(super) struct Causes<F> {
-    events: BTreeMap<EventId, Known<F>>,
+pub(super) struct CausalGraph<F> {
+    /// The events, indexed by node and then by event number.
+    events: Vec<Vec<Option<AnnotatedEvent<F>>>>,
     /// The latest event of each node.
-    latest: BTreeMap<NodeId, EventId>,
+    latest: Vec<Option<EventId>>,
     /// For each node, an event that a crash interrupted, and that may or may not have reached the disk.
-    cut_short: BTreeMap<NodeId, Rc<Event>>,
+    cut_short: SortedMap<NodeId, Rc<Event>>,
     /// Whether any node is Byzantine. Its messages could refer to events that never happened.
-    is_lost: bool,
+    is_disabled: bool,
 }
 
 /// An event, and the value that a checker computed for it.
 #[derive(Clone, Hash, Debug)]
-pub(super) struct Known<F> {
+pub(super) struct AnnotatedEvent<F> {
     pub(super) event: Rc<Event>,
     pub(super) fact: F,
 }
 
-impl<F> Default for Causes<F> {
+impl<F> Default for CausalGraph<F> {
     fn default() -> Self {
-        let (events, latest, cut_short) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { events, latest, cut_short, is_lost: false }
+        let (events, latest, cut_short) = (Vec::new(), Vec::new(), SortedMap::new());
+        Self { events, latest, cut_short, is_disabled: false }
     }
 }
 
-impl<F> Causes<F> {
+impl<F> CausalGraph<F> {
     /// Applies `rule` to the step's event, if any, and its direct predecessors: the previous event on the same node,
     /// and the event that sent the message. By transitivity, an order that holds for direct predecessors holds for the
     /// whole causal history.
-    pub(super) fn judge(
+    pub(super) fn check(
         &mut self,
         step: &Step<'_, Clocks>,
-        rule: impl FnOnce(&Event, &[&Known<F>]) -> Result<F, String>,
+        rule: impl FnOnce(&Event, &[&AnnotatedEvent<F>]) -> Result<F, String>,
     ) -> Result<(), String> {
-        let Some(event) = self.event(step).filter(|_| !self.is_lost) else { return Ok(()) };
-        let before = self.latest.get(&step.node);
-        let sent = match &event.input {
+        let Some(event) = self.event(step).filter(|_| !self.is_disabled) else { return Ok(()) };
+        let before = *grow_to(&mut self.latest, step.node.index());
+        let sent = match event.input {
             Input::Message(sent) => Some(sent),
             Input::Request(_) => None,
         };
-        let known = |id: Option<&EventId>| id.and_then(|id| self.events.get(id));
+        let known = |id: Option<EventId>| self.get(id?);
         let fact = match (known(before), known(sent)) {
             (Some(before), Some(sent)) => rule(&event, &[before, sent]),
             (Some(one), None) | (None, Some(one)) => rule(&event, &[one]),
             (None, None) => rule(&event, &[]),
         }?;
-        self.latest.insert(step.node, event.id);
-        self.events.insert(event.id, Known { event, fact });
+        let EventId { node, number } = event.id;
+        self.latest[step.node.index()] = Some(event.id);
+        let events = grow_to(&mut self.events, node.index());
+        *grow_to(events, number as usize) = Some(AnnotatedEvent { event, fact });
         Ok(())
     }
 
@@ -81,13 +85,17 @@ impl<F> Causes<F> {
     }
 
     /// Looks up an event by its ID.
-    pub(super) fn event_named(&self, id: EventId) -> Option<&Event> {
-        self.events.get(&id).map(|known| &*known.event)
+    pub(super) fn event_by_id(&self, id: EventId) -> Option<&Event> {
+        self.get(id).map(|known| &*known.event)
+    }
+
+    fn get(&self, id: EventId) -> Option<&AnnotatedEvent<F>> {
+        self.events.get(id.node.index())?.get(id.number as usize)?.as_ref()
     }
 
     /// Stops checking, because the guarantees do not hold once a node is Byzantine.
-    pub(super) const fn lose(&mut self) {
-        self.is_lost = true;
+    pub(super) const fn disable(&mut self) {
+        self.is_disabled = true;
     }
 }
 
@@ -130,7 +138,7 @@ mod tests {
         }
         let mut run = Simulation::new(setup);
         run.run();
-        let journal = |seat| run.process(Seat(seat)).expect("it is up").journal().to_vec();
+        let journal = |seat| run.process(Seat(seat)).expect("the node is up").journal().to_vec();
         (0..3).flat_map(journal).collect()
     }
 
@@ -157,7 +165,7 @@ mod tests {
             let searched = events.iter().map(|event| (event, search(&events, event.id)));
             let searched: Vec<_> = searched.collect();
             for ((other, before), one) in
-                searched.iter().flat_map(|it| events.iter().map(move |one| (it, one)))
+                searched.iter().flat_map(|pair| events.iter().map(move |one| (pair, one)))
             {
                 let [Stamp { wall, lamport, vector, hybrid }, later] = [&one.stamp, &other.stamp];
                 let is_cause = before.contains(&one.id);
@@ -184,10 +192,10 @@ mod tests {
         let input = Input::Request(request(1));
         let event = Rc::new(Event { id, input, stamp: Stamp::default() });
         for kept in [false, true] {
-            let mut causes = Causes::default();
+            let mut causes = CausalGraph::default();
             let mut observe = |step: &Step<'_, Clocks>| {
-                causes.judge(step, |_, _| Ok(())).expect("nothing is judged");
-                causes.event_named(id).is_some()
+                causes.check(step, |_, _| Ok(())).expect("the rule accepts every event");
+                causes.event_by_id(id).is_some()
             };
             let mut node = Clocks::new(NodeId(0), &cluster);
             let writes = [Effect::Write { record: event.clone() }];

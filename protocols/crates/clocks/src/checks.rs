@@ -1,17 +1,18 @@
 //! The guarantees of the clocks, checked against the true causal order.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
-use super::causes::Causes;
+use super::causes::CausalGraph;
 use super::{Clocks, Input, Stamp};
 
 /// Checks that the step's event has a higher timestamp than its direct predecessors.
 fn grows<T: Copy + PartialOrd + fmt::Debug>(
-    causes: &mut Causes<()>,
+    causes: &mut CausalGraph<()>,
     step: &Step<'_, Clocks>,
     time_of: impl Fn(&Stamp) -> T,
 ) -> Result<(), String> {
-    causes.judge(step, |event, causes| {
+    causes.check(step, |event, causes| {
         let (id, time) = (event.id, time_of(&event.stamp));
         match causes.iter().find(|cause| time_of(&cause.event.stamp) >= time) {
             Some(cause) => {
@@ -30,7 +31,7 @@ fn grows<T: Copy + PartialOrd + fmt::Debug>(
 ///
 /// See Lamport 1978, the clock condition.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LamportOrder(Causes<()>);
+pub struct LamportOrder(CausalGraph<()>);
 
 impl Invariant<Clocks> for LamportOrder {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
@@ -38,7 +39,7 @@ impl Invariant<Clocks> for LamportOrder {
     }
 
     fn corrupted(&mut self, _: NodeId) {
-        self.0.lose();
+        self.0.disable();
     }
 }
 
@@ -48,16 +49,26 @@ impl Invariant<Clocks> for LamportOrder {
 /// This holds if each entry equals the number of that node's events in the causal history, including the event itself
 /// (Mattern 1989, theorem 10). The checker counts those events independently.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct VectorOrder(Causes<Vec<u64>>);
+pub struct VectorOrder {
+    causes: CausalGraph<()>,
+    /// A buffer for the expected vector, reused between events.
+    counts: Vec<u64>,
+}
 
 impl Invariant<Clocks> for VectorOrder {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
         let node = step.node.index();
-        self.0.judge(step, |event, causes| {
-            let length = causes.iter().map(|cause| cause.fact.len()).fold(node + 1, usize::max);
-            let most = |node| causes.iter().filter_map(|cause| cause.fact.get(node)).max();
-            let mut counts: Vec<u64> =
-                (0..length).map(|node| most(node).map_or(0, |&it| it)).collect();
+        let counts = &mut self.counts;
+        self.causes.check(step, |event, causes| {
+            // The predecessors have already passed this check, so their vectors are the true counts.
+            let vectors = || causes.iter().map(|cause| &cause.event.stamp.vector.0);
+            counts.clear();
+            counts.resize(vectors().map(Vec::len).fold(node + 1, usize::max), 0);
+            for vector in vectors() {
+                for (count, &entry) in counts.iter_mut().zip(vector) {
+                    *count = entry.max(*count);
+                }
+            }
             counts[node] += 1;
             if event.id.number != counts[node] {
                 return Err(format!(
@@ -65,8 +76,8 @@ impl Invariant<Clocks> for VectorOrder {
                     event.id, counts[node]
                 ));
             }
-            if event.stamp.vector.0 == counts {
-                return Ok(counts);
+            if event.stamp.vector.0 == *counts {
+                return Ok(());
             }
             let (id, vector) = (event.id, &event.stamp.vector);
             Err(format!(
@@ -77,7 +88,7 @@ impl Invariant<Clocks> for VectorOrder {
     }
 
     fn corrupted(&mut self, _: NodeId) {
-        self.0.lose();
+        self.causes.disable();
     }
 }
 
@@ -86,7 +97,7 @@ impl Invariant<Clocks> for VectorOrder {
 ///
 /// See Kulkarni et al. 2014, theorem 1.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HybridOrder(Causes<()>);
+pub struct HybridOrder(CausalGraph<()>);
 
 impl Invariant<Clocks> for HybridOrder {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
@@ -94,7 +105,7 @@ impl Invariant<Clocks> for HybridOrder {
     }
 
     fn corrupted(&mut self, _: NodeId) {
-        self.0.lose();
+        self.0.disable();
     }
 }
 
@@ -104,26 +115,27 @@ impl Invariant<Clocks> for HybridOrder {
 /// In addition, its counter is at most the length of the longest causal chain since that reading (Kulkarni et al. 2014,
 /// theorems 2 to 4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HybridIsLatestReading(Causes<Reading>);
+pub struct HybridIsLatestReading(CausalGraph<LatestReading>);
 
 /// The latest wall-clock reading in an event's causal history, and the length of the longest causal chain from that
 /// reading to the event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-struct Reading {
+struct LatestReading {
     latest: Time,
     chain: u64,
 }
 
 impl Invariant<Clocks> for HybridIsLatestReading {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
-        self.0.judge(step, |event, causes| {
+        self.0.check(step, |event, causes| {
             // All clocks start at zero, so an event at time zero already increments the counter.
             let wall = event.stamp.wall;
-            let own = Reading { latest: wall, chain: u64::from(wall == Time::ZERO) };
-            let after = |cause: Reading| Reading { chain: cause.chain + 1, ..cause };
-            let reading = causes.iter().map(|cause| after(cause.fact)).fold(own, Reading::max);
+            let own = LatestReading { latest: wall, chain: u64::from(wall == Time::ZERO) };
+            let after = |cause: LatestReading| LatestReading { chain: cause.chain + 1, ..cause };
+            let reading =
+                causes.iter().map(|cause| after(cause.fact)).fold(own, LatestReading::max);
             let (id, time) = (event.id, event.stamp.hybrid);
-            let Reading { latest, chain } = reading;
+            let LatestReading { latest, chain } = reading;
             if time.time != latest {
                 return Err(format!(
                     "event {id:?} was stamped {time:?}, but the latest wall-clock \
@@ -141,7 +153,7 @@ impl Invariant<Clocks> for HybridIsLatestReading {
     }
 
     fn corrupted(&mut self, _: NodeId) {
-        self.0.lose();
+        self.0.disable();
     }
 }
 
@@ -149,24 +161,24 @@ impl Invariant<Clocks> for HybridIsLatestReading {
 /// `max_offset` ahead of that clock's latest reading.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridNearWall {
-    causes: Causes<()>,
-    nodes: BTreeMap<NodeId, Bound>,
+    causes: CausalGraph<()>,
+    nodes: Vec<HybridBound>,
 }
 
 /// The upper bound on a node's hybrid times.
 #[derive(Clone, Copy, Default, Hash, Debug)]
-struct Bound {
+struct HybridBound {
     max_offset: Duration,
     latest: Time,
 }
 
 impl Invariant<Clocks> for HybridNearWall {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
-        let bound = self.nodes.entry(step.node).or_default();
+        let bound = grow_to(&mut self.nodes, step.node.index());
         if let Some(state) = step.state {
             bound.max_offset = state.max_offset();
         }
-        self.causes.judge(step, |event, _| {
+        self.causes.check(step, |event, _| {
             let (id, wall, time) = (event.id, event.stamp.wall, event.stamp.hybrid);
             bound.latest = bound.latest.max(wall.saturating_add(bound.max_offset));
             if time.time < wall {
@@ -187,28 +199,28 @@ impl Invariant<Clocks> for HybridNearWall {
     }
 
     fn corrupted(&mut self, _: NodeId) {
-        self.causes.lose();
+        self.causes.disable();
     }
 }
 
 /// `final_stamps`: a client receives the timestamp of its own event, and that timestamp never
 /// changes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FinalStamps(Causes<()>);
+pub struct FinalStamps(CausalGraph<()>);
 
 impl Invariant<Clocks> for FinalStamps {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
-        self.0.judge(step, |_, _| Ok(()))?;
-        for (request, told) in step.replies() {
-            if told.input != Input::Request(request) {
+        self.0.check(step, |_, _| Ok(()))?;
+        for (request, reply) in step.replies() {
+            if reply.input != Input::Request(request) {
                 return Err(format!(
                     "{request} returned {:?}, which is the event of another request",
-                    told.id
+                    reply.id
                 ));
             }
-            let Some(event) = self.0.event_named(told.id) else { continue };
-            if event.stamp != told.stamp {
-                let (id, now, then) = (told.id, &told.stamp, &event.stamp);
+            let Some(event) = self.0.event_by_id(reply.id) else { continue };
+            if event.stamp != reply.stamp {
+                let (id, now, then) = (reply.id, &reply.stamp, &event.stamp);
                 return Err(format!(
                     "{request} returned {id:?} with the timestamp \
                      {now:?}, but that event was originally stamped {then:?}"
@@ -219,7 +231,7 @@ impl Invariant<Clocks> for FinalStamps {
     }
 
     fn corrupted(&mut self, _: NodeId) {
-        self.0.lose();
+        self.0.disable();
     }
 }
 
@@ -262,7 +274,7 @@ mod tests {
         Clocks::new(me, &Cluster::new(vec![Config::default(); 3]))
     }
 
-    fn judge<I: Invariant<Clocks> + Default>(events: &[Rc<Event>]) -> Result<(), String> {
+    fn check<I: Invariant<Clocks> + Default>(events: &[Rc<Event>]) -> Result<(), String> {
         let mut check = I::default();
         events.iter().try_for_each(|event| {
             let effects = [Effect::Write { record: event.clone() }, Effect::Flush];
@@ -273,16 +285,16 @@ mod tests {
     #[test]
     fn a_receipt_has_a_higher_time_than_its_sending() {
         let right = pair(|_| {});
-        assert_eq!(judge::<LamportOrder>(&right), Ok(()));
-        assert_eq!(judge::<HybridOrder>(&right), Ok(()));
-        let error = judge::<LamportOrder>(&pair(|stamp| stamp.lamport = Lamport(1)));
+        assert_eq!(check::<LamportOrder>(&right), Ok(()));
+        assert_eq!(check::<HybridOrder>(&right), Ok(()));
+        let error = check::<LamportOrder>(&pair(|stamp| stamp.lamport = Lamport(1)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 1, which is not later than the timestamp \
                  of its causal predecessor n0#1 (1)"
                 .into())
         );
-        let error = judge::<HybridOrder>(&pair(|stamp| stamp.hybrid.time = at(5)));
+        let error = check::<HybridOrder>(&pair(|stamp| stamp.hybrid.time = at(5)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 5.000ms+1, which is not later than the \
@@ -293,24 +305,28 @@ mod tests {
 
     #[test]
     fn a_vector_counts_all_causes_and_no_others() {
-        assert_eq!(judge::<VectorOrder>(&pair(|_| {})), Ok(()));
+        assert_eq!(check::<VectorOrder>(&pair(|_| {})), Ok(()));
         for vector in [vec![0, 1], vec![2, 1], vec![1, 1, 1]] {
-            let error = judge::<VectorOrder>(&pair(|stamp| stamp.vector = Vector(vector)));
-            assert!(error.expect_err("wrong").ends_with("but its causal history implies [1, 1]"));
+            let error = check::<VectorOrder>(&pair(|stamp| stamp.vector = Vector(vector)));
+            assert!(
+                error
+                    .expect_err("the vector is wrong")
+                    .ends_with("but its causal history implies [1, 1]")
+            );
         }
     }
 
     #[test]
     fn a_hybrid_time_is_a_reading_and_the_causes_since() {
-        assert_eq!(judge::<HybridIsLatestReading>(&pair(|_| {})), Ok(()));
-        let error = judge::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.time = at(11)));
+        assert_eq!(check::<HybridIsLatestReading>(&pair(|_| {})), Ok(()));
+        let error = check::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.time = at(11)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 11.000ms+1, but the latest wall-clock \
                  reading in its causal history is 10.000ms"
                 .into())
         );
-        let error = judge::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.counter = 2));
+        let error = check::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.counter = 2));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 10.000ms+2, but its logical counter should be at most 1"
@@ -320,14 +336,14 @@ mod tests {
 
     #[test]
     fn a_hybrid_time_is_near_the_wall_clock() {
-        let judged =
-            |millis| judge::<HybridNearWall>(&pair(|stamp| stamp.hybrid.time = at(millis)));
-        assert_eq!(judged(505), Ok(()));
+        let verdict =
+            |millis| check::<HybridNearWall>(&pair(|stamp| stamp.hybrid.time = at(millis)));
+        assert_eq!(verdict(505), Ok(()));
         let error = "event n1#1 was stamped 506.000ms+1, which is 501ms ahead of its \
                      node's wall clock";
-        assert_eq!(judged(506), Err(error.into()));
+        assert_eq!(verdict(506), Err(error.into()));
         assert_eq!(
-            judged(4),
+            verdict(4),
             Err("event n1#1 was stamped 4.000ms+1, which is behind its node's \
                  wall clock (5.000ms)"
                 .into())
@@ -344,8 +360,8 @@ mod tests {
         assert_eq!(check.observe(&step(0, &node, &write)), Ok(()));
         assert_eq!(check.observe(&step(0, &node, &answer((*sent).clone()))), Ok(()));
         let later = Stamp { lamport: Lamport(2), ..sent.stamp.clone() };
-        let told = answer(Event { stamp: later, ..*sent });
-        let error = check.observe(&step(0, &node, &told)).expect_err("another stamp");
+        let reply = answer(Event { stamp: later, ..*sent });
+        let error = check.observe(&step(0, &node, &reply)).expect_err("another stamp");
         assert!(
             error.starts_with("c1#1 returned n0#1 with the timestamp wall 10.000ms, Lamport 2"),
             "{error}"

@@ -45,7 +45,7 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
 fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
     let (clocks, network) = (&world.clocks, &world.network);
     let (least, skew) = clocks.skew;
-    let hears_all = |node| {
+    let accepts_all = |node| {
         let config = cluster.config(NodeId(node));
         config.flaw.is_none() && config.max_offset >= skew.saturating_add(skew)
     };
@@ -60,7 +60,7 @@ fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
         && world.traps.is_empty()
         // A wall clock never reads less than zero, which would distort the skew early in the run.
         && world.clients.from >= Time::ZERO + skew
-        && (0..cluster.size()).all(hears_all)
+        && (0..cluster.size()).all(accepts_all)
 }
 
 #[cfg(test)]

@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_is_on_disk_before_a_message_tells_of_it() {
+    fn an_event_is_persisted_before_its_message_is_sent() {
         let stamp = "wall 0.000ms, Lamport 1, vector [1], hybrid 0.000ms+1";
         let event = format!("n0#1(c1#1: {stamp})");
         let effects = [

@@ -53,7 +53,7 @@ impl Vector {
 
 impl PartialOrd for Vector {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        let longer = u32::try_from(self.0.len().max(other.0.len())).expect("an entry a node");
+        let longer = u32::try_from(self.0.len().max(other.0.len())).expect("node IDs fit in a u32");
         let mut entries =
             (0..longer).map(|node| self.of(NodeId(node)).cmp(&other.of(NodeId(node))));
         entries.try_fold(Ordering::Equal, |so_far, entry| match (so_far, entry) {
