@@ -1,14 +1,13 @@
-//! The catalogue: distributed protocols as pure state machines, each with its guarantees, the
-//! invariants that check them, and known mistakes that violate them.
+//! The catalogue of built-in protocols. Each one is a pure state machine, with invariants that check its guarantees and
+//! known bugs (*flaws*) that violate them.
 //!
-//! All protocols have the same layout: a header (*Guarantees · How it works · Assumptions ·
-//! Differences from the paper · Read first*), the types of messages and records, the state,
-//! `impl Protocol` (which only dispatches), the handlers in the order of a normal run, the checks,
-//! the tests.
+//! All protocols are laid out alike: an overview (*Guarantees · How it works · Assumptions · Differences from the paper
+//! · Read first*), the message and record types, the state, an `impl Protocol` that only dispatches, the handlers in
+//! the order they normally run, the checks, and the tests.
 //!
-//! No protocol uses files, threads, clocks or YAML (rule 10), and none prints: each acts only
-//! through its [`Context`](sim_core::Context). Protocols export equal names (`Config`,
-//! `Message`, `Timer`), so they are never imported with a glob: write `raft::Message`.
+//! Protocols act only through their [`Context`](sim_core::Context). They never print or use files, threads, clocks or
+//! YAML (rule 10 of the engine's contract). They all export the same names (`Config`, `Message`, `Timer`), so write
+//! `raft::Message` instead of using a glob import.
 
 #![forbid(unsafe_code)]
 
@@ -18,7 +17,7 @@ pub use sim_protocol_parts::{
     client, copies, dots, kv, machine, replica, request, ring, sessions, state, transactions,
 };
 
-/// Exports the crate of each protocol under the protocol's name, and lists their engines.
+/// Re-exports each protocol's crate under the protocol's name, and defines `engines`.
 macro_rules! catalogue {
     (always: $($first:ident as $always:ident),+; all: $($further:ident as $name:ident,)+) => {
         $(
@@ -31,8 +30,8 @@ macro_rules! catalogue {
             pub use $further as $name;
         )+
 
-        /// The engine for each protocol of the catalogue, in the order of its table. Without the feature `all`, Raft
-        /// and reliable broadcast.
+        /// Returns an engine for each protocol, in catalogue order. Without the `all` feature, only Raft and reliable
+        /// broadcast are included.
         #[must_use]
         pub fn engines() -> Vec<Box<dyn Engine>> {
             vec![$($always::engine(),)+ $(#[cfg(feature = "all")] $name::engine(),)+]

@@ -1,4 +1,4 @@
-//! A client that retries reads at any node, but a write only at the node that got it first.
+//! A client that retries reads on any node, but retries a write only on the node that first received it.
 
 use std::fmt::Debug;
 
@@ -9,20 +9,20 @@ use crate::prelude::*;
 
 /// A request that may be read-only.
 pub trait MayBeRead: Clone + Hash + Debug + 'static {
-    /// Whether it changes nothing, so that several nodes may execute it.
+    /// Returns whether the request is read-only, and therefore safe to execute on several nodes.
     fn is_read(&self) -> bool;
 }
 
-/// The state that a client keeps between its operations, and sends along with the next one: a
-/// causal context, for example. `()` keeps nothing.
+/// State that a client carries from one operation to the next, such as a causal context. Use `()` for a stateless
+/// client.
 pub trait Session<P: Protocol, C>: Clone + Default + Hash + Debug + 'static {
-    /// The result as the history records it.
+    /// The result type recorded in the history.
     type Told: Clone + Debug + Hash + PartialEq;
 
-    /// The request that carries a command.
+    /// Builds the request for `command`.
     fn ask(&self, command: &C) -> P::Request;
 
-    /// Takes in the reply to a command, and returns the result for the history.
+    /// Updates the session with the reply to `command`, and returns the result to record in the history.
     fn hear(&mut self, command: &C, reply: P::Reply) -> Self::Told;
 }
 
@@ -38,10 +38,11 @@ impl<P: Protocol<Request = C, Reply: PartialEq>, C: MayBeRead> Session<P, C> for
     }
 }
 
-/// Sends to one node, and retries a read at the next one. It retries a write only at the same node:
-/// that one alone knows whether it has executed it, and with which version. A second node would
-/// execute it again, and overwrite what other clients have written since. A request that a node refuses is not
-/// retried, and the next one goes to another node.
+/// A client that sends each write to a single node.
+///
+/// Reads are retried on the next node. Writes are retried on the same node, because only that node knows whether it
+/// executed the write, and with which version. Another node would execute it again and overwrite newer writes by other
+/// clients. A refused request is not retried, and the next request goes to another node.
 #[derive(Clone, Hash, Debug)]
 pub struct StaysWithIt<C, S = ()> {
     /// The node that gets the next request.
@@ -93,7 +94,7 @@ impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StaysWithIt<C, S
         cx.complete(match answer {
             Answer::Reply(reply) => Outcome::Ok(self.session.hear(&command, reply)),
             Answer::Redirect(_) => {
-                // The node executed nothing, and may be about to leave.
+                // The node did not execute the request, and may be about to leave the cluster.
                 self.target = NodeId((self.target.0 + 1) % cx.setup().nodes);
                 Outcome::Refused
             }

@@ -1,16 +1,15 @@
-//! Goals of leaderless replication: all replicas converge.
+//! The liveness property of leaderless replication: all replicas converge.
 
 use std::fmt::Debug;
 
 use crate::prelude::*;
 
-/// A node that holds a replica which is to become equal to all others. It changes only in steps
-/// that write to the disk.
+/// A node whose replica should converge with all others. The replica may change only in steps that write to disk.
 pub trait HasCopy: Protocol {
-    /// The replicated state, as it is compared.
+    /// The part of the state that is compared between replicas.
     type Copy: PartialEq + Debug + 'static;
 
-    /// The replica of this node.
+    /// Returns this node's replica.
     fn copy(&self) -> Self::Copy;
 }
 
@@ -28,7 +27,7 @@ impl<C> Default for SameCopies<C> {
 }
 
 impl<C: PartialEq> SameCopies<C> {
-    fn look(&mut self, time: Time) {
+    fn reevaluate(&mut self, time: Time) {
         let mut nodes = self.nodes.values();
         let first = nodes.next();
         let same = first.is_some() && nodes.all(|copy| Some(copy) == first);
@@ -43,12 +42,12 @@ impl<P: HasCopy> Goal<P> for SameCopies<P::Copy> {
             return;
         }
         self.nodes.insert(step.node, state.copy());
-        self.look(step.time);
+        self.reevaluate(step.time);
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.nodes.remove(&node);
-        self.look(time);
+        self.reevaluate(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -56,7 +55,8 @@ impl<P: HasCopy> Goal<P> for SameCopies<P::Copy> {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self.nodes.iter().map(|(node, copy)| format!("{node} stores {copy:?}"));
-        told.join("; ")
+        let mut descriptions =
+            self.nodes.iter().map(|(node, copy)| format!("{node} stores {copy:?}"));
+        descriptions.join("; ")
     }
 }

@@ -1,28 +1,29 @@
-//! Names of updates, and sets of them.
+//! Unique identifiers for updates (*dots*), and compact sets of them.
 
 use crate::prelude::*;
 
-/// The name of an update: its number among those of its node. The literature calls it a *dot*.
+/// Identifies an update by its originating node and that node's sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by}")]
 pub struct Dot {
-    /// The node at which the update was asked for.
+    /// The node where the update originated.
     pub by: NodeId,
-    /// From 1 on.
+    /// The sequence number, starting at 1.
     pub number: u32,
 }
 
-/// A set of dots: the *causal context* of a state or a delta. Equal sets are equal values.
+/// A set of dots, such as the *causal context* of a state or delta. The representation is canonical, so equal sets
+/// compare and hash equal.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Dots {
-    /// Of each node, all numbers up to this one: a version vector.
+    /// A version vector: the set contains each node's dots up to this number.
     up_to: BTreeMap<NodeId, u32>,
-    /// Those behind a gap. A replica has none, a delta may have nothing else.
-    apart: BTreeSet<Dot>,
+    /// The dots that follow a gap. A replica has none, while a delta may consist only of these.
+    after_gap: BTreeSet<Dot>,
 }
 
 impl Dots {
-    /// Of a node, all numbers up to this one are in the set.
+    /// Returns the highest `n` such that the set contains the first `n` dots of `node`.
     #[must_use]
     pub fn up_to(&self, node: NodeId) -> u32 {
         self.up_to.get(&node).copied().unwrap_or(0)
@@ -31,46 +32,46 @@ impl Dots {
     /// Whether a dot is in the set.
     #[must_use]
     pub fn contains(&self, dot: Dot) -> bool {
-        dot.number <= self.up_to(dot.by) || self.apart.contains(&dot)
+        dot.number <= self.up_to(dot.by) || self.after_gap.contains(&dot)
     }
 
-    /// Whether there is none.
+    /// Returns whether the set is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.up_to.is_empty() && self.apart.is_empty()
+        self.up_to.is_empty() && self.after_gap.is_empty()
     }
 
-    /// Adds a dot, and says whether it is new.
+    /// Adds a dot and returns whether it was new.
     pub fn insert(&mut self, dot: Dot) -> bool {
         if self.contains(dot) {
             return false;
         }
-        self.apart.insert(dot);
+        self.after_gap.insert(dot);
         let Dot { by, mut number } = dot;
-        // A gap that is filled joins what stands on both sides of it.
-        while self.up_to(by) + 1 == number && self.apart.remove(&Dot { by, number }) {
+        // Filling a gap moves the dots that follow it into the version vector.
+        while self.up_to(by) + 1 == number && self.after_gap.remove(&Dot { by, number }) {
             self.up_to.insert(by, number);
             number += 1;
         }
         true
     }
 
-    /// Adds the dots of another set. It takes as long as there are nodes and gaps.
+    /// Adds all dots of `other`. The cost depends on the number of nodes and gaps, not on the number of dots.
     pub fn join(&mut self, other: &Self) {
         for (&by, &last) in &other.up_to {
             if last > self.up_to(by) {
                 self.up_to.insert(by, last);
                 let from = Dot { by, number: 0 };
-                let of_node = self.apart.range(from..=Dot { by, number: u32::MAX });
+                let of_node = self.after_gap.range(from..=Dot { by, number: u32::MAX });
                 let now_counted: Vec<Dot> = of_node.copied().collect();
                 for dot in now_counted {
-                    // Those beyond the new count are inserted again, because the gap before them may be filled.
-                    self.apart.remove(&dot);
+                    // Reinserting drops the dots that the version vector now covers, and merges those that extend it.
+                    self.after_gap.remove(&dot);
                     self.insert(dot);
                 }
             }
         }
-        for dot in &other.apart {
+        for dot in &other.after_gap {
             self.insert(*dot);
         }
     }
@@ -81,19 +82,19 @@ impl Dots {
         other.missing_in(self).next().is_none()
     }
 
-    /// All of them.
+    /// Iterates over all dots.
     pub fn iter(&self) -> impl Iterator<Item = Dot> + '_ {
         let counted =
             |(&by, &last): (&NodeId, &u32)| (1..=last).map(move |number| Dot { by, number });
-        self.up_to.iter().flat_map(counted).chain(self.apart.iter().copied())
+        self.up_to.iter().flat_map(counted).chain(self.after_gap.iter().copied())
     }
 
-    /// Those that another set lacks. It takes as long as there are nodes and such dots.
+    /// Iterates over the dots that are missing from `other`, without visiting those that both version vectors cover.
     pub fn missing_in<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = Dot> + 'a {
         let counted = move |(&by, &last): (&NodeId, &u32)| {
             (other.up_to(by) + 1..=last).map(move |number| Dot { by, number })
         };
-        let all = self.up_to.iter().flat_map(counted).chain(self.apart.iter().copied());
+        let all = self.up_to.iter().flat_map(counted).chain(self.after_gap.iter().copied());
         all.filter(|dot| !other.contains(*dot))
     }
 }
@@ -114,12 +115,12 @@ impl FromIterator<Dot> for Dots {
     }
 }
 
-/// `..3/n1 5/n1`: the first three updates of that node, and its fifth.
+/// Prints `..3/n1 5/n1` for the first three updates of `n1` and its fifth.
 impl fmt::Debug for Dots {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counted = self.up_to.iter().map(|(by, last)| format!("..{last}/{by}"));
-        let apart = self.apart.iter().map(|dot| format!("{dot:?}"));
-        f.write_str(&counted.chain(apart).join(" "))
+        let after_gap = self.after_gap.iter().map(|dot| format!("{dot:?}"));
+        f.write_str(&counted.chain(after_gap).join(" "))
     }
 }
 

@@ -4,7 +4,7 @@
 //! the handlers of a guest through [`run`], and passes [`records_of`] to its `restore`. The guest keeps what a scenario
 //! can name:
 //!
-//! * its invariants, through [`OfGuests`];
+//! * its invariants, through [`GuestInvariant`];
 //! * its messages, through [`Protocol::EMBEDDED_MESSAGES`] and [`kind`];
 //! * its coverage points, if the host's subject lists them;
 //! * its flaws, if the host's subject lists them in [`Subject::MUTANTS`], and the guest is created with [`cluster`].
@@ -20,42 +20,42 @@ use crate::rows::grow_to;
 
 /// A protocol that runs instances of the protocol `G`. They are numbered from zero.
 pub trait Host<G: Protocol>: Protocol {
-    /// The guests of this process, in the order of their numbers.
+    /// Iterates over this process's guests in numerical order.
     fn guests(&self) -> impl Iterator<Item = &G>;
 
-    /// Wraps a message of a guest.
+    /// Wraps a guest's message.
     fn wrap_message(guest: usize, message: G::Message) -> Self::Message;
 
-    /// The guest that a message is for, and the wrapped message.
+    /// Returns the guest number and the inner message, or `None` for the host's own messages.
     fn unwrap_message(message: &Self::Message) -> Option<(usize, &G::Message)>;
 
-    /// Wraps the name of a guest's timer.
+    /// Wraps a guest's timer.
     fn wrap_timer(guest: usize, timer: G::Timer) -> Self::Timer;
 
-    /// Wraps a record of a guest.
+    /// Wraps a guest's disk record.
     fn wrap_record(guest: usize, record: G::Record) -> Self::Record;
 
     /// The effect that atomically replaces all records of a guest.
     ///
     /// If the guest has the disk to itself, that is [`whole_disk`]. Otherwise it is the write of a single record that
-    /// holds all of these, and that [`unwrap_record`](Self::unwrap_record) returns as [`Stored::Checkpoint`].
+    /// holds all of these, and that [`unwrap_record`](Self::unwrap_record) returns as [`GuestRecords::Checkpoint`].
     fn wrap_checkpoint(guest: usize, records: Vec<G::Record>) -> Effect<Self>;
 
-    /// The guest that wrote a record, and what it wrote.
-    fn unwrap_record(record: &Self::Record) -> Option<(usize, Stored<'_, G::Record>)>;
+    /// Returns the guest number and the inner records, or `None` for the host's own records.
+    fn unwrap_record(record: &Self::Record) -> Option<(usize, GuestRecords<'_, G::Record>)>;
 }
 
-/// What a record of a host holds for a guest.
+/// The guest's data inside one of the host's disk records.
 #[derive(Debug)]
 #[non_exhaustive]
-pub enum Stored<'a, R> {
-    /// One more record.
+pub enum GuestRecords<'a, R> {
+    /// A single appended record.
     Record(&'a R),
     /// The records that replace all earlier ones.
     Checkpoint(&'a [R]),
 }
 
-/// Calls handlers of a guest, and records their effects as those of the host.
+/// Calls a guest's handlers and translates their effects into effects of the host.
 ///
 /// A guest has no clients: the host reads results from its state. It must wait for its disk with `flush` or `persist`.
 ///
@@ -66,12 +66,12 @@ pub fn run<H: Host<G>, G: Protocol, T>(
     guest: usize,
     handlers: impl FnOnce(&mut Context<G>) -> T,
 ) -> T {
-    cx.within(&mut Outward(guest, PhantomData), handlers)
+    cx.within(&mut GuestAdapter(guest, PhantomData), handlers)
 }
 
-struct Outward<H>(usize, PhantomData<H>);
+struct GuestAdapter<H>(usize, PhantomData<H>);
 
-impl<H: Host<G>, G: Protocol> Lift<G> for Outward<H> {
+impl<H: Host<G>, G: Protocol> Lift<G> for GuestAdapter<H> {
     type Outer = H;
 
     fn message(&mut self, message: G::Message) -> H::Message {
@@ -99,13 +99,14 @@ impl<H: Host<G>, G: Protocol> Lift<G> for Outward<H> {
     }
 }
 
-/// The checkpoint of a guest that has the disk of its node to itself.
+/// Builds the checkpoint effect for a guest that is the only user of its node's disk.
 pub fn whole_disk<H: Host<G>, G: Protocol>(guest: usize, records: Vec<G::Record>) -> Effect<H> {
     let records = records.into_iter().map(|record| H::wrap_record(guest, record));
     Effect::Checkpoint { records: records.collect() }
 }
 
-/// What a guest finds on the disk of its host. A torn or corrupt record may belong to any guest, so each one finds it.
+/// Extracts a guest's records from the host's disk. A torn or corrupt record could belong to any guest, so all of them
+/// see it.
 pub fn records_of<H: Host<G>, G: Protocol>(
     guest: usize,
     disk: &[Found<H::Record>],
@@ -115,8 +116,10 @@ pub fn records_of<H: Host<G>, G: Protocol>(
         match found {
             Found::Record(record) => {
                 match H::unwrap_record(record).filter(|(of, _)| *of == guest) {
-                    Some((_, Stored::Record(record))) => own.push(Found::Record(record.clone())),
-                    Some((_, Stored::Checkpoint(records))) => {
+                    Some((_, GuestRecords::Record(record))) => {
+                        own.push(Found::Record(record.clone()))
+                    }
+                    Some((_, GuestRecords::Checkpoint(records))) => {
                         own = records.iter().cloned().map(Found::Record).collect();
                     }
                     None => {}
@@ -129,7 +132,7 @@ pub fn records_of<H: Host<G>, G: Protocol>(
     Recovered::new(own)
 }
 
-/// The cluster from which the guest of a node is created. The guest gets the [mutant](Cluster::mutant) of that node.
+/// Builds the cluster description for a guest on node `me`. The guest inherits that node's [flaw](Cluster::mutant).
 pub fn cluster<C, D>(me: NodeId, hosts: &Cluster<C>, config: impl Fn(NodeId) -> D) -> Cluster<D> {
     let guests = Cluster::new((0..hosts.size()).map(NodeId).map(config).collect());
     match hosts.mutant(me) {
@@ -138,8 +141,8 @@ pub fn cluster<C, D>(me: NodeId, hosts: &Cluster<C>, config: impl Fn(NodeId) -> 
     }
 }
 
-/// The [`Protocol::embedded_kind`] of a message of this kind, in the list at this position of
-/// [`Protocol::EMBEDDED_MESSAGES`]. `own` has the names of the host's own messages.
+/// Computes [`Protocol::embedded_kind`] for a guest's message of kind `wrapped`. `position` is the guest protocol's
+/// index in [`Protocol::EMBEDDED_MESSAGES`], and `own` lists the host's own message names.
 ///
 /// # Panics
 /// If there are more than 256 kinds in total.
@@ -151,21 +154,23 @@ pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: Kind) -> Kind {
     Kind(u8::try_from(number).expect("a protocol has at most 256 kinds of messages"))
 }
 
-/// The invariant `I` of the protocol `G`, checked separately for the guests of each number. It keeps its name, and sees
-/// the states and the messages of the guests.
+/// Checks the guest protocol's invariant `I` on a host, under the same name and separately for each guest number.
+///
+/// The invariant sees the guests' states and outgoing messages. Copying the messages is expensive, so set `MESSAGES` to
+/// `false` if `I` reads them only in steps that a crash interrupted.
 #[derive(Debug)]
-pub struct OfGuests<G: Protocol, I> {
+pub struct GuestInvariant<G: Protocol, I> {
     invariants: Vec<I>,
     /// A buffer for the messages of one guest in one step.
     sent: Shortcut<Vec<Effect<G>>>,
 }
 
-impl<G: Protocol, I: Described> Described for OfGuests<G, I> {
+impl<G: Protocol, I: Described> Described for GuestInvariant<G, I> {
     const NAME: &'static str = I::NAME;
     const ABOUT: &'static str = I::ABOUT;
 }
 
-impl<G: Protocol, I: Invariant<G> + Default> OfGuests<G, I> {
+impl<G: Protocol, I: Invariant<G> + Default> GuestInvariant<G, I> {
     fn observe_guest<H: Host<G>>(
         &mut self,
         step: &Step<'_, H>,
@@ -187,33 +192,33 @@ impl<G: Protocol, I: Invariant<G> + Default> OfGuests<G, I> {
     }
 }
 
-impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default> Invariant<H> for OfGuests<G, I> {
+impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default> Invariant<H> for GuestInvariant<G, I> {
     fn observe(&mut self, step: &Step<'_, H>) -> Result<(), String> {
         if let Some(host) = step.state {
             let mut guests = host.guests().enumerate();
             return guests
                 .try_for_each(|(guest, state)| self.observe_guest(step, guest, Some(state)));
         }
-        // Of a step that a crash cut short, only the messages are known.
+        // If a crash interrupted the step, only its messages are known.
         let senders = step.messages().filter_map(H::unwrap_message).map(|(guest, _)| guest);
         let senders: BTreeSet<usize> = senders.collect();
         senders.into_iter().try_for_each(|guest| self.observe_guest(step, guest, None))
     }
 }
 
-impl<G: Protocol, I> Default for OfGuests<G, I> {
+impl<G: Protocol, I> Default for GuestInvariant<G, I> {
     fn default() -> Self {
         Self { invariants: Vec::new(), sent: Shortcut::default() }
     }
 }
 
-impl<G: Protocol, I: Clone> Clone for OfGuests<G, I> {
+impl<G: Protocol, I: Clone> Clone for GuestInvariant<G, I> {
     fn clone(&self) -> Self {
         Self { invariants: self.invariants.clone(), sent: Shortcut::default() }
     }
 }
 
-impl<G: Protocol, I: Hash> Hash for OfGuests<G, I> {
+impl<G: Protocol, I: Hash> Hash for GuestInvariant<G, I> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.invariants.hash(state);
     }

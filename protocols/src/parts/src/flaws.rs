@@ -1,25 +1,25 @@
-//! The shared parts of the flaws of several protocols.
+//! Helpers for declaring and implementing flaws.
 
 use sim_core::subject::Flaw;
 
 use crate::prelude::*;
 
-/// Takes the second message of a node for that of another one, which has sent none.
+/// Simulates counting a duplicate message twice, by crediting it to a node that has not replied.
 pub fn count_silent(counted: &mut NodeSet, all: impl IntoIterator<Item = NodeId>) {
     if let Some(silent) = all.into_iter().find(|node| !counted.contains(*node)) {
         counted.insert(silent);
     }
 }
 
-/// Declares the flaws that a released `Config` can hold, `released_flaws! { crate::flaw::Flaw: WaitsForAll, … }`, as an
-/// enum `Flaw`. Programs match it exhaustively, so it takes no new variant.
+/// Declares the `Flaw` enum used by a released `Config`: `released_flaws! { crate::flaw::Flaw: WaitsForAll, … }`.
+/// Downstream code matches this enum exhaustively, so it cannot gain variants.
 ///
-/// The enum of that path declares all flaws, the released ones first. A node finds the later ones, `MUTANTS`, in its
-/// cluster, and `flaw_of` looks in both places.
+/// The path names the enum of all flaws, in which the released ones must come first. Newer flaws (`MUTANTS`) reach a
+/// node through its `Cluster` instead of its `Config`, and `flaw_of` checks both.
 #[macro_export]
 macro_rules! released_flaws {
     ($all:path: $($(#[$attribute:meta])* $flaw:ident),+ $(,)?) => {
-        /// A flaw that a config can hold. The enum in [`flaw`](crate::flaw) describes them, and has later ones too.
+        /// A flaw that can be set in `Config`. See [`flaw`](crate::flaw) for descriptions and for newer flaws.
         #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, ::serde::Deserialize)]
         #[serde(rename_all = "snake_case")]
         pub enum Flaw {
@@ -41,18 +41,18 @@ macro_rules! released_flaws {
         const RELEASED: usize = [$(stringify!($flaw)),+].len();
         $(const _: () = assert!(<$all>::$flaw as usize == Flaw::$flaw as usize, "released flaws come first");)+
 
-        /// The names of the flaws that no config can hold.
+        /// The names of the flaws that `Config` cannot represent.
         pub(super) const MUTANTS: &[&str] =
             &$crate::flaws::names::<{ <$all>::TABLE.len() - RELEASED }>(<$all>::TABLE);
 
-        /// The flaw of a node: the one that its cluster names, or that of its config.
+        /// Returns a node's flaw. One set on the cluster takes precedence over one in the config.
         pub(super) fn flaw_of(mutant: Option<&str>, configured: Option<Flaw>) -> Option<$all> {
             mutant.map_or(configured.map(Into::into), <$all>::named)
         }
     };
 }
 
-/// The names of the last flaws of a table.
+/// Returns the names of the last `N` flaws.
 #[must_use]
 pub const fn names<const N: usize>(flaws: &[Flaw]) -> [&'static str; N] {
     let mut names = [""; N];

@@ -1,14 +1,13 @@
-//! A key-value store: the state machine that the consensus protocols of the catalogue replicate,
-//! and the model by which their histories are judged.
+//! A key-value store. The built-in consensus protocols replicate it, and their histories are checked against it.
 //!
-//! Reads are commands too. Whether they may bypass the log is decided by the protocol.
+//! Reads are commands too. Each protocol decides whether they may bypass the log.
 
 use sim_core::check::linearizable::Model;
 
 use crate::machine::Machine;
 use crate::prelude::*;
 
-/// Judges whether histories of a store are linearizable, by a model such as [`Kv`].
+/// Creates a linearizability checker for a model such as [`Kv`].
 pub use sim_core::check::linearizable::judge as linearizable;
 use sim_core::history::{Access, Reading, Value};
 
@@ -19,7 +18,7 @@ use crate::operations::below;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(pub u32);
 
-/// A command of the store.
+/// An operation on the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// Stores a value.
@@ -42,7 +41,7 @@ pub enum Command {
         /// The key.
         key: Key,
     },
-    /// Stores a value if the key has an expected one.
+    /// Stores a value if the key currently has the expected value.
     #[debug("cas {key:?} {expected} {value}")]
     CompareAndSet {
         /// The key.
@@ -66,7 +65,7 @@ pub enum Output {
     /// The key has no value.
     #[debug("absent")]
     Absent,
-    /// The key has another value than expected, or none; it was not changed.
+    /// A compare-and-set failed because the key was absent or had a different value.
     #[debug("differs")]
     Differs,
 }
@@ -78,7 +77,7 @@ pub struct Kv {
     values: BTreeMap<Key, u64>,
 }
 
-/// The operations of the store, as scripts write them.
+/// Parsers and random generators for the store's operations.
 pub const OPERATIONS: Operations<Command, Command, Output> = Operations {
     names: &["put", "get", "delete", "cas"],
     draw,
@@ -88,7 +87,7 @@ pub const OPERATIONS: Operations<Command, Command, Output> = Operations {
     ..Operations::NONE
 };
 
-/// The property `linearizable`, by a judge such as [`Kv::linearizable`].
+/// Declares the `linearizable` property with a checker such as [`Kv::linearizable`].
 #[must_use]
 pub const fn linearizability<S: Subject>(judge: fn() -> subject::JudgeOf<S>) -> Property<S> {
     let about = "every operation appears to take effect at a single instant between its request and \
@@ -97,13 +96,14 @@ pub const fn linearizability<S: Subject>(judge: fn() -> subject::JudgeOf<S>) -> 
 }
 
 impl Kv {
-    /// [`linearizable`] for this store: compiled here, and not again in each protocol that uses it.
+    /// Creates the [`linearizable`] checker for this store. Not being generic, it is compiled only once for all
+    /// protocols.
     #[must_use]
     pub fn linearizable() -> Box<dyn Judge<Command, Output>> {
         linearizable::<Self>()
     }
 
-    /// All keys that have a value, with it, in order.
+    /// Iterates over the key-value pairs in key order.
     pub fn iter(&self) -> impl Iterator<Item = (Key, u64)> {
         self.values.iter().map(|(key, value)| (*key, *value))
     }
@@ -138,7 +138,7 @@ impl Machine for Kv {
     }
 }
 
-/// Each key is an object of its own, so histories are judged key by key.
+/// Keys are independent, so histories are checked one key at a time.
 impl Model for Kv {
     type Operation = Command;
     type Result = Output;
@@ -187,7 +187,7 @@ impl MayBeRead for Command {
 }
 
 impl Command {
-    /// The key that it reads or writes.
+    /// Returns the key that the command reads or writes.
     #[must_use]
     pub const fn key(&self) -> Key {
         match *self {
@@ -199,8 +199,8 @@ impl Command {
     }
 }
 
-/// A random command of a kind, given as an index into [`OPERATIONS`], about a random key. Each
-/// request writes a value of its own.
+/// Generates a command for a random key. `operation` is an index into [`OPERATIONS`]. Each request writes a unique
+/// value.
 ///
 /// # Panics
 /// If there is no such operation.
@@ -211,8 +211,8 @@ pub fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> C
         "put" => Command::Put { key, value: value_of(id) },
         "get" => Command::Get { key },
         "delete" => Command::Delete { key },
-        // The value that its client wrote last: the comparison succeeds if that was a write of this
-        // key and it was not overwritten.
+        // Expect the value of the client's previous request. This succeeds if that request wrote the same key and has
+        // not been overwritten.
         _ => {
             let last = RequestId { number: id.number.saturating_sub(1), ..id };
             Command::CompareAndSet { key, expected: value_of(last), value: value_of(id) }
@@ -220,16 +220,16 @@ pub fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> C
     }
 }
 
-/// The value that a request writes. It is unique, and shows its request: `3000017` for `c3#17`.
+/// Returns a unique value that identifies the request that writes it, such as `3000017` for `c3#17`.
 #[must_use]
 pub fn value_of(id: RequestId) -> u64 {
     (u64::from(id.client.0) + 1) * 1_000_000 + u64::from(id.number)
 }
 
-/// A command as a script writes it: `put x 1`, `get x`, `delete x`, `cas x 1 2`.
+/// Parses a command: `put x 1`, `get x`, `delete x` or `cas x 1 2`.
 ///
 /// # Errors
-/// The accepted forms.
+/// Returns a message that describes the accepted syntax.
 pub fn parse_command(text: &str) -> Result<Command, String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {
@@ -247,10 +247,10 @@ pub fn parse_command(text: &str) -> Result<Command, String> {
     }
 }
 
-/// A result as a script expects it: `done`, `absent`, `differs` or the value.
+/// Parses an expected result: `done`, `absent`, `differs` or a value.
 ///
 /// # Errors
-/// The accepted forms.
+/// Returns a message that describes the accepted syntax.
 pub fn parse_output(text: &str) -> Result<Output, String> {
     match text.trim() {
         "done" => Ok(Output::Done),
@@ -263,10 +263,10 @@ pub fn parse_output(text: &str) -> Result<Output, String> {
     }
 }
 
-/// A key as a script writes it: `x`, `y`, `z`, `k3`.
+/// Parses a key: `x`, `y`, `z`, `k3`, `k4` and so on.
 ///
 /// # Errors
-/// The accepted forms.
+/// Returns a message that describes the accepted syntax.
 pub fn parse_key(text: &str) -> Result<Key, String> {
     let number = match text {
         "x" => Some(0),
@@ -277,16 +277,16 @@ pub fn parse_key(text: &str) -> Result<Key, String> {
     number.map(Key).ok_or_else(|| format!("`{text}` is not a key: write x, y, z, k3, k4, …"))
 }
 
-/// A value as a script writes it.
+/// Parses a value.
 ///
 /// # Errors
-/// The accepted form.
+/// Returns a message that describes the accepted syntax.
 pub fn parse_value(text: &str) -> Result<u64, String> {
     text.parse().map_err(|_| format!("`{text}` is not a value: write a whole number"))
 }
 
-/// A command as reads and writes of a register, with its result if that is known. A deletion has no
-/// accesses: [`Access`] cannot express it.
+/// Describes a command and its result, if known, as reads and writes of a register. Deletions have no accesses, because
+/// [`Access`] cannot express them.
 #[must_use]
 pub fn reading(command: &Command, output: Option<&Output>) -> Reading {
     let object = Value::Name(format!("{:?}", command.key()));
@@ -342,7 +342,7 @@ mod tests {
     fn run(script: &[(&str, &str)]) {
         let mut kv = Kv::default();
         for (command, output) in script {
-            let command = parse_command(command).expect("a command");
+            let command = parse_command(command).expect("the command is valid");
             assert_eq!(format!("{:?}", Machine::apply(&mut kv, &command)), *output, "{command:?}");
         }
     }
@@ -366,7 +366,7 @@ mod tests {
     #[test]
     fn only_get_is_read_only() {
         let mut kv = Kv::default();
-        let command = |text| parse_command(text).expect("a command");
+        let command = |text| parse_command(text).expect("the command is valid");
         Machine::apply(&mut kv, &command("put x 1"));
         assert_eq!(kv.read(&command("get x")), Some(Output::Value(1)));
         assert_eq!(kv.read(&command("get y")), Some(Output::Absent));
@@ -401,8 +401,8 @@ mod tests {
     #[test]
     fn a_command_is_read_as_accesses_to_a_register() {
         let reads = |command: &str, output: Option<&str>| {
-            let command = parse_command(command).expect("a command");
-            let output = output.map(|output| parse_output(output).expect("an output"));
+            let command = parse_command(command).expect("the command is valid");
+            let output = output.map(|output| parse_output(output).expect("the output is valid"));
             reading(&command, output.as_ref())
         };
         let x = || Value::Name("x".into());
@@ -437,7 +437,7 @@ mod tests {
             let script = [("put x 1", Output::Done), ("put x 2", Output::Done), ("get x", read)];
             for (number, (command, output)) in (1..).zip(script) {
                 let id = request(number);
-                let command = parse_command(command).expect("a command");
+                let command = parse_command(command).expect("the command is valid");
                 history.invoke(id, command, Time::ZERO);
                 history.complete(id.client, Outcome::Ok(output), Time::ZERO);
             }

@@ -3,17 +3,17 @@
 use std::fmt;
 use std::hash::Hash;
 
-/// A deterministic state machine: the same commands in the same order lead to the same state and
-/// the same outputs on every replica. It knows neither clients nor replicas.
+/// A deterministic state machine: applying the same commands in the same order gives the same state and outputs on
+/// every replica. It is unaware of clients and replication.
 ///
-/// Its snapshot is a clone.
+/// Snapshots are taken by cloning.
 pub trait Machine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
-    /// A command.
+    /// An input to the state machine.
     type Command: Clone + Eq + Hash + fmt::Debug;
     /// The result of a command.
     type Output: Clone + Eq + Hash + fmt::Debug;
 
-    /// Applies a command in any state: an invalid command has an output that says so.
+    /// Applies a command. This must work in any state, and report an invalid command through its output.
     fn apply(&mut self, command: &Self::Command) -> Self::Output;
 
     /// The output of a read-only command; `None` for a command that may change the state.

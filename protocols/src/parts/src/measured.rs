@@ -1,18 +1,17 @@
-//! Measurements that a node makes for the quantities of a sweep, and the unit of laws.
+//! Statistics that nodes collect for a sweep's measurements.
 
 use std::ops::{Deref, DerefMut};
 
 use crate::prelude::*;
 
-/// A length in seconds.
+/// Converts a duration to seconds.
 #[must_use]
 #[expect(clippy::float_arithmetic, reason = "a law is an expected value")]
 pub fn seconds(length: Duration) -> f64 {
     length.as_nanos() as f64 / 1e9
 }
 
-/// Measurements of a node. Nothing that the node does depends on them, so two nodes that differ in nothing else are
-/// equal, and have the same hash.
+/// Statistics kept by a node. They never affect its behaviour, so they are ignored by `Eq` and `Hash`.
 #[derive(Clone, Copy, Default, CustomDebug)]
 #[debug("{_0:?}")]
 pub struct Measured<T>(pub T);

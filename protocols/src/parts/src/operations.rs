@@ -1,4 +1,4 @@
-//! The arguments of operations: drawn for a workload, or read from a script.
+//! Helpers for generating and parsing the arguments of operations.
 
 use sim_core::subject::NodeByName;
 
@@ -6,18 +6,18 @@ use crate::prelude::*;
 
 /// A random number below a bound; 0 if the bound is 0.
 pub fn below(bound: u32, draw: &mut Draw) -> u32 {
-    u32::try_from(draw.below(bound.max(1).into())).expect("below a u32")
+    u32::try_from(draw.below(bound.max(1).into())).expect("the value is less than a u32 bound")
 }
 
-/// A random node, but none of the first `spared` ones.
+/// Picks a random node, excluding the first `spared` nodes.
 pub fn node_after(spared: u32, scope: Scope, draw: &mut Draw) -> NodeId {
     NodeId(spared + below(scope.nodes.saturating_sub(spared), draw))
 }
 
-/// The node that a script names.
+/// Looks up a node by the name used in a script.
 ///
 /// # Errors
-/// There is no such node.
+/// Fails if no node has that name.
 pub fn parse_node(name: &str, node: NodeByName<'_>) -> Result<NodeId, String> {
     node(name).ok_or_else(|| format!("unknown node `{name}`"))
 }

@@ -1,9 +1,8 @@
-//! Sets of nodes: drawn at random, and named in a sentence.
+//! Random sampling of peers, and formatting of node lists.
 
 use crate::prelude::*;
 
-/// That many peers that are not left out, or all of these if there are fewer. Each set is equally
-/// likely.
+/// Samples `count` peers uniformly from those not in `left_out`. Returns all of them if there are fewer.
 pub fn sample_without<P: Protocol>(
     cx: &mut Context<P>,
     count: usize,
@@ -12,9 +11,10 @@ pub fn sample_without<P: Protocol>(
     let me = cx.me();
     let eligible = cx.peers().len() - left_out.iter().filter(|node| *node != me).count();
     let mut picked = NodeSet::new();
-    // Floyd's algorithm (Bentley and Floyd 1987): as many choices as members.
+    // Floyd's algorithm (Bentley and Floyd 1987) needs only one random choice per sampled peer.
     for last in eligible - eligible.min(count)..eligible {
-        let position = usize::try_from(cx.choose(last as u64 + 1)).expect("below a usize");
+        let position = usize::try_from(cx.choose(last as u64 + 1))
+            .expect("the value is less than a usize bound");
         if !picked.insert(nth(cx, position, left_out)) {
             picked.insert(nth(cx, last, left_out));
         }
@@ -22,7 +22,7 @@ pub fn sample_without<P: Protocol>(
     picked
 }
 
-/// The peer at this position among those that are not left out.
+/// Returns the peer at `position`, skipping those in `left_out`.
 fn nth<P: Protocol>(cx: &Context<P>, mut position: usize, left_out: &NodeSet) -> NodeId {
     let me = cx.me();
     for node in left_out.iter().filter(|node| *node != me) {
@@ -35,7 +35,7 @@ fn nth<P: Protocol>(cx: &Context<P>, mut position: usize, left_out: &NodeSet) ->
     cx.peers().get(position)
 }
 
-/// The names of some nodes: `n1, n2 and 7 more`.
+/// Formats a list of nodes, abbreviating long ones: `n0, n1, n2, n3, n4 and 7 more`.
 #[must_use]
 pub fn names(nodes: &[NodeId]) -> String {
     const FEW: usize = 5;

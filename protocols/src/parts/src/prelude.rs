@@ -1,13 +1,12 @@
-//! The names that nearly every protocol uses. A file imports them at once, so that its other imports show what is
-//! special about it.
+//! Common imports for protocol crates.
 
 pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 pub use std::fmt;
 pub use std::hash::{Hash, Hasher};
 pub use std::rc::Rc;
 
-// `CustomDebug` is `Debug` in the format that `#[debug("…")]` gives: stories print messages and records by it, and
-// requests and replies in the syntax of scripts. The derived code names its crate.
+// `CustomDebug` derives `Debug` with the format in `#[debug("…")]`. Traces use it to print messages and records, and to
+// print requests and replies in script syntax. The generated code needs `derive_more` in scope.
 pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;

@@ -1,8 +1,8 @@
-//! Queues that are served in the order of the requests.
+//! Support for checking that waiting requests are served first come, first served.
 
 use crate::prelude::*;
 
-/// The requests that wait for each object, the oldest first, as a check has seen them come.
+/// The requests waiting for each key, in the order a checker saw them arrive.
 #[derive(Clone, Hash, Debug)]
 pub struct InOrder<K, W> {
     waiting: Vec<(K, W)>,
@@ -20,15 +20,17 @@ impl<K: Copy + Ord, W: Copy + Ord> InOrder<K, W> {
         self.waiting.iter().copied()
     }
 
-    /// A request that came before the one that gets the object, and still waits for it.
+    /// Returns a request for `key` that arrived before `served` and is `still` waiting, if there is one.
     pub fn passed_over(&self, key: K, served: W, still: &BTreeSet<(K, W)>) -> Option<W> {
-        let place = self.waiting.iter().position(|it| *it == (key, served));
+        let place = self.waiting.iter().position(|request| *request == (key, served));
         let earlier = &self.waiting[..place.unwrap_or(self.waiting.len())];
-        let mut others = earlier.iter().filter(|(wanted, it)| *wanted == key && *it != served);
+        let mut others =
+            earlier.iter().filter(|(wanted, request)| *wanted == key && *request != served);
         others.find(|waits| still.contains(waits)).map(|(_, other)| *other)
     }
 
-    /// These requests wait now, the first of each object first.
+    /// Replaces the set of waiting requests. Known requests keep their positions, and new ones are appended in the
+    /// given order.
     pub fn update(&mut self, now: impl IntoIterator<Item = (K, W)>) {
         let now: Vec<(K, W)> = now.into_iter().collect();
         let still: BTreeSet<(K, W)> = now.iter().copied().collect();
@@ -50,7 +52,11 @@ mod tests {
         let still = queues.iter().collect();
         assert_eq!(queues.passed_over('x', 1, &still), None);
         assert_eq!(queues.passed_over('x', 4, &still), Some(1));
-        assert_eq!(queues.passed_over('x', 5, &still), Some(1), "it has not waited at all");
-        assert_eq!(queues.passed_over('x', 4, &BTreeSet::new()), None, "it has given up");
+        assert_eq!(queues.passed_over('x', 5, &still), Some(1), "request 5 never queued");
+        assert_eq!(
+            queues.passed_over('x', 4, &BTreeSet::new()),
+            None,
+            "the earlier request stopped waiting"
+        );
     }
 }

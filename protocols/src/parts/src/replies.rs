@@ -1,16 +1,17 @@
-//! Replies that follow from the request and from the state of the node that sends them.
+//! Checks each reply against its request and the state of the replying node.
 
 use crate::prelude::*;
 
-/// A protocol in which the state of a node says whether its replies are right.
-pub trait Accountable: Protocol {
-    /// Whether one step may serve several requests, each of which changes the state. Then only its last reply is judged.
+/// A protocol whose replies can be validated against the state of the replying node.
+pub trait ReplyOracle: Protocol {
+    /// Whether one step may serve several requests that each change the state. If so, only the step's last reply is
+    /// checked.
     const SERVES_SEVERAL: bool = false;
 
     /// Compares a reply with the state after the step that sent it.
     ///
     /// # Errors
-    /// The state, in the form `the log has 7 there`, if the reply contradicts it.
+    /// If the reply contradicts the state, returns a description of that state, such as `the log has 7 there`.
     fn account(
         &self,
         id: RequestId,
@@ -19,10 +20,10 @@ pub trait Accountable: Protocol {
     ) -> Result<(), String>;
 }
 
-/// `reply_fits`: a reply is what the request asks for, by the state of the node that sends it.
+/// `reply_fits`: each reply is consistent with its request and with the state of the replying node.
 #[derive(Clone, Hash, Debug)]
 pub struct ReplyFits<R> {
-    /// The latest request of each client, by its number.
+    /// The number and contents of each client's latest request.
     asked: BTreeMap<ClientId, (u32, R)>,
 }
 
@@ -32,10 +33,10 @@ impl<R> Default for ReplyFits<R> {
     }
 }
 
-impl<P: Accountable> Invariant<P> for ReplyFits<P::Request> {
+impl<P: ReplyOracle> Invariant<P> for ReplyFits<P::Request> {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &P::Request) {
         let latest = self.asked.get(&id.client).map_or(0, |(number, _)| *number);
-        // A delayed duplicate: its client has gone on.
+        // Ignore delayed duplicates of older requests.
         if id.number >= latest {
             self.asked.insert(id.client, (id.number, request.clone()));
         }
@@ -61,6 +62,9 @@ impl<P: Accountable> Invariant<P> for ReplyFits<P::Request> {
     }
 }
 
+/// The released name of [`ReplyOracle`].
+pub use self::ReplyOracle as Accountable;
+
 #[cfg(test)]
 mod tests {
     use sim_core::context::Effect;
@@ -71,7 +75,7 @@ mod tests {
     use super::*;
     use crate::testing::{request, step};
 
-    impl Accountable for Highest {
+    impl ReplyOracle for Highest {
         fn account(&self, _: RequestId, _: &u64, reply: &u64) -> Result<(), String> {
             if *reply == self.seen { Ok(()) } else { Err(format!("it has seen {}", self.seen)) }
         }
@@ -88,6 +92,6 @@ mod tests {
         }
         let wrong = "n0 replied `7` to request c1#2 (`7`), but it has seen 0";
         assert_eq!(check.observe(&step(0, &node, &tells(2))), Err(wrong.into()));
-        assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "its client has gone on");
+        assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "the request is superseded");
     }
 }

@@ -1,4 +1,4 @@
-//! Requests to a cluster with changing members, and the replies.
+//! Requests and replies for a cluster with dynamic membership.
 
 use sim_core::check::linearizable::Model;
 use sim_core::history::Reading;
@@ -8,30 +8,30 @@ use crate::kv::{self, Command, Kv, Output};
 use crate::operations::{below, parse_node};
 use crate::prelude::*;
 
-/// A request of a client or an administrator.
+/// A request from a client or an administrator.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request<C> {
     /// A command for the state machine.
     #[debug("{_0:?}")]
     Command(C),
-    /// A change of the cluster itself.
+    /// An administrative command.
     #[debug("{_0:?}")]
-    Order(Order),
+    Order(AdminCommand),
 }
 
-/// An order of an administrator.
+/// A command that changes the cluster's membership or leader.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Order {
-    /// Makes a node a member, with a vote where members vote.
+pub enum AdminCommand {
+    /// Adds a node as a full (voting) member.
     #[debug("add {_0}")]
     Add(NodeId),
     /// Removes a member.
     #[debug("remove {_0}")]
     Remove(NodeId),
-    /// Makes a node a member without a vote (a learner).
+    /// Makes a node a learner, which is a non-voting member.
     #[debug("learn {_0}")]
     Learn(NodeId),
-    /// Makes these nodes, and no others, the voting members.
+    /// Replaces the set of voting members.
     #[debug("members {_0:?}")]
     Members(NodeSet),
     /// Transfers the leadership to a node (Raft dissertation §3.10).
@@ -48,12 +48,12 @@ pub enum Reply<O> {
     /// The output of a read that bypassed the log.
     #[debug("{_0:?}")]
     Read(O),
-    /// The order is carried out.
+    /// The administrative command has completed.
     #[debug("done")]
     Done,
 }
 
-/// Replies are equal if their outputs are: the way to the output is not compared.
+/// Compares only the outputs, ignoring whether they went through the log.
 impl<O: PartialEq> PartialEq for Reply<O> {
     fn eq(&self, other: &Self) -> bool {
         self.output() == other.output()
@@ -78,14 +78,14 @@ impl<O> Reply<O> {
     }
 }
 
-/// The operations: first those of the store, then those of an administrator.
+/// The key-value operations, followed by the administrative ones.
 pub const OPERATIONS: Operations<Request<Command>, Request<Command>, Reply<Output>> = Operations {
     names: &["put", "get", "delete", "cas", "transfer", "add", "remove", "learn", "members"],
     orders: 5,
     draw,
     parse,
     parse_told: |text| kv::parse_output(text).map(Reply::Applied),
-    reading: |_, request, told| reading(request, told),
+    reading: |_, request, reply| reading(request, reply),
 };
 
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request<Command> {
@@ -95,28 +95,30 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     let node = below(scope.nodes, draw);
     let node = NodeId(node);
     Request::Order(match OPERATIONS.names[operation] {
-        "transfer" => Order::Transfer(node),
-        "add" => Order::Add(node),
-        "remove" => Order::Remove(node),
-        "learn" => Order::Learn(node),
+        "transfer" => AdminCommand::Transfer(node),
+        "add" => AdminCommand::Add(node),
+        "remove" => AdminCommand::Remove(node),
+        "learn" => AdminCommand::Learn(node),
         _ => {
             let others = (0..scope.nodes).filter(|_| draw.below(3) > 0).map(NodeId);
-            Order::Members(others.chain([node]).collect())
+            AdminCommand::Members(others.chain([node]).collect())
         }
     })
 }
 
-/// A request as a script writes it: a command of the store, or an order such as `add D`,
-/// `remove A`, `learn D`, `members A,B,D` or `transfer B`.
+/// Parses a key-value command, or an administrative command such as `add D`, `remove A`, `learn D`, `members A,B,D` or
+/// `transfer B`.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
     let one = |name: &str| parse_node(name, node);
     let words: Vec<&str> = text.split_whitespace().collect();
     let order = match *words.as_slice() {
-        ["add", name] => Order::Add(one(name)?),
-        ["remove", name] => Order::Remove(one(name)?),
-        ["learn", name] => Order::Learn(one(name)?),
-        ["members", names] => Order::Members(names.split(',').map(one).collect::<Result<_, _>>()?),
-        ["transfer", to] => Order::Transfer(one(to)?),
+        ["add", name] => AdminCommand::Add(one(name)?),
+        ["remove", name] => AdminCommand::Remove(one(name)?),
+        ["learn", name] => AdminCommand::Learn(one(name)?),
+        ["members", names] => {
+            AdminCommand::Members(names.split(',').map(one).collect::<Result<_, _>>()?)
+        }
+        ["transfer", to] => AdminCommand::Transfer(one(to)?),
         [verb, ..] if kv::OPERATIONS.names.contains(&verb) => {
             return kv::parse_command(text).map(Request::Command);
         }
@@ -129,21 +131,21 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
     Ok(Request::Order(order))
 }
 
-/// A request as reads and writes. An order accesses no key.
-fn reading(request: &Request<Command>, told: Option<&Reply<Output>>) -> Option<Reading> {
+/// Describes a request as reads and writes. Administrative commands access no keys.
+fn reading(request: &Request<Command>, reply: Option<&Reply<Output>>) -> Option<Reading> {
     match request {
-        Request::Command(command) => Some(kv::reading(command, told.and_then(Reply::output))),
+        Request::Command(command) => Some(kv::reading(command, reply.and_then(Reply::output))),
         Request::Order(_) => None,
     }
 }
 
-/// The model of the store: histories are judged key by key, and orders change no key.
+/// The sequential model of the store. Keys are checked independently, and administrative commands do not affect them.
 #[derive(Debug)]
 pub struct Store;
 
-/// The object that a request is about.
+/// The object that a request operates on.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, CustomDebug)]
-pub enum Subject {
+pub enum RequestTarget {
     /// A key of the store.
     #[debug("{_0:?}")]
     Key(Key),
@@ -153,8 +155,8 @@ pub enum Subject {
 }
 
 impl Store {
-    /// [`kv::linearizable`] for this store: compiled here, and not again in each protocol that uses
-    /// it.
+    /// Creates the [`kv::linearizable`] checker for this store. Not being generic, it is compiled only once for all
+    /// protocols.
     #[must_use]
     pub fn linearizable() -> Box<dyn Judge<Request<Command>, Reply<Output>>> {
         kv::linearizable::<Self>()
@@ -164,17 +166,17 @@ impl Store {
 impl Model for Store {
     type Operation = Request<Command>;
     type Result = Reply<Output>;
-    type Key = Subject;
+    type Key = RequestTarget;
     type State = Option<u64>;
 
-    fn key(request: &Self::Operation) -> Subject {
+    fn key(request: &Self::Operation) -> RequestTarget {
         match request {
-            Request::Command(command) => Subject::Key(command.key()),
-            Request::Order(_) => Subject::Cluster,
+            Request::Command(command) => RequestTarget::Key(command.key()),
+            Request::Order(_) => RequestTarget::Cluster,
         }
     }
 
-    fn initial(_: &Subject) -> Option<u64> {
+    fn initial(_: &RequestTarget) -> Option<u64> {
         None
     }
 
@@ -200,6 +202,12 @@ impl Model for Store {
     }
 }
 
+/// The released name of [`AdminCommand`].
+pub use self::AdminCommand as Order;
+
+/// The released name of [`RequestTarget`].
+pub use self::RequestTarget as Subject;
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -224,13 +232,17 @@ mod tests {
         assert_eq!(parsed("members A,E"), Err("unknown node `E`".into()));
         assert_eq!(parsed("transfer E"), Err("unknown node `E`".into()));
         assert!(parsed("put x").expect_err("half a command").starts_with("write `put x 1`"));
-        assert!(parsed("resign").expect_err("no order").ends_with("or `transfer B`"));
+        assert!(parsed("resign").expect_err("the command is unknown").ends_with("or `transfer B`"));
     }
 
     #[test]
     fn replies_are_equal_if_their_outputs_are() {
         assert_eq!(Reply::Applied(Output::Value(1)), Reply::Read(Output::Value(1)));
         assert_ne!(Reply::Applied(Output::Value(1)), Reply::Read(Output::Value(2)));
-        assert_ne!(Reply::Applied(Output::Done), Reply::Done, "a command is no order");
+        assert_ne!(
+            Reply::Applied(Output::Done),
+            Reply::Done,
+            "a command output differs from `Done`"
+        );
     }
 }

@@ -1,23 +1,23 @@
-//! *Consistent hashing* (Karger et al. 1997): nodes and keys have places on a ring, and a key belongs to the nodes that
-//! follow it clockwise.
+//! *Consistent hashing* (Karger et al. 1997): nodes and keys are hashed to positions on a ring, and a key belongs to
+//! the nodes that follow it clockwise.
 
 use crate::prelude::*;
 
-/// The places of nodes on a ring. Each node has several (*virtual nodes*), so that many others share its keys when it
-/// leaves.
+/// The positions of nodes on a hash ring. Each node has several (*virtual nodes*), so that its keys are spread over
+/// many others when it leaves.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{} places", self.places.len())]
-pub struct Places {
-    /// In order. Two nodes may have the same place: both entries stay, and the lower name comes first.
+pub struct HashRing {
+    /// Sorted by position. If two nodes collide, both entries are kept and the lower node ID comes first.
     places: Vec<(u64, NodeId)>,
 }
 
-/// The place of a key, or of one of the places of a node.
+/// Hashes a key or a virtual node to its position on the ring.
 pub fn place<T: Hash>(what: &T) -> u64 {
     content(what)
 }
 
-impl FromIterator<(u64, NodeId)> for Places {
+impl FromIterator<(u64, NodeId)> for HashRing {
     fn from_iter<I: IntoIterator<Item = (u64, NodeId)>>(places: I) -> Self {
         let mut places: Vec<_> = places.into_iter().collect();
         places.sort_unstable();
@@ -25,32 +25,31 @@ impl FromIterator<(u64, NodeId)> for Places {
     }
 }
 
-impl Places {
-    /// All places with their nodes, in order.
+impl HashRing {
+    /// Iterates over all positions and their nodes, in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = (u64, NodeId)> + '_ {
         self.places.iter().copied()
     }
 
-    /// The nodes that follow a place clockwise, for one turn: a node is named once for each of its places.
+    /// Walks once around the ring, clockwise from position `from`. A node appears once for each of its virtual nodes.
     pub fn clockwise(&self, from: u64) -> impl Iterator<Item = NodeId> + '_ {
         let (before, after) = self.places.split_at(self.next(from));
         after.iter().chain(before).map(|(_, node)| *node)
     }
 
-    /// The node that follows a place; `None` if the ring is empty.
+    /// Returns the first node at or after a position, or `None` if the ring is empty.
     #[must_use]
     pub fn owner(&self, place: u64) -> Option<NodeId> {
         self.clockwise(place).next()
     }
 
-    /// The node that follows a place without passing the end of the ring: the mistake of a search that does not wrap
-    /// around.
+    /// Like [`owner`](Self::owner), but does not wrap around. This is a common bug, provided for flaws.
     #[must_use]
     pub fn owner_before_the_end(&self, place: u64) -> Option<NodeId> {
         self.places.get(self.next(place)).map(|(_, node)| *node)
     }
 
-    /// The first so many different nodes that follow a place: the *preference list* of Dynamo.
+    /// Returns the first `count` distinct nodes at or after a position. Dynamo calls this the *preference list*.
     #[must_use]
     pub fn replicas(&self, place: u64, count: usize) -> Vec<NodeId> {
         let mut replicas = Vec::with_capacity(count);
@@ -65,7 +64,7 @@ impl Places {
         replicas
     }
 
-    /// The part of the ring that each node owns, in units of 2⁻⁶⁴.
+    /// Returns the fraction of the ring that each node owns, in units of 2⁻⁶⁴.
     #[must_use]
     pub fn owned(&self) -> BTreeMap<NodeId, u64> {
         let mut owned = BTreeMap::new();
@@ -85,32 +84,35 @@ impl Places {
     }
 }
 
+/// The released name of [`HashRing`].
+pub use self::HashRing as Places;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     const KEYS: u32 = 2_000;
 
-    fn ring(salt: u32, nodes: impl IntoIterator<Item = u32>, places: u32) -> Places {
+    fn ring(salt: u32, nodes: impl IntoIterator<Item = u32>, places: u32) -> HashRing {
         let of = |node| (0..places).map(move |number| (place(&(salt, node, number)), NodeId(node)));
         nodes.into_iter().flat_map(of).collect()
     }
 
     #[test]
     fn a_key_has_different_replicas_and_two_nodes_may_share_a_place() {
-        let ring: Places =
+        let ring: HashRing =
             [(5, 1), (9, 2), (5, 0), (7, 1)].map(|(at, n)| (at, NodeId(n))).into_iter().collect();
         assert_eq!(ring.replicas(5, 2), [0, 1].map(NodeId));
         assert_eq!(ring.replicas(6, 5), [1, 2, 0].map(NodeId), "one turn, past the end");
         assert_eq!((ring.owner(10), ring.owner_before_the_end(10)), (Some(NodeId(0)), None));
-        assert_eq!(Places::default().owner(0), None);
-        // 0 owns the arc from 9 around to 5, and 1 the two places up to 7, of which the first has no length.
+        assert_eq!(HashRing::default().owner(0), None);
+        // Node 0 owns the arc from 9 around to 5. Node 1 owns an empty arc at 5, and the arc from 5 to 7.
         let owned = [(NodeId(0), 5_u64.wrapping_sub(9)), (NodeId(1), 2), (NodeId(2), 2)];
         assert_eq!(ring.owned(), BTreeMap::from(owned));
     }
 
-    /// A node that joins has an `n`-th of the copies, and is a replica of `N` of `n` keys; all copies that move, move to
-    /// it. Averaged over many rings, since a single one has more or less than its mean.
+    /// With `n` nodes and `N` replicas per key, a joining node becomes a replica for `N/n` of the keys, and no data
+    /// moves between other nodes. Individual rings vary, so the test averages over many.
     #[test]
     fn a_node_that_joins_takes_its_share_and_no_other_copy_moves() {
         const REPLICAS: usize = 3;
@@ -124,7 +126,7 @@ mod tests {
                 affected += new.len();
             }
         }
-        // The arcs of a ring with 20 places a node vary by a fifth, which leaves three hundredths after 40 rings.
+        // With 20 virtual nodes each, shares vary by about 20 %. Averaging 40 rings reduces that to about 3 %.
         let share = affected as f64 / f64::from(rings * KEYS);
         assert!((share - 3.0 / 6.0).abs() < 0.05, "{share}");
     }

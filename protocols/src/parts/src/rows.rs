@@ -1,6 +1,6 @@
 //! Tables with one row for each node, client or log entry, which grow on demand.
 
-/// The row of this number. A shorter table is first filled up with default rows.
+/// Returns the element at index `row`, first extending the table with default values if necessary.
 #[inline]
 pub fn grow_to<T: Default>(table: &mut Vec<T>, row: usize) -> &mut T {
     if table.len() <= row {

@@ -5,9 +5,8 @@ use crate::machine::Machine;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// The latest request of each client, and its output; replicated with the state machine. One
-/// request per client is enough: a client has one operation at a time, so it never retries an
-/// earlier one.
+/// Each client's latest request and its output, replicated along with the state machine. One request per client is
+/// enough, because a client runs one operation at a time and never retries an earlier one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Sessions<O> {
     clients: Vec<Option<Session<O>>>,
@@ -26,21 +25,21 @@ impl<O> Default for Sessions<O> {
 }
 
 impl<O> Sessions<O> {
-    /// Whether a request was applied, or is older than the latest one of its client.
+    /// Returns whether this request, or a later one from the same client, has been applied.
     #[must_use]
     pub fn is_past(&self, id: RequestId) -> bool {
         self.latest(id).is_some_and(|session| session.number >= id.number)
     }
 
-    /// The output of a request that was applied, as long as it is the latest of its client.
+    /// Returns the cached output of `id` if it is its client's latest applied request.
     #[must_use]
     pub fn output(&self, id: RequestId) -> Option<&O> {
         let session = self.latest(id)?;
         (session.number == id.number).then_some(&session.output)
     }
 
-    /// Applies a command and remembers its output. Returns `None` for a request that is
-    /// [past](Self::is_past): its client has the output, or has given the request up.
+    /// Applies a command and caches its output. Does nothing and returns `None` if the request is [a duplicate or
+    /// superseded](Self::is_past).
     pub fn apply<M>(&mut self, machine: &mut M, id: RequestId, command: &M::Command) -> Option<O>
     where
         M: Machine<Output = O>,
@@ -63,7 +62,7 @@ impl<O> Sessions<O> {
             Some(Session { number: id.number, output });
     }
 
-    /// The latest request of each client, with the answer.
+    /// Iterates over each client's latest request and its output.
     pub fn iter(&self) -> impl Iterator<Item = (RequestId, &O)> {
         (0..).map(ClientId).zip(&self.clients).filter_map(|(client, session)| {
             let Session { number, output } = session.as_ref()?;
@@ -91,7 +90,10 @@ mod tests {
         assert_eq!(sessions.apply(&mut kv, id(2), &put), Some(Output::Done));
         assert_eq!(sessions.apply(&mut kv, id(2), &get), None, "a retry is not applied");
         assert_eq!(sessions.output(id(2)), Some(&Output::Done));
-        assert!(sessions.is_past(id(1)) && sessions.output(id(1)).is_none(), "its client went on");
+        assert!(
+            sessions.is_past(id(1)) && sessions.output(id(1)).is_none(),
+            "the request is superseded"
+        );
         assert!(!sessions.is_past(RequestId { client: ClientId(0), number: 1 }));
     }
 }

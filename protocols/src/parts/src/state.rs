@@ -1,16 +1,16 @@
-//! A state machine with a digest of its history: a server keeps it, and writes it to its disk.
+//! A server's persistent state: a state machine, client sessions, and a digest of the applied operations.
 
 use crate::machine::Machine;
 use crate::prelude::*;
 use crate::sessions::Sessions;
 
-/// A command with its request.
+/// A command together with its request ID.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} {command:?}")]
 pub struct Operation<C> {
-    /// The request of the client.
+    /// The ID of the client's request.
     pub id: RequestId,
-    /// Its command.
+    /// The command to apply.
     pub command: C,
 }
 
@@ -18,8 +18,8 @@ pub struct Operation<C> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct State<M: Machine> {
     length: u64,
-    /// A hash of all operations applied so far. Checks compare states by it, without keeping the
-    /// operations; servers never read it.
+    /// A hash of all applied operations, which lets checkers compare states without storing the operations. Servers
+    /// never read it.
     digest: u64,
     machine: M,
     sessions: Sessions<M::Output>,
@@ -57,7 +57,7 @@ impl<M: Machine> State<M> {
         &self.sessions
     }
 
-    /// A state that results from so many operations, with this digest.
+    /// Rebuilds a state from its parts. `length` and `digest` describe the operations applied so far.
     pub const fn restored(
         (length, digest): (u64, u64),
         machine: M,

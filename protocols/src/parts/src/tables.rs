@@ -1,18 +1,18 @@
-//! The parts by which a protocol enters the catalogue.
+//! Helpers for registering a protocol in the catalogue.
 
 use sim_core::subject::Point;
 
-/// A coverage point, or a `buggify` site, with a description of one line.
+/// Declares a coverage point or `buggify` site with a one-line description.
 pub const fn point(name: &'static str, about: &'static str) -> Point {
     Point { name, about }
 }
 
-/// Declares `engine()` for a subject. The engine is compiled where this stands, so the crates of the catalogue compile
-/// theirs at the same time, and their unit tests none.
+/// Defines `engine()` for a subject. The generic engine is instantiated in the calling crate, so protocol crates
+/// compile in parallel. Unit test builds skip it.
 #[macro_export]
 macro_rules! engine {
     ($subject:ty) => {
-        /// The engine, built for this protocol.
+        /// Returns the simulation engine for this protocol.
         #[cfg(not(test))]
         #[must_use]
         pub fn engine() -> Box<dyn ::sim_core::engine::Engine> {

@@ -6,23 +6,23 @@ use sim_core::protocol::Found;
 
 use crate::prelude::*;
 
-/// The effects of a handler, as they are printed.
+/// Formats the effects recorded in `cx`.
 pub fn told<P: Protocol>(cx: &Context<P>) -> Vec<String> {
     cx.effects().iter().map(|effect| format!("{effect:?}")).collect()
 }
 
-/// A request of the first client.
+/// Returns the first client's request ID with the given number.
 pub const fn request(number: u32) -> RequestId {
     RequestId { client: ClientId(0), number }
 }
 
-/// The step that a check sees: these effects and this state, after one nanosecond.
+/// Builds a completed step of node `me` at time 1 ns, for passing to a checker.
 pub fn step<'a, P: Protocol>(me: u32, state: &'a P, effects: &'a [Effect<P>]) -> Step<'a, P> {
     let (time, seat, node) = (Time::from_nanos(1), Seat(me), NodeId(me));
     Step { time, seat, node, incarnation: 0, state: Some(state), effects }
 }
 
-/// A node without an engine. Each method calls a handler, and returns its effects.
+/// A node driven directly by a test, without the engine. Each method calls a handler and returns its formatted effects.
 #[derive(Clone, Debug)]
 pub struct Alone<P> {
     node: P,
@@ -31,12 +31,12 @@ pub struct Alone<P> {
 }
 
 impl<P: Protocol> Alone<P> {
-    /// A node of a cluster of so many, all with the same config.
+    /// Creates node `me` in a cluster of `nodes` identically configured nodes.
     pub fn new(me: u32, nodes: u32, config: P::Config) -> Self {
         Self::flawed(me, nodes, config, None)
     }
 
-    /// The same, with the flaw of this name.
+    /// Like [`new`](Self::new), with the named flaw enabled.
     pub fn flawed(me: u32, nodes: u32, config: P::Config, flaw: Option<&'static str>) -> Self {
         let me = NodeId(me);
         let cluster = Cluster::new(vec![config; nodes as usize]);
@@ -72,7 +72,7 @@ impl<P: Protocol> Alone<P> {
         self.does(|node, cx| node.on_timer(cx, timer))
     }
 
-    /// Sends a request of the first client.
+    /// Delivers a request from the first client.
     pub fn asked(&mut self, number: u32, request: P::Request) -> Vec<String> {
         self.does(|node, cx| node.on_request(cx, self::request(number), request))
     }

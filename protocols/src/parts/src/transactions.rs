@@ -1,9 +1,7 @@
-//! Transactions over lists: the operations of protocols that change several keys atomically, and
-//! the judge of their histories.
+//! The list-append workload and its checker, for protocols with multi-key transactions.
 //!
-//! A transaction appends its own name, `c1#7`. So each read of a list shows which transactions
-//! wrote it, in which order; and from that alone follow all dependencies between transactions
-//! ([`ListAppend`]).
+//! Each transaction appends its own ID, such as `c1#7`. A read therefore shows which transactions wrote the list and in
+//! what order, which is enough to infer all dependencies between transactions ([`ListAppend`]).
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -23,11 +21,11 @@ pub use crate::released::isolated;
 /// An atomic transaction.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Transaction {
-    /// The keys that it appends to. It reads them too.
+    /// The keys to read and then append to.
     pub appends: Vec<Key>,
-    /// The other keys that it reads.
+    /// The keys that are only read.
     pub reads: Vec<Key>,
-    /// Whether it locks those keys against writes of other transactions.
+    /// Whether to lock the keys in `reads` against concurrent writes.
     pub locks: bool,
 }
 
@@ -37,10 +35,10 @@ pub struct List(pub Arc<[RequestId]>);
 
 /// The keys that a transaction read, with their lists.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Found(pub Vec<(Key, List)>);
+pub struct ReadResults(pub Vec<(Key, List)>);
 
-/// The operations, as scripts write them.
-pub const OPERATIONS: Operations<Transaction, Transaction, Found> = Operations {
+/// Parsers and random generators for transactions.
+pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operations {
     names: &["read", "append", "append_locking"],
     draw,
     parse: |text, _| parse(text),
@@ -49,28 +47,29 @@ pub const OPERATIONS: Operations<Transaction, Transaction, Found> = Operations {
     ..Operations::NONE
 };
 
-/// Judges histories by an isolation level, in the order that `keeps` names.
+/// Creates a checker for an isolation level. `keeps` selects the ordering that must also be respected, such as real
+/// time.
 #[must_use]
-pub fn consistent(level: Level, keeps: Keeps) -> Box<dyn Judge<Transaction, Found>> {
+pub fn consistent(level: Level, keeps: Keeps) -> Box<dyn Judge<Transaction, ReadResults>> {
     Box::new(ListAppend::new(level, keeps, OPERATIONS.reading))
 }
 
 impl Transaction {
-    /// All keys that it reads.
+    /// Iterates over all keys that the transaction reads, including those it appends to.
     pub fn read(&self) -> impl Iterator<Item = Key> {
         self.appends.iter().chain(&self.reads).copied()
     }
 }
 
 impl List {
-    /// The list after the append of a transaction.
+    /// Returns a copy of the list with `id` appended.
     #[must_use]
     pub fn with(&self, id: RequestId) -> Self {
         Self(self.0.iter().copied().chain([id]).collect())
     }
 }
 
-/// A random transaction of a kind, over two keys; over one if both draws are the same key.
+/// Generates a transaction over two random keys, or over one if they coincide.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Transaction {
     let mut key = || Key(below(scope.keys, draw));
     let (one, other) = (key(), key());
@@ -84,7 +83,7 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Transa
     Transaction { appends, reads, locks: OPERATIONS.names[operation] == "append_locking" }
 }
 
-/// Parses a transaction of a script.
+/// Parses a transaction in script syntax.
 fn parse(text: &str) -> Result<Transaction, String> {
     const HELP: &str = "write `read x,y`, `append x`, `append x,y`, `append x reading y` or \
                         `append x locking y`";
@@ -107,7 +106,7 @@ fn parse(text: &str) -> Result<Transaction, String> {
 }
 
 /// Parses the lists that a script expects.
-fn parse_told(text: &str) -> Result<Found, String> {
+fn parse_told(text: &str) -> Result<ReadResults, String> {
     const HELP: &str = "write the appends to each key, such as `x [c1#1 c2#1], y []`";
     let id = |text: &str| {
         let (client, number) = text.strip_prefix('c')?.split_once('#')?;
@@ -120,13 +119,13 @@ fn parse_told(text: &str) -> Result<Found, String> {
         let ids = ids.split_whitespace().map(id).collect::<Option<_>>()?;
         Some((parse_key(key).ok()?, List(ids)))
     };
-    text.split(',').map(list).collect::<Option<_>>().map(Found).ok_or_else(|| HELP.into())
+    text.split(',').map(list).collect::<Option<_>>().map(ReadResults).ok_or_else(|| HELP.into())
 }
 
-/// A transaction as reads and appends, in terms that do not depend on the protocol.
-fn reading(id: RequestId, transaction: &Transaction, found: Option<&Found>) -> Reading {
+/// Describes a transaction as protocol-independent reads and appends.
+fn reading(id: RequestId, transaction: &Transaction, found: Option<&ReadResults>) -> Reading {
     let name = |key: Key| Value::Name(format!("{key:?}"));
-    // A number takes less space than a name, and a list may be long.
+    // Lists can be long, so store IDs as numbers rather than strings.
     let value = |id: &RequestId| Value::Number(kv::value_of(*id));
     let read = |key: Key| {
         let found = found.and_then(|found| found.0.iter().find(|(other, _)| *other == key));
@@ -145,7 +144,7 @@ fn reading(id: RequestId, transaction: &Transaction, found: Option<&Found>) -> R
     }
 }
 
-/// The format of scripts.
+/// Prints the transaction in script syntax.
 impl fmt::Debug for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names =
@@ -167,14 +166,17 @@ impl fmt::Debug for List {
     }
 }
 
-/// The format of scripts.
-impl fmt::Debug for Found {
+/// Prints the results in script syntax.
+impl fmt::Debug for ReadResults {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lists: Vec<String> =
             self.0.iter().map(|(key, list)| format!("{key:?} {list:?}")).collect();
         f.write_str(&lists.join(", "))
     }
 }
+
+/// The released name of [`ReadResults`].
+pub use self::ReadResults as Found;
 
 #[cfg(test)]
 mod tests {
@@ -196,10 +198,11 @@ mod tests {
 
     #[test]
     fn a_transaction_reads_the_keys_that_it_appends_to() {
-        let transaction = parse("append x reading y").expect("a transaction");
-        let found = parse_told("x [c1#1], y []").expect("two lists");
-        let accesses =
-            reading(request(7), &transaction, Some(&found)).accesses.expect("it has some");
+        let transaction = parse("append x reading y").expect("the transaction is valid");
+        let found = parse_told("x [c1#1], y []").expect("the lists are valid");
+        let accesses = reading(request(7), &transaction, Some(&found))
+            .accesses
+            .expect("a transaction has accesses");
         let x = || Value::Name("x".into());
         let one = Some(Value::List(vec![Value::Number(1_000_001)]));
         assert_eq!(accesses[0], Access::Read { object: x(), found: one });

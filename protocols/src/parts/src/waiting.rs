@@ -1,9 +1,8 @@
-//! The nodes that are up and wait: a goal of many protocols is that no node waits for ever.
+//! Tracks blocked nodes, for liveness properties of the form "no node waits forever".
 
 use crate::prelude::*;
 
-/// The waiting nodes, each with the object that it waits for, and the time since which there are
-/// none.
+/// Tracks which nodes are waiting and for what, or else how long no node has been waiting.
 #[derive(Clone, Hash, Debug)]
 pub struct Waiting<W> {
     nodes: BTreeMap<NodeId, W>,
@@ -17,7 +16,7 @@ impl<W> Default for Waiting<W> {
 }
 
 impl<W> Waiting<W> {
-    /// Notes that a node waits for something, or no longer waits.
+    /// Records what `node` is waiting for. `None` means that it is not waiting.
     pub fn see(&mut self, time: Time, node: NodeId, awaited: Option<W>) {
         match awaited {
             Some(awaited) => drop(self.nodes.insert(node, awaited)),
@@ -26,17 +25,18 @@ impl<W> Waiting<W> {
         self.since = self.nodes.is_empty().then(|| self.since.unwrap_or(time));
     }
 
-    /// Notes that a node crashed, and so no longer waits.
+    /// Records that `node` has crashed and is therefore no longer waiting.
     pub fn lose(&mut self, time: Time, node: NodeId) {
         self.see(time, node, None);
     }
 
-    /// The time since which no node waits; `None` while one does, or before a node was seen.
+    /// Returns the time since which no node has been waiting. Returns `None` if a node is waiting or none has been
+    /// observed yet.
     pub const fn nobody_since(&self) -> Option<Time> {
         self.since
     }
 
-    /// The waiting nodes, and the object that each waits for.
+    /// Iterates over the waiting nodes and what each is waiting for.
     pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &W)> {
         self.nodes.iter().map(|(node, awaited)| (*node, awaited))
     }

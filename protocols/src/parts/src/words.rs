@@ -1,11 +1,11 @@
-//! Requests and replies that a script writes as they are printed.
+//! Parses simple requests and replies by matching their `Debug` output.
 
 use crate::prelude::*;
 
-/// The one of these values that is printed as this text.
+/// Returns the element of `words` whose `Debug` output equals `text`.
 ///
 /// # Errors
-/// The words that would be right.
+/// Returns a message that lists the accepted words.
 pub fn parse_word<T: Copy + fmt::Debug>(text: &str, words: &[T]) -> Result<T, String> {
     let found = words.iter().find(|word| format!("{word:?}") == text.trim());
     found.copied().ok_or_else(|| {

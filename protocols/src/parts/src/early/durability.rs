@@ -1,4 +1,4 @@
-//! Durability: what a process tells others, it would still know after a restart.
+//! Checks that a node's state is durable whenever the node sends a message or a reply.
 
 use sim_core::check::Upcoming;
 use sim_core::hash::Fingerprint;
@@ -10,28 +10,28 @@ use crate::rows::grow_to;
 
 /// A protocol that names the state that must survive a restart.
 ///
-/// So that the check need not read the whole disk each time, it calls [`Protocol::restore`] repeatedly on the same
-/// process, with the records that were written since the last call. That must not panic. If it gives a different result
-/// than a single call, the check is only slower.
+/// To avoid rereading the whole disk, the check calls [`Protocol::restore`] repeatedly on the same process, each time
+/// with the records written since the last call. These calls must not panic. If their result differs from that of a
+/// single call, the check is slower but still correct.
 pub trait Durable: Protocol {
     /// Names the parts of the state that a restart must restore, in the same order each time. For a long log, its length
     /// and a digest are enough.
     fn must_survive(&self, state: &mut Survey);
 
-    /// Whether the protocol can afford to lose this record in a crash, so that nothing need wait for its sync. The
-    /// record must still restore the state if it does survive.
+    /// Returns whether the protocol can afford to lose `record` in a crash, so that messages need not wait for it to be
+    /// synced. If the record does survive, it must still restore the state.
     fn may_lose(&self, record: &Self::Record) -> bool {
         let _ = record;
         false
     }
 
-    /// Whether this message or reply may leave before this record is synced. By default none may.
+    /// Returns whether a message or reply may be sent before `record` is synced. Defaults to `false`.
     fn may_overtake(effect: &Effect<Self>, record: &Self::Record) -> bool {
         let _ = (effect, record);
         false
     }
 
-    /// Whether the process takes this record for synced. For protocols that do not wait for their disk.
+    /// Returns whether the process believes that `record` is synced. Only needed by protocols that sync asynchronously.
     fn considers_synced(&self, record: &Self::Record) -> bool {
         let _ = record;
         false
@@ -56,7 +56,7 @@ impl Survey {
         }
     }
 
-    /// The hash of the parts, and the number of values that it took in.
+    /// Returns the hash of the durable state and the number of values hashed.
     fn hash(process: &impl Durable) -> (u64, u64) {
         let mut survey = Self::default();
         process.must_survive(&mut survey);
@@ -111,41 +111,41 @@ const VALUES_PER_STEP: u64 = 32;
 
 /// `state_is_durable`: whenever a node sends a message or a reply, a restart would restore the state that must survive.
 ///
-/// The invariant has two halves. No message or reply leaves while an earlier write is unsynced, and a second process that
-/// is restored from the written records has the same [parts](Durable::must_survive) as the running one. Parts of more
-/// than 32 values in total are compared at proportionally fewer steps. After a failed sync the content of the disk is
+/// Two things are checked: no message or reply is sent while an earlier write is unsynced, and a shadow process
+/// restored from the written records has the same [durable state](Durable::must_survive) as the running one. States of
+/// more than 32 values are compared proportionally less often. After a failed sync the contents of the disk are
 /// unknown, so the process is not checked until its next checkpoint.
 #[derive(CustomDebug, Described)]
 #[debug("StateIsDurable")]
 pub struct StateIsDurable<P: Durable> {
-    disks: Vec<Option<Disk<P>>>,
+    disks: Vec<Option<DiskModel<P>>>,
 }
 
-/// What one process has found on its disk and written to it.
-struct Disk<P: Protocol> {
+/// A model of one process's disk: the records it recovered at startup and those it has written since.
+struct DiskModel<P: Protocol> {
     cluster: Cluster<P::Config>,
     records: Vec<Found<P::Record>>,
-    /// The number of writes so far, of which a checkpoint is one.
+    /// The number of writes so far. A checkpoint counts as one write.
     writes: u64,
-    /// The records that must be synced and are not yet, each with the number of its write.
+    /// The records that still need to be synced, each with its write number.
     unsynced: VecDeque<(u64, P::Record)>,
     /// The syncs in progress, each with the last write that it covers.
     syncs: VecDeque<(Tag, u64)>,
     /// Whether a sync has failed since the last checkpoint.
     is_unknown: bool,
-    double: Option<Double<P>>,
-    /// The number of values that the last comparison has hashed beyond its allowance.
+    shadow: Option<ShadowProcess<P>>,
+    /// The hashing cost of the last comparison that later steps have yet to pay off; see `VALUES_PER_STEP`.
     debt: u64,
 }
 
-/// A process that was restored from the first records of a disk, and never started.
-struct Double<P> {
+/// A process that is restored from the first `records` records on disk, but never started.
+struct ShadowProcess<P> {
     process: P,
     records: usize,
     hash: u64,
 }
 
-impl<P: Durable> Disk<P> {
+impl<P: Durable> DiskModel<P> {
     fn new(cluster: Cluster<P::Config>, records: Vec<Found<P::Record>>) -> Self {
         let (unsynced, syncs) = (VecDeque::new(), VecDeque::new());
         Self {
@@ -155,7 +155,7 @@ impl<P: Durable> Disk<P> {
             unsynced,
             syncs,
             is_unknown: false,
-            double: None,
+            shadow: None,
             debt: 0,
         }
     }
@@ -185,7 +185,7 @@ impl<P: Durable> Disk<P> {
         }
     }
 
-    /// Takes in the effects of a step. Returns whether one of them is a message or a reply.
+    /// Applies a step's effects to the disk model. Returns whether the step sent a message or a reply.
     fn apply(&mut self, node: NodeId, process: &P, effects: &[Effect<P>]) -> Result<bool, String> {
         let mut has_sent = false;
         for effect in effects {
@@ -193,14 +193,16 @@ impl<P: Durable> Disk<P> {
                 Effect::Write { record } => self.write(process, std::slice::from_ref(record)),
                 Effect::Checkpoint { records } => {
                     self.records.clear();
-                    (self.double, self.is_unknown) = (None, false);
+                    (self.shadow, self.is_unknown) = (None, false);
                     self.write(process, records);
                 }
                 Effect::Flush => self.unsynced.clear(),
                 Effect::Sync { tag } => self.syncs.push_back((*tag, self.writes)),
                 Effect::Send { .. } | Effect::Reply { .. } if !self.is_unknown => {
                     has_sent = true;
-                    if let Some(record) = self.find_unsynced(|it| !P::may_overtake(effect, it)) {
+                    if let Some(record) =
+                        self.find_unsynced(|record| !P::may_overtake(effect, record))
+                    {
                         return Err(format!(
                             "{node} sent `{effect:?}` before {record:?} was synced"
                         ));
@@ -219,19 +221,19 @@ impl<P: Durable> Disk<P> {
         self.unsynced.iter().map(|(_, record)| record).find(|record| is_wanted(record))
     }
 
-    /// The double, after it has taken in all records.
-    fn restored(&mut self, node: NodeId) -> &Double<P> {
-        let is_new = self.double.is_none();
-        let new = || Double { process: P::new(node, &self.cluster), records: 0, hash: 0 };
-        let double = self.double.get_or_insert_with(new);
-        if is_new || double.records < self.records.len() {
-            double.process.restore(Recovered::new(self.records[double.records..].to_vec()));
+    /// Brings the shadow process up to date with the disk and returns it.
+    fn restored(&mut self, node: NodeId) -> &ShadowProcess<P> {
+        let is_new = self.shadow.is_none();
+        let new = || ShadowProcess { process: P::new(node, &self.cluster), records: 0, hash: 0 };
+        let shadow = self.shadow.get_or_insert_with(new);
+        if is_new || shadow.records < self.records.len() {
+            shadow.process.restore(Recovered::new(self.records[shadow.records..].to_vec()));
             // A torn record is about to be overwritten.
             let is_torn = matches!(self.records.last(), Some(Found::Torn));
-            double.records = self.records.len() - usize::from(is_torn);
-            double.hash = Survey::hash(&double.process).0;
+            shadow.records = self.records.len() - usize::from(is_torn);
+            shadow.hash = Survey::hash(&shadow.process).0;
         }
-        double
+        shadow
     }
 
     fn compare(&mut self, node: NodeId, process: &P) -> Result<(), String> {
@@ -244,17 +246,17 @@ impl<P: Durable> Disk<P> {
         if self.restored(node).hash == hash {
             return Ok(());
         }
-        // Only a recovery from the whole disk, as after a real crash, is evidence.
-        self.double = None;
-        let double = self.restored(node);
-        if double.hash == hash {
+        // Confirm the mismatch by recovering from the whole disk at once, as a real restart would.
+        self.shadow = None;
+        let shadow = self.restored(node);
+        if shadow.hash == hash {
             return Ok(());
         }
-        Err(difference(node, &Survey::parts(process), &Survey::parts(&double.process)))
+        Err(difference(node, &Survey::parts(process), &Survey::parts(&shadow.process)))
     }
 }
 
-/// Describes the first part in which a running process and its double differ.
+/// Describes the first difference between a running process and its shadow.
 fn difference(node: NodeId, now: &[(&str, u64, String)], then: &[(&str, u64, String)]) -> String {
     match now.iter().zip(then).find(|(now, then)| (now.0, now.1) != (then.0, then.1)) {
         Some(((name, _, now), (other, _, then))) if name == other => {
@@ -270,7 +272,7 @@ fn difference(node: NodeId, now: &[(&str, u64, String)], then: &[(&str, u64, Str
     }
 }
 
-/// Both texts, shortened to the place at which they begin to differ.
+/// Shortens both strings to the region around their first difference.
 fn excerpts(one: &str, other: &str) -> (String, String) {
     const BEFORE: usize = 40;
     const LENGTH: usize = 100;
@@ -294,7 +296,7 @@ impl<P: Durable> Invariant<P> for StateIsDurable<P> {
         match step.cause {
             Cause::Start { found } => {
                 let records = found.cloned().into_iter().flatten().collect();
-                let disk = Disk::new(step.cluster.clone(), records);
+                let disk = DiskModel::new(step.cluster.clone(), records);
                 *grow_to(&mut self.disks, step.seat.index()) = Some(disk);
             }
             Cause::Disk { done } => {
@@ -326,13 +328,13 @@ impl<P: Durable> Default for StateIsDurable<P> {
 
 impl<P: Durable> Clone for StateIsDurable<P> {
     fn clone(&self) -> Self {
-        // A process need not be `Clone`, and a double is restored again when it is needed.
-        let copy = |disk: &Disk<P>| Disk {
+        // A process need not be `Clone`, so the shadow is dropped and rebuilt on demand.
+        let copy = |disk: &DiskModel<P>| DiskModel {
             cluster: disk.cluster.clone(),
             records: disk.records.clone(),
             unsynced: disk.unsynced.clone(),
             syncs: disk.syncs.clone(),
-            double: None,
+            shadow: None,
             ..*disk
         };
         Self { disks: self.disks.iter().map(|disk| disk.as_ref().map(copy)).collect() }

@@ -11,22 +11,22 @@ pub trait Quorums: Protocol {
     /// Identifies a round of requests, as a term or a ballot does. Later rounds are greater.
     type Round: Copy + Ord + Hash + fmt::Debug;
 
-    /// The part that a message plays in such a round, if any.
+    /// Classifies a message as a request or a reply, or returns `None` if it is not part of a round.
     fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>>;
 
-    /// The count that this kind of reply from this node would add to, if the process keeps one now.
+    /// Returns the current tally that `reply` would count towards, if there is one.
     ///
-    /// Return `None` for a reply that may rightly end the round, such as one that reports a later term.
+    /// Return `None` for a reply that may legitimately end the round, such as one with a higher term.
     fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>>;
 }
 
-/// The part that a message plays in a round.
+/// The role of a message in a round.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Exchange<R> {
-    /// It asks for a reply in this round.
+    /// A request that belongs to the given round.
     Request(R),
-    /// It is a reply that may be counted.
+    /// A reply that may count towards a quorum.
     Reply,
 }
 
@@ -38,7 +38,7 @@ pub struct Tally<R> {
 }
 
 impl<R> Tally<R> {
-    /// A tally of `count` replies, which a reply to a request before `round` must leave unchanged.
+    /// Creates a tally of `count` replies. Replies to requests from before `round` must not change it.
     pub const fn new(round: R, count: usize) -> Self {
         Self { round, count }
     }
@@ -46,39 +46,39 @@ impl<R> Tally<R> {
 
 /// `replies_are_fresh`: a reply never counts towards the quorum of a later request.
 ///
-/// A reply belongs to the request in whose handler it was sent, whatever round it claims. The invariant therefore also
-/// finds a node that labels its reply with the wrong round. A reply that is sent by any other handler is not checked.
+/// A reply is attributed to the request whose handler sent it, regardless of the round it claims, so this also catches
+/// replies labelled with the wrong round. Replies sent by other handlers are not checked.
 #[derive(CustomDebug, Described)]
 pub struct RepliesAreFresh<P: Quorums> {
-    /// For the sender, the receiver and the hash of each reply: the round of its request, if that is known. Equal
-    /// replies cannot be told apart, so the latest round stands for all of them.
+    /// Maps each reply (sender, receiver, hash) to the round of its request, if known. Identical replies cannot be told
+    /// apart, so the latest of their rounds is used.
     answered: BTreeMap<(NodeId, NodeId, u64), Option<P::Round>>,
-    /// The input of each seat's current step, if it matters.
-    inputs: Vec<Option<Input<P::Message, P::Round>>>,
+    /// The request or stale reply that each process is currently handling, indexed by seat.
+    inputs: Vec<Option<PendingInput<P::Message, P::Round>>>,
 }
 
 #[derive(Clone, Hash, Debug)]
-enum Input<M, R> {
+enum PendingInput<M, R> {
     Request { from: NodeId, round: R },
     StaleReply { from: NodeId, reply: M, answered: R, before: Tally<R> },
 }
 
 impl<P: Quorums> RepliesAreFresh<P> {
-    /// The input that a reply is, if it answers a round before that of the receiver's tally.
+    /// Returns `PendingInput::StaleReply` if `reply` answers a round older than the one the receiver is counting.
     fn stale(
         &self,
         step: &Upcoming<'_, P>,
         from: NodeId,
         reply: &P::Message,
-    ) -> Option<Input<P::Message, P::Round>> {
+    ) -> Option<PendingInput<P::Message, P::Round>> {
         let before = step.state.tally(from, reply)?;
         let answered = (*self.answered.get(&(from, step.node, content(reply)))?)?;
         // A step that waits for its disk has not been observed yet, but may already have sent an equal reply.
         let is_being_answered = matches!(
             self.inputs.get(from.index()),
-            Some(Some(Input::Request { from: asker, .. })) if *asker == step.node
+            Some(Some(PendingInput::Request { from: asker, .. })) if *asker == step.node
         );
-        (answered < before.round && !is_being_answered).then(|| Input::StaleReply {
+        (answered < before.round && !is_being_answered).then(|| PendingInput::StaleReply {
             from,
             reply: reply.clone(),
             answered,
@@ -96,7 +96,7 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
         let Cause::Message { from, message } = step.cause else { return };
         let from = NodeId(from.0);
         let input = match P::exchange(message) {
-            Some(Exchange::Request(round)) => Some(Input::Request { from, round }),
+            Some(Exchange::Request(round)) => Some(PendingInput::Request { from, round }),
             Some(Exchange::Reply) => self.stale(step, from, message),
             None => return,
         };
@@ -110,7 +110,7 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
                 && P::exchange(message) == Some(Exchange::Reply)
             {
                 let round = match input {
-                    Some(Input::Request { from, round }) if from == *to => Some(round),
+                    Some(PendingInput::Request { from, round }) if from == *to => Some(round),
                     _ => None,
                 };
                 let known =
@@ -119,7 +119,7 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
             }
         }
         match (input, step.state) {
-            (Some(Input::StaleReply { from, reply, answered, before }), Some(state))
+            (Some(PendingInput::StaleReply { from, reply, answered, before }), Some(state))
                 if state.tally(from, &reply) != Some(before) =>
             {
                 Err(format!(

@@ -29,14 +29,14 @@ enum Message {
 
 /// Begins a round every 10 ms. A round trip takes 14 ms, so every reply is stale.
 #[derive(Debug)]
-struct Rounds {
+struct PollingNode {
     bug: Bug,
     round: u32,
     synced: u32,
     acks: usize,
 }
 
-impl Protocol for Rounds {
+impl Protocol for PollingNode {
     type Config = Bug;
     type Message = Message;
     type Timer = ();
@@ -90,7 +90,7 @@ impl Protocol for Rounds {
     }
 }
 
-impl Durable for Rounds {
+impl Durable for PollingNode {
     fn must_survive(&self, state: &mut Survey) {
         state.part("round", &self.round);
     }
@@ -100,7 +100,7 @@ impl Durable for Rounds {
     }
 }
 
-impl Quorums for Rounds {
+impl Quorums for PollingNode {
     type Round = u32;
 
     fn exchange(message: &Message) -> Option<Exchange<u32>> {
@@ -115,7 +115,7 @@ impl Quorums for Rounds {
     }
 }
 
-impl Timers for Rounds {
+impl Timers for PollingNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(())) {
         needs(());
     }
@@ -124,11 +124,11 @@ impl Timers for Rounds {
 fn violation(bug: Bug) -> Option<String> {
     let mut world = World::calm(2, Time::ZERO + Duration::from_millis(100));
     world.network.link.latency = Duration::from_millis(7).into();
-    let mut setup = Setup::<Rounds, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
+    let mut setup = Setup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
     setup.invariants = vec![
-        (StateIsDurable::<Rounds>::NAME, Box::new(StateIsDurable::default())),
-        (RepliesAreFresh::<Rounds>::NAME, Box::new(RepliesAreFresh::default())),
-        (TimersAreSet::<Rounds>::NAME, Box::new(TimersAreSet::default())),
+        (StateIsDurable::<PollingNode>::NAME, Box::new(StateIsDurable::default())),
+        (RepliesAreFresh::<PollingNode>::NAME, Box::new(RepliesAreFresh::default())),
+        (TimersAreSet::<PollingNode>::NAME, Box::new(TimersAreSet::default())),
     ];
     assert!(setup.invariants.iter().map(|(name, _)| *name).eq(EARLY_WARNINGS));
     let mut run = Simulation::new(setup);
@@ -161,6 +161,9 @@ fn each_bug_is_reported_at_its_first_step() {
     for (bug, reply) in [(Bug::CountsAnyReply, "Ack(1)"), (Bug::WrongLabel, "Ack(2)")] {
         let swapped =
             stale(reply).replace("n1 counted", "n0 counted").replace("from n0", "from n1");
-        assert!([stale(reply), swapped].contains(&violation(bug).expect("it fires")), "{bug:?}");
+        assert!(
+            [stale(reply), swapped].contains(&violation(bug).expect("an invariant is violated")),
+            "{bug:?}"
+        );
     }
 }

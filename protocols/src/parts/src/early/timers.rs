@@ -15,10 +15,10 @@ pub trait Timers: Protocol {
 
 /// `timers_are_set`: a node that waits for something has set the timer that ends the wait.
 ///
-/// A missing timer otherwise shows only if no later message happens to set it.
+/// Without this check, a missing timer goes unnoticed whenever a later message happens to set it.
 #[derive(CustomDebug, Described)]
 pub struct TimersAreSet<P: Timers> {
-    /// The timers that are set, for each seat.
+    /// The pending timers of each process, indexed by seat.
     set: Vec<BTreeSet<P::Timer>>,
 }
 

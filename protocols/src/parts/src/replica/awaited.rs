@@ -3,20 +3,20 @@
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// The latest request of each client that reached a leader: the leader replies to these.
+/// The latest request that a leader has received from each client. The leader replies only to these.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Awaited {
     clients: Vec<u32>,
 }
 
 impl Awaited {
-    /// Notes that a client waits for the reply of this leader.
+    /// Records that a client is waiting for this leader to reply to `id`.
     pub fn expect(&mut self, id: RequestId) {
         let latest = grow_to(&mut self.clients, id.client.index());
         *latest = id.number.max(*latest);
     }
 
-    /// Whether its client still waits for the reply.
+    /// Returns whether the client is still waiting for a reply to `id`.
     pub fn is_awaited(&self, id: RequestId) -> bool {
         self.clients.get(id.client.index()) == Some(&id.number)
     }

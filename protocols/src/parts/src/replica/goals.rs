@@ -1,13 +1,13 @@
-//! Liveness goals: a stable leader and equal logs, once the faults are over.
+//! Liveness properties: once the faults end, there is a stable leader and the logs converge.
 
-use super::{Held, Replica, Seen};
+use super::{LastSeen, LogSummary, Replica};
 use crate::prelude::*;
 
-/// `stable_leader`: there is one leader, no member has heard of a later one, and that remains so.
+/// `stable_leader`: there is exactly one leader, no member knows of a newer one, and this remains true.
 #[derive(Clone, Hash, Debug)]
 pub struct StableLeader<R> {
-    /// Of each node that is up, the latest reign that it has heard of, and whether it leads.
-    nodes: Seen<Option<(R, bool)>>,
+    /// For each running node, the latest term or ballot it knows, and whether it is the leader.
+    nodes: LastSeen<Option<(R, bool)>>,
     membership: Membership<R>,
     leader: Option<(NodeId, R)>,
     since: Time,
@@ -15,7 +15,7 @@ pub struct StableLeader<R> {
 
 impl<R> Default for StableLeader<R> {
     fn default() -> Self {
-        let (nodes, membership) = (Seen::default(), Membership::default());
+        let (nodes, membership) = (LastSeen::default(), Membership::default());
         Self { nodes, membership, leader: None, since: Time::ZERO }
     }
 }
@@ -25,12 +25,12 @@ impl<P: Replica> Goal<P> for StableLeader<P::Reign> {
         let Some(state) = step.state else { return };
         let known = self.nodes.is_last(step.node.index(), Some((state.reign(), state.is_leader())));
         if !known || self.membership.changes_with(state) {
-            self.take_in(step.time, step.node, state);
+            self.update(step.time, step.node, state);
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.look(time, node, None);
+        self.reevaluate(time, node, None);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -59,13 +59,13 @@ impl<P: Replica> Goal<P> for StableLeader<P::Reign> {
 
 impl<R: Copy + Ord> StableLeader<R> {
     #[inline(never)]
-    fn take_in<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
-        self.membership.see(state);
-        self.look(time, node, Some((state.reign(), state.is_leader())));
+    fn update<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
+        self.membership.adopt(state);
+        self.reevaluate(time, node, Some((state.reign(), state.is_leader())));
     }
 
-    /// Called only when a node was elected, deposed or crashed, or heard of another leader.
-    fn look(&mut self, time: Time, node: NodeId, now: Option<(R, bool)>) {
+    /// Re-evaluates the property after a node is elected, is deposed, crashes or learns of another leader.
+    fn reevaluate(&mut self, time: Time, node: NodeId, now: Option<(R, bool)>) {
         self.nodes.note(node.index(), now);
         let leader = self.undisputed();
         if self.leader != leader {
@@ -74,7 +74,7 @@ impl<R: Copy + Ord> StableLeader<R> {
         }
     }
 
-    /// The one leader, if there is one and no node has heard of a later one.
+    /// Returns the leader if there is exactly one and no member knows of a newer one.
     fn undisputed(&self) -> Option<(NodeId, R)> {
         let nodes = self.membership.of(&self.nodes);
         let highest = nodes.map(|(_, &(reign, _))| reign).max();
@@ -89,18 +89,18 @@ impl<R: Copy + Ord> StableLeader<R> {
 
 /// `same_log`: all members that are up have the same log, committed up to the same entry.
 ///
-/// Most steps change a log, and few are asked whether the goal is met. So the logs are compared only then, and count as
-/// equal since the last change of one.
+/// Logs change far more often than this property is queried, so they are compared only on demand. If they are equal,
+/// they have been since the last change to any of them.
 #[derive(Clone, Hash, Debug)]
 pub struct SameLog<R> {
-    nodes: Seen<Option<Held>>,
+    nodes: LastSeen<Option<LogSummary>>,
     membership: Membership<R>,
     changed: Time,
 }
 
 impl<R> Default for SameLog<R> {
     fn default() -> Self {
-        Self { nodes: Seen::default(), membership: Membership::default(), changed: Time::ZERO }
+        Self { nodes: LastSeen::default(), membership: Membership::default(), changed: Time::ZERO }
     }
 }
 
@@ -114,7 +114,7 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
                     (*known, self.changed) = (held, step.time);
                 }
             }
-            _ => self.take_in(step.time, step.node, state),
+            _ => self.update(step.time, step.node, state),
         }
     }
 
@@ -131,29 +131,29 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self.membership.of(&self.nodes).map(|(node, held)| {
+        let mut descriptions = self.membership.of(&self.nodes).map(|(node, held)| {
             format!("{node} has last log index {} and commit index {}", held.last, held.committed)
         });
-        told.join("; ")
+        descriptions.join("; ")
     }
 }
 
 impl<R: Copy + Ord> SameLog<R> {
-    /// Takes in the first step of a node, or one that names other members.
+    /// The slow path, for a node's first step or a membership change.
     #[inline(never)]
-    fn take_in<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
-        self.membership.see(state);
+    fn update<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
+        self.membership.adopt(state);
         self.nodes.note(node.index(), Some(state.held()));
         self.changed = time;
     }
 }
 
-/// The members according to the latest leader: only they count for a goal. All nodes count as long
-/// as no leader has named the members.
+/// The membership according to the latest leader. The liveness properties ignore non-members. Until a leader reports a
+/// membership, all nodes are members.
 #[derive(Clone, Hash, Debug)]
 struct Membership<R> {
     members: Option<NodeSet>,
-    /// The reign of that leader, and the log entry since which these are the members.
+    /// The reporting leader's term or ballot, and the log index at which the membership took effect.
     since: Option<(R, u64)>,
 }
 
@@ -164,14 +164,14 @@ impl<R> Default for Membership<R> {
 }
 
 impl<R: Copy + Ord> Membership<R> {
-    /// Whether a node leads, and knows a later set of members.
+    /// Returns whether `state` is a leader with a newer membership.
     #[inline]
     fn changes_with<P: Replica<Reign = R>>(&self, state: &P) -> bool {
         state.is_leader() && Some((state.reign(), state.members_since())) > self.since
     }
 
-    /// Takes in the members, if this node knows a later set.
-    fn see<P: Replica<Reign = R>>(&mut self, state: &P) {
+    /// Adopts the node's membership if it is newer.
+    fn adopt<P: Replica<Reign = R>>(&mut self, state: &P) {
         if self.changes_with(state) {
             self.since = Some((state.reign(), state.members_since()));
             self.members = state.members();
@@ -180,8 +180,8 @@ impl<R: Copy + Ord> Membership<R> {
 }
 
 impl<R> Membership<R> {
-    /// The entries of the members that are up.
-    fn of<'a, T>(&self, nodes: &'a Seen<Option<T>>) -> impl Iterator<Item = (NodeId, &'a T)> {
+    /// Iterates over the observations of running members.
+    fn of<'a, T>(&self, nodes: &'a LastSeen<Option<T>>) -> impl Iterator<Item = (NodeId, &'a T)> {
         let rows = nodes.0.iter().zip((0..).map(NodeId));
         rows.filter_map(|(row, node)| Some((node, row.as_ref()?)))
             .filter(|(node, _)| self.members.as_ref().is_none_or(|all| all.contains(*node)))

@@ -1,5 +1,5 @@
-//! Parts of protocols that replicate one log under a leader: the requests that a leader has to
-//! answer, and the goals that the cluster reaches once the faults are over.
+//! Shared parts of leader-based log replication: tracking the requests that a leader must answer, and liveness
+//! properties.
 
 mod awaited;
 mod goals;
@@ -10,35 +10,34 @@ use crate::rows::grow_to;
 pub use self::awaited::Awaited;
 pub use self::goals::{SameLog, StableLeader};
 
-/// A replica of a log that may be the leader, as checks see it.
+/// A log replica's state, as needed by the shared liveness checks.
 pub trait Replica: Protocol {
-    /// A term or a ballot: it identifies one leadership, and later ones are greater.
+    /// A term, ballot or epoch. It identifies a period of leadership, and increases over time.
     type Reign: Copy + Ord + 'static;
 
-    /// The latest reign that it has heard of.
+    /// Returns the latest term or ballot that this replica knows.
     fn reign(&self) -> Self::Reign;
 
-    /// Whether it is the leader.
+    /// Returns whether this replica considers itself the leader.
     fn is_leader(&self) -> bool;
 
-    /// A summary of its log.
-    fn held(&self) -> Held;
+    /// Returns a summary of this replica's log.
+    fn held(&self) -> LogSummary;
 
-    /// The log entry since which the members are the present ones. Zero if all nodes are always
-    /// members.
+    /// Returns the log index at which the current membership took effect, or zero if the membership is fixed.
     fn members_since(&self) -> u64 {
         0
     }
 
-    /// The members, if not all nodes are. Called only for leaders, and seldom.
+    /// Returns the members, or `None` if every node is one. Called rarely, and only on leaders.
     fn members(&self) -> Option<NodeSet> {
         None
     }
 }
 
 /// A summary of a log.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Held {
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct LogSummary {
     /// A hash of all entries.
     pub digest: u64,
     /// The number of entries known to be committed.
@@ -47,42 +46,47 @@ pub struct Held {
     pub last: u64,
 }
 
-/// The last observation of each seat, or of each node: one row each.
+/// The last value that a checker observed for each process or node.
 ///
-/// Every check runs after every step, and most steps change nothing that it depends on. So
-/// `observe` first compares with the [last observation](Self::is_last), and the check itself is a
-/// separate function.
-#[derive(Clone, Hash, Debug)]
-pub struct Seen<T>(pub Vec<T>);
+/// Checkers run after every step, but most steps change nothing relevant to them. They can use
+/// [`is_last`](Self::is_last) as a fast path, and keep the full check in a separate function.
+#[derive(Clone, Hash)]
+pub struct LastSeen<T>(pub Vec<T>);
 
-impl<T> Default for Seen<T> {
+impl<T> Default for LastSeen<T> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<T: Copy + Default + PartialEq> Seen<T> {
-    /// Whether this equals the last observation, so that no new check is needed.
+impl<T: Copy + Default + PartialEq> LastSeen<T> {
+    /// Returns whether `now` equals the last observation in `row`.
     #[inline]
     pub fn is_last(&self, row: usize, now: T) -> bool {
         self.0.get(row).is_some_and(|last| *last == now)
     }
 
-    /// The last observation, which the caller replaces.
+    /// Returns a mutable reference to the last observation in `row`, if the row exists.
     #[inline]
     pub fn get_mut(&mut self, row: usize) -> Option<&mut T> {
         self.0.get_mut(row)
     }
 
-    /// Replaces the last observation, and returns it.
+    /// Records a new observation and returns the previous one.
     pub fn note(&mut self, row: usize, now: T) -> T {
         std::mem::replace(self.row(row), now)
     }
 }
 
-impl<T: Clone + Default> Seen<T> {
-    /// The last observation of this row.
+impl<T: Clone + Default> LastSeen<T> {
+    /// Returns the last observation in `row`, inserting the default if there is none.
     pub fn row(&mut self, row: usize) -> &mut T {
         grow_to(&mut self.0, row)
     }
 }
+
+/// The released name of [`LogSummary`].
+pub use self::LogSummary as Held;
+
+/// The released name of [`LastSeen`].
+pub use self::LastSeen as Seen;
