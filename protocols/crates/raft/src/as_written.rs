@@ -1,12 +1,11 @@
-//! Raft as three teaching texts have it: this Raft with the mistakes of the text. Where a text is
-//! silent, its reader is assumed to be right. It shows how Raft is often copied, not how it should
-//! be written.
+//! Flaws that reproduce Raft as three teaching texts present it, including their mistakes. Anything a text leaves
+//! unspecified is implemented correctly. These variants show how Raft is often copied, not how it should be written.
 //!
-//! The *exercise* calls term, vote and log persistent but keeps them in memory, counts votes
-//! without checking their term, and replies to a client as soon as the leader has the entry. The
-//! *lecture* takes more than half of the number of *other* nodes for a majority, which in a cluster
-//! of even size is only half of all; and its vote replies carry no term. In the *lab* nodes send no
-//! messages: votes are random, heartbeats are printed, and entries reach no other log.
+//! The *exercise* describes the term, vote and log as persistent but keeps them in memory, counts votes without
+//! checking their term, and replies to a client as soon as the leader has the entry. The *lecture* computes a majority
+//! from the number of *other* nodes, which is only half of an even-sized cluster, and its vote replies carry no term.
+//! In the *lab*, nodes send no messages: votes are random, heartbeats are only printed, and entries are never
+//! replicated.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -15,7 +14,7 @@ use super::Raft;
 use super::flaw::Flaw;
 
 impl Flaw {
-    /// The flaws that a text combines, besides those that are its own.
+    /// Returns the simpler flaws that this flaw also enables.
     pub(super) const fn components(self) -> &'static [Self] {
         match self {
             Self::ExerciseAsWritten => {
@@ -31,8 +30,8 @@ impl Flaw {
 }
 
 impl<M: Machine> Raft<M> {
-    /// The vote with which a candidate begins: its own. In the lab, `request_vote(peer)` is true in seven of ten calls,
-    /// for any peer.
+    /// Returns the votes that a candidate starts with, normally just its own. With `LabAsWritten`, each peer's vote is
+    /// added with a probability of 70 %.
     pub(super) fn first_votes(&self, cx: &mut Context<Self>) -> NodeSet {
         let own = [self.me].into_iter();
         if !self.has_flaw(Flaw::LabAsWritten) {
@@ -56,7 +55,7 @@ mod tests {
         let lead = |seat| {
             let mut node = flawed(Flaw::LabAsWritten, node(&[]));
             let mut cx = cx();
-            // One peer grants its vote, the other one does not.
+            // Exactly one of the two peers grants its vote.
             cx.script(vec![seat, 1 - seat]);
             node.on_timer(&mut cx, Timer::Election);
             let sent = cx.effects().iter().any(|effect| format!("{effect:?}").starts_with("->"));

@@ -1,4 +1,4 @@
-//! The config of a node.
+//! Node configuration.
 
 use std::num::{NonZeroU64, NonZeroUsize};
 
@@ -8,27 +8,26 @@ use sim_protocol_parts::prelude::*;
 use super::disk::Disk;
 use super::released::Flaw;
 
-/// The config of a node. The defaults are the paper's (Raft §9.3).
+/// A node's settings. The defaults are those of the paper (Raft §9.3).
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
-    /// The interval of a leader's heartbeats.
+    /// The interval between a leader's heartbeats.
     pub heartbeat: Duration,
-    /// The time that a node waits for a leader, or for the end of an election. It is drawn anew
-    /// each time, so that two candidates do not split the votes for ever (Raft §5.2).
+    /// How long a node waits to hear from a leader, or for an election to finish. Each timeout is chosen at random, so
+    /// that split votes do not repeat forever (Raft §5.2).
     pub election_timeout: Delay,
-    /// The number of entries that a message may carry.
+    /// The maximum number of entries per message.
     pub max_batch: NonZeroUsize,
-    /// The number of messages with entries that may be in flight to a follower that accepts them
-    /// (dissertation §10.2.2). Without it, each message carries all entries that the follower has
-    /// not acknowledged, and any number may be in flight.
+    /// The maximum number of unacknowledged batches per follower (dissertation §10.2.2). If unset, each message repeats
+    /// the unacknowledged entries, and any number may be in flight.
     pub pipeline: Option<NonZeroUsize>,
     /// Whether a leader waits for its own disk before it sends entries (dissertation §10.2.1).
     pub disk: Disk,
-    /// The number of applied entries after which a node takes a snapshot, and discards the entries
-    /// that the previous snapshot covers (Raft §7). Without it, logs grow for ever.
+    /// How many entries a node applies between snapshots. Each snapshot discards the entries covered by the previous
+    /// one (Raft §7). If unset, logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
-    /// The first entry that a new leader sends.
+    /// Which existing entries a new leader sends without being asked.
     pub resend: Resend,
     /// Whether a new leader begins with a no-op entry, which commits the entries before it without
     /// waiting for a client (Raft §8).
@@ -36,47 +35,47 @@ pub struct Config {
     /// Whether a node asks for pre-votes before it starts an election, and ignores candidates while
     /// it has a leader (dissertation §9.6 and §4.2.3). Not in the paper.
     pub pre_vote: bool,
-    /// The way in which reads are served.
+    /// How reads are served.
     pub reads: Reads,
-    /// The greatest deviation of any clock's speed from true time. Leases rely on it.
+    /// The maximum drift rate of any clock. Leases rely on this bound.
     pub clock_bound: Ppm,
-    /// The node's role in the first configuration. All nodes know it of all.
+    /// The node's role in the initial configuration, which all nodes know.
     pub standing: Standing,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
-/// The way in which reads are served (dissertation §6.4).
+/// How reads are served (dissertation §6.4).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reads {
-    /// By an entry in the log, like writes.
+    /// Reads go through the log, like writes.
     Log,
-    /// By the leader, after a majority has confirmed that it still leads.
+    /// The leader replies after a majority has confirmed its leadership.
     ReadIndex,
-    /// By the leader, as long as a majority has promised not to elect another one.
+    /// The leader replies immediately while it holds a lease from a majority.
     Lease,
 }
 
-/// The entries in its log that a new leader sends (Raft, Figure 2: `nextIndex`).
+/// Which existing entries a new leader sends without being asked (`nextIndex` in Raft, Figure 2).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Resend {
-    /// None, until a follower reports that it lacks some.
+    /// Send no existing entries until a follower reports that it is missing some.
     Nothing,
-    /// Those that it does not know to be committed.
+    /// Send all entries after the commit index.
     Uncommitted,
 }
 
-/// The role of a node in the first configuration (dissertation §4.2.1).
+/// A node's role in the initial configuration (dissertation §4.2.1).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Standing {
-    /// A member with a vote.
+    /// A voting member.
     Voter,
     /// A member that receives entries, but has no vote.
     Learner,
-    /// No member, until it is added.
+    /// Not a member until it is added.
     Outsider,
 }
 

@@ -1,4 +1,4 @@
-//! The configurations that a log contains.
+//! Tracks the membership configurations in a log.
 //!
 //! The last configuration in the log is in force, committed or not. If it is truncated, the one
 //! before it is in force again (Raft §6, dissertation §4.1).
@@ -11,14 +11,14 @@ use super::members::Members;
 /// The configurations of one log, in order.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Configurations {
-    /// The first known configuration, and the index since which it is in force.
+    /// The oldest known configuration, with the index at which it took effect.
     first: (Index, Rc<Members>),
     /// The later configurations, with their indexes.
     later: Vec<(Index, Rc<Members>)>,
 }
 
 impl Configurations {
-    /// The configurations of an empty log.
+    /// Starts with `members` as the initial configuration.
     pub(super) fn new(members: Members) -> Self {
         Self { first: (Index(0), Rc::new(members)), later: Vec::new() }
     }
@@ -36,8 +36,8 @@ impl Configurations {
         &self.in_force(index).1
     }
 
-    /// The configurations of which one is the last committed one, if the log is committed at least
-    /// up to this index.
+    /// Iterates over the configurations that could be the latest committed one, given that the commit index is at least
+    /// `committed`.
     pub(super) fn undecided(&self, committed: Index) -> impl Iterator<Item = &Members> {
         let later = self.later.iter().filter(move |(at, _)| *at > committed);
         std::iter::once(self.at(committed)).chain(later.map(|(_, members)| members)).map(Rc::as_ref)
@@ -49,7 +49,7 @@ impl Configurations {
         self.later.iter().rev().take_while(|(at, _)| *at > index).count()
     }
 
-    /// Adds a configuration of the log, unless the first known one covers it.
+    /// Records a configuration entry, unless a snapshot already covers it.
     pub(super) fn append(&mut self, index: Index, members: Rc<Members>) {
         if index > self.first.0 {
             self.later.push((index, members));
@@ -62,13 +62,13 @@ impl Configurations {
         known.unwrap_or(&self.first)
     }
 
-    /// Replaces all configurations up to an index by that of a snapshot.
+    /// Replaces all configurations up to `upto` with the one from a snapshot.
     pub(super) fn begin_with(&mut self, first: (Index, Rc<Members>), upto: Index) {
         self.first = first;
         self.later.retain(|(index, _)| *index > upto);
     }
 
-    /// Drops the configurations from an index on. Returns whether there were any.
+    /// Removes the configurations at or after `from`. Returns whether there were any.
     pub(super) fn truncate(&mut self, from: Index) -> bool {
         let before = self.later.len();
         self.later.retain(|(index, _)| *index < from);

@@ -1,6 +1,5 @@
-//! Durability: what must be on the disk before a message leaves (Raft, Figure 2: "updated on stable
-//! storage before responding to RPCs"), and the leader that writes and sends at the same time
-//! (dissertation §10.2.1).
+//! Persistence and recovery. State is "updated on stable storage before responding to RPCs" (Raft, Figure 2), although
+//! a leader may write and replicate entries in parallel (dissertation §10.2.1).
 
 use sim_core::protocol::{DiskDone, Found, Tag};
 use sim_protocol_parts::machine::Machine;
@@ -14,19 +13,18 @@ use super::{Raft, Role};
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Disk {
-    /// It sends entries after they are on its own disk.
+    /// The leader sends entries only after syncing them to its own disk.
     #[default]
     Wait,
-    /// It sends entries while it writes them, and counts itself for commitment when its disk
-    /// reports them as synced (dissertation §10.2.1). One sync covers all entries that arrive
-    /// during the previous one.
+    /// The leader sends entries while writing them, and counts itself towards the majority once they are synced
+    /// (dissertation §10.2.1). Entries that arrive during a sync are batched into the next one.
     Parallel,
 }
 
 /// The entries at the end of a leader's log that are not durable yet.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Tail {
-    /// The first of these entries, if there are any.
+pub(super) struct UnsyncedEntries {
+    /// The first unsynced entry, if any.
     pub(super) first: Option<Index>,
     /// The sync in progress, and the last entry that it covers.
     syncing: Option<(Tag, Index)>,
@@ -56,8 +54,8 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Writes term and vote if they have changed. They precede every entry of that term, so that a
-    /// disk after a crash never has an entry of a term that it does not know.
+    /// Writes the term and vote if they have changed. They are written before any entry of that term, so that recovery
+    /// never finds an entry from an unknown term.
     #[inline(always)]
     fn write_vote(&mut self, cx: &mut Context<Self>) {
         if std::mem::take(&mut self.vote_unwritten) {
@@ -66,14 +64,14 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Notes that the whole state was written again.
+    /// Records that a checkpoint has rewritten the whole state.
     pub(super) fn note_all_written(&mut self) {
         self.vote_unwritten = false;
         self.unflushed = true;
     }
 
-    /// Waits until all changes of this step are durable. It precedes every message, because others
-    /// rely on what they are told even after a crash.
+    /// Waits until this step's changes are durable. Call this before sending a message, because the receiver relies on
+    /// it even if this node crashes.
     #[inline]
     pub(super) fn flush(&mut self, cx: &mut Context<Self>) {
         if self.vote_unwritten || self.unflushed {
@@ -85,13 +83,13 @@ impl<M: Machine> Raft<M> {
         self.write_vote(cx);
         self.unflushed = false;
         cx.flush();
-        // The barrier covers everything written before it, the tail too.
+        // The flush covers all earlier writes, including the unsynced tail.
         self.tail.first = None;
         self.tail.syncing = None;
     }
 
-    /// Waits until the whole log is durable, including entries that this node did not wait for as a
-    /// leader: it must not lose an entry that it has acknowledged.
+    /// Waits until the whole log is durable, including entries that this node wrote asynchronously as leader. An
+    /// acknowledged entry must never be lost.
     pub(super) fn flush_all(&mut self, cx: &mut Context<Self>) {
         self.unflushed |= self.tail.first.is_some();
         self.flush(cx);
@@ -130,7 +128,7 @@ impl<M: Machine> Raft<M> {
         cx.sync(tag);
     }
 
-    /// Handles the end of a sync.
+    /// Handles the completion or failure of a sync.
     pub(super) fn on_synced(&mut self, cx: &mut Context<Self>, done: DiskDone) {
         match (done, self.tail.syncing) {
             (DiskDone::Failed(_), _) => self.write_state_again(cx),
@@ -139,7 +137,7 @@ impl<M: Machine> Raft<M> {
                 self.tail.first = None;
                 self.sync_rest(cx, upto);
             }
-            // A later barrier has covered this sync.
+            // A later flush has already covered this sync.
             (DiskDone::Synced(_), _) => {}
         }
         if let Role::Leader(_) = self.role {
@@ -147,9 +145,9 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Writes the whole state again after a failed sync, and crashes if that fails too (rule 3).
-    /// The disk has lost the data, and a second sync would not bring it back (Rebello et al. 2020,
-    /// *Can Applications Recover from fsync Failures?*).
+    /// Rewrites the whole state after a failed sync. If that fails too, the node crashes (rule 3 of the engine's
+    /// contract). Retrying the sync would not help, because the data is already lost (Rebello et al. 2020, *Can
+    /// Applications Recover from fsync Failures?*).
     fn write_state_again(&mut self, cx: &mut Context<Self>) {
         cx.reached("disk_lost_entries");
         self.write_all(cx);
@@ -161,7 +159,7 @@ impl<M: Machine> Raft<M> {
         for found in found {
             match found {
                 Found::Record(record) => self.restore_record(record),
-                // The end of an unflushed write: no other node relies on it.
+                // A torn write was never flushed, so no other node relies on it.
                 Found::Torn => {}
                 Found::Corrupt => self.disk_is_corrupt = true,
             }
@@ -177,8 +175,8 @@ impl<M: Machine> Raft<M> {
             Record::Vote { term, vote } => (self.term, self.vote) = (term, vote),
             Record::Truncate { from } => self.truncate_in_memory(from),
             Record::Append { previous, entry } => {
-                // Otherwise a crash has lost a record before this one. Neither was flushed, so no
-                // other node relies on them.
+                // Skip the entry if the crash lost an earlier record. Neither was flushed, so no other node relies on
+                // them.
                 if self.log.contains(previous) && entry.term <= self.term {
                     self.truncate_in_memory(previous.index.next());
                     self.note_appended(previous.index.next(), &entry.action);
@@ -200,7 +198,7 @@ mod tests {
     use sim_core::protocol::Protocol;
 
     use super::super::flaw::Flaw;
-    use super::super::testing::{REQUEST, asked, cx, flawed, id, in_term, leader, node};
+    use super::super::testing::{REQUEST, client_entry, cx, flawed, id, in_term, leader, node};
     use super::super::{Message, Term};
     use super::*;
     use sim_protocol_parts::kv::Kv;
@@ -212,8 +210,8 @@ mod tests {
         node
     }
 
-    /// The effects of a leader when a client sends its request of this number.
-    fn asks(node: &mut Raft<Kv>, number: u32) -> Vec<String> {
+    /// Delivers a client request and returns the leader's effects.
+    fn send_request(node: &mut Raft<Kv>, number: u32) -> Vec<String> {
         let mut cx = cx();
         node.on_request(&mut cx, request(number), REQUEST);
         told(&cx)
@@ -234,7 +232,7 @@ mod tests {
     fn a_leader_sends_while_its_disk_works() {
         let mut node = parallel();
         assert_eq!(
-            asks(&mut node, 1),
+            send_request(&mut node, 1),
             [
                 "write Append(1/1 c1#1 put x 1)",
                 "sync 1",
@@ -246,20 +244,20 @@ mod tests {
     #[test]
     fn a_leader_counts_itself_when_its_disk_has_synced() {
         let mut node = parallel();
-        asks(&mut node, 1);
+        send_request(&mut node, 1);
         appended(&mut node, 1, 1);
         assert_eq!(node.commit, Index(0), "one of three");
         let told = reports(&mut node, DiskDone::Synced(Tag(1)));
         assert_eq!(told, ["reached entry_committed", "=> c1#1 done"]);
 
         let mut node = parallel();
-        asks(&mut node, 1);
+        send_request(&mut node, 1);
         appended(&mut node, 1, 1);
         appended(&mut node, 2, 1);
         assert_eq!(node.commit, Index(1), "the two followers are a majority");
 
         let mut node = flawed(Flaw::LeaderCountsUnsynced, parallel());
-        asks(&mut node, 1);
+        send_request(&mut node, 1);
         appended(&mut node, 1, 1);
         assert_eq!(node.commit, Index(1));
     }
@@ -268,7 +266,7 @@ mod tests {
     fn entries_that_arrive_during_a_sync_are_synced_together() {
         let mut node = parallel();
         for number in 1..=3 {
-            node.log.append(asked(1, 0));
+            node.log.append(client_entry(1, 0));
             node.save(&mut cx());
             assert_eq!((node.tail.syncs, node.durable()), (1, Index(0)), "entry {number}");
         }
@@ -282,8 +280,8 @@ mod tests {
     #[test]
     fn a_deposed_leader_acknowledges_only_durable_entries() {
         let mut node = parallel();
-        asks(&mut node, 1);
-        let entries = [asked(1, 1)].into_iter().collect();
+        send_request(&mut node, 1);
+        let entries = [client_entry(1, 1)].into_iter().collect();
         let (previous, commit) = (id(0, 0), Index(0));
         let message = Message::AppendEntries { term: Term(2), previous, entries, commit };
         let mut cx = cx();
@@ -295,10 +293,10 @@ mod tests {
         );
         // The term is known already: nothing to write, but the unsynced entry must become durable.
         let mut node = in_term(2, Raft { role: Role::Follower, ..parallel() });
-        node.log.append(asked(1, 1));
+        node.log.append(client_entry(1, 1));
         node.save(&mut cx);
         cx.take_effects();
-        let (entries, commit) = ([asked(1, 1)].into_iter().collect(), Index(0));
+        let (entries, commit) = ([client_entry(1, 1)].into_iter().collect(), Index(0));
         let message = Message::AppendEntries { term: Term(2), previous, entries, commit };
         node.on_message(&mut cx, NodeId(1), message);
         assert_eq!(cx.effects()[1..], ["flush", "-> n1 Appended(term 2, match 1)"]);
@@ -309,7 +307,7 @@ mod tests {
     fn after_a_failed_sync_the_state_is_written_again() {
         let mut node = parallel();
         node.vote = Some(NodeId(0));
-        asks(&mut node, 1);
+        send_request(&mut node, 1);
         assert_eq!(
             reports(&mut node, DiskDone::Failed(Tag(1))),
             [
@@ -318,14 +316,14 @@ mod tests {
                 "flush",
             ]
         );
-        assert_eq!(node.durable(), Index(1), "the barrier covers it");
+        assert_eq!(node.durable(), Index(1), "the flush covers the entry");
     }
 
     #[test]
     fn flawed_entries_are_acknowledged_before_they_are_durable() {
         let mut node = flawed(Flaw::UnsyncedTail, in_term(1, node(&[])));
         let (previous, commit) = (id(0, 0), Index(0));
-        let entries = [asked(1, 1)].into_iter().collect();
+        let entries = [client_entry(1, 1)].into_iter().collect();
         let message = Message::AppendEntries { term: Term(1), previous, entries, commit };
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), message);
@@ -358,7 +356,7 @@ mod tests {
     #[test]
     fn a_state_that_was_written_again_is_restored() {
         let mut node = parallel();
-        asks(&mut node, 1);
+        send_request(&mut node, 1);
         let mut cx = cx();
         node.write_all(&mut cx);
         let effects = cx.take_effects();

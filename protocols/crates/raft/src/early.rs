@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
 use sim_protocol_parts::machine::Machine;
@@ -17,7 +17,8 @@ impl<M: Machine> Durable for Raft<M> {
         state.part("index of the configuration", &since);
     }
 
-    /// A leader need not wait for its own disk (dissertation §10.2.1), so only an acknowledgement vouches for entries.
+    /// A leader need not wait for its own disk (dissertation §10.2.1), so entries must be durable only before they are
+    /// acknowledged.
     fn may_overtake(effect: &Effect<Self>, record: &Record<M>) -> bool {
         let vouches = matches!(effect, Effect::Send { message: Message::Appended { .. }, .. });
         matches!(record, Record::Append { .. }) && !vouches
@@ -29,7 +30,7 @@ impl<M: Machine> Durable for Raft<M> {
 }
 
 impl<M: Machine> Quorums for Raft<M> {
-    /// A term, and the round of confirmations in it; 0 for an election.
+    /// The term and the number of the read confirmation round within it. Elections use round 0.
     type Round = (Term, u64);
 
     fn exchange(message: &Message<M>) -> Option<Exchange<Self::Round>> {
@@ -64,7 +65,7 @@ impl<M: Machine> Quorums for Raft<M> {
 impl<M: Machine> Timers for Raft<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if !self.is_leader() {
-            // A node without a vote waits for a leader to add it.
+            // A non-voter needs no timer, because it waits for a leader to promote it.
             if self.members.has_voter(self.me) {
                 needs(Timer::Election);
             }

@@ -1,18 +1,18 @@
-//! Leader election (Raft §5.2), and the restriction on its candidates (§5.4.1).
+//! Leader election (Raft §5.2) and the election restriction (§5.4.1).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Action, Entry, EntryId, Term};
 use super::progress::Leadership;
-use super::reads::Pending;
+use super::reads::ReadState;
 use super::rules::count_vote;
 use super::wire::{Message, Timer};
 use super::{Raft, Resend, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Starts an election for the next term: after an election timeout without a leader, or on the
-    /// order of the leader (`told`).
+    /// Starts an election for the next term. `told` is true for a leadership transfer, and false after an election
+    /// timeout.
     pub(super) fn start_election(&mut self, cx: &mut Context<Self>, told: bool) {
         self.term = self.term.next();
         self.vote = Some(self.me);
@@ -20,19 +20,19 @@ impl<M: Machine> Raft<M> {
         self.leader = None;
         self.role = Role::Candidate { votes: self.first_votes(cx) };
         if self.is_elected() {
-            // The only voter of its cluster.
+            // This node is the only voter.
             return self.become_leader(cx);
         }
         self.flush(cx);
         cx.set_timer(Timer::Election, self.config.election_timeout);
-        self.tell_members(
+        self.send_to_members(
             cx,
             Message::RequestVote { term: self.term, last: self.log.last(), told },
         );
     }
 
-    /// Grants its vote to a candidate, if it has not voted for another one in this term, and if the
-    /// candidate's log has all entries that may be committed.
+    /// Grants the vote if this node has not voted for anyone else in this term and the candidate's log is at least as
+    /// up to date as its own.
     pub(super) fn on_request_vote(
         &mut self,
         cx: &mut Context<Self>,
@@ -96,18 +96,18 @@ impl<M: Machine> Raft<M> {
             Resend::Uncommitted => self.commit,
         };
         self.role = Role::Leader(Leadership::new(&self.members, before));
-        self.reads = Pending::default();
+        self.reads = ReadState::default();
         self.leader = Some(self.me);
-        // It was deposed while it handed over, and is elected again.
+        // Discard any transfer left over from an earlier term as leader.
         self.abort_transfer(cx);
         if self.config.noop {
-            // Replication to a majority commits this entry, and with it all earlier ones; it does
-            // not commit entries of earlier terms by themselves (§5.4.2, §8).
+            // Entries from earlier terms cannot be committed by counting replicas. Committing this no-op commits them
+            // indirectly (§5.4.2, §8).
             self.append(cx, Entry::new(self.term, Action::Noop));
         }
         self.flush(cx);
         cx.cancel_timer(Timer::Election);
-        self.count_answers(cx);
+        self.start_quorum_check(cx);
         self.send_heartbeat(cx);
         self.advance_commit(cx);
     }
@@ -213,7 +213,7 @@ mod tests {
             let message = Message::RequestVote { term: Term(3), last: id(1, 5), told: false };
             node.on_message(&mut cx, NodeId(1), message);
             let answer = format!("-> n1 Vote(term 3, {granted})");
-            assert_eq!(cx.effects().last().expect("an answer"), &answer.as_str());
+            assert_eq!(cx.effects().last().expect("the node replies"), &answer.as_str());
         }
     }
 
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn half_of_an_even_cluster_is_no_majority() {
+    fn half_of_an_even_cluster_is_not_a_majority() {
         let cluster = Cluster::new(vec![Config::default(); 4]);
         let mut node = Raft::<Kv>::new(NodeId(0), &cluster);
         let half = [NodeId(1), NodeId(3)].into_iter().collect();

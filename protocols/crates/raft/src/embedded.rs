@@ -1,4 +1,4 @@
-//! Raft inside another protocol.
+//! Support for embedding Raft in another protocol.
 //!
 //! The host implements [`Host<Raft<M>>`](sim_protocol_parts::embed::Host), and appends commands with
 //! [`Raft::propose`](crate::Raft::propose). Its subject takes over the invariants, coverage points and flaws that apply to
@@ -33,7 +33,7 @@ pub const FLAWS: &[&str] = &[
     Flaw::NeverStepsDown.name(),
 ];
 
-/// The coverage point of Raft that has this name.
+/// Looks up one of Raft's coverage points by name.
 ///
 /// # Panics
 /// If there is none. In a constant, that is a compile error.
@@ -50,7 +50,7 @@ pub const fn point(name: &str) -> Point {
     panic!("Raft has no coverage point of this name")
 }
 
-/// A list of these coverage points, followed by those of an embedded Raft.
+/// Lists the given coverage points, followed by those of an embedded Raft.
 #[macro_export]
 macro_rules! with_raft_points {
     ($($point:expr),* $(,)?) => {
@@ -70,14 +70,14 @@ macro_rules! with_raft_points {
     };
 }
 
-/// A list of these properties, followed by the invariants of an embedded Raft that replicates this state machine.
+/// Lists the given properties, followed by the invariants of an embedded Raft that replicates `$machine`.
 #[macro_export]
 macro_rules! with_raft_invariants {
     (@ $machine:ty; $($property:expr),*; $($invariant:ident),*) => {
         &[
             $($property,)*
             $(::sim_core::subject::Property::invariant::<
-                ::sim_protocol_parts::embed::OfGuests<$crate::Raft<$machine>, $crate::$invariant>,
+                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::$invariant>,
             >(),)*
         ]
     };

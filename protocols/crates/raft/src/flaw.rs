@@ -1,8 +1,8 @@
-//! The flaws that Raft can be configured with: what each one breaks, and which scenario shows it.
+//! Known Raft bugs that can be enabled, with the properties they violate and the scenarios that expose them.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: vote_not_durable }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: vote_not_durable }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "raft/swarm")]
 #[non_exhaustive]
@@ -16,8 +16,6 @@ pub enum Flaw {
     #[flaw(trigger = "entry_committed", scenario = "raft/leader_crashes")]
     AcknowledgedBeforeCommitted,
     /// A leader commits an entry from an earlier term by counting replicas (Raft §5.4.2, Figure 8).
-    ///
-    /// A leader commits entries of earlier terms as soon as a majority has them.
     #[breaks(leader_completeness)]
     #[flaw(
         trigger = "old_term_counted",
@@ -28,7 +26,7 @@ pub enum Flaw {
     /// A follower commits entries beyond the last one that the leader sent, although they may be
     /// left over from an earlier leader.
     ///
-    /// A follower commits up to its leader's commit index, as far as its own log reaches.
+    /// The follower limits the leader's commit index only by the length of its own log.
     #[breaks(state_machine_safety)]
     #[flaw(
         trigger = "commit_beyond_message",
@@ -92,16 +90,13 @@ pub enum Flaw {
     SingleServerWithoutOwnTermCommit,
     /// Several voters are replaced at once without joint consensus, so two majorities may be
     /// disjoint (Raft §6).
-    ///
-    /// A leader replaces several voters at once, without a joint configuration.
     #[breaks(one_leader_per_term, leader_completeness)]
     #[flaw(trigger = "joint_entered", scenario = "raft/all_replaced", no_swarm)]
     NoJointConsensus,
     /// A node that was added and then removed never starts an election, although it may still be a
     /// voter.
     ///
-    /// A node with a vote neither in the last configuration nor in the last committed one does not start elections,
-    /// even if one between them gives it a vote.
+    /// The node considers only the latest and the last committed configuration, and ignores those in between.
     #[breaks(stable_leader, same_log)]
     #[flaw(trigger = "voter_in_between", scenario = "raft/leader_removes_itself", no_swarm)]
     IgnoresMembersBetween,
@@ -114,8 +109,6 @@ pub enum Flaw {
     #[flaw(trigger = "log_truncated", scenario = "partition")]
     NeverTruncate,
     /// A follower does not check that it has the entry preceding the new ones (Raft §5.3).
-    ///
-    /// A follower appends entries without checking the entry before them.
     #[breaks(state_machine_safety, log_matching, leader_completeness)]
     #[flaw(trigger = "Rejected", scenario = "partition")]
     NoPreviousCheck,
@@ -154,7 +147,7 @@ pub enum Flaw {
     #[breaks(commit_monotone)]
     #[flaw(trigger = "late_snapshot_ignored", scenario = "raft/snapshot_to_a_laggard", no_swarm)]
     LateSnapshotInstalled,
-    /// The Raft of the exercise (`as_written`).
+    /// Raft as presented in a course exercise; see `as_written.rs`.
     #[breaks(acknowledged_is_committed, one_vote_per_term)]
     #[flaw(
         trigger = "entry_committed",
@@ -162,7 +155,7 @@ pub enum Flaw {
         about = "votes are not durable, stale votes are counted, and replies are sent too early"
     )]
     ExerciseAsWritten,
-    /// The Raft of the lecture.
+    /// Raft as presented in a lecture; see `as_written.rs`.
     #[breaks(one_leader_per_term, leader_completeness, one_vote_per_term)]
     #[flaw(
         trigger = "half_voted",
@@ -171,7 +164,7 @@ pub enum Flaw {
         about = "half of an even number of nodes counts as a majority"
     )]
     LectureAsWritten,
-    /// The Raft of the lab.
+    /// Raft as presented in a lab assignment; see `as_written.rs`.
     #[breaks(one_leader_per_term)]
     #[flaw(
         trigger = "leader_elected",
@@ -185,8 +178,6 @@ pub enum Flaw {
     #[flaw(trigger = "lonely_leader_resigned", scenario = "raft/deaf_leader", no_swarm)]
     DeafLeaderStays,
     /// A candidate needs every vote, so no leader can be elected while any node is down.
-    ///
-    /// A candidate needs the votes of all nodes.
     #[breaks(stable_leader, reply, same_log)]
     #[flaw(trigger = "leader_elected", scenario = "raft/leader_dies", no_swarm)]
     NeedsEveryVote,

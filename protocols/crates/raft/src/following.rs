@@ -8,8 +8,8 @@ use super::wire::Message;
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Makes the log equal to the leader's up to the last of the entries, if it has the entry
-    /// before them.
+    /// Handles `AppendEntries`. If the log contains `previous`, it is made to match the leader's up to the last new
+    /// entry.
     pub(super) fn on_append_entries(
         &mut self,
         cx: &mut Context<Self>,
@@ -27,7 +27,7 @@ impl<M: Machine> Raft<M> {
             let conflict = self.conflict_at(previous.index);
             return cx.send(leader, Message::Rejected { term, conflict });
         }
-        self.take_over(cx, previous.index, entries);
+        self.store_entries(cx, previous.index, entries);
         let matched = previous.index.plus(entries.len());
         if matched < self.commit {
             cx.reached("late_append");
@@ -44,7 +44,7 @@ impl<M: Machine> Raft<M> {
         self.commit_up_to(cx, self.known_to_be_committed(commit, matched));
     }
 
-    /// Follows the leader of a term. Returns whether its message may be processed.
+    /// Accepts `leader` as the leader of `term` if possible. Returns whether its message should be processed.
     pub(super) fn follow(&mut self, cx: &mut Context<Self>, leader: NodeId, term: Term) -> bool {
         if term < self.term {
             // A deposed leader learns the later term from this reply (§5.1).
@@ -53,14 +53,14 @@ impl<M: Machine> Raft<M> {
             return false;
         }
         if let Role::Leader(_) = self.role {
-            // Two leaders of one term: to follow the other one would hide the violation.
+            // There are two leaders in one term. Stepping down would hide the violation.
             return false;
         }
-        self.hear_leader(cx, leader);
+        self.note_leader_contact(cx, leader);
         true
     }
 
-    /// Appends the entries after an index that this log lacks, and truncates the log at a conflict.
+    /// Appends those of `entries` that the log lacks, first truncating the log at any conflict.
     pub(super) fn merge(
         &mut self,
         cx: &mut Context<Self>,
@@ -85,8 +85,8 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// The first index at which this log may conflict with the leader's: if it has an entry at this
-    /// index, the first entry of that entry's term; otherwise the end of the log, with term 0.
+    /// Returns a hint for where the leader should retry: the first entry with the same term as the one at `index`, or
+    /// term 0 and the next free index if the log is too short.
     fn conflict_at(&self, index: Index) -> EntryId {
         match self.log.entry(index) {
             Some(own) => EntryId { term: own.term, index: self.log.first_of(own.term) },
@@ -101,12 +101,12 @@ mod tests {
 
     use super::super::Index;
     use super::super::flaw::Flaw;
-    use super::super::testing::{asked, cx, flawed, id, in_term, leader, node};
+    use super::super::testing::{client_entry, cx, flawed, id, in_term, leader, node};
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
     fn append(term: u64, previous: EntryId, terms: &[u64], commit: u64) -> Message<Kv> {
-        let entries = terms.iter().map(|&term| asked(term, 1)).collect();
+        let entries = terms.iter().map(|&term| client_entry(term, 1)).collect();
         Message::AppendEntries { term: Term(term), previous, entries, commit: Index(commit) }
     }
 
@@ -167,7 +167,7 @@ mod tests {
         node.on_message(&mut cx(), NodeId(1), append(2, id(1, 1), &[1], 9));
         assert_eq!(node.commit, Index(2));
         node.on_message(&mut cx(), NodeId(1), append(2, id(1, 1), &[], 1));
-        assert_eq!(node.commit, Index(2), "an old message takes nothing back");
+        assert_eq!(node.commit, Index(2), "the commit index never decreases");
     }
 
     #[test]

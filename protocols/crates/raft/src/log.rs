@@ -1,5 +1,5 @@
-//! The log: entries with indexes from 1, each with a digest of the log up to it. A snapshot may
-//! replace the first entries, which are then discarded.
+//! The Raft log. Indexes start at 1, and each entry is stored with a digest of the log up to that point. A prefix of
+//! the log can be discarded once a snapshot covers it.
 //!
 //! The log does not record which entries are committed, nor which are on disk.
 
@@ -31,7 +31,7 @@ use super::members::Members;
 #[debug("{_0:?}")]
 pub struct Term(pub u64);
 
-/// An index in a log. The first entry has index 1; zero is before it.
+/// A log index. The first entry has index 1, and 0 stands for the position before it.
 #[derive(
     Clone,
     Copy,
@@ -49,8 +49,7 @@ pub struct Term(pub u64);
 #[debug("{_0:?}")]
 pub struct Index(pub u64);
 
-/// The identity of an entry: its term, and its index in the log of that term's leader. No two
-/// entries share it. Printed `term/index`.
+/// The term and index that uniquely identify an entry. Printed as `term/index`.
 ///
 /// The order is that of Raft §5.4.1: a log is more up to date if its last entry has a later term,
 /// or the same term and a higher index.
@@ -58,31 +57,31 @@ pub struct Index(pub u64);
 #[display("{term}/{index}")]
 #[debug("{self}")]
 pub struct EntryId {
-    /// The term of the leader that made it.
+    /// The term in which the entry was created.
     pub term: Term,
-    /// Its index.
+    /// The entry's position in the log.
     pub index: Index,
 }
 
-/// A log entry. A leader makes it once, and all logs share it: it is hashed only once, and a copy
-/// is a pointer.
+/// A reference-counted log entry. All logs share one allocation, so cloning is cheap and the content is hashed only
+/// once.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[debug("{:?} of term {}", self.action, self.term)]
 #[debug(bound(C: fmt::Debug))]
-pub struct Entry<C>(Rc<Content<C>>);
+pub struct Entry<C>(Rc<EntryContent<C>>);
 
 /// The content of an entry.
 #[derive(PartialEq, Eq)]
-pub struct Content<C> {
-    /// The term of the leader that made it.
+pub struct EntryContent<C> {
+    /// The term in which the entry was created.
     pub term: Term,
-    /// The action that takes effect once it is committed.
+    /// What the entry does.
     pub action: Action<C>,
-    /// The hash of both.
+    /// A hash of `term` and `action`.
     digest: u64,
 }
 
-/// The action of an entry.
+/// The payload of a log entry.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Action<C> {
     /// No operation: a new leader's first entry, which commits those before it (Raft §8).
@@ -94,15 +93,16 @@ pub enum Action<C> {
     /// A command for the state machine.
     #[debug("{}{command:?}", if *id == NO_REQUEST { String::new() } else { format!("{id} ") })]
     Command {
-        /// The request of the client. Its number is 0 if the command was [proposed](crate::Raft::propose) without one.
+        /// The client's request ID. Its number is 0 if the command was [proposed](crate::Raft::propose) without a
+        /// client.
         id: RequestId,
         /// The command.
         command: C,
     },
 }
 
-/// Marks a command that no client has sent: clients number their requests from 1. A variant of its own would break the
-/// programs that match on [`Action`].
+/// The ID of commands that no client sent. Clients number their requests from 1, so it cannot collide. A separate
+/// variant would break downstream code that matches on [`Action`].
 pub(super) const NO_REQUEST: RequestId = RequestId { client: ClientId(0), number: 0 };
 
 /// The entries of a message, shared by all receivers.
@@ -116,15 +116,15 @@ enum Entries<C> {
     Several(Rc<[Entry<C>]>),
 }
 
-/// A log.
+/// A node's log, possibly with a discarded prefix.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Log<C> {
     /// The last discarded entry; `0/0` if there is none.
     base: EntryId,
-    /// The digest of the log up to it.
+    /// The digest of the log up to `base`.
     base_digest: u64,
     slots: Vec<Slot<C>>,
-    /// The last entry, and the digest of the whole log: kept here because they are read most often.
+    /// The last entry's ID. It is read on nearly every step, so it is cached along with the digest of the whole log.
     last: EntryId,
     digest: u64,
 }
@@ -132,8 +132,8 @@ pub struct Log<C> {
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Slot<C> {
     entry: Entry<C>,
-    /// A hash of the log up to this entry. Checks compare logs by it; it is never sent, because the
-    /// protocol must work with the paper's comparison of term and index.
+    /// A hash of the log up to this entry, which checkers use to compare logs. The protocol itself compares only terms
+    /// and indexes, as in the paper.
     digest: u64,
 }
 
@@ -152,19 +152,19 @@ impl Index {
         Self(self.0 + 1)
     }
 
-    /// The index before this one; zero for zero.
+    /// Returns the previous index, saturating at zero.
     #[must_use]
     pub const fn previous(self) -> Self {
         Self(self.0.saturating_sub(1))
     }
 
-    /// The index so many entries later.
+    /// Advances the index by `entries`.
     #[must_use]
     pub const fn plus(self, entries: usize) -> Self {
         Self(self.0 + entries as u64)
     }
 
-    /// The row of this entry in a table that begins with the first entry; `None` for zero.
+    /// Converts to a zero-based array index. Returns `None` for index 0.
     #[must_use]
     pub fn row(self) -> Option<usize> {
         usize::try_from(self.0).ok()?.checked_sub(1)
@@ -172,18 +172,18 @@ impl Index {
 }
 
 impl<C: Hash> Entry<C> {
-    /// An entry that a leader makes in its term.
+    /// Creates an entry in the given term.
     #[must_use]
     pub fn new(term: Term, action: Action<C>) -> Self {
         let digest = content(&(term, &action));
-        Self(Rc::new(Content { term, action, digest }))
+        Self(Rc::new(EntryContent { term, action, digest }))
     }
 }
 
 impl<C> Deref for Entry<C> {
-    type Target = Content<C>;
+    type Target = EntryContent<C>;
 
-    fn deref(&self) -> &Content<C> {
+    fn deref(&self) -> &EntryContent<C> {
         &self.0
     }
 }
@@ -195,8 +195,8 @@ impl<C> Hash for Entry<C> {
     }
 }
 
-impl<C> Content<C> {
-    /// The request of a command.
+impl<C> EntryContent<C> {
+    /// Returns the request ID if the entry holds a client's command.
     #[must_use]
     pub const fn request(&self) -> Option<RequestId> {
         match self.action {
@@ -205,8 +205,8 @@ impl<C> Content<C> {
         }
     }
 
-    /// Applies its command, unless that is a duplicate of an earlier request. Returns the request and the output, if a
-    /// client sent the command.
+    /// Applies the entry's command, unless it is a duplicate. Returns the request ID and output if the command came
+    /// from a client.
     #[inline]
     pub(super) fn apply<M: Machine<Command = C>>(
         &self,
@@ -229,7 +229,7 @@ impl<C> Log<C> {
         Self::behind(EntryId { term: Term(0), index: Index(0) }, EMPTY)
     }
 
-    /// A log that begins after a discarded entry, with the digest up to it, and has no entries.
+    /// Creates an empty log that continues after the discarded entry `base`.
     #[must_use]
     pub const fn behind(base: EntryId, base_digest: u64) -> Self {
         Self { base, base_digest, slots: Vec::new(), last: base, digest: base_digest }
@@ -241,7 +241,7 @@ impl<C> Log<C> {
         self.base
     }
 
-    /// The identity of the last entry, even if it is discarded; `0/0` if there is none.
+    /// Returns the ID of the last entry, even if it was discarded, or `0/0` if there is none.
     #[must_use]
     pub const fn last(&self) -> EntryId {
         self.last
@@ -253,16 +253,15 @@ impl<C> Log<C> {
         Some(&self.slots.get(self.row(index)?)?.entry)
     }
 
-    /// The identity of the entry at an index; also of the last discarded entry, and of the
-    /// beginning, at zero.
+    /// Returns the ID of the entry at `index`. This also works for the log's [base](Self::base).
     #[must_use]
     pub fn id(&self, index: Index) -> Option<EntryId> {
         let term = if index == self.base.index { self.base.term } else { self.entry(index)?.term };
         Some(EntryId { term, index })
     }
 
-    /// Whether it contains an entry. If so, it has the same earlier entries as every other log that
-    /// contains it: the Log Matching Property (Raft §5.3).
+    /// Returns whether the log contains `entry`. By the Log Matching Property, all logs that contain it also agree on
+    /// all earlier entries (Raft §5.3).
     #[must_use]
     pub fn contains(&self, entry: EntryId) -> bool {
         self.id(entry.index) == Some(entry)
@@ -289,14 +288,14 @@ impl<C> Log<C> {
         self.slots[from..].iter().map(|slot| &slot.entry)
     }
 
-    /// The index of the first entry with at least this term, except for discarded ones; the next
-    /// free index if there is none. Terms never decrease along a log, so this is a binary search.
+    /// Returns the index of the first retained entry whose term is at least `term`, or the next free index if there is
+    /// none. Terms never decrease along a log, so this is a binary search.
     #[must_use]
     pub fn first_of(&self, term: Term) -> Index {
         self.base.index.plus(self.slots.partition_point(|slot| slot.entry.term < term)).next()
     }
 
-    /// Removes all entries from an index on.
+    /// Removes all entries at or after `from`.
     pub fn truncate(&mut self, from: Index) {
         self.slots.truncate(self.row(from).unwrap_or(0));
         let last = self.slots.last();
@@ -309,12 +308,12 @@ impl<C> Log<C> {
     /// Discards all entries up to an index, if that entry is in the log.
     pub fn discard(&mut self, upto: Index) {
         let (Some(base), Some(digest)) = (self.id(upto), self.digest_at(upto)) else { return };
-        let gone = self.row(upto.next()).expect("it was found, so it is not before the base");
+        let gone = self.row(upto.next()).expect("an entry in the log is not before its base");
         self.slots.drain(..gone);
         (self.base, self.base_digest) = (base, digest);
     }
 
-    /// The row of the entry at an index, unless it is discarded.
+    /// Converts a log index to a position in `slots`. Returns `None` for a discarded entry.
     fn row(&self, index: Index) -> Option<usize> {
         usize::try_from(index.0.checked_sub(self.base.index.0)?).ok()?.checked_sub(1)
     }
@@ -329,7 +328,7 @@ impl<C: Clone + Hash> Log<C> {
         self.last.index
     }
 
-    /// At most so many entries, beginning at an index.
+    /// Returns up to `most` entries, starting at `from`.
     #[must_use]
     pub fn batch(&self, from: Index, most: usize) -> Batch<C> {
         let Some(rest) = self.row(from).and_then(|row| self.slots.get(row..)) else {
@@ -344,8 +343,8 @@ impl<C: Clone + Hash> Log<C> {
 }
 
 impl<C> Log<C> {
-    /// Equates the log up to its last entry with another one, of which only this digest is known.
-    pub(super) fn equate(&mut self, digest: u64) {
+    /// Overrides the digest, so that checkers treat this log as equal to another one with that digest.
+    pub(super) fn override_digest(&mut self, digest: u64) {
         if let Some(last) = self.slots.last_mut() {
             last.digest = digest;
             self.digest = digest;
@@ -360,7 +359,7 @@ impl<C> Default for Log<C> {
 }
 
 impl<C> Batch<C> {
-    /// No entries.
+    /// The empty batch.
     pub const EMPTY: Self = Self(Entries::AtMostOne(None));
 }
 
@@ -377,7 +376,7 @@ impl<C> Deref for Batch<C> {
 
 impl<C> Hash for Batch<C> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // Fingerprints and sizes know a batch as an optional list.
+        // Hash like an `Option<&[Entry]>`, because fingerprints and message sizes depend on this encoding.
         (!self.is_empty()).then_some(&self[..]).hash(state);
     }
 }
@@ -429,7 +428,7 @@ mod tests {
         let log = log(&[]);
         assert_eq!(log.last(), EntryId::default());
         assert!(log.contains(EntryId::default()), "every log contains the beginning");
-        assert_eq!(log.digest(), log.digest_at(Index(0)).expect("the beginning"));
+        assert_eq!(log.digest(), log.digest_at(Index(0)).expect("index 0 has a digest"));
         assert!(log.batch(Index(1), 64).is_empty());
     }
 

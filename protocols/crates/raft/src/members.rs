@@ -1,11 +1,10 @@
-//! Configurations: the members, and their votes (Raft §6, dissertation chapter 4).
+//! Cluster membership and quorums (Raft §6, dissertation chapter 4).
 
 use sim_protocol_parts::prelude::*;
 
 use super::config::{Config, Standing};
 
-/// A configuration: the members of a cluster. Elections and commitment need a majority of its
-/// voters.
+/// A membership configuration. Electing a leader or committing an entry requires a majority of its voters.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Members {
     voters: NodeSet,
@@ -17,13 +16,13 @@ pub struct Members {
 }
 
 impl Members {
-    /// A configuration of voters.
+    /// Creates a configuration without learners.
     #[must_use]
     pub const fn new(voters: NodeSet) -> Self {
         Self { voters, outgoing: NodeSet::new(), learners: NodeSet::new() }
     }
 
-    /// The first configuration of a cluster.
+    /// Returns the cluster's initial configuration.
     #[must_use]
     pub fn initial(cluster: &Cluster<Config>) -> Self {
         let with = |standing| {
@@ -33,7 +32,7 @@ impl Members {
         Self { learners: with(Standing::Learner), ..Self::new(with(Standing::Voter)) }
     }
 
-    /// This configuration with a node as a learner.
+    /// Returns a copy in which `node` is a learner.
     #[must_use]
     pub fn with_learner(&self, node: NodeId) -> Self {
         let mut members = self.without(node);
@@ -41,7 +40,7 @@ impl Members {
         members
     }
 
-    /// This configuration with a node as a voter.
+    /// Returns a copy in which `node` is a voter.
     #[must_use]
     pub fn with_voter(&self, node: NodeId) -> Self {
         let mut members = self.without(node);
@@ -49,7 +48,7 @@ impl Members {
         members
     }
 
-    /// This configuration without a node.
+    /// Returns a copy without `node`.
     #[must_use]
     pub fn without(&self, node: NodeId) -> Self {
         let mut members = self.clone();
@@ -58,20 +57,20 @@ impl Members {
         members
     }
 
-    /// A configuration of these voters, and of the present learners that are none of them.
+    /// Returns a configuration with exactly these voters. Learners that are not promoted remain learners.
     #[must_use]
     pub fn with_voters(&self, voters: &NodeSet) -> Self {
         let learners = self.learners.iter().filter(|&node| !voters.contains(node)).collect();
         Self { learners, ..Self::new(voters.clone()) }
     }
 
-    /// The joint configuration that leads from this one to another (Raft §6).
+    /// Returns the joint configuration for the transition to `new` (Raft §6).
     #[must_use]
     pub fn joint_with(&self, new: Self) -> Self {
         Self { outgoing: self.voters.clone(), ..new }
     }
 
-    /// The configuration after a joint one: the new voters alone.
+    /// Returns the configuration that follows a joint one, in which only the new voters remain.
     #[must_use]
     pub fn settled(&self) -> Self {
         Self { outgoing: NodeSet::new(), ..self.clone() }
@@ -83,7 +82,7 @@ impl Members {
         self.voters.len() + other.voters.len() - 2 * self.voters.overlap(&other.voters)
     }
 
-    /// The voters; in a joint configuration, the new ones.
+    /// Returns the voters. In a joint configuration, these are the new voters.
     #[must_use]
     pub const fn voters(&self) -> &NodeSet {
         &self.voters
@@ -95,7 +94,7 @@ impl Members {
         &self.learners
     }
 
-    /// Whether it is a joint configuration.
+    /// Returns whether this is a joint configuration.
     #[must_use]
     pub fn is_joint(&self) -> bool {
         !self.outgoing.is_empty()
@@ -107,14 +106,14 @@ impl Members {
         self.voters.contains(node) || self.outgoing.contains(node)
     }
 
-    /// Whether these nodes contain a majority of the voters, in a joint configuration of both sets.
-    /// The caller defines the size of a majority.
+    /// Returns whether `nodes` includes a majority of the voters, or of both the old and new voters in a joint
+    /// configuration. `majority` maps a number of voters to the quorum size.
     pub fn is_quorum(&self, nodes: &NodeSet, majority: impl Fn(usize) -> usize) -> bool {
         self.sets().all(|set| set.overlap(nodes) >= majority(set.len()))
     }
 
-    /// The highest mark that a majority of the voters has reached, in a joint configuration a
-    /// majority of both sets; `None` if it is not above the known one.
+    /// Returns the highest value, such as a match index, that a quorum has reached, or `None` if it does not exceed
+    /// `known`. A joint configuration needs a majority of both voter sets.
     pub fn reached_beyond<T: Ord + Copy>(
         &self,
         known: T,
@@ -130,7 +129,7 @@ impl Members {
                     count += 1;
                     least = Some(least.map_or(mark, |least| mark.min(least)));
                 }
-                // If a majority is above a mark, it has reached the lowest mark above it.
+                // If a majority is above `last`, it has reached at least the smallest value above `last`.
                 match least {
                     Some(mark) if count > enough => (reached, last) = (least, mark),
                     Some(_) if count == enough => return least,
@@ -148,7 +147,7 @@ impl Members {
         self.has_voter(node) || self.learners.contains(node)
     }
 
-    /// All members, with and without a vote.
+    /// Returns all members, including learners.
     #[must_use]
     #[inline]
     pub fn all(&self) -> NodeSet {
@@ -158,7 +157,7 @@ impl Members {
         all
     }
 
-    /// All members but one.
+    /// Returns all members except `me`.
     #[must_use]
     pub fn others(&self, me: NodeId) -> NodeSet {
         let mut others = self.all();
@@ -166,14 +165,14 @@ impl Members {
         others
     }
 
-    /// The number of rows in a table that is indexed by member.
+    /// Returns the length needed for a table indexed by member ID.
     #[must_use]
     pub fn rows(&self) -> usize {
         let last = |set: &NodeSet| set.iter().last().map_or(0, |node| node.index() + 1);
         last(&self.voters).max(last(&self.outgoing)).max(last(&self.learners))
     }
 
-    /// The sets of voters of which a majority is needed.
+    /// Iterates over the voter sets that each need a majority.
     fn sets(&self) -> impl Iterator<Item = &NodeSet> {
         let outgoing = self.is_joint().then_some(&self.outgoing);
         std::iter::once(&self.voters).chain(outgoing)
@@ -235,7 +234,7 @@ mod tests {
         let decides = |nodes: &[u32]| members.is_quorum(&set(nodes), more_than_half);
         assert!(decides(&[0, 1, 5]));
         assert!(!decides(&[0, 1]), "a half");
-        assert!(!decides(&[0, 1, 3, 7, 8, 9]), "learners and strangers");
+        assert!(!decides(&[0, 1, 3, 7, 8, 9]), "learners and non-members");
     }
 
     #[test]

@@ -1,14 +1,14 @@
 //! Membership changes while the cluster serves clients (Raft §6, dissertation chapter 4).
 //!
-//! An order names the members that the cluster should have. The leader gets there in steps. Each
-//! step is an entry in the log, and the next one starts when it is committed:
+//! An administrator specifies the target membership, and the leader gets there in steps. Each step is a log entry, and
+//! must be committed before the next one starts:
 //!
-//! 1. A new voter that is no member yet becomes a *learner*. It receives entries, but does not
-//!    count for majorities, so the cluster does not wait for it to catch up (§4.2.1).
-//! 2. When the learners have caught up, the voters change. One voter more or less changes at once:
-//!    any majorities of the old and the new set overlap (§4.1). A larger change goes through a
-//!    *joint* configuration, which needs majorities of both sets (Raft §6).
-//! 3. Any leader leaves a joint configuration, also one that an earlier leader entered.
+//! 1. A new node first becomes a *learner*. It receives entries but does not count towards majorities, so the cluster
+//!    does not stall while it catches up (§4.2.1).
+//! 2. Once the learners have caught up, the voters change. A single voter is added or removed directly, because the old
+//!    and new majorities always overlap (§4.1). Larger changes go through a *joint* configuration, which needs a
+//!    majority of both sets (Raft §6).
+//! 3. The leader leaves the joint configuration, even if an earlier leader entered it.
 //!
 //! A leader may not start a change before it has committed an entry of its own term. Otherwise two
 //! leaders that do not know of each other's uncommitted changes could each change one voter, and
@@ -17,73 +17,74 @@
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::request::{Order, Reply};
+use sim_protocol_parts::request::{AdminCommand, Reply};
 
 use super::log::{Action, Entry, Index};
 use super::members::Members;
-use super::reads::Pending;
+use super::reads::ReadState;
 use super::wire::Timer;
 use super::{Raft, Role};
 
-/// An order that a leader carries out.
+/// A membership change in progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Change {
-    order: Order,
-    /// The request that gets the reply when it is done.
+pub(super) struct MembershipChange {
+    order: AdminCommand,
+    /// The request to reply to on completion.
     id: RequestId,
-    catching_up: Option<Round>,
+    catching_up: Option<CatchUpRound>,
 }
 
-/// A round of catching up: it ends when the learner has all entries that the log had at its start
-/// (§4.2.1).
+/// One round of catching up. It ends when the learners have every entry that existed when it began (§4.2.1).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Round {
+struct CatchUpRound {
     number: u32,
     upto: Index,
     began: Time,
 }
 
-/// The number of rounds after which a learner that is slower than the log grows is given up
-/// (§4.2.1).
-const ROUNDS: u32 = 10;
+/// The number of catch-up rounds after which the leader gives up on a slow learner (§4.2.1).
+const MAX_CATCH_UP_ROUNDS: u32 = 10;
 
-/// The members that an order asks for; `None` if it does not concern members.
-fn target(order: &Order, now: &Members) -> Option<Members> {
+/// Returns the membership that `order` asks for, or `None` if it is not a membership change.
+fn target(order: &AdminCommand, now: &Members) -> Option<Members> {
     Some(match order {
-        Order::Add(node) => now.with_voter(*node),
-        Order::Remove(node) => now.without(*node),
-        Order::Learn(node) => now.with_learner(*node),
-        Order::Members(voters) => now.with_voters(voters),
-        Order::Transfer(_) => return None,
+        AdminCommand::Add(node) => now.with_voter(*node),
+        AdminCommand::Remove(node) => now.without(*node),
+        AdminCommand::Learn(node) => now.with_learner(*node),
+        AdminCommand::Members(voters) => now.with_voters(voters),
+        AdminCommand::Transfer(_) => return None,
     })
 }
 
 /// The leader's side.
 impl<M: Machine> Raft<M> {
-    /// Starts a change of the members. There is one order at a time; a retry of the same order is
-    /// accepted.
-    pub(super) fn change_members(&mut self, cx: &mut Context<Self>, id: RequestId, order: Order) {
+    /// Starts a membership change. While one is in progress, only retries of that same change are accepted.
+    pub(super) fn change_members(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        order: AdminCommand,
+    ) {
         let target = target(&order, &self.members);
         let has_voters = target.is_some_and(|target| !target.voters().is_empty());
         match &mut self.change {
             Some(change) if change.order == order => change.id = id,
             None if has_voters => {
-                self.change = Some(Change { order, id, catching_up: None });
+                self.change = Some(MembershipChange { order, id, catching_up: None });
                 self.advance_change(cx);
             }
             _ => cx.redirect(id, None),
         }
     }
 
-    /// Continues a change with each heartbeat, so that it can give up a learner that does not
-    /// reply.
+    /// Advances any pending change. This also runs on every heartbeat, so that an unresponsive learner times out.
     pub(super) fn retry_change(&mut self, cx: &mut Context<Self>) {
         if self.change.is_some() {
             self.advance_change(cx);
         }
     }
 
-    /// Makes the next step towards the ordered members, if it is due.
+    /// Takes the next step towards the target membership, if possible.
     pub(super) fn advance_change(&mut self, cx: &mut Context<Self>) {
         if !self.is_leader() || !self.may_change(cx) {
             return;
@@ -116,7 +117,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Whether the last step is committed, and an entry of this leader's own term is, too.
+    /// Returns whether both the latest configuration and an entry from the current term are committed.
     fn may_change(&self, cx: &mut Context<Self>) -> bool {
         let is_committed = self.configurations.latest().0 <= self.commit;
         let may_change = is_committed && self.knows_all_changes();
@@ -142,16 +143,17 @@ impl<M: Machine> Raft<M> {
         let Role::Leader(leadership) = &self.role else { return false };
         let slowest = new.iter().map(|node| leadership.matched(node)).min().unwrap_or_default();
         let Some(change) = &mut self.change else { return false };
-        let round = change.catching_up.get_or_insert(Round { number: 1, upto: last, began: now });
+        let round =
+            change.catching_up.get_or_insert(CatchUpRound { number: 1, upto: last, began: now });
         let (timeout, took) = (self.config.election_timeout, now.since(round.began));
         let caught_up = slowest >= last || slowest >= round.upto && took < timeout.shortest();
         if slowest >= round.upto {
-            *round = Round { number: round.number + 1, upto: last, began: now };
+            *round = CatchUpRound { number: round.number + 1, upto: last, began: now };
         }
         if caught_up {
             cx.reached("learner_caught_up");
-        } else if round.number > ROUNDS
-            || took.as_nanos() / u64::from(ROUNDS) >= timeout.longest().as_nanos()
+        } else if round.number > MAX_CATCH_UP_ROUNDS
+            || took.as_nanos() / u64::from(MAX_CATCH_UP_ROUNDS) >= timeout.longest().as_nanos()
         {
             // The administrator gets no reply, and may retry. The node remains a learner.
             cx.reached("catch_up_abandoned");
@@ -172,11 +174,11 @@ impl<M: Machine> Raft<M> {
         self.stop_leading(cx);
     }
 
-    /// Drops the state of a leader, and waits for another one.
+    /// Steps down to follower and discards the leader's state.
     pub(super) fn stop_leading(&mut self, cx: &mut Context<Self>) {
         self.role = Role::Follower;
         self.leader = None;
-        self.reads = Pending::default();
+        self.reads = ReadState::default();
         self.change = None;
         cx.cancel_timer(Timer::Heartbeat);
         // A leader has no election timer; a follower needs one.
@@ -184,7 +186,7 @@ impl<M: Machine> Raft<M> {
     }
 }
 
-/// All nodes.
+/// Configuration tracking, which applies to every role.
 impl<M: Machine> Raft<M> {
     /// Puts a configuration in force when its entry is appended.
     pub(super) fn note_appended(&mut self, index: Index, action: &Action<M::Command>) {
@@ -193,8 +195,7 @@ impl<M: Machine> Raft<M> {
         self.apply_latest_configuration();
     }
 
-    /// Returns to the earlier configuration if entries with later ones are removed. Returns whether
-    /// there were any.
+    /// Reverts to an earlier configuration if truncation removed the latest one. Returns whether it did.
     pub(super) fn note_truncated(&mut self, from: Index) -> bool {
         let undone = self.configurations.truncate(from);
         if undone {
@@ -218,9 +219,9 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Whether this node may start elections. A node without a vote in the last configuration still
-    /// may, as long as that may be uncommitted: without it there may be no majority (§4.2.2).
-    pub(super) fn may_stand(&self, cx: &mut Context<Self>) -> bool {
+    /// Returns whether this node may start an election. A removed voter still may until its removal is known to be
+    /// committed, because the cluster might not be able to elect anyone else (§4.2.2).
+    pub(super) fn may_campaign(&self, cx: &mut Context<Self>) -> bool {
         let committed = self.configurations.at(self.commit);
         if self.members.has_voter(self.me) || committed.has_voter(self.me) {
             return true;
@@ -251,22 +252,26 @@ mod tests {
         committed(1, leader(1, &[1]))
     }
 
-    fn orders(node: &mut Raft<Kv>, order: Order) -> Vec<String> {
-        shown(|cx| node.on_request(cx, request(1), Request::Order(order)))
+    fn orders(node: &mut Raft<Kv>, order: AdminCommand) -> Vec<String> {
+        effects_of(|cx| node.on_request(cx, request(1), Request::Order(order)))
     }
 
     fn appended(node: &mut Raft<Kv>, follower: u32, matched: u64) -> Vec<String> {
         let message: Message<Kv> = Message::Appended { term: node.term, matched: Index(matched) };
-        shown(|cx| node.on_message(cx, NodeId(follower), message))
+        effects_of(|cx| node.on_message(cx, NodeId(follower), message))
     }
 
     /// The effects of a handler, except for messages and flushes.
-    fn shown(run: impl FnOnce(&mut Context<Raft<Kv>>)) -> Vec<String> {
+    fn effects_of(run: impl FnOnce(&mut Context<Raft<Kv>>)) -> Vec<String> {
         let mut cx = cx();
         run(&mut cx);
-        let told =
+        let is_relevant =
             |effect: &Effect<Raft<Kv>>| !matches!(effect, Effect::Flush | Effect::Send { .. });
-        cx.take_effects().iter().filter(|e| told(e)).map(|effect| format!("{effect:?}")).collect()
+        cx.take_effects()
+            .iter()
+            .filter(|e| is_relevant(e))
+            .map(|effect| format!("{effect:?}"))
+            .collect()
     }
 
     fn set(nodes: &[u32]) -> NodeSet {
@@ -277,9 +282,9 @@ mod tests {
     fn a_new_voter_is_a_learner_until_it_has_caught_up() {
         let mut node = settled();
         let learning = ["write Append(1/2 members {n0, n1, n2}, learning {n3})"];
-        assert_eq!(orders(&mut node, Order::Add(NodeId(3))), learning);
-        assert!(orders(&mut node, Order::Add(NodeId(3))).is_empty(), "a retry");
-        assert_eq!(orders(&mut node, Order::Add(NodeId(4))), ["=> c1#1 ask another"]);
+        assert_eq!(orders(&mut node, AdminCommand::Add(NodeId(3))), learning);
+        assert!(orders(&mut node, AdminCommand::Add(NodeId(3))).is_empty(), "a retry");
+        assert_eq!(orders(&mut node, AdminCommand::Add(NodeId(4))), ["=> c1#1 ask another"]);
         assert_eq!(
             appended(&mut node, 1, 2),
             ["reached entry_committed"],
@@ -299,7 +304,7 @@ mod tests {
     #[test]
     fn several_voters_change_through_a_joint_configuration() {
         let mut node = settled();
-        orders(&mut node, Order::Members(set(&[0, 3, 4])));
+        orders(&mut node, AdminCommand::Members(set(&[0, 3, 4])));
         appended(&mut node, 1, 2);
         appended(&mut node, 3, 2);
         let entered = [
@@ -345,24 +350,27 @@ mod tests {
         let new = || committed(1, leader(2, &[1, 2]));
         let removed = "write Append(2/3 members {n0, n1})";
         let mut node = new();
-        assert_eq!(orders(&mut node, Order::Remove(NodeId(2))), ["reached change_held_back"]);
+        assert_eq!(
+            orders(&mut node, AdminCommand::Remove(NodeId(2))),
+            ["reached change_held_back"]
+        );
         assert_eq!(appended(&mut node, 1, 2), ["reached entry_committed", removed]);
         let mut node = flawed(Flaw::SingleServerWithoutOwnTermCommit, new());
-        assert_eq!(orders(&mut node, Order::Remove(NodeId(2))), [removed]);
+        assert_eq!(orders(&mut node, AdminCommand::Remove(NodeId(2))), [removed]);
     }
 
     #[test]
     fn flawed_several_voters_change_at_once() {
         let mut node = flawed(Flaw::NoJointConsensus, settled());
         let changed = ["write Append(1/2 members {n0})"];
-        assert_eq!(orders(&mut node, Order::Members(set(&[0])))[..1], changed);
+        assert_eq!(orders(&mut node, AdminCommand::Members(set(&[0])))[..1], changed);
     }
 
     #[test]
     fn a_leader_that_was_removed_leads_until_that_is_committed() {
         let mut node = settled();
         assert_eq!(
-            orders(&mut node, Order::Remove(NodeId(0))),
+            orders(&mut node, AdminCommand::Remove(NodeId(0))),
             ["write Append(1/2 members {n1, n2})"]
         );
         assert!(appended(&mut node, 1, 2).is_empty(), "it does not count itself");
@@ -378,19 +386,22 @@ mod tests {
             ]
         );
         assert_eq!(node.role(), "follower");
-        assert!(shown(|cx| node.on_timer(cx, Timer::Election)).is_empty(), "it starts no election");
+        assert!(
+            effects_of(|cx| node.on_timer(cx, Timer::Election)).is_empty(),
+            "it starts no election"
+        );
     }
 
     #[test]
     fn there_is_always_a_voter() {
         let mut node = settled();
-        assert_eq!(orders(&mut node, Order::Members(set(&[]))), ["=> c1#1 ask another"]);
+        assert_eq!(orders(&mut node, AdminCommand::Members(set(&[]))), ["=> c1#1 ask another"]);
     }
 
     #[test]
     fn a_learner_that_does_not_reply_is_given_up() {
         let mut node = settled();
-        orders(&mut node, Order::Add(NodeId(3)));
+        orders(&mut node, AdminCommand::Add(NodeId(3)));
         appended(&mut node, 1, 2);
         let (mut cx, late) = (cx(), Time::from_nanos(3_000_000_000));
         cx.set_clocks(late, late);
@@ -402,7 +413,7 @@ mod tests {
     #[test]
     fn the_last_configuration_in_the_log_is_in_force_until_it_is_truncated() {
         let mut node = settled();
-        orders(&mut node, Order::Remove(NodeId(2)));
+        orders(&mut node, AdminCommand::Remove(NodeId(2)));
         assert_eq!(format!("{:?}", node.members()), "{n0, n1}");
         node.role = Role::Follower;
         assert!(node.note_truncated(Index(2)));
@@ -412,16 +423,16 @@ mod tests {
     #[test]
     fn a_removed_voter_may_start_elections_until_its_removal_is_committed() {
         let mut node = settled();
-        orders(&mut node, Order::Remove(NodeId(0)));
+        orders(&mut node, AdminCommand::Remove(NodeId(0)));
         node.role = Role::Follower;
-        assert!(node.may_stand(&mut cx()));
+        assert!(node.may_campaign(&mut cx()));
         node.commit = Index(2);
-        assert!(!node.may_stand(&mut cx()));
-        // It was added and removed again, and does not know which of these entries are committed.
+        assert!(!node.may_campaign(&mut cx()));
+        // The node was added and removed again, and does not know which of these entries are committed.
         let without = Rc::clone(node.configurations.latest().1);
         node.configurations.append(Index(3), Rc::new(without.with_voter(NodeId(0))));
         node.configurations.append(Index(4), without);
-        assert!(node.may_stand(&mut cx()));
-        assert!(!flawed(Flaw::IgnoresMembersBetween, node).may_stand(&mut cx()));
+        assert!(node.may_campaign(&mut cx()));
+        assert!(!flawed(Flaw::IgnoresMembersBetween, node).may_campaign(&mut cx()));
     }
 }

@@ -1,8 +1,8 @@
 //! Pre-votes: a node that would lose an election does not start it (dissertation §9.6), and a node
 //! that hears from a leader ignores candidates (§4.2.3).
 //!
-//! A node that was partitioned, or removed without knowing it, hears of no leader. Without
-//! pre-votes, its later term would depose the leader of the others as soon as it reached them.
+//! A node that is partitioned, or was removed without knowing it, keeps timing out. Without pre-votes, its higher term
+//! would depose the leader as soon as it reached the cluster.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -13,13 +13,13 @@ use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Starts an election, or asks for pre-votes: the election timeout passed without a leader.
+    /// Starts an election, or a pre-vote if those are enabled.
     pub(super) fn on_election_timeout(&mut self, cx: &mut Context<Self>) {
         if let Role::Candidate { .. } = self.role {
             cx.reached("split_vote");
         }
-        if !self.may_stand(cx) {
-            // Its vote is not needed. If it becomes a voter again, it hears that from a leader.
+        if !self.may_campaign(cx) {
+            // Non-voters stay passive. A leader will contact this node if it becomes a voter again.
             return;
         }
         if self.config.pre_vote {
@@ -29,7 +29,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Asks for pre-votes. This changes no term and no vote, neither here nor at other nodes.
+    /// Requests pre-votes, without changing any node's term or vote.
     fn start_pre_vote(&mut self, cx: &mut Context<Self>) {
         self.leader = None;
         self.role = Role::PreCandidate { votes: [self.me].into_iter().collect() };
@@ -37,11 +37,11 @@ impl<M: Machine> Raft<M> {
             return self.start_election(cx, false);
         }
         cx.set_timer(Timer::Election, self.config.election_timeout);
-        self.tell_members(cx, Message::PreVote { term: self.term, last: self.log.last() });
+        self.send_to_members(cx, Message::PreVote { term: self.term, last: self.log.last() });
     }
 
-    /// Replies whether this node would vote for the candidate in the next term. This is no promise:
-    /// several candidates may get the same reply.
+    /// Tells the candidate whether this node would vote for it in the next term. The answer is not binding, so several
+    /// candidates may be granted a pre-vote.
     pub(super) fn on_pre_vote(
         &mut self,
         cx: &mut Context<Self>,
@@ -79,9 +79,8 @@ impl<M: Machine> Raft<M> {
         matches!(&self.role, Role::PreCandidate { votes } if self.is_quorum(votes))
     }
 
-    /// Whether to ignore a message because it is of a candidate and this node has a leader: it then
-    /// neither votes nor enters the later term (§4.2.3). A candidate that its leader has told to
-    /// start the election is not ignored (§3.10).
+    /// Returns whether to ignore a vote request, including its term, because this node has a leader (§4.2.3). Requests
+    /// that result from a leadership transfer are never ignored (§3.10).
     pub(super) fn ignores_candidate(&self, cx: &mut Context<Self>, message: &Message<M>) -> bool {
         let from_candidate = match message {
             Message::RequestVote { told, .. } => !told,
@@ -95,25 +94,26 @@ impl<M: Machine> Raft<M> {
         ignored
     }
 
-    /// Whether this node leads, or heard from a leader less than the shortest election timeout ago.
+    /// Returns whether this node is the leader, or has heard from one within the minimum election timeout.
     fn has_leader(&self, cx: &Context<Self>) -> bool {
         if !self.sticks_to_leader() {
             return false;
         }
         let shortest = self.config.election_timeout.shortest();
-        let heard = |heard| cx.now().since(heard) < shortest;
-        self.is_leader() || self.heard.is_some_and(heard)
+        let last_leader_contact =
+            |last_leader_contact| cx.now().since(last_leader_contact) < shortest;
+        self.is_leader() || self.last_leader_contact.is_some_and(last_leader_contact)
     }
 
-    /// Notes a message of this term's leader.
-    pub(super) fn hear_leader(&mut self, cx: &mut Context<Self>, leader: NodeId) {
+    /// Records contact with the current leader and resets the election timer.
+    pub(super) fn note_leader_contact(&mut self, cx: &mut Context<Self>, leader: NodeId) {
         self.role = Role::Follower;
         self.leader = Some(leader);
         if self.handover.is_some() {
             self.answer_transfer(cx);
         }
         if self.sticks_to_leader() {
-            self.heard = Some(cx.now());
+            self.last_leader_contact = Some(cx.now());
         }
         // A follower that has granted a lease must keep it, so it may not become a candidate early.
         let impatient = !self.sticks_to_leader() && cx.buggify("impatient");
@@ -122,8 +122,8 @@ impl<M: Machine> Raft<M> {
         cx.set_timer(Timer::Election, patience);
     }
 
-    /// Whether this node ignores candidates while it has a leader. With leases it must: a lease is
-    /// the promise of a majority not to elect another leader meanwhile (§6.4.1).
+    /// Returns whether this node ignores candidates while it has a leader. Leases require this, because they rely on a
+    /// majority not electing another leader before they expire (§6.4.1).
     pub(super) fn sticks_to_leader(&self) -> bool {
         self.config.pre_vote || self.config.reads == Reads::Lease
     }
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pre_vote_is_no_promise() {
+    fn a_pre_vote_is_not_binding() {
         let mut node = with_pre_vote(node(&[1, 2]));
         let mut cx = cx();
         for (candidate, last) in [(1, id(2, 2)), (2, id(2, 3)), (1, id(1, 9))] {

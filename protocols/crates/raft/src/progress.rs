@@ -1,4 +1,4 @@
-//! The progress of each follower, and the entries to send to it next.
+//! The leader's record of each follower's replication progress.
 //!
 //! With pipelining (dissertation §10.2.2) a follower is in one of three states, as in etcd's
 //! `tracker.Progress`. The leader *probes* it with one message at a time until it knows where their
@@ -18,44 +18,44 @@ use super::members::Members;
 pub(super) struct Leadership {
     /// The progress of each member, this node included, indexed by node.
     pub(super) nodes: Vec<Progress>,
-    /// The requests that wait for a reply.
+    /// The requests awaiting a reply.
     pub(super) awaited: Awaited,
 }
 
-/// The progress of a follower.
+/// The replication state of one follower.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Progress {
     /// The next entry to send.
     pub(super) next: Index,
-    /// The last entry that it is known to have on disk.
+    /// The last entry known to be on the follower's disk.
     pub(super) matched: Index,
-    mode: Mode,
-    /// The last entry of each message in flight, oldest first, while the leader streams.
+    mode: ReplicationMode,
+    /// The last index of each unacknowledged batch, oldest first. Used only while streaming.
     in_flight: VecDeque<Index>,
 }
 
-/// The way in which a follower receives entries.
+/// How the leader sends entries to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Mode {
-    /// One message at a time, until one is acknowledged.
+enum ReplicationMode {
+    /// Send one message at a time until one is accepted.
     Probing {
-        /// Whether that message is in flight.
+        /// Whether a probe is in flight.
         asked: bool,
     },
-    /// Each entry once, in several messages at a time.
+    /// Send each entry once, with several messages in flight.
     Streaming,
-    /// No entries, until the snapshot is installed.
+    /// Send no entries until the follower has installed the snapshot.
     Installing,
 }
 
 impl Leadership {
-    /// The state of a new leader: it assumes that all logs equal its own up to this entry, and
-    /// knows of no match yet.
+    /// Creates a new leader's state, which optimistically assumes that every log matches its own up to `last`. All
+    /// match indexes start at zero.
     pub(super) fn new(members: &Members, last: Index) -> Self {
         Self { nodes: vec![Progress::new(last); members.rows()], awaited: Awaited::default() }
     }
 
-    /// Adds new members. Nothing is known of their logs.
+    /// Starts tracking any new members.
     pub(super) fn admit(&mut self, members: &Members, last: Index) {
         if self.nodes.len() < members.rows() {
             self.nodes.resize(members.rows(), Progress::new(last));
@@ -80,7 +80,7 @@ impl Progress {
         Self {
             next: last.next(),
             matched: Index(0),
-            mode: Mode::Probing { asked: false },
+            mode: ReplicationMode::Probing { asked: false },
             in_flight: VecDeque::new(),
         }
     }
@@ -88,60 +88,61 @@ impl Progress {
     /// Whether more messages may be sent before the next acknowledgement.
     pub(super) fn is_open(&self, pipeline: Option<NonZeroUsize>) -> bool {
         match (self.mode, pipeline) {
-            (Mode::Installing, _) => false,
+            (ReplicationMode::Installing, _) => false,
             (_, None) => true,
-            (Mode::Probing { asked }, _) => !asked,
-            (Mode::Streaming, Some(window)) => self.in_flight.len() < window.get(),
+            (ReplicationMode::Probing { asked }, _) => !asked,
+            (ReplicationMode::Streaming, Some(window)) => self.in_flight.len() < window.get(),
         }
     }
 
-    /// Whether the next message relies on those in flight.
+    /// Returns whether new batches are sent without waiting for earlier ones to be acknowledged.
     pub(super) const fn is_streaming(&self) -> bool {
-        matches!(self.mode, Mode::Streaming)
+        matches!(self.mode, ReplicationMode::Streaming)
     }
 
-    /// Notes that the entries from `next` up to this one were sent; none, if this is the one before
-    /// `next`.
+    /// Records that the entries `next..=upto` were sent. The range is empty for a heartbeat.
     pub(super) fn sent(&mut self, upto: Index) {
         match &mut self.mode {
-            Mode::Probing { asked } => *asked = true,
-            Mode::Streaming if upto >= self.next => {
+            ReplicationMode::Probing { asked } => *asked = true,
+            ReplicationMode::Streaming if upto >= self.next => {
                 self.in_flight.push_back(upto);
                 self.next = upto.next();
             }
-            Mode::Streaming | Mode::Installing => {}
+            ReplicationMode::Streaming | ReplicationMode::Installing => {}
         }
     }
 
-    /// Notes that a snapshot was sent.
-    pub(super) fn installs(&mut self) {
-        self.mode = Mode::Installing;
+    /// Records that a snapshot was sent.
+    pub(super) fn sent_snapshot(&mut self) {
+        self.mode = ReplicationMode::Installing;
         self.in_flight.clear();
     }
 
-    /// Notes an acknowledgement of all entries up to `matched`. The leader's log begins after
-    /// `base` and ends with `last`.
+    /// Records an acknowledgement of all entries up to `matched`. The leader's log starts after `base` and ends at
+    /// `last`.
     pub(super) fn answered(&mut self, matched: Index, base: Index, last: Index, pipelined: bool) {
         self.matched = matched;
-        // A follower cannot match more entries than there are.
+        // `next` must not point beyond the end of the leader's log.
         self.next = self.next.max(matched.next()).min(last.next());
         while self.in_flight.front().is_some_and(|&upto| upto <= matched) {
             self.in_flight.pop_front();
         }
         match self.mode {
-            // An acknowledgement of older entries does not concern the snapshot.
-            Mode::Installing if matched < base => {}
-            Mode::Probing { .. } if matched.next() < self.next => {}
-            Mode::Installing | Mode::Probing { .. } if pipelined => self.mode = Mode::Streaming,
-            Mode::Installing => self.mode = Mode::Probing { asked: false },
-            Mode::Probing { .. } | Mode::Streaming => {}
+            // This acknowledges older entries, not the snapshot.
+            ReplicationMode::Installing if matched < base => {}
+            ReplicationMode::Probing { .. } if matched.next() < self.next => {}
+            ReplicationMode::Installing | ReplicationMode::Probing { .. } if pipelined => {
+                self.mode = ReplicationMode::Streaming
+            }
+            ReplicationMode::Installing => self.mode = ReplicationMode::Probing { asked: false },
+            ReplicationMode::Probing { .. } | ReplicationMode::Streaming => {}
         }
     }
 
-    /// Goes back to an earlier entry after a rejection, and probes where the logs agree.
-    pub(super) fn goes_back_to(&mut self, next: Index) {
+    /// Moves `next` back after a rejection, and resumes probing for the point where the logs agree.
+    pub(super) fn rewind_to(&mut self, next: Index) {
         self.next = next;
-        self.mode = Mode::Probing { asked: false };
+        self.mode = ReplicationMode::Probing { asked: false };
         self.in_flight.clear();
     }
 }
@@ -157,15 +158,15 @@ mod tests {
     use sim_protocol_parts::kv::Kv;
     use sim_protocol_parts::testing::request;
 
-    /// A leader that may have two messages in flight, of two entries each.
+    /// Returns a leader with a pipeline depth of two and a batch size of two.
     fn pipelined(terms: &[u64]) -> Raft<Kv> {
         let mut node = leader(1, terms);
         node.config.pipeline = NonZeroUsize::new(2);
-        node.config.max_batch = NonZeroUsize::new(2).expect("two");
+        node.config.max_batch = NonZeroUsize::new(2).expect("2 is not zero");
         node
     }
 
-    /// The messages to the first follower, in short: the previous entry, and the number of entries.
+    /// Returns the messages sent to the first follower, in abbreviated form.
     fn sent(cx: &mut Context<Raft<Kv>>) -> Vec<String> {
         let effects = cx.take_effects().into_iter().map(|effect| format!("{effect:?}"));
         let sent =
@@ -180,7 +181,7 @@ mod tests {
         sent(&mut cx)
     }
 
-    fn asks(node: &mut Raft<Kv>, numbers: std::ops::RangeInclusive<u32>) -> Vec<String> {
+    fn send_request(node: &mut Raft<Kv>, numbers: std::ops::RangeInclusive<u32>) -> Vec<String> {
         let mut cx = cx();
         numbers.for_each(|number| node.on_request(&mut cx, request(number), REQUEST));
         sent(&mut cx)
@@ -195,7 +196,7 @@ mod tests {
     #[test]
     fn a_follower_is_sent_one_message_until_it_answers() {
         let mut node = pipelined(&[1]);
-        assert_eq!(asks(&mut node, 1..=2), ["(prev 1/1, 1 entry, commit 0)"]);
+        assert_eq!(send_request(&mut node, 1..=2), ["(prev 1/1, 1 entry, commit 0)"]);
         assert_eq!(
             beats(&mut node),
             ["(prev 1/1, 2 entries, commit 0)"],
@@ -206,10 +207,10 @@ mod tests {
     #[test]
     fn then_several_messages_are_in_flight_and_new_entries_are_batched() {
         let mut node = pipelined(&[1]);
-        asks(&mut node, 1..=1);
+        send_request(&mut node, 1..=1);
         assert_eq!(answers(&mut node, 2), Vec::<String>::new());
         let two = ["(prev 1/2, 1 entry, commit 2)", "(prev 1/3, 1 entry, commit 2)"];
-        assert_eq!(asks(&mut node, 2..=5), two, "the third waits");
+        assert_eq!(send_request(&mut node, 2..=5), two, "the third waits");
         assert_eq!(
             beats(&mut node),
             ["(prev 1/4, 0 entries, commit 2)"],
@@ -222,9 +223,9 @@ mod tests {
     #[test]
     fn a_follower_that_lacks_entries_is_probed_again() {
         let mut node = pipelined(&[1]);
-        asks(&mut node, 1..=1);
+        send_request(&mut node, 1..=1);
         answers(&mut node, 2);
-        asks(&mut node, 2..=5);
+        send_request(&mut node, 2..=5);
         let mut cx = cx();
         let rejected = Message::Rejected { term: Term(1), conflict: id(0, 3) };
         node.on_message(&mut cx, NodeId(1), rejected.clone());
@@ -232,7 +233,7 @@ mod tests {
         assert_eq!(sent(&mut cx), ["(prev 1/2, 2 entries, commit 2)"]);
         node.on_message(&mut cx, NodeId(1), rejected);
         assert_eq!(sent(&mut cx), Vec::<String>::new(), "the rejection of the next message");
-        assert_eq!(asks(&mut node, 6..=6), Vec::<String>::new());
+        assert_eq!(send_request(&mut node, 6..=6), Vec::<String>::new());
         assert_eq!(
             answers(&mut node, 4),
             ["(prev 1/4, 2 entries, commit 4)", "(prev 1/6, 1 entry, commit 4)"]
@@ -242,9 +243,9 @@ mod tests {
     #[test]
     fn a_heartbeat_reveals_a_lost_message() {
         let mut node = pipelined(&[1]);
-        asks(&mut node, 1..=1);
+        send_request(&mut node, 1..=1);
         answers(&mut node, 2);
-        asks(&mut node, 2..=2);
+        send_request(&mut node, 2..=2);
         assert_eq!(beats(&mut node), ["(prev 1/3, 0 entries, commit 2)"]);
         let mut follower = Raft { role: super::super::Role::Follower, ..leader(1, &[]) };
         follower.log = node.log.clone();

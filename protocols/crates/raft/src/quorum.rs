@@ -1,8 +1,8 @@
-//! A leader without replies from a majority steps down (dissertation §6.2).
+//! Makes a leader step down when it stops hearing from a majority (dissertation §6.2).
 //!
-//! In the paper it need not, because the others elect a new leader meanwhile. But nodes that hear
-//! from a leader may ignore candidates (`prevote`). Then a leader that can send but not receive
-//! would block the cluster for ever.
+//! Basic Raft does not need this, because the other nodes simply elect a new leader. With `prevote`, however, nodes
+//! ignore candidates while they hear from a leader, so a leader that can send but not receive would block the cluster
+//! forever.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -12,8 +12,8 @@ use super::log::Term;
 use super::wire::Timer;
 
 impl<M: Machine> Raft<M> {
-    /// Starts to count the members that reply within an election timeout.
-    pub(super) fn count_answers(&mut self, cx: &mut Context<Self>) {
+    /// Starts counting the members that reply within the next election timeout.
+    pub(super) fn start_quorum_check(&mut self, cx: &mut Context<Self>) {
         if self.sticks_to_leader() {
             self.answered.clear();
             self.answered.insert(self.me);
@@ -21,7 +21,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Notes a message of a member in this term.
+    /// Records that `from` is reachable, if its message belongs to the current term.
     pub(super) fn note_answer(&mut self, from: NodeId, term: Term) {
         if self.is_leader() && term == self.term {
             self.answered.insert(from);
@@ -33,8 +33,8 @@ impl<M: Machine> Raft<M> {
         if !self.is_leader() {
             return;
         }
-        if self.is_heard() {
-            return self.count_answers(cx);
+        if self.has_quorum_contact() {
+            return self.start_quorum_check(cx);
         }
         cx.reached("lonely_leader_resigned");
         self.stop_leading(cx);
@@ -53,7 +53,7 @@ mod tests {
     fn sticky() -> Raft<Kv> {
         let mut node = leader(2, &[1, 2]);
         node.config.pre_vote = true;
-        node.count_answers(&mut cx());
+        node.start_quorum_check(&mut cx());
         node
     }
 

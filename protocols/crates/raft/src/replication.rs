@@ -1,4 +1,4 @@
-//! The leader's side of log replication (Raft §5.3), and the rule of commitment (§5.4.2).
+//! The leader's side of log replication (Raft §5.3), and the commit rule (§5.4.2).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -33,7 +33,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Sends one message to all followers if they need the same entries.
+    /// Sends a single multicast if all followers need the same entries. Returns `false` if they need separate messages.
     fn send_to_all(&mut self, cx: &mut Context<Self>) -> bool {
         let Role::Leader(Leadership { nodes, .. }) = &self.role else { return true };
         let others = self.members.others(self.me);
@@ -45,7 +45,7 @@ impl<M: Machine> Raft<M> {
         let Some(previous) = self.log.id(next.previous()).filter(|_| alike) else { return false };
         let entries = self.log.batch(next, self.config.max_batch.get());
         let upto = previous.index.plus(entries.len());
-        self.tell_members(cx, self.append_entries(previous, entries));
+        self.send_to_members(cx, self.append_entries(previous, entries));
         if window.is_some() {
             others.iter().for_each(|follower| self.note_sent(cx, follower, upto));
         }
@@ -83,8 +83,7 @@ impl<M: Machine> Raft<M> {
         self.send_next(cx, follower, most);
     }
 
-    /// Sends a follower the next entries, at most so many; or the snapshot, if the log has
-    /// discarded them.
+    /// Sends a follower up to `most` entries, or the snapshot if the entries it needs have been discarded.
     fn send_next(&mut self, cx: &mut Context<Self>, follower: NodeId, most: usize) {
         let Some(Progress { next, .. }) = self.progress(follower) else { return };
         let next = *next;
@@ -92,7 +91,7 @@ impl<M: Machine> Raft<M> {
             cx.reached("snapshot_sent");
             cx.send(follower, self.install_snapshot());
             let Some(progress) = self.progress_mut(follower) else { return };
-            return progress.installs();
+            return progress.sent_snapshot();
         };
         let most = if cx.buggify("one_entry_at_a_time") { most.min(1) } else { most };
         let entries = self.log.batch(next, most);
@@ -128,7 +127,7 @@ impl<M: Machine> Raft<M> {
 
 /// Handling replies.
 impl<M: Machine> Raft<M> {
-    /// Takes in an acknowledgement.
+    /// Handles a follower's acknowledgement.
     pub(super) fn on_appended(
         &mut self,
         cx: &mut Context<Self>,
@@ -141,13 +140,13 @@ impl<M: Machine> Raft<M> {
         let current = self.is_current(term);
         let Some(progress) = self.progress_mut(follower) else { return };
         let before = progress.matched;
-        // A reply of an earlier term, or one older than another reply, has no new information. A
-        // repeated one matters only for the pipeline, where it may open the window.
+        // Stale or reordered replies carry no new information. A repeated reply matters only with pipelining, where it
+        // may open the window.
         if !current || matched < before || (matched == before && !pipelined) {
             return;
         }
         progress.answered(matched, base, last, pipelined);
-        // A follower that is not beyond the commit index cannot complete a majority beyond it.
+        // Only a match index above the commit index can advance the commit index.
         if matched > before.max(self.commit) {
             self.advance_commit(cx);
         }
@@ -159,8 +158,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Takes in a rejection: the follower lacks the entry before those that it was sent. Goes back
-    /// to where the two logs may still agree (end of §5.3).
+    /// Handles a failed consistency check by backing up to where the two logs may still agree (end of §5.3).
     pub(super) fn on_rejected(
         &mut self,
         cx: &mut Context<Self>,
@@ -169,9 +167,9 @@ impl<M: Machine> Raft<M> {
         conflict: EntryId,
     ) {
         let Some(progress) = self.progress(follower) else { return };
-        // If this log has the follower's term, the next entry is the one after its last entry of
-        // that term; otherwise the follower's first entry of that term. It is never before the
-        // known match: such a rejection is outdated.
+        // If this log has entries from the conflicting term, resume after the last of them. Otherwise, resume at the
+        // follower's first entry of that term. Never go back past the match index, which only a stale rejection would
+        // ask for.
         let behind = self.log.first_of(conflict.term.next());
         let before = self.log.entry(behind.previous());
         let shared = before.is_some_and(|entry| entry.term == conflict.term);
@@ -186,11 +184,11 @@ impl<M: Machine> Raft<M> {
             cx.reached("stream_broken");
         }
         let Some(progress) = self.progress_mut(follower) else { return };
-        progress.goes_back_to(next);
+        progress.rewind_to(next);
         self.send_next(cx, follower, self.config.max_batch.get());
     }
 
-    /// Commits the entries that a majority has, up to one of the current term.
+    /// Advances the commit index to the last entry stored on a majority, provided that it is from the current term.
     pub(super) fn advance_commit(&mut self, cx: &mut Context<Self>) {
         let durable = self.durable();
         let Role::Leader(leadership) = &mut self.role else { return };
@@ -215,7 +213,7 @@ impl<M: Machine> Raft<M> {
         self.resign_if_removed(cx);
     }
 
-    /// Whether a leader of this term has appended an entry.
+    /// Returns whether the entry at `index` is from the current term.
     pub(super) fn is_of_this_term(&self, index: Index) -> bool {
         self.log.id(index).is_some_and(|id| id.term == self.term)
     }

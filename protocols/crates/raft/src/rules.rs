@@ -1,4 +1,5 @@
-//! The rules on which Raft rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that make Raft correct. Each function explains why its rule is needed, and gives the correct behaviour
+//! before the flaws that break it.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::machine::Machine;
@@ -12,9 +13,9 @@ use super::members::Members;
 use super::wire::{Message, Record};
 use super::{Raft, Role};
 
-/// Elections: a term has at most one leader, and that one has every committed entry.
+/// Election rules, which ensure that each term has at most one leader and that it has every committed entry.
 impl<M: Machine> Raft<M> {
-    /// A node has one vote in each term, so a later term gives it a new one (§5.2).
+    /// Clears the vote on entering a new term, because a node gets one vote per term (§5.2).
     pub(super) fn renew_vote(&mut self) {
         let earlier = self.vote.take();
         if self.has_flaw(Flaw::VoteOutlivesTerm) {
@@ -22,56 +23,59 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// The vote is on disk with its term: after a crash, the node must not vote again in the same one.
+    /// The vote is persisted with the term, so that a restarted node cannot vote twice in that term.
     pub(super) fn vote_record(&self) -> Record<M> {
         let vote = self.vote.filter(|_| !self.has_flaw(Flaw::VoteNotDurable));
         Record::Vote { term: self.term, vote }
     }
 
-    /// A committed entry is in the logs of a majority, and a leader has the votes of another one. Some voter belongs to
-    /// both. It votes only for a log that ends with a later term than its own, or with the same term and is no shorter:
-    /// such a log has the entry too (§5.4.1, §5.4.3).
+    /// A node votes only for a candidate whose log ends with a later term than its own, or with the same term and is at
+    /// least as long. The majority that stores a committed entry overlaps any majority that elects a leader, so every
+    /// leader has that entry (§5.4.1, §5.4.3).
     pub(super) fn is_up_to_date(&self, last: EntryId) -> bool {
         let own = self.log.last();
         let is_up_to_date = last >= own;
         match self.flaw {
             Some(Flaw::NoUpToDateCheck) => true,
-            // A longer log of an earlier term may lack entries that a later term has committed.
+            // A longer log that ends in an earlier term may lack entries committed in a later term.
             Some(Flaw::UpToDateByLengthOnly) => last.index >= own.index,
             _ => is_up_to_date,
         }
     }
 
-    /// Only votes of the current term count: the voter may have voted for another candidate since.
+    /// Only votes from the current term count, because the sender of an older vote may now support another candidate.
     pub(super) fn counts_votes_of(&self, term: Term) -> bool {
         term == self.term || self.has_flaw(Flaw::StaleVoteReply)
     }
 
-    /// A majority elects a leader, so that the cluster does without the nodes that are down.
+    /// A majority is enough to elect a leader, so the cluster keeps working while some nodes are down.
     pub(super) fn elects(&self, votes: &NodeSet) -> bool {
         let needs_all = self.flaw == Some(Flaw::NeedsEveryVote);
-        if needs_all { self.members.is_quorum(votes, |all| all) } else { self.is_quorum(votes) }
+        if !needs_all { self.is_quorum(votes) } else { self.members.is_quorum(votes, |all| all) }
     }
 
-    /// Any two majorities share a node. That one has a single vote in a term, and knows the committed entries.
+    /// A quorum is more than half of the voters, so any two quorums share a node. That node votes only once per term,
+    /// and has the committed entries.
     pub(super) fn majority(&self, voters: usize) -> usize {
         let majority = voters / 2 + 1;
-        // Two halves have no node in common.
-        if self.has_flaw(Flaw::HalfQuorumOfEven) { voters.div_ceil(2) } else { majority }
+        // Two halves may have no node in common.
+        if !self.has_flaw(Flaw::HalfQuorumOfEven) { majority } else { voters.div_ceil(2) }
     }
 
-    /// A leader without replies from a majority steps down, because its heartbeats may keep the others from an election
-    /// (dissertation §6.2).
-    pub(super) fn is_heard(&self) -> bool {
+    /// A leader that does not hear from a majority steps down, because its heartbeats could otherwise prevent a new
+    /// election (dissertation §6.2).
+    pub(super) fn has_quorum_contact(&self) -> bool {
         self.is_quorum(&self.answered) || self.flaw == Some(Flaw::DeafLeaderStays)
     }
 
-    /// A later term ends every role, also that of a leader: a majority may have elected another one (§5.1).
+    /// Every node, even a leader, becomes a follower on seeing a higher term, because a majority may have elected a new
+    /// leader (§5.1).
     pub(super) fn yields_to_later_terms(&self) -> bool {
         !(self.flaw == Some(Flaw::NeverStepsDown) && self.is_leader())
     }
 
-    /// Heartbeats wait for no reply: one follower may be down, and the others would start an election (§5.2).
+    /// Heartbeats never wait for replies. Otherwise, one crashed follower would cause the others to start an election
+    /// (§5.2).
     pub(super) fn may_send_heartbeat(&self) -> bool {
         let (Some(Flaw::AwaitsEveryFollower), Role::Leader(leadership)) = (self.flaw, &self.role)
         else {
@@ -81,19 +85,21 @@ impl<M: Machine> Raft<M> {
         self.members.others(self.me).iter().all(|follower| leadership.matched(follower) == last)
     }
 
-    /// Sends a message to every other member. The lab prints it instead.
+    /// Sends a message to every other member. With `LabAsWritten`, nothing is sent.
     #[track_caller]
-    pub(super) fn tell_members(&self, cx: &mut Context<Self>, message: Message<M>) {
-        let others = self.members.others(self.me);
-        match others.len() {
-            _ if self.has_flaw(Flaw::LabAsWritten) => {}
-            all if all == cx.peers().len() => cx.broadcast(message),
-            _ => cx.multicast(others, message),
+    pub(super) fn send_to_members(&self, cx: &mut Context<Self>, message: Message<M>) {
+        if !self.has_flaw(Flaw::LabAsWritten) {
+            let others = self.members.others(self.me);
+            if others.len() == cx.peers().len() {
+                cx.broadcast(message);
+            } else {
+                cx.multicast(others, message);
+            }
         }
     }
 }
 
-/// Counts the vote of a node once, however often it arrives. Returns whether it is new.
+/// Counts each node's vote once, even if it is duplicated. Returns whether the vote is new.
 pub(super) fn count_vote(
     votes: &mut NodeSet,
     voter: NodeId,
@@ -107,36 +113,40 @@ pub(super) fn count_vote(
     is_new
 }
 
-/// Replication: logs with an entry in common are equal up to it, and committed entries stay.
+/// Replication rules, which ensure that logs match up to any shared entry and that committed entries are never lost.
 impl<M: Machine> Raft<M> {
-    /// A follower appends entries only behind the one that precedes them in the leader's log (§5.3). Discarded entries
-    /// were committed, so every leader has them (§5.4.3).
+    /// A follower accepts entries only if its log contains the entry that precedes them (§5.3). Discarded entries
+    /// always match, because they were committed and every leader has them (§5.4.3).
     pub(super) fn agrees_at(&self, previous: EntryId) -> bool {
         let agrees = previous.index < self.log.base().index || self.log.contains(previous);
         agrees || self.has_flaw(Flaw::NoPreviousCheck)
     }
 
-    /// Appends a leader's entries behind an index. Entries beyond them stay, because this message may be older than the
-    /// one that brought those (§5.3).
+    /// Stores the leader's entries after `previous`. Later entries are kept unless there is a conflict, because this
+    /// message may have been overtaken by newer ones (§5.3).
     #[track_caller]
-    pub(super) fn take_over(
+    pub(super) fn store_entries(
         &mut self,
         cx: &mut Context<Self>,
         previous: Index,
         entries: &[Entry<M::Command>],
     ) {
-        if self.has_flaw(Flaw::TruncateAlways) && self.log.last().index > previous {
+        if !self.has_flaw(Flaw::TruncateAlways) {
+            return self.merge(cx, previous, entries);
+        }
+        if self.log.last().index > previous {
             self.truncate(cx, previous.next());
         }
         self.merge(cx, previous, entries);
     }
 
-    /// A leader creates one entry at an index, so two entries with the same index and term are equal; others conflict.
+    /// Two entries at the same index conflict exactly when their terms differ, because a leader creates only one entry
+    /// per index.
     pub(super) fn conflicts(&self, own: Term, new: Term) -> bool {
         own != new && !self.has_flaw(Flaw::NeverTruncate)
     }
 
-    /// The leader counts on an acknowledged entry even after a crash of this node.
+    /// Entries are flushed before they are acknowledged, because the leader relies on them even if this node crashes.
     #[track_caller]
     pub(super) fn make_durable(&mut self, cx: &mut Context<Self>) {
         if !self.has_flaw(Flaw::UnsyncedTail) {
@@ -144,102 +154,109 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// A follower acknowledges the entries up to the last one of a message: later ones may be of an earlier leader.
+    /// A follower acknowledges only up to the last entry in the message, because any later entries may come from an
+    /// earlier leader.
     pub(super) fn acknowledged(&self, matched: Index) -> Index {
-        if self.has_flaw(Flaw::ReplyWithLogLength) { self.log.last().index } else { matched }
+        if !self.has_flaw(Flaw::ReplyWithLogLength) { matched } else { self.log.last().index }
     }
 
-    /// An acknowledgement counts in the term of its message: the follower may have replaced the entries of an earlier one.
+    /// Only acknowledgements from the current term count, because the follower may since have overwritten the entries
+    /// that it acknowledged earlier.
     pub(super) fn is_current(&self, acknowledged_in: Term) -> bool {
         acknowledged_in == self.term || self.has_flaw(Flaw::CountsOldAnswers)
     }
 
-    /// For the same reason it commits no further than that, whatever its leader has committed.
+    /// A follower commits only up to the last entry in the message, even if the leader has committed more. Any later
+    /// entries in its log may come from an earlier leader.
     pub(super) fn known_to_be_committed(&self, commit: Index, matched: Index) -> Index {
         let last =
-            if self.has_flaw(Flaw::CommitsOwnTail) { self.log.last().index } else { matched };
+            if !self.has_flaw(Flaw::CommitsOwnTail) { matched } else { self.log.last().index };
         commit.min(last)
     }
 
-    /// A leader counts itself for the entries on its own disk.
+    /// A leader counts itself towards a majority only for entries that it has synced to disk.
     pub(super) fn durable(&self) -> Index {
         let unsynced = self.tail.first.filter(|_| !self.has_flaw(Flaw::LeaderCountsUnsynced));
         unsynced.map_or_else(|| self.log.last().index, Index::previous)
     }
 
-    /// A leader commits an entry of its own term when a majority has it, and with it all earlier ones. An entry of an
-    /// earlier term alone is not safe there: a node with a later term in its log may still be elected, and replace it
-    /// (§5.4.2, Figure 8).
+    /// A leader commits an entry from its own term, and thereby all earlier entries, once a majority has it. A majority
+    /// is not enough for an entry from an earlier term, because a node whose log ends with a later term could still be
+    /// elected and overwrite it (§5.4.2, Figure 8).
     pub(super) fn may_commit(&self, reached: Index) -> bool {
         self.is_of_this_term(reached) || self.has_flaw(Flaw::CommitsOldTerms)
     }
 
-    /// Appends the command of a client, which gets its reply when the entry is committed: until then one crash may lose
-    /// it.
+    /// Appends a client's command without replying. Until the entry is committed, a single crash could lose it.
     #[track_caller]
     pub(super) fn accept(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
-        if self.has_flaw(Flaw::AcknowledgedBeforeCommitted) {
-            cx.reply(id, Reply::Applied(self.machine.clone().apply(&command)));
+        let entry = Entry::new(self.term, Action::Command { id, command: command.clone() });
+        if !self.has_flaw(Flaw::AcknowledgedBeforeCommitted) {
+            return self.append(cx, entry);
         }
-        self.append(cx, Entry::new(self.term, Action::Command { id, command }));
+        cx.reply(id, Reply::Applied(self.machine.clone().apply(&command)));
+        self.append(cx, entry);
     }
 
-    /// A node whose disk has lost a record does not start: it may have been a vote, or an entry that is committed because
-    /// this node has it. The other nodes cannot restore it, because a candidate unknown to them may be about to count the
-    /// vote. So the node stays down until it has a new disk, and then joins as a new member (cf. Alagappan et al. 2018,
-    /// *Protocol-Aware Recovery for Consensus-Based Storage*, which stores term and vote twice).
+    /// A node refuses to start with a corrupt record, which may have been a vote or a copy needed for a committed
+    /// entry's majority. Other nodes cannot repair it, because a candidate unknown to them may be about to count the
+    /// lost vote. The node must get a new disk and rejoin as a new member (cf. Alagappan et al. 2018, *Protocol-Aware
+    /// Recovery for Consensus-Based Storage*, which stores the term and vote twice).
     pub(super) fn may_start(&self) -> bool {
         !self.disk_is_corrupt || self.has_flaw(Flaw::IgnoresCorruption)
     }
 }
 
-/// Reads without the log: the leader still leads when it replies.
+/// Read rules, which ensure that only the current leader serves reads that bypass the log.
 impl<M: Machine> Raft<M> {
-    /// A leader replies at once while its lease lasts, and otherwise asks a majority whether it still leads: another node
-    /// may have been elected, and have committed later writes (dissertation §6.4).
+    /// A leader serves a read immediately only while it holds a lease. Otherwise it must confirm its leadership first,
+    /// because a newer leader may have committed writes (dissertation §6.4).
     #[track_caller]
     pub(super) fn may_read_now(&self, cx: &mut Context<Self>) -> bool {
+        let has_lease = self.reads.lease.is_some_and(|end| cx.now() < end);
+        let may_read = has_lease && self.has_committed_in_term();
         if self.has_flaw(Flaw::NoReadIndex) {
             return true;
         }
-        let has_lease = self.reads.lease.is_some_and(|end| cx.now() < end);
-        let may_read = has_lease && self.has_committed_in_term();
         if may_read {
             cx.reached("read_by_lease");
         }
         may_read
     }
 
-    /// A leader that tells another node to stand for election has no lease any more: that node may be elected at any time,
-    /// whatever the majority has promised.
+    /// A leader gives up its lease when it sends `TimeoutNow`, because voters may then elect the successor before the
+    /// lease expires.
     pub(super) fn end_lease(&mut self) {
         if !self.has_flaw(Flaw::LeaseOutlivesTransfer) {
             self.reads.renounce_lease();
         }
     }
 
-    /// A lease begins with its round of messages: each member may have replied, and begun to wait, at that moment.
+    /// A lease is measured from the start of its confirmation round, which is the earliest moment a member could have
+    /// reset its election timer.
     pub(super) fn lease_begins(&self, round_began: Time, now: Time) -> Time {
-        if self.has_flaw(Flaw::LeaseFromAnswer) { now } else { round_began }
+        if !self.has_flaw(Flaw::LeaseFromAnswer) { round_began } else { now }
     }
 
-    /// A lease lasts for the shortest election timeout, less the drift between this node's slow clock and a voter's fast
-    /// one (dissertation §6.4.1).
+    /// A lease lasts for the minimum election timeout, shortened in case this node's clock is slow and a voter's is
+    /// fast (dissertation §6.4.1).
     pub(super) fn lease(&self) -> Duration {
         let shortest = self.config.election_timeout.shortest();
         let drift = u128::from(self.config.clock_bound.0);
         let nanos = u128::from(shortest.as_nanos()) * (MILLION - drift) / (MILLION + drift);
-        let lease = Duration::from_nanos(u64::try_from(nanos).expect("no more than the timeout"));
-        if self.has_flaw(Flaw::LeaseWithoutMargin) { shortest } else { lease }
+        let lease = Duration::from_nanos(
+            u64::try_from(nanos).expect("a lease is no longer than the election timeout"),
+        );
+        if !self.has_flaw(Flaw::LeaseWithoutMargin) { lease } else { shortest }
     }
 }
 
-/// One million parts, for [`Ppm`](sim_core::units::Ppm).
+/// The denominator of [`Ppm`](sim_core::units::Ppm).
 const MILLION: u128 = 1_000_000;
 
-/// Members: the majorities before and after a change share a node.
+/// Membership rules, which ensure that the majorities before and after a change overlap.
 impl<M: Machine> Raft<M> {
-    /// Majorities of sets that differ in one voter overlap. Larger changes need a joint configuration (Raft §6, Figure
+    /// Majorities always overlap if only one voter changes. Larger changes need a joint configuration (Raft §6, Figure
     /// 10).
     pub(super) fn may_change_at_once(&self, target: &Members) -> bool {
         self.members.votes_changed(target) <= 1 || self.has_flaw(Flaw::NoJointConsensus)
@@ -251,28 +268,28 @@ impl<M: Machine> Raft<M> {
         self.has_committed_in_term() || self.has_flaw(Flaw::SingleServerWithoutOwnTermCommit)
     }
 
-    /// Any configuration between the last committed one and the last one may be committed by now, and need this node's
-    /// vote (dissertation §4.2.2).
+    /// Any configuration after the last known commit may have been committed by now, so a node that is a voter in one
+    /// of them may still be needed (dissertation §4.2.2).
     pub(super) fn may_be_needed(&self, has_vote_between: bool) -> bool {
         has_vote_between && !self.has_flaw(Flaw::IgnoresMembersBetween)
     }
 }
 
-/// Snapshots: the state after the entries that they replace.
+/// Snapshot rules, which ensure that a snapshot is equivalent to the entries it replaces.
 impl<M: Machine> Raft<M> {
-    /// A snapshot covers the applied entries, since it has no others.
+    /// A snapshot covers only the applied entries, because the state machine reflects nothing beyond them.
     pub(super) fn covered(&self) -> Index {
-        if self.has_flaw(Flaw::SnapshotOfUnapplied) { self.log.last().index } else { self.applied }
+        if !self.has_flaw(Flaw::SnapshotOfUnapplied) { self.applied } else { self.log.last().index }
     }
 
-    /// A snapshot has the client sessions: without them, the retry of a request that it covers would be applied again
-    /// (dissertation §6.3).
+    /// A snapshot includes the client sessions. Without them, a retry of a request that it covers would be applied
+    /// again (dissertation §6.3).
     pub(super) fn covered_sessions(&self) -> Sessions<M::Output> {
         let forgets = self.has_flaw(Flaw::SnapshotWithoutSessions);
-        if forgets { Sessions::default() } else { self.sessions.clone() }
+        if !forgets { self.sessions.clone() } else { Sessions::default() }
     }
 
-    /// A snapshot that covers no more than the committed entries brings nothing new, and would undo later ones.
+    /// A snapshot at or below the commit index is ignored, because installing it could undo later commits.
     pub(super) fn is_outdated(&self, last: EntryId) -> bool {
         last.index <= self.commit && !self.has_flaw(Flaw::LateSnapshotInstalled)
     }

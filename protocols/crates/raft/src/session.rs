@@ -9,8 +9,8 @@ use super::log::{Action, Entry, Index, NO_REQUEST};
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
-    /// Appends a command that no client waits for, for a protocol that [embeds](crate::embedded) Raft. Returns its
-    /// index, or `None` if this node does not lead or is handing over.
+    /// Appends a command without a client, for protocols that [embed](crate::embedded) Raft. Returns its index, or
+    /// `None` if this node is not the leader or is transferring leadership.
     ///
     /// The command is applied when it is committed, and may be lost before that. It has no session, so a command that is
     /// proposed twice is applied twice.
@@ -26,7 +26,7 @@ impl<M: Machine> Raft<M> {
         Some(index)
     }
 
-    /// Appends the command of a client to the log, unless the log has it already.
+    /// Handles a client's command, appending it to the log unless it is a retry or a read that can bypass the log.
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
         if self.is_handing_over() {
             return cx.redirect(id, None);
@@ -38,7 +38,7 @@ impl<M: Machine> Raft<M> {
             return self.answer_again(cx, id);
         }
         self.expect_answer(id);
-        if self.is_under_way(id) {
+        if self.is_pending(id) {
             return;
         }
         self.accept(cx, id, command);
@@ -56,7 +56,7 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Notes that a client waits for the reply of this leader.
+    /// Records that a client is waiting for this leader's reply.
     fn expect_answer(&mut self, id: RequestId) {
         let Role::Leader(leadership) = &mut self.role else { return };
         leadership.awaited.expect(id);
@@ -67,15 +67,13 @@ impl<M: Machine> Raft<M> {
         leadership.awaited.is_awaited(id)
     }
 
-    /// Whether a request is in the log but not applied yet, appended by this leader or an earlier
-    /// one.
-    fn is_under_way(&self, id: RequestId) -> bool {
+    /// Returns whether the request is in the log but not yet applied. An earlier leader may have appended it.
+    fn is_pending(&self, id: RequestId) -> bool {
         let mut unapplied = self.log.entries_after(self.applied).rev();
         unapplied.any(|entry| entry.request() == Some(id))
     }
 
-    /// Applies the committed entries in order, and replies to the clients that wait for this
-    /// leader.
+    /// Applies newly committed entries in order, and replies to the clients that are waiting for this leader.
     pub(super) fn apply_committed(&mut self, cx: &mut Context<Self>) {
         while self.applied < self.commit {
             let Some(entry) = self.log.entry(self.applied.next()) else { return };
@@ -99,7 +97,7 @@ mod tests {
 
     use super::super::flaw::Flaw;
     use super::super::log::Entry;
-    use super::super::testing::{REQUEST, asked, committed, cx, flawed, leader, node};
+    use super::super::testing::{REQUEST, client_entry, committed, cx, flawed, leader, node};
     use super::super::{Batch, Index, Message, Term};
     use super::*;
     use sim_protocol_parts::kv::Kv;
@@ -109,7 +107,7 @@ mod tests {
         Message::Appended { term: Term(term), matched: Index(matched) }
     }
 
-    /// The effects of a handler.
+    /// Runs a handler and returns its effects.
     fn effects(run: impl FnOnce(&mut Context<Raft<Kv>>)) -> Vec<Effect<Raft<Kv>>> {
         let mut cx = cx();
         run(&mut cx);
@@ -151,17 +149,17 @@ mod tests {
     #[test]
     fn a_new_leader_recognises_a_request_of_the_old_one() {
         let mut node = leader(2, &[1]);
-        node.log.append(asked(1, 7));
+        node.log.append(client_entry(1, 7));
         assert!(effects(|cx| node.on_request(cx, request(7), REQUEST)).is_empty());
         node.log.append(Entry::new(Term(2), Action::Noop));
         let answers = effects(|cx| node.on_message(cx, NodeId(2), appended(2, 3)));
-        assert_eq!(answers.last().expect("an answer"), &"=> c1#7 done");
+        assert_eq!(answers.last().expect("the node replies"), &"=> c1#7 done");
     }
 
     #[test]
     fn a_leader_replies_only_to_its_own_requests() {
         let mut node = leader(2, &[]);
-        node.log.append(asked(1, 7));
+        node.log.append(client_entry(1, 7));
         node.log.append(Entry::new(Term(2), Action::Noop));
         let effects = effects(|cx| node.on_message(cx, NodeId(2), appended(2, 2)));
         let reached = ["reached entry_committed", "reached old_term_entry_committed"];
@@ -183,8 +181,8 @@ mod tests {
     #[test]
     fn a_request_older_than_the_latest_has_no_effect() {
         let mut node = node(&[]);
-        node.log.append(asked(1, 2));
-        node.log.append(asked(1, 1));
+        node.log.append(client_entry(1, 2));
+        node.log.append(client_entry(1, 1));
         node.commit = Index(2);
         node.apply_committed(&mut cx());
         assert_eq!(node.applied, Index(2));

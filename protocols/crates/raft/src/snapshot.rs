@@ -1,5 +1,4 @@
-//! Snapshots: the applied state replaces the entries that led to it (Raft §7, dissertation chapter
-//! 5).
+//! Log compaction with snapshots (Raft §7, dissertation chapter 5).
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -10,15 +9,15 @@ use super::log::{EntryId, Index, Log, Term};
 use super::members::Members;
 use super::wire::{Message, Record, Timer};
 
-/// The state after a prefix of the log, which it replaces.
+/// The state produced by a prefix of the log, which can replace that prefix.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("snapshot up to {last}")]
 pub struct Snapshot<M: Machine> {
-    /// The last entry that it covers.
+    /// The last entry included in the snapshot.
     last: EntryId,
-    /// The digest of the log up to that entry. Checks compare logs by it; no node reads it.
+    /// The digest of the log up to `last`. Only checkers use it.
     digest: u64,
-    /// The configuration at that entry, and the index since which it is in force.
+    /// The configuration in force at `last`, with the index at which it took effect.
     members: (Index, Rc<Members>),
     machine: M,
     /// The client sessions: without them, a retry of a request in the prefix would be applied again
@@ -27,34 +26,33 @@ pub struct Snapshot<M: Machine> {
 }
 
 impl<M: Machine> Snapshot<M> {
-    /// The last entry that it covers.
+    /// Returns the last entry included in the snapshot.
     #[must_use]
     pub const fn last(&self) -> EntryId {
         self.last
     }
 
-    /// The state machine, with all entries up to that one applied.
+    /// Returns the state machine as of the last included entry.
     #[must_use]
     pub const fn machine(&self) -> &M {
         &self.machine
     }
 
-    /// The configuration at that entry, and the index since which it is in force.
+    /// Returns the configuration as of the last included entry, with the index at which it took effect.
     #[must_use]
     pub const fn members(&self) -> &(Index, Rc<Members>) {
         &self.members
     }
 
-    /// The client sessions.
     pub(super) const fn sessions(&self) -> &Sessions<M::Output> {
         &self.sessions
     }
 }
 
-/// Taking snapshots: all nodes.
+/// Taking and restoring snapshots.
 impl<M: Machine> Raft<M> {
-    /// Schedules a snapshot if enough entries were applied since the last one. It is a step of its
-    /// own, so that it delays no reply.
+    /// Schedules a snapshot if enough entries have been applied since the last one. It is taken in a separate step, so
+    /// that it does not delay replies.
     pub(super) fn plan_snapshot(&self, cx: &mut Context<Self>) {
         let due = self.config.snapshot_after.is_some_and(|after| {
             let taken = self.snapshot.as_ref().map_or(Index(0), |snapshot| snapshot.last.index);
@@ -65,8 +63,8 @@ impl<M: Machine> Raft<M> {
         }
     }
 
-    /// Takes a snapshot. The log keeps the entries since the snapshot *before* it, so that a
-    /// follower that is only a little behind receives entries.
+    /// Takes a snapshot. The log keeps the entries since the *previous* snapshot, so that slightly lagging followers
+    /// can still catch up from the log.
     pub(super) fn take_snapshot(&mut self, cx: &mut Context<Self>) {
         let upto = self.covered();
         let (Some(last), Some(digest)) = (self.log.id(upto), self.log.digest_at(upto)) else {
@@ -83,13 +81,12 @@ impl<M: Machine> Raft<M> {
         self.flush(cx);
     }
 
-    /// Replaces the content of the disk by the present state: the snapshot, term and vote, and the
-    /// entries.
+    /// Overwrites the disk with the current snapshot, term, vote and log.
     pub(super) fn write_all(&mut self, cx: &mut Context<Self>) {
         let mut records = Vec::new();
         if let Some(snapshot) = &self.snapshot {
             let base = self.log.base();
-            let digest = self.log.digest_at(base.index).expect("a log knows where it begins");
+            let digest = self.log.digest_at(base.index).expect("a log has a digest for its base");
             records.push(Record::Snapshot { snapshot: Rc::clone(snapshot), base, digest });
         }
         records.push(self.vote_record());
@@ -113,7 +110,7 @@ impl<M: Machine> Raft<M> {
         self.adopt(snapshot);
     }
 
-    /// Replaces the state by that of a snapshot.
+    /// Resets the applied state and the membership to those in `snapshot`.
     fn adopt(&mut self, snapshot: Rc<Snapshot<M>>) {
         let last = snapshot.last.index;
         self.configurations.begin_with(snapshot.members.clone(), last);
@@ -126,16 +123,16 @@ impl<M: Machine> Raft<M> {
     }
 }
 
-/// Sending snapshots: a leader, and a follower that is too far behind.
+/// Sending snapshots to followers that are too far behind.
 impl<M: Machine> Raft<M> {
-    /// The message for a follower that lacks discarded entries.
+    /// Builds the message for a follower that needs entries which have been discarded.
     pub(super) fn install_snapshot(&self) -> Message<M> {
         let snapshot = self.snapshot.as_ref().expect("a snapshot covers the discarded entries");
         Message::InstallSnapshot { term: self.term, snapshot: Rc::clone(snapshot) }
     }
 
-    /// Installs a leader's snapshot, unless it is outdated. Later entries stay if the log has the
-    /// last entry that the snapshot covers (§7).
+    /// Installs the leader's snapshot unless it is outdated. If the log contains the snapshot's last entry, the entries
+    /// after it are kept (§7).
     pub(super) fn on_install_snapshot(
         &mut self,
         cx: &mut Context<Self>,
@@ -174,36 +171,36 @@ mod tests {
 
     use super::super::Batch;
     use super::super::flaw::Flaw;
-    use super::super::testing::{asked, cx, flawed, id, in_term, leader, node};
+    use super::super::testing::{client_entry, cx, flawed, id, in_term, leader, node};
     use super::*;
     use sim_protocol_parts::kv::Kv;
 
-    /// A node of term 1 with so many requests in its log, of which some are applied.
+    /// Returns a node in term 1 whose log has `requests` entries, of which `applied` are applied.
     fn with(requests: u32, applied: u64) -> Raft<Kv> {
         let mut node = in_term(1, node(&[]));
         node.config.snapshot_after = NonZeroU64::new(2);
         for number in 1..=requests {
-            node.log.append(asked(1, number));
+            node.log.append(client_entry(1, number));
         }
         node.commit = Index(applied);
         node.apply_committed(&mut cx());
         node
     }
 
-    fn snapped(node: &mut Raft<Kv>) -> Vec<Effect<Raft<Kv>>> {
+    fn take_snapshot(node: &mut Raft<Kv>) -> Vec<Effect<Raft<Kv>>> {
         let mut cx = cx();
         node.on_timer(&mut cx, Timer::Snapshot);
         cx.take_effects()
     }
 
     fn more(node: &mut Raft<Kv>, number: u32) {
-        node.log.append(asked(1, number));
+        node.log.append(client_entry(1, number));
         node.commit = node.log.last().index;
         node.apply_committed(&mut cx());
     }
 
     /// The effects when a node receives another node's snapshot.
-    fn hears(node: &mut Raft<Kv>, from: &Raft<Kv>) -> Vec<String> {
+    fn receive_snapshot(node: &mut Raft<Kv>, from: &Raft<Kv>) -> Vec<String> {
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), from.install_snapshot());
         cx.effects()[1..].iter().map(|effect| format!("{effect:?}")).collect()
@@ -221,7 +218,7 @@ mod tests {
         assert!(!plans(&mut node, 1));
         assert!(plans(&mut node, 2));
         assert_eq!(
-            snapped(&mut node),
+            take_snapshot(&mut node),
             [
                 "reached snapshot_taken",
                 "checkpoint [Snapshot(up to 1/2, log after 0/0), Vote(term 1, no vote), \
@@ -235,19 +232,19 @@ mod tests {
     #[test]
     fn entries_are_discarded_one_snapshot_later() {
         let mut node = with(2, 2);
-        snapped(&mut node);
+        take_snapshot(&mut node);
         assert_eq!(node.log.base(), id(0, 0));
         more(&mut node, 3);
-        snapped(&mut node);
+        take_snapshot(&mut node);
         assert_eq!((node.log.base(), node.log.last()), (id(1, 2), id(1, 3)));
     }
 
     #[test]
     fn a_node_restarts_from_its_snapshot() {
         let mut node = with(2, 2);
-        snapped(&mut node);
+        take_snapshot(&mut node);
         more(&mut node, 3);
-        let effects = snapped(&mut node);
+        let effects = take_snapshot(&mut node);
         let Effect::Checkpoint { records } = &effects[1] else { panic!("{effects:?}") };
         let mut again = in_term(0, super::super::testing::node(&[]));
         again.config = node.config.clone();
@@ -261,9 +258,9 @@ mod tests {
     /// A leader of term 1 that has discarded its first two entries.
     fn compacted() -> Raft<Kv> {
         let mut node = with(2, 2);
-        snapped(&mut node);
+        take_snapshot(&mut node);
         more(&mut node, 3);
-        snapped(&mut node);
+        take_snapshot(&mut node);
         Raft { role: leader(1, &[1, 1, 1]).role, ..node }
     }
 
@@ -294,7 +291,7 @@ mod tests {
         let from = compacted();
         let mut same = with(4, 1);
         assert_eq!(
-            hears(&mut same, &from),
+            receive_snapshot(&mut same, &from),
             [
                 "reached snapshot_installed",
                 "checkpoint [Snapshot(up to 1/3, log after 1/3), Vote(term 1, no vote), \
@@ -310,7 +307,7 @@ mod tests {
         assert_eq!(same.log.last(), id(1, 4));
 
         let mut other = in_term(1, node(&[0, 0, 0, 0]));
-        hears(&mut other, &from);
+        receive_snapshot(&mut other, &from);
         assert_eq!((other.log.base(), other.log.last()), (id(1, 3), id(1, 3)));
         assert_eq!(other.log.digest(), from.log.digest());
     }
@@ -320,18 +317,18 @@ mod tests {
         let from = compacted();
         let mut ahead = with(4, 4);
         let answer = ["reached late_snapshot_ignored", "-> n1 Appended(term 1, match 3)"];
-        assert_eq!(hears(&mut ahead, &from), answer);
+        assert_eq!(receive_snapshot(&mut ahead, &from), answer);
         assert_eq!(ahead.commit, Index(4));
         let mut ahead = flawed(Flaw::LateSnapshotInstalled, with(4, 4));
-        hears(&mut ahead, &from);
+        receive_snapshot(&mut ahead, &from);
         assert_eq!(ahead.commit, Index(3));
     }
 
     #[test]
     fn entries_that_the_snapshot_covers_are_not_appended_again() {
         let mut node = with(0, 0);
-        hears(&mut node, &compacted());
-        let entries: Batch<_> = (2..=4).map(|number| asked(1, number)).collect();
+        receive_snapshot(&mut node, &compacted());
+        let entries: Batch<_> = (2..=4).map(|number| client_entry(1, number)).collect();
         let (previous, commit) = (id(1, 1), Index(3));
         let message = Message::AppendEntries { term: Term(1), previous, entries, commit };
         let mut cx = cx();
@@ -343,10 +340,13 @@ mod tests {
     #[test]
     fn flawed_a_snapshot_covers_less_than_it_claims() {
         let mut node = flawed(Flaw::SnapshotOfUnapplied, with(3, 2));
-        snapped(&mut node);
-        assert_eq!(node.snapshot().expect("it took one").last(), id(1, 3));
+        take_snapshot(&mut node);
+        assert_eq!(node.snapshot().expect("the node took a snapshot").last(), id(1, 3));
         let mut node = flawed(Flaw::SnapshotWithoutSessions, with(3, 2));
-        snapped(&mut node);
-        assert_eq!(*node.snapshot().expect("it took one").sessions(), Sessions::default());
+        take_snapshot(&mut node);
+        assert_eq!(
+            *node.snapshot().expect("the node took a snapshot").sessions(),
+            Sessions::default()
+        );
     }
 }

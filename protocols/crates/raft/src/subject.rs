@@ -1,4 +1,4 @@
-//! Raft as a subject of scenarios, with a key-value store.
+//! Makes a Raft-replicated key-value store available to scenarios.
 
 use sim_core::engine::{self, Tracer};
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
@@ -10,7 +10,7 @@ use sim_protocol_parts::request::{self, Store};
 use super::checks::NoChangePending;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
-use super::traced::Nodes;
+use super::traced::TracedCluster;
 use super::wire::{Message, Timer};
 use super::{
     AcknowledgedIsCommitted, CommitMonotone, Config, CountsItsOwnTerm, LeaderAppendOnly,
@@ -57,7 +57,7 @@ impl Subject for RaftKv {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
-    const TRACER: Option<fn() -> Box<dyn Tracer>> = Some(engine::tracer::<Self, Nodes>);
+    const TRACER: Option<fn() -> Box<dyn Tracer>> = Some(engine::tracer::<Self, TracedCluster>);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
         let is_voter = |node: &NodeId| cluster.config(*node).standing == Standing::Voter;

@@ -19,7 +19,7 @@ pub(super) fn node(terms: &[u64]) -> Raft<Kv> {
     node
 }
 
-/// The same node, as the leader of a term.
+/// Like `node`, but as the leader of `term`.
 pub(super) fn leader(term: u64, terms: &[u64]) -> Raft<Kv> {
     let mut node = in_term(term, node(terms));
     node.role = Role::Leader(Leadership::new(&node.members, node.log.last().index));
@@ -44,11 +44,11 @@ pub(super) fn flawed(flaw: Flaw, mut node: Raft<Kv>) -> Raft<Kv> {
     node
 }
 
-/// The snapshot message of a leader of term 1 whose snapshot covers so many entries.
+/// Returns an `InstallSnapshot` message for term 1 that covers `entries` entries.
 pub(super) fn snapshot_of(entries: u32) -> Message<Kv> {
     let mut node = in_term(1, node(&[]));
     for number in 1..=entries {
-        node.log.append(asked(1, number));
+        node.log.append(client_entry(1, number));
     }
     node.commit = node.log.last().index;
     node.apply_committed(&mut cx());
@@ -61,8 +61,8 @@ pub(super) fn cx() -> Context<Raft<Kv>> {
     Context::bare(NodeId(0), 3)
 }
 
-/// The entry for the first client's request of this number.
-pub(super) fn asked(term: u64, number: u32) -> Entry<Command> {
+/// Returns a log entry for request `number` of the first client.
+pub(super) fn client_entry(term: u64, number: u32) -> Entry<Command> {
     Entry::new(Term(term), Action::Command { id: request(number), command: PUT })
 }
 
@@ -70,8 +70,7 @@ pub(super) const fn id(term: u64, index: u64) -> EntryId {
     EntryId { term: Term(term), index: Index(index) }
 }
 
-/// The request with that command.
 pub(super) const REQUEST: Request<Command> = Request::Command(PUT);
 
-/// The command of all requests.
+/// The command used by all test requests.
 pub(super) const PUT: Command = Command::Put { key: Key(0), value: 1 };

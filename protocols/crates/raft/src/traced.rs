@@ -1,7 +1,8 @@
-//! Traces of other implementations: the events that a node logs, and what each says of its state.
+//! Reconstructs node states from the events logged by other Raft implementations, so that the invariants can check
+//! them.
 //!
-//! Only terms, votes, logs and commit indexes are told. The invariants about leases, members,
-//! clients and the content of snapshots need more.
+//! Events cover only terms, votes, logs and commit indexes, which is not enough for the invariants about leases,
+//! membership, clients and snapshot contents.
 
 use serde::Serialize;
 use sim_core::engine::TracedNodes;
@@ -12,49 +13,49 @@ use super::log::{Action, Entry, EntryId, Index, Log, Term};
 use super::progress::Leadership;
 use super::{Config, Raft, Role};
 
-/// An event of a node.
+/// A state change logged by a node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(tag = "event", rename_all = "snake_case")]
 pub(super) enum Event {
-    /// It restarts with the term, the vote and the log on its disk.
+    /// The node restarted with its persisted term, vote and log.
     Restart,
-    /// It is a follower or a candidate of this term.
+    /// The node became a follower or candidate in `term`.
     Follower { term: Term },
-    /// It votes in this term, perhaps for itself.
+    /// The node cast a vote in `term`, possibly for itself.
     Vote {
         term: Term,
         #[serde(rename = "for")]
         candidate: String,
     },
-    /// It is the leader of this term.
+    /// The node became the leader of `term`.
     Leader { term: Term },
-    /// Its log has this entry. Another one at this index is gone, and all after it.
+    /// The node stored an entry, removing any conflicting entry at `index` and all that followed it.
     Append {
         index: Index,
         term: Term,
-        /// Its command, or a hash of that.
+        /// The entry's command, or a hash of it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         value: Option<String>,
     },
-    /// Its log loses this entry and all after it.
+    /// The node removed the entries at and after `index`.
     Truncate { index: Index },
-    /// All entries up to this one are committed.
+    /// The node set its commit index to `index`.
     Commit { index: Index },
-    /// A snapshot replaces all entries up to this one.
+    /// The node replaced the entries up to `index` with a snapshot.
     Snapshot { index: Index, term: Term },
 }
 
-/// The nodes that a trace tells of.
+/// The node states reconstructed from a trace.
 #[derive(Default)]
-pub(super) struct Nodes {
-    /// Each node, and how often it has restarted.
+pub(super) struct TracedCluster {
+    /// Each node's state and restart count.
     nodes: Vec<(Raft<Kv>, u32)>,
-    /// For each entry, the digest of the first log that ended with it, and whether that is made up
-    /// because the log begins with a snapshot.
+    /// The digest of the first log that ended with each entry, and whether that digest is synthetic because the entry
+    /// was first seen in a snapshot.
     digests: BTreeMap<EntryId, (u64, bool)>,
 }
 
-impl TracedNodes<Raft<Kv>> for Nodes {
+impl TracedNodes<Raft<Kv>> for TracedCluster {
     type Event = Event;
 
     const JUDGES: &'static [[&'static str; 2]] = &[
@@ -102,7 +103,7 @@ impl TracedNodes<Raft<Kv>> for Nodes {
                          start at entry 1 must start with a `snapshot` event"
                     ));
                 }
-                // Only the leader of a term makes entries of it.
+                // An entry from a later term implies that the node has entered that term.
                 if term > state.term {
                     state.enter(term);
                 }
@@ -113,7 +114,7 @@ impl TracedNodes<Raft<Kv>> for Nodes {
                     let digest = state.log.digest();
                     let known = self.digests.entry(state.log.last()).or_insert((digest, false));
                     if let (digest, true) = known {
-                        state.log.equate(*digest);
+                        state.log.override_digest(*digest);
                     }
                 }
             }
@@ -176,8 +177,8 @@ impl TracedNodes<Raft<Kv>> for Nodes {
     }
 }
 
-impl Nodes {
-    /// Makes room for a node.
+impl TracedCluster {
+    /// Extends `nodes` to include `node`.
     fn add(&mut self, node: NodeId) {
         while self.nodes.len() <= node.index() {
             let cluster = Cluster::new(vec![Config::default()]);
@@ -187,7 +188,7 @@ impl Nodes {
 }
 
 impl Raft<Kv> {
-    /// Enters a term, as a follower that has not voted.
+    /// If `term` is different, adopts it, clears the vote and becomes a follower.
     fn enter(&mut self, term: Term) {
         if term != self.term {
             (self.term, self.vote, self.role) = (term, None, Role::Follower);
@@ -195,7 +196,7 @@ impl Raft<Kv> {
     }
 }
 
-/// An entry whose command is known by its text.
+/// Creates a placeholder entry whose command is a hash of `value`.
 fn entry(term: Term, value: Option<&str>) -> Entry<Command> {
     let action = value.map_or(Action::Noop, |value| {
         let id = RequestId { client: ClientId(0), number: 0 };
@@ -204,7 +205,7 @@ fn entry(term: Term, value: Option<&str>) -> Entry<Command> {
     Entry::new(term, action)
 }
 
-/// The events that lead from one log to another.
+/// Returns the events that turn the log `before` into `now`.
 fn changes(before: &Log<Command>, now: &Log<Command>) -> Vec<Event> {
     let mut events = Vec::new();
     if before.digest() == now.digest() && before.base() == now.base() {
@@ -214,7 +215,7 @@ fn changes(before: &Log<Command>, now: &Log<Command>) -> Vec<Event> {
     if now.base() != before.base() {
         events.push(Event::Snapshot { index, term });
     }
-    // The last entry up to which they are equal.
+    // Find the end of the common prefix.
     let mut same = before.last().index.min(now.last().index).max(index);
     while same > index && before.digest_at(same) != now.digest_at(same) {
         same = same.previous();

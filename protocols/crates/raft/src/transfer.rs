@@ -1,8 +1,8 @@
 //! Leadership transfer: a leader hands over to a given node (dissertation §3.10).
 //!
-//! The leader accepts no more requests, brings the other node's log up to date, and tells it to
-//! start an election at once. It wins, because no other node is a candidate then. If this takes
-//! longer than an election timeout, the leader accepts requests again.
+//! The leader stops accepting requests, brings the successor's log up to date, and tells it to start an election
+//! immediately. The successor normally wins, because there are no competing candidates. If the transfer takes longer
+//! than an election timeout, the leader resumes accepting requests.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -12,16 +12,16 @@ use super::log::Term;
 use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
-/// An order to transfer the leadership.
+/// A leadership transfer in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Handover {
+pub(super) struct LeadershipTransfer {
     to: NodeId,
-    /// The request that gets the reply when it is done.
+    /// The request to reply to on completion.
     id: RequestId,
 }
 
 impl<M: Machine> Raft<M> {
-    /// Starts a transfer on an administrator's order.
+    /// Handles an administrator's request to transfer leadership.
     pub(super) fn transfer(&mut self, cx: &mut Context<Self>, id: RequestId, to: NodeId) {
         if to == self.me {
             return cx.reply(id, Reply::Done);
@@ -29,7 +29,7 @@ impl<M: Machine> Raft<M> {
         match self.handover {
             Some(other) if other.to == to => {}
             None if self.members.has_voter(to) => {
-                self.handover = Some(Handover { to, id });
+                self.handover = Some(LeadershipTransfer { to, id });
                 cx.reached("transfer_began");
                 cx.set_timer(Timer::Transfer, self.config.election_timeout);
                 self.hand_over(cx);
@@ -42,38 +42,37 @@ impl<M: Machine> Raft<M> {
     pub(super) fn hand_over(&mut self, cx: &mut Context<Self>) {
         let last = self.log.last().index;
         let Role::Leader(leadership) = &self.role else { return };
-        let Some(Handover { to, .. }) = self.handover else { return };
+        let Some(LeadershipTransfer { to, .. }) = self.handover else { return };
         if leadership.matched(to) == last {
             self.end_lease();
             cx.send(to, Message::TimeoutNow { term: self.term });
         }
     }
 
-    /// Whether this leader is handing over, and accepts no requests.
+    /// Returns whether this leader is transferring leadership, and therefore refusing commands.
     pub(super) const fn is_handing_over(&self) -> bool {
         self.is_leader() && self.handover.is_some()
     }
 
-    /// Gives up a transfer that took too long, and continues as leader.
+    /// Aborts a transfer that took too long, and continues as leader.
     pub(super) fn abort_transfer(&mut self, cx: &mut Context<Self>) {
-        // A deposed leader keeps the order until it knows whether the successor leads.
+        // A deposed leader remembers the transfer until it learns who won the election.
         if self.is_leader() && self.handover.take().is_some() {
             cx.reached("transfer_aborted");
         }
     }
 
-    /// Replies to the administrator if the successor leads now. If another node does, the
-    /// administrator has to retry.
+    /// Replies to the administrator if the intended successor is now the leader. Otherwise, the administrator has to
+    /// retry.
     pub(super) fn answer_transfer(&mut self, cx: &mut Context<Self>) {
         if let Some(done) = self.handover.take().filter(|done| Some(done.to) == self.leader) {
             cx.reply(done.id, Reply::Done);
         }
     }
 
-    /// Starts an election on the order of this term's leader. The order of an earlier leader is
-    /// void.
+    /// Starts an election at the current leader's request. Requests from earlier terms are ignored.
     pub(super) fn on_timeout_now(&mut self, cx: &mut Context<Self>, term: Term) {
-        let stands = term == self.term && !self.is_leader() && self.may_stand(cx);
+        let stands = term == self.term && !self.is_leader() && self.may_campaign(cx);
         if stands {
             cx.reached("told_to_stand");
             self.start_election(cx, true);
@@ -86,12 +85,12 @@ mod tests {
     use sim_core::protocol::Protocol;
 
     use super::super::testing::{REQUEST, cx, in_term, leader, node};
-    use super::super::{Batch, EntryId, Index, Order, Request};
+    use super::super::{AdminCommand, Batch, EntryId, Index, Request};
     use super::*;
     use sim_protocol_parts::kv::{Command, Kv};
     use sim_protocol_parts::testing::request;
 
-    const TO_B: Request<Command> = Request::Order(Order::Transfer(NodeId(1)));
+    const TO_B: Request<Command> = Request::Order(AdminCommand::Transfer(NodeId(1)));
 
     fn appended(matched: u64) -> Message<Kv> {
         Message::Appended { term: Term(2), matched: Index(matched) }
@@ -161,17 +160,17 @@ mod tests {
         let mut node = in_term(2, node(&[1, 2]));
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(2), Message::TimeoutNow { term: Term(1) });
-        assert!(cx.effects().is_empty(), "the order of an earlier leader");
+        assert!(cx.effects().is_empty(), "the request is from an earlier term");
         node.on_message(&mut cx, NodeId(2), Message::TimeoutNow { term: Term(2) });
         let asks = "-> * RequestVote(term 3, last 2/2, leadership transfer)";
-        assert_eq!(cx.effects().last().expect("it asks"), &asks);
+        assert_eq!(cx.effects().last().expect("the node requests votes"), &asks);
     }
 
     #[test]
     fn a_transfer_to_the_leader_itself_is_done_at_once() {
         let mut node: Raft<Kv> = leader(2, &[1, 2]);
         let mut cx = cx();
-        node.on_request(&mut cx, request(1), Request::Order(Order::Transfer(NodeId(0))));
+        node.on_request(&mut cx, request(1), Request::Order(AdminCommand::Transfer(NodeId(0))));
         assert_eq!(cx.effects(), ["=> c1#1 done"]);
     }
 }

@@ -1,4 +1,4 @@
-//! Messages, and records on disk.
+//! Messages, disk records and timers.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -6,7 +6,8 @@ use sim_protocol_parts::prelude::*;
 use super::log::{Batch, Entry, EntryId, Index, Term};
 use super::snapshot::Snapshot;
 
-/// A message between nodes. It does not name its sender: the network reports the true one (rule 9).
+/// A message between nodes. There is no sender field, because the network reports the true sender (rule 9 of the
+/// engine's contract).
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message<M: Machine> {
     /// A candidate asks for a vote.
@@ -17,9 +18,9 @@ pub enum Message<M: Machine> {
     RequestVote {
         /// The candidate's term.
         term: Term,
-        /// The last entry of its log.
+        /// The last entry in the candidate's log.
         last: EntryId,
-        /// Whether its leader told it to start the election (dissertation §3.10).
+        /// Whether the election is part of a leadership transfer (dissertation §3.10).
         told: bool,
     },
     /// The reply to a vote request.
@@ -27,10 +28,10 @@ pub enum Message<M: Machine> {
     Vote {
         /// The voter's term.
         term: Term,
-        /// Whether the voter votes for the candidate in that term.
+        /// Whether the vote was granted.
         granted: bool,
     },
-    /// A leader sends entries; without entries it is a heartbeat.
+    /// Replicates log entries. Also serves as the leader's heartbeat.
     #[debug(
         "AppendEntries(term {term}, prev {previous}, {} {}, commit {commit})",
         entries.len(),
@@ -51,7 +52,7 @@ pub enum Message<M: Machine> {
     Appended {
         /// The follower's term.
         term: Term,
-        /// The last entry up to which its log is known to equal the leader's.
+        /// The index up to which the follower's log is known to match the leader's.
         matched: Index,
     },
     /// The follower lacks the entry before the new ones, or the sender is no longer the leader.
@@ -59,16 +60,16 @@ pub enum Message<M: Machine> {
     Rejected {
         /// The follower's term.
         term: Term,
-        /// The term of the follower's entry at that index, with the first index of that term. If
-        /// the log is too short: term 0, with the index after its last entry.
+        /// The term of the conflicting entry and the first index of that term, or term 0 and the next free index if the
+        /// follower's log is too short.
         conflict: EntryId,
     },
     /// A node asks whether it would get a vote in the next term (dissertation §9.6).
     #[debug("PreVote(term {term}, last {last})")]
     PreVote {
-        /// Its present term.
+        /// The sender's current term.
         term: Term,
-        /// The last entry of its log.
+        /// The last entry in the sender's log.
         last: EntryId,
     },
     /// The reply to a pre-vote request.
@@ -79,7 +80,7 @@ pub enum Message<M: Machine> {
         /// Whether the voter would vote for the node in the next term.
         granted: bool,
     },
-    /// A leader asks for a confirmation that it still leads (dissertation §6.4).
+    /// A leader asks a member to confirm its leadership (dissertation §6.4).
     #[debug("Confirm(term {term}, round {round})")]
     Confirm {
         /// The leader's term.
@@ -87,12 +88,12 @@ pub enum Message<M: Machine> {
         /// The number of the round.
         round: u64,
     },
-    /// The reply to that: the receiver still leads if the term is its own.
+    /// The reply to `Confirm`. It confirms the receiver's leadership if the terms match.
     #[debug("Confirmed(term {term}, round {round})")]
     Confirmed {
         /// The follower's term.
         term: Term,
-        /// The confirmed round; 0 for a leader of an earlier term.
+        /// The confirmed round, or 0 if the request was from an earlier term.
         round: u64,
     },
     /// A leader tells its successor to start an election at once (dissertation §3.10).
@@ -112,37 +113,36 @@ pub enum Message<M: Machine> {
     },
 }
 
-/// A record on the disk of a node.
+/// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Record<M: Machine> {
-    /// The present term, and this node's vote in it.
+    /// The current term and vote.
     Vote {
         /// The term.
         term: Term,
-        /// The candidate, if it has voted.
+        /// The candidate voted for, if any.
         vote: Option<NodeId>,
     },
-    /// All entries from this index on are removed.
+    /// Removes a suffix of the log.
     Truncate {
-        /// The index.
+        /// The index of the first removed entry.
         from: Index,
     },
-    /// An entry of the log. It names the entry before it, so that the remains of an unflushed write
-    /// are not taken for a valid log.
+    /// A log entry. It identifies its predecessor, so that recovery can detect gaps left by unflushed writes.
     Append {
-        /// The entry before it.
+        /// The preceding entry.
         previous: EntryId,
         /// The entry.
         entry: Entry<M::Command>,
     },
-    /// A snapshot, which replaces the entries before the log.
+    /// A snapshot that replaces the discarded prefix of the log.
     Snapshot {
         /// The snapshot.
         snapshot: Rc<Snapshot<M>>,
         /// The discarded entry after which the log begins. The snapshot may also cover later
         /// entries, which are still in the log.
         base: EntryId,
-        /// The digest of the log up to that entry.
+        /// The digest of the log up to `base`.
         digest: u64,
     },
 }
@@ -150,13 +150,13 @@ pub enum Record<M: Machine> {
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// No leader was heard of, or an election did not succeed, in time.
+    /// The election timeout has elapsed without contact from a leader or a successful election.
     Election,
     /// The next heartbeat is due.
     Heartbeat,
-    /// The time for a majority to reply to its leader is over.
+    /// The leader must check that a majority has replied recently.
     Quorum,
-    /// The time for a leadership transfer is over.
+    /// A leadership transfer has timed out.
     Transfer,
     /// A snapshot is due.
     Snapshot,
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_and_records_print_as_on_a_whiteboard() {
+    fn messages_and_records_print_compactly() {
         let id = |term, index| EntryId { term: Term(term), index: Index(index) };
         let request = request(7);
         let action = Action::Command { id: request, command: Command::Get { key: Key(0) } };

@@ -3,8 +3,8 @@
 use sim_core::check::Shortcut;
 use sim_protocol_parts::prelude::*;
 
-use super::Seen;
-use super::node::{Claim, Node};
+use super::LastSeen;
+use super::node::{ClaimedRole, Node};
 use crate::log::Term;
 
 /// `one_leader_per_term`: a term has at most one leader.
@@ -13,7 +13,7 @@ use crate::log::Term;
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaderPerTerm {
     leaders: BTreeMap<Term, NodeId>,
-    /// The leader seen last: a fast path, because it seldom changes.
+    /// Caches the most recently seen leader, which rarely changes.
     latest: Shortcut<Option<(Term, NodeId)>>,
 }
 
@@ -24,7 +24,7 @@ impl<N: Node> Invariant<N> for OneLeaderPerTerm {
             None => step.effects.iter().find_map(led_by),
         };
         match led {
-            Some(term) if *self.latest != Some((term, step.node)) => self.judge(step.node, term),
+            Some(term) if *self.latest != Some((term, step.node)) => self.check(step.node, term),
             _ => Ok(()),
         }
     }
@@ -32,7 +32,7 @@ impl<N: Node> Invariant<N> for OneLeaderPerTerm {
 
 impl OneLeaderPerTerm {
     #[inline(never)]
-    fn judge(&mut self, node: NodeId, term: Term) -> Result<(), String> {
+    fn check(&mut self, node: NodeId, term: Term) -> Result<(), String> {
         *self.latest = Some((term, node));
         let first = *self.leaders.entry(term).or_insert(node);
         if first == node {
@@ -43,11 +43,11 @@ impl OneLeaderPerTerm {
     }
 }
 
-/// The term in a message that only a leader sends.
+/// Returns the term if `effect` sends a message that only leaders send.
 fn led_by<N: Node>(effect: &Effect<N>) -> Option<Term> {
     match effect {
         Effect::Send { message, .. } => match N::claimed_by(message)? {
-            (Claim::Leader, term) => Some(term),
+            (ClaimedRole::Leader, term) => Some(term),
             _ => None,
         },
         _ => None,
@@ -56,11 +56,11 @@ fn led_by<N: Node>(effect: &Effect<N>) -> Option<Term> {
 
 /// `one_vote_per_term`: a node votes for at most one candidate per term.
 ///
-/// That holds after a crash too (Raft §5.2).
+/// This must hold across crashes too (Raft §5.2).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVotePerTerm {
     votes: BTreeMap<(NodeId, Term), NodeId>,
-    latest: Shortcut<Seen<(Term, Option<NodeId>)>>,
+    latest: Shortcut<LastSeen<(Term, Option<NodeId>)>>,
 }
 
 impl<N: Node> Invariant<N> for OneVotePerTerm {
@@ -69,14 +69,14 @@ impl<N: Node> Invariant<N> for OneVotePerTerm {
             Some(state) if self.latest.is_last(step.seat.index(), (state.term(), state.vote())) => {
                 Ok(())
             }
-            state => self.judge(step, state),
+            state => self.check(step, state),
         }
     }
 }
 
 impl OneVotePerTerm {
     #[inline(never)]
-    fn judge<N: Node>(&mut self, step: &Step<'_, N>, state: Option<&N>) -> Result<(), String> {
+    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: Option<&N>) -> Result<(), String> {
         let Some(state) = state else {
             let votes = step.effects.iter().filter_map(|effect| voted_for(step.node, effect));
             return votes.into_iter().try_for_each(|(term, vote)| self.cast(step.node, term, vote));
@@ -95,19 +95,19 @@ impl OneVotePerTerm {
     }
 }
 
-/// The vote that a message proves.
+/// Returns the term and candidate if `effect` sends a message showing how `voter` voted.
 fn voted_for<N: Node>(voter: NodeId, effect: &Effect<N>) -> Option<(Term, NodeId)> {
     let Effect::Send { to, message } = effect else { return None };
     match (N::claimed_by(message)?, to) {
-        ((Claim::Voter, term), Destination::One(candidate)) => Some((term, *candidate)),
-        ((Claim::Candidate, term), _) => Some((term, voter)),
+        ((ClaimedRole::Voter, term), Destination::One(candidate)) => Some((term, *candidate)),
+        ((ClaimedRole::Candidate, term), _) => Some((term, voter)),
         _ => None,
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{see, see_interrupted};
+    use super::super::testing::{observe, observe_interrupted};
     use super::*;
     use crate::log::{Batch, EntryId, Index};
     use crate::testing::{in_term, leader, node};
@@ -134,47 +134,47 @@ mod tests {
     #[test]
     fn two_leaders_of_one_term_are_a_violation() {
         let mut check = OneLeaderPerTerm::default();
-        assert_eq!(see(&mut check, 0, 0, &leader(1, &[]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 0, &leader(1, &[1]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &leader(2, &[]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leader(1, &[]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leader(1, &[1]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &leader(2, &[]), &[]), Ok(()));
         assert_eq!(
-            see(&mut check, 0, 0, &leader(1, &[1, 1]), &[]),
+            observe(&mut check, 0, 0, &leader(1, &[1, 1]), &[]),
             Ok(()),
             "a deposed leader that does not know it yet"
         );
-        let error = see(&mut check, 1, 0, &leader(1, &[]), &[]).expect_err("two leaders");
+        let error = observe(&mut check, 1, 0, &leader(1, &[]), &[]).expect_err("two leaders");
         assert_eq!(error, "n0 and n1 are both leader of term 1");
     }
 
     #[test]
     fn a_leader_that_crashed_in_its_first_step_counts_only_if_it_sent_a_message() {
         let mut check = OneLeaderPerTerm::default();
-        assert_eq!(see_interrupted(&mut check, 0, &[]), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &leader(1, &[]), &[]), Ok(()));
-        assert!(see_interrupted(&mut check, 0, &[heartbeat(1)]).is_err());
+        assert_eq!(observe_interrupted(&mut check, 0, &[]), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &leader(1, &[]), &[]), Ok(()));
+        assert!(observe_interrupted(&mut check, 0, &[heartbeat(1)]).is_err());
     }
 
     #[test]
     fn a_second_vote_is_noticed_across_a_crash() {
         let mut check = OneVotePerTerm::default();
-        assert_eq!(see(&mut check, 0, 0, &voted(1, Some(1)), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 0, &voted(2, None), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 0, &voted(2, Some(2)), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &voted(1, Some(1)), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &voted(2, None), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &voted(2, Some(2)), &[]), Ok(()));
         assert_eq!(
-            see(&mut check, 0, 1, &voted(2, None), &[]),
+            observe(&mut check, 0, 1, &voted(2, None), &[]),
             Ok(()),
-            "a lost vote is no second vote"
+            "forgetting a vote is not voting twice"
         );
-        let error = see(&mut check, 0, 1, &voted(2, Some(1)), &[]).expect_err("two votes");
+        let error = observe(&mut check, 0, 1, &voted(2, Some(1)), &[]).expect_err("two votes");
         assert_eq!(error, "n0 voted for n2 and for n1 in term 2");
     }
 
     #[test]
     fn a_vote_of_an_interrupted_step_counts_only_if_it_was_sent() {
         let mut check = OneVotePerTerm::default();
-        assert_eq!(see_interrupted(&mut check, 0, &[Effect::Flush]), Ok(()));
-        assert_eq!(see(&mut check, 0, 1, &voted(1, Some(2)), &[]), Ok(()));
-        assert_eq!(see_interrupted(&mut check, 1, &[vote(1, 1)]), Ok(()));
-        assert!(see(&mut check, 1, 1, &voted(1, Some(2)), &[]).is_err());
+        assert_eq!(observe_interrupted(&mut check, 0, &[Effect::Flush]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 1, &voted(1, Some(2)), &[]), Ok(()));
+        assert_eq!(observe_interrupted(&mut check, 1, &[vote(1, 1)]), Ok(()));
+        assert!(observe(&mut check, 1, 1, &voted(1, Some(2)), &[]).is_err());
     }
 }

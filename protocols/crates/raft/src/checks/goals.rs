@@ -1,8 +1,8 @@
-//! Raft as a replicated log with a leader, for the shared goals, and a goal of its own.
+//! Liveness properties: the adapter for the shared ones, and `no_change_pending`.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{Held, Replica};
+use sim_protocol_parts::replica::{LogSummary, Replica};
 
 use crate::Raft;
 use crate::log::Term;
@@ -21,9 +21,9 @@ impl<M: Machine> Replica for Raft<M> {
     }
 
     #[inline]
-    fn held(&self) -> Held {
+    fn held(&self) -> LogSummary {
         let (digest, committed) = (self.log.digest(), self.commit.0);
-        Held { digest, committed, last: self.log.last().index.0 }
+        LogSummary { digest, committed, last: self.log.last().index.0 }
     }
 
     #[inline]
@@ -42,7 +42,7 @@ impl<M: Machine> Replica for Raft<M> {
 #[derive(Clone, Default, Debug, Described)]
 pub(crate) struct NoChangePending {
     latest: Option<(Term, NodeId)>,
-    /// The unfinished work of that leader.
+    /// Describes what the latest leader has yet to finish.
     pending: Option<&'static str>,
     since: Option<Time>,
 }
@@ -88,12 +88,12 @@ mod tests {
     use super::*;
     use crate::log::Index;
     use crate::testing::{committed, in_term, leader, node};
-    use crate::{Config, Message, Order, Request, Timer};
+    use crate::{AdminCommand, Config, Message, Request, Timer};
     use sim_protocol_parts::kv::Kv;
     use sim_protocol_parts::replica::{SameLog, StableLeader};
     use sim_protocol_parts::testing::{Alone, request, step};
 
-    fn see<G: Goal<Raft<Kv>> + ?Sized>(goal: &mut G, nanos: u64, seat: u32, state: &Raft<Kv>) {
+    fn observe<G: Goal<Raft<Kv>> + ?Sized>(goal: &mut G, nanos: u64, seat: u32, state: &Raft<Kv>) {
         goal.observe(&Step { time: Time::from_nanos(nanos), ..step(seat, state, &[]) });
     }
 
@@ -108,30 +108,30 @@ mod tests {
     #[test]
     fn a_leader_is_stable_while_no_node_has_a_later_term() {
         let mut goal = StableLeader::default();
-        see(&mut goal, 1, 0, &node(&[]));
+        observe(&mut goal, 1, 0, &node(&[]));
         assert_eq!(met(&goal), None);
-        see(&mut goal, 2, 1, &leader(1, &[]));
-        see(&mut goal, 3, 0, &in_term(1, node(&[])));
+        observe(&mut goal, 2, 1, &leader(1, &[]));
+        observe(&mut goal, 3, 0, &in_term(1, node(&[])));
         assert_eq!(met(&goal), Some(2), "a follower that hears of the term changes nothing");
-        see(&mut goal, 4, 2, &in_term(2, node(&[])));
+        observe(&mut goal, 4, 2, &in_term(2, node(&[])));
         assert_eq!(met(&goal), None);
-        see(&mut goal, 5, 2, &leader(2, &[]));
+        observe(&mut goal, 5, 2, &leader(2, &[]));
         assert_eq!(met(&goal), None, "two leaders");
-        see(&mut goal, 6, 1, &in_term(2, node(&[])));
+        observe(&mut goal, 6, 1, &in_term(2, node(&[])));
         assert_eq!(met(&goal), Some(6));
         crash(&mut goal, 7, 2);
         assert_eq!(met(&goal), None);
     }
 
     #[test]
-    fn the_goals_ignore_nodes_that_are_no_members() {
+    fn liveness_checks_ignore_non_members() {
         let (mut stable, mut same) = (StableLeader::default(), SameLog::default());
         let mut alone = committed(1, leader(1, &[1]));
         let members = alone.members.without(NodeId(1)).without(NodeId(2));
         alone.configurations.append(Index(1), Rc::new(members));
         for goal in [&mut stable as &mut dyn Goal<Raft<Kv>>, &mut same] {
-            see(goal, 1, 1, &in_term(3, node(&[])));
-            see(goal, 2, 0, &alone);
+            observe(goal, 1, 1, &in_term(3, node(&[])));
+            observe(goal, 2, 0, &alone);
             assert_eq!(goal.met_since().map(Time::as_nanos), Some(2), "{}", goal.waiting_for());
         }
     }
@@ -139,14 +139,14 @@ mod tests {
     #[test]
     fn logs_are_compared_among_nodes_that_are_up() {
         let mut goal = SameLog::default();
-        see(&mut goal, 1, 0, &node(&[]));
-        see(&mut goal, 1, 1, &node(&[]));
+        observe(&mut goal, 1, 0, &node(&[]));
+        observe(&mut goal, 1, 1, &node(&[]));
         assert_eq!(met(&goal), None, "no entry is committed yet");
-        see(&mut goal, 2, 0, &committed(1, node(&[1])));
+        observe(&mut goal, 2, 0, &committed(1, node(&[1])));
         assert_eq!(met(&goal), None);
-        see(&mut goal, 3, 1, &committed(1, node(&[1])));
+        observe(&mut goal, 3, 1, &committed(1, node(&[1])));
         assert_eq!(met(&goal), Some(3));
-        see(&mut goal, 4, 0, &committed(2, node(&[1, 1])));
+        observe(&mut goal, 4, 0, &committed(2, node(&[1, 1])));
         assert_eq!(met(&goal), None, "the other node lacks the entry");
         crash(&mut goal, 5, 1);
         assert_eq!(met(&goal), Some(5), "the node without the entry is down");
@@ -164,7 +164,7 @@ mod tests {
         assert!(!is_met(&node));
         node.hears(1, Message::Vote { term: Term(1), granted: true });
         assert!(is_met(&node));
-        let transfer = Request::Order(Order::Transfer(NodeId(1)));
+        let transfer = Request::Order(AdminCommand::Transfer(NodeId(1)));
         node.does(|node, cx| node.on_request(cx, request(1), transfer));
         assert!(!is_met(&node));
         node.rings(Timer::Transfer);

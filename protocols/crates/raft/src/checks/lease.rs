@@ -1,4 +1,4 @@
-//! Leases: a leader that reads by its lease is the only leader.
+//! Checks that lease reads are served only by the newest leader.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -9,12 +9,12 @@ use crate::{Raft, Reads};
 
 /// `lease_is_exclusive`: while a leader serves reads under its lease, no later term has a leader.
 ///
-/// See dissertation §6.4.1. It is judged by true time, not by the clocks of nodes. A leader that tells another node to
-/// stand for election has no lease for the rest of its term, because that message may arrive at any time.
+/// See dissertation §6.4.1. The check uses true time rather than the nodes' clocks. A leader that has sent `TimeoutNow`
+/// must not hold a lease for the rest of its term, because that message may arrive at any time.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseIsExclusive {
     latest: Option<(Term, NodeId)>,
-    /// The leader that last told another node to stand for election.
+    /// The last leader that sent `TimeoutNow`.
     handed_over: Option<(Term, NodeId)>,
 }
 
@@ -22,7 +22,7 @@ impl<M: Machine> Invariant<Raft<M>> for LeaseIsExclusive {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return Ok(()) };
         let node = step.node;
-        if state.config.reads == Reads::Lease && step.messages().any(is_call) {
+        if state.config.reads == Reads::Lease && step.messages().any(is_timeout_now) {
             if state.reads.has_lease() {
                 return Err(format!(
                     "{node} told another node to take over while it still held a lease"
@@ -52,13 +52,13 @@ fn is_read<M: Machine>(effect: &Effect<Raft<M>>) -> bool {
     matches!(effect, Effect::Reached { point: "read_by_lease" })
 }
 
-fn is_call<M: Machine>(message: &Message<M>) -> bool {
+fn is_timeout_now<M: Machine>(message: &Message<M>) -> bool {
     matches!(message, Message::TimeoutNow { .. })
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::see;
+    use super::super::testing::observe;
     use super::*;
     use crate::testing::leader;
     use sim_protocol_parts::kv::Kv;
@@ -67,19 +67,19 @@ mod tests {
     fn a_leader_that_reads_by_a_lease_is_the_only_one() {
         let mut check = LeaseIsExclusive::default();
         let read: &[Effect<Raft<Kv>>] = &[Effect::Reached { point: "read_by_lease" }];
-        assert_eq!(see(&mut check, 0, 0, &leader(1, &[1]), read), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &leader(2, &[1]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leader(1, &[1]), read), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &leader(2, &[1]), &[]), Ok(()));
         assert_eq!(
-            see(&mut check, 0, 0, &leader(1, &[1]), &[]),
+            observe(&mut check, 0, 0, &leader(1, &[1]), &[]),
             Ok(()),
             "a deposed leader that does not know it yet"
         );
-        let error = see(&mut check, 0, 0, &leader(1, &[1]), read).expect_err("an old lease");
+        let error = observe(&mut check, 0, 0, &leader(1, &[1]), read).expect_err("an old lease");
         assert_eq!(
             error,
             "n0 serves reads under its lease from term 1, but n1 is leader of term 2"
         );
-        assert_eq!(see(&mut check, 1, 0, &leader(2, &[1]), read), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &leader(2, &[1]), read), Ok(()));
     }
 
     #[test]
@@ -92,11 +92,11 @@ mod tests {
         let mut check = LeaseIsExclusive::default();
         let message = Message::TimeoutNow { term: Term(1) };
         let call = [Effect::Send { to: Destination::One(NodeId(1)), message }];
-        assert_eq!(see(&mut check, 0, 0, &leading(1, None), &call), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leading(1, None), &call), Ok(()));
         assert_eq!(
-            see(&mut check, 0, 0, &leading(1, Some(Time::ZERO)), &[]),
+            observe(&mut check, 0, 0, &leading(1, Some(Time::ZERO)), &[]),
             Err("n0 acquired a lease after it told another node to take over".into())
         );
-        assert_eq!(see(&mut check, 0, 0, &leading(2, Some(Time::ZERO)), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leading(2, Some(Time::ZERO)), &[]), Ok(()));
     }
 }

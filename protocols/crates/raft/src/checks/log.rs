@@ -1,10 +1,10 @@
-//! Logs: a leader only appends to its own, and two logs with the same last entry are equal.
+//! Log invariants: leaders only append, and two logs with the same last entry are identical.
 
 use sim_core::check::Shortcut;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::Seen;
+use super::LastSeen;
 use super::node::Node;
 use crate::log::{EntryId, Index, Log, Term};
 
@@ -13,12 +13,12 @@ use crate::log::{EntryId, Index, Log, Term};
 /// See Raft §5.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderAppendOnly {
-    led: Seen<Option<Led>>,
+    led: LastSeen<Option<LeaderLog>>,
 }
 
-/// The log of a leader at its last step.
+/// A summary of a leader's log after its most recent step.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Led {
+struct LeaderLog {
     incarnation: u32,
     term: Term,
     last: Index,
@@ -28,12 +28,12 @@ struct Led {
 impl<N: Node> Invariant<N> for LeaderAppendOnly {
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let now = Led::by(state, step.incarnation);
-        if self.led.is_last(step.seat.index(), now) { Ok(()) } else { self.judge(step, state) }
+        let now = LeaderLog::by(state, step.incarnation);
+        if self.led.is_last(step.seat.index(), now) { Ok(()) } else { self.check(step, state) }
     }
 }
 
-impl Led {
+impl LeaderLog {
     #[inline]
     fn by<N: Node>(node: &N, incarnation: u32) -> Option<Self> {
         let (last, digest) = (node.log().last().index, node.log().digest());
@@ -43,8 +43,8 @@ impl Led {
 
 impl LeaderAppendOnly {
     #[inline(never)]
-    fn judge<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
-        let now = Led::by(state, step.incarnation);
+    fn check<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
+        let now = LeaderLog::by(state, step.incarnation);
         let before = self.led.note(step.seat.index(), now);
         let Some((before, now)) = before.zip(now) else { return Ok(()) };
         let still_leads = (before.term, before.incarnation) == (now.term, now.incarnation);
@@ -62,14 +62,14 @@ impl LeaderAppendOnly {
 ///
 /// If two logs have an entry with the same index and term, they are identical up to it (Raft §5.3).
 ///
-/// Comparing last entries is enough: each entry is once the last one in its leader's log, when the leader appends it.
-/// So every entry is recorded, with the digest of the log up to it.
+/// Comparing last entries is enough, because every entry is the last one when its leader appends it. Every entry is
+/// therefore recorded, along with the digest of the log up to that point.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogMatching {
-    seen: Shortcut<Seen<u64>>,
-    /// For each index, the term of the entry seen there first, and the digest up to it.
+    seen: Shortcut<LastSeen<u64>>,
+    /// The term and prefix digest of the first entry seen at each index.
     first: Vec<Option<(Term, u64)>>,
-    /// The digests up to entries of other terms at the same indexes.
+    /// The prefix digests of entries whose index was first seen with a different term.
     others: BTreeMap<EntryId, u64>,
 }
 
@@ -80,14 +80,14 @@ impl<N: Node> Invariant<N> for LogMatching {
         if self.seen.is_last(step.seat.index(), digest) {
             Ok(())
         } else {
-            self.judge(step.seat, step.node, state.log())
+            self.check(step.seat, step.node, state.log())
         }
     }
 }
 
 impl LogMatching {
     #[inline(never)]
-    fn judge<C>(&mut self, seat: Seat, node: NodeId, log: &Log<C>) -> Result<(), String> {
+    fn check<C>(&mut self, seat: Seat, node: NodeId, log: &Log<C>) -> Result<(), String> {
         let (last, digest) = (log.last(), log.digest());
         self.seen.note(seat.index(), digest);
         if self.recorded(last, digest) == digest {
@@ -110,42 +110,44 @@ impl LogMatching {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::see;
+    use super::super::testing::observe;
     use super::*;
-    use crate::testing::{asked, leader, node};
+    use crate::testing::{client_entry, leader, node};
 
     #[test]
     fn a_leader_may_only_append() {
         let mut check = LeaderAppendOnly::default();
-        assert_eq!(see(&mut check, 0, 0, &leader(2, &[1, 2]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 0, &leader(2, &[1, 2, 2]), &[]), Ok(()));
-        let error = see(&mut check, 0, 0, &leader(2, &[1, 1, 2, 2]), &[]).expect_err("rewritten");
+        assert_eq!(observe(&mut check, 0, 0, &leader(2, &[1, 2]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leader(2, &[1, 2, 2]), &[]), Ok(()));
+        let error =
+            observe(&mut check, 0, 0, &leader(2, &[1, 1, 2, 2]), &[]).expect_err("rewritten");
         assert_eq!(error, "n0, leader of term 2, changed its log up to entry 3");
-        assert!(see(&mut check, 0, 0, &leader(2, &[1]), &[]).is_err(), "cut short");
+        assert!(observe(&mut check, 0, 0, &leader(2, &[1]), &[]).is_err(), "cut short");
     }
 
     #[test]
     fn a_follower_may_lose_entries_and_lead_again() {
         let mut check = LeaderAppendOnly::default();
-        assert_eq!(see(&mut check, 0, 0, &leader(2, &[1, 2]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 0, &node(&[1, 3]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 0, &leader(4, &[1, 3, 4]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 0, 1, &leader(5, &[1]), &[]), Ok(()), "after a restart");
+        assert_eq!(observe(&mut check, 0, 0, &leader(2, &[1, 2]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &node(&[1, 3]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &leader(4, &[1, 3, 4]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 1, &leader(5, &[1]), &[]), Ok(()), "after a restart");
     }
 
     #[test]
     fn logs_with_the_same_last_entry_are_equal() {
         let mut check = LogMatching::default();
-        assert_eq!(see(&mut check, 0, 0, &node(&[1, 1, 3]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &node(&[1, 1]), &[]), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &node(&[1, 1, 2]), &[]), Ok(()), "not yet truncated");
-        assert_eq!(see(&mut check, 1, 0, &node(&[1, 1, 3]), &[]), Ok(()));
-        let error = see(&mut check, 2, 0, &node(&[1, 2, 3]), &[]).expect_err("different before");
+        assert_eq!(observe(&mut check, 0, 0, &node(&[1, 1, 3]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &node(&[1, 1]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &node(&[1, 1, 2]), &[]), Ok(()), "not yet truncated");
+        assert_eq!(observe(&mut check, 1, 0, &node(&[1, 1, 3]), &[]), Ok(()));
+        let error = observe(&mut check, 2, 0, &node(&[1, 2, 3]), &[])
+            .expect_err("an earlier entry differs");
         assert_eq!(
             error,
             "n2's log and another log both end at term/index 3/3, but their entries differ"
         );
-        assert!(see(&mut check, 2, 0, &node(&[2, 2, 2]), &[]).is_err(), "another 2/3");
+        assert!(observe(&mut check, 2, 0, &node(&[2, 2, 2]), &[]).is_err(), "another 2/3");
     }
 
     #[test]
@@ -153,11 +155,11 @@ mod tests {
         let mut check = LogMatching::default();
         let with = |number| {
             let mut node = node(&[]);
-            node.log.append(asked(1, number));
+            node.log.append(client_entry(1, number));
             node
         };
-        assert_eq!(see(&mut check, 0, 0, &with(1), &[]), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &with(1), &[]), Ok(()));
-        assert!(see(&mut check, 2, 0, &with(2), &[]).is_err());
+        assert_eq!(observe(&mut check, 0, 0, &with(1), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &with(1), &[]), Ok(()));
+        assert!(observe(&mut check, 2, 0, &with(2), &[]).is_err());
     }
 }

@@ -1,9 +1,9 @@
-//! Membership changes: one at a time.
+//! Checks that membership changes happen one at a time.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::Seen;
+use super::LastSeen;
 use crate::Raft;
 use crate::log::{Index, Term};
 
@@ -13,16 +13,16 @@ use crate::log::{Index, Term};
 /// A leader appends a configuration to its log only when it knows the previous one to be committed (dissertation §4.1).
 /// After two changes at once, two majorities may be disjoint.
 ///
-/// Configurations that were in the log at the election do not count: there may be several, and the new leader may not
-/// know that any is committed.
+/// Configurations that were already in the log at election time are exempt. There may be several, and the new leader
+/// may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneChangeAtATime {
-    led: Seen<Option<Led>>,
+    led: LastSeen<Option<LeaderConfiguration>>,
 }
 
-/// The last configuration of a leader, at its last step.
+/// The index of a leader's latest configuration after its most recent step.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Led {
+struct LeaderConfiguration {
     incarnation: u32,
     term: Term,
     latest: Index,
@@ -33,29 +33,29 @@ impl<M: Machine> Invariant<Raft<M>> for OneChangeAtATime {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term) = (step.incarnation, state.term);
         let (latest, _) = state.configurations.latest();
-        let now = state.is_leader().then_some(Led { incarnation, term, latest });
+        let now = state.is_leader().then_some(LeaderConfiguration { incarnation, term, latest });
         let seat = step.seat.index();
         if self.led.is_last(seat, now) {
             return Ok(());
         }
         match (self.led.note(seat, now), now) {
             (Some(before), Some(now)) if before.was_followed_by(now) => {
-                added(step.node, state, before.latest)
+                check_change(step.node, state, before.latest)
             }
             _ => Ok(()),
         }
     }
 }
 
-impl Led {
+impl LeaderConfiguration {
     /// Whether the same leader has appended a configuration.
     fn was_followed_by(self, now: Self) -> bool {
         (self.term, self.incarnation) == (now.term, now.incarnation) && self.latest < now.latest
     }
 }
 
-/// Judges a configuration that a leader has appended after the one at this index.
-fn added<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(), String> {
+/// Checks that the leader was allowed to append a configuration after the one at index `before`.
+fn check_change<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(), String> {
     let (latest, _) = state.configurations.latest();
     if before > state.commit || state.configurations.after(state.commit) > 1 {
         return Err(format!(
@@ -70,7 +70,7 @@ fn added<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(),
 mod tests {
     use std::rc::Rc;
 
-    use super::super::testing::see;
+    use super::super::testing::observe;
     use super::*;
     use crate::testing::{committed, leader};
     use sim_protocol_parts::kv::Kv;
@@ -88,9 +88,9 @@ mod tests {
     #[test]
     fn the_next_change_begins_when_the_last_is_committed() {
         let mut check = OneChangeAtATime::default();
-        assert_eq!(see(&mut check, 0, 0, &with(0, &[1, 2]), &[]), Ok(()), "found in its log");
-        assert_eq!(see(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]), Ok(()));
-        let error = see(&mut check, 0, 0, &with(2, &[1, 2, 3, 4]), &[]).expect_err("too soon");
+        assert_eq!(observe(&mut check, 0, 0, &with(0, &[1, 2]), &[]), Ok(()), "found in its log");
+        assert_eq!(observe(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]), Ok(()));
+        let error = observe(&mut check, 0, 0, &with(2, &[1, 2, 3, 4]), &[]).expect_err("too soon");
         let expected = "n0 changed the membership in entry 4, but the previous change, in entry 3, is not committed";
         assert_eq!(error, expected);
     }
@@ -98,13 +98,13 @@ mod tests {
     #[test]
     fn two_changes_in_one_step_count_as_two() {
         let mut check = OneChangeAtATime::default();
-        assert_eq!(see(&mut check, 0, 0, &with(1, &[1]), &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &with(1, &[1]), &[]), Ok(()));
         assert_eq!(
-            see(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]),
+            observe(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]),
             Ok(()),
             "the first is committed"
         );
-        assert!(see(&mut check, 1, 0, &with(1, &[1]), &[]).is_ok());
-        assert!(see(&mut check, 1, 0, &with(1, &[1, 2, 3]), &[]).is_err());
+        assert!(observe(&mut check, 1, 0, &with(1, &[1]), &[]).is_ok());
+        assert!(observe(&mut check, 1, 0, &with(1, &[1, 2, 3]), &[]).is_err());
     }
 }

@@ -1,9 +1,8 @@
-//! The invariants of Raft (Raft, Figure 3, and others).
+//! The safety properties in Figure 3 of the Raft paper, and further invariants.
 //!
-//! If a crash interrupts a step, only the messages that left the node count (rule 13): a vote that
-//! was granted in memory but never sent was never granted. No check trusts a node's knowledge of
-//! other nodes. None compares logs entry by entry, because each digest covers all entries up to its
-//! own.
+//! If a crash interrupts a step, only the messages that left the node count (rule 13 of the engine's contract): a vote
+//! that was granted in memory but never sent has no effect. The checks never trust what a node believes about other
+//! nodes. They compare logs by prefix digests rather than entry by entry.
 
 mod commit;
 mod election;
@@ -23,15 +22,15 @@ pub(super) use self::goals::NoChangePending;
 pub use self::lease::LeaseIsExclusive;
 pub use self::log::{LeaderAppendOnly, LogMatching};
 pub use self::membership::OneChangeAtATime;
-pub use self::node::{Claim, Node};
+pub use self::node::{ClaimedRole, Node};
 pub use self::progress::CountsItsOwnTerm;
 pub use self::snapshot::SnapshotIsThePrefix;
 
-use sim_protocol_parts::replica::Seen;
+use sim_protocol_parts::replica::LastSeen;
 
 #[cfg(test)]
 mod testing {
-    //! Steps made by hand.
+    //! Helpers that feed constructed steps to an invariant.
 
     use sim_core::check::{Invariant, Step};
     use sim_core::context::Effect;
@@ -41,8 +40,8 @@ mod testing {
     use sim_protocol_parts::kv::Kv;
     use sim_protocol_parts::testing::step;
 
-    /// A complete step of a node.
-    pub(super) fn see<I: Invariant<Raft<Kv>>>(
+    /// Checks the invariant on a completed step.
+    pub(super) fn observe<I: Invariant<Raft<Kv>>>(
         invariant: &mut I,
         seat: u32,
         incarnation: u32,
@@ -52,8 +51,8 @@ mod testing {
         invariant.observe(&Step { incarnation, ..step(seat, state, effects) })
     }
 
-    /// A step that a crash interrupted after these effects.
-    pub(super) fn see_interrupted<I: Invariant<Raft<Kv>>>(
+    /// Checks the invariant on a step that a crash interrupted after `effects`.
+    pub(super) fn observe_interrupted<I: Invariant<Raft<Kv>>>(
         invariant: &mut I,
         seat: u32,
         effects: &[Effect<Raft<Kv>>],

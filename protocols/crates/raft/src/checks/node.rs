@@ -1,4 +1,4 @@
-//! A node of an implementation of Raft, as the invariants see it. So they judge other implementations too.
+//! The interface through which the invariants inspect a node, so that they can check other Raft implementations too.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -8,41 +8,41 @@ use crate::members::Members;
 use crate::wire::Message;
 use crate::{Raft, Reply};
 
-/// A node of an implementation of Raft.
+/// A node in any Raft implementation.
 pub trait Node: Protocol {
-    /// A command in its log.
+    /// The type of the commands in the log.
     type Command;
 
-    /// The latest term that it has heard of.
+    /// Returns the node's current term.
     fn term(&self) -> Term;
-    /// The candidate that it voted for in this term.
+    /// Returns the candidate that the node voted for in its current term.
     fn vote(&self) -> Option<NodeId>;
-    /// Its log.
+    /// Returns the node's log.
     fn log(&self) -> &Log<Self::Command>;
-    /// The last entry that it knows to be committed.
+    /// Returns the node's commit index.
     fn commit(&self) -> Index;
-    /// Whether it leads its term.
+    /// Returns whether the node is the leader of its current term.
     fn is_leader(&self) -> bool;
-    /// The members at its commit index, if the implementation reveals them.
+    /// Returns the membership at the commit index, if the implementation exposes it.
     fn committed_members(&self) -> Option<&Members> {
         None
     }
 
-    /// The role that the sender of a message claims, and the term. After a step that a crash
-    /// interrupted, messages are all that is known of it.
-    fn claimed_by(message: &Self::Message) -> Option<(Claim, Term)>;
+    /// Returns the sender's role and term as implied by `message`. Messages are the only evidence left by a step that a
+    /// crash interrupted.
+    fn claimed_by(message: &Self::Message) -> Option<(ClaimedRole, Term)>;
     /// Whether a reply reports a command as applied at its position in the log.
     fn is_applied(reply: &Self::Reply) -> bool;
 }
 
 /// The role that a message claims for its sender.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Claim {
-    /// It leads the term.
+pub enum ClaimedRole {
+    /// The sender is the leader of the term.
     Leader,
-    /// It asks for votes, and so has voted for itself.
+    /// The sender is requesting votes, and has therefore voted for itself.
     Candidate,
-    /// It votes for the receiver.
+    /// The sender has voted for the receiver.
     Voter,
 }
 
@@ -78,11 +78,11 @@ impl<M: Machine> Node for Raft<M> {
         self.is_leader()
     }
 
-    fn claimed_by(message: &Message<M>) -> Option<(Claim, Term)> {
+    fn claimed_by(message: &Message<M>) -> Option<(ClaimedRole, Term)> {
         match message {
-            Message::AppendEntries { term, .. } => Some((Claim::Leader, *term)),
-            Message::RequestVote { term, .. } => Some((Claim::Candidate, *term)),
-            Message::Vote { term, granted: true } => Some((Claim::Voter, *term)),
+            Message::AppendEntries { term, .. } => Some((ClaimedRole::Leader, *term)),
+            Message::RequestVote { term, .. } => Some((ClaimedRole::Candidate, *term)),
+            Message::Vote { term, granted: true } => Some((ClaimedRole::Voter, *term)),
             _ => None,
         }
     }

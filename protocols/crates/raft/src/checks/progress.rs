@@ -1,4 +1,4 @@
-//! Progress: a leader counts a follower only for entries that the follower has acknowledged to it.
+//! Checks a leader's match indexes against what its followers have acknowledged.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -13,7 +13,7 @@ use crate::{Raft, Role};
 /// The match index that a leader has for a follower is at most the highest that the follower has acknowledged in the
 /// leader's term (Raft, Figure 2).
 ///
-/// A wrong match index loses a committed entry only after further faults. This invariant needs none.
+/// A wrong match index loses a committed entry only if further faults occur. This invariant detects it immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsItsOwnTerm {
     acknowledged: BTreeMap<(Term, NodeId), Index>,
@@ -21,8 +21,8 @@ pub struct CountsItsOwnTerm {
 
 impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
-        // A step is only seen once its writes are durable (rule 13), so an acknowledgement that was sent before the
-        // write does not count until then.
+        // Checkers observe a step only once its writes are durable (rule 13 of the engine's contract), so a premature
+        // acknowledgement does not count until then.
         for message in step.messages() {
             if let Message::Appended { term, matched } = *message {
                 let highest = self.acknowledged.entry((term, step.node)).or_default();

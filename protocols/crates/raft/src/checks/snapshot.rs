@@ -1,34 +1,32 @@
-//! Snapshots: each has the state that its entries lead to.
+//! Checks each snapshot against the log entries that it replaces.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::Seen;
+use super::LastSeen;
 use crate::log::{Action, Entry, Index, Log};
 use crate::{Raft, Snapshot};
 
 /// `snapshot_is_the_prefix`: a snapshot equals the result of applying the committed entries that it
 /// covers.
 ///
-/// A snapshot equals the result of applying the committed entries up to its last one: state machine, client sessions
-/// and members (Raft §7).
+/// The state machine, the client sessions and the membership are all compared (Raft §7).
 ///
-/// The check applies the committed entries itself, for each node from its previous snapshot to the next.
+/// The checker replays the committed entries itself, continuing from each node's previous snapshot.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct SnapshotIsThePrefix<M: Machine> {
-    /// The committed entries. They are collected only from nodes that take snapshots, so that the
-    /// check costs other runs nothing.
+    /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
     entries: Vec<Entry<M::Command>>,
-    seen: Seen<Option<Applied<M>>>,
+    seen: LastSeen<Option<ReplayedState<M>>>,
 }
 
 /// The state after a prefix of the committed entries.
 #[derive(Clone, Hash, Debug)]
-struct Applied<M: Machine> {
+struct ReplayedState<M: Machine> {
     commit: Index,
     upto: Index,
-    /// The index of the last configuration among them.
+    /// The index of the last configuration entry applied.
     members: Index,
     machine: M,
     sessions: Sessions<M::Output>,
@@ -36,7 +34,7 @@ struct Applied<M: Machine> {
 
 impl<M: Machine> Default for SnapshotIsThePrefix<M> {
     fn default() -> Self {
-        Self { entries: Vec::new(), seen: Seen::default() }
+        Self { entries: Vec::new(), seen: LastSeen::default() }
     }
 }
 
@@ -46,13 +44,13 @@ impl<M: Machine> Invariant<Raft<M>> for SnapshotIsThePrefix<M> {
         if state.config.snapshot_after.is_none() && state.snapshot.is_none() {
             return Ok(());
         }
-        let applied = self.seen.row(step.seat.index()).get_or_insert_with(Applied::nothing);
+        let applied = self.seen.row(step.seat.index()).get_or_insert_with(ReplayedState::empty);
         if std::mem::replace(&mut applied.commit, state.commit) != state.commit {
             learn(&mut self.entries, &state.log, state.commit);
         }
         match state.snapshot() {
             Some(snapshot) if snapshot.last().index != applied.upto => {
-                applied.reach(snapshot, &self.entries).map_err(|error| {
+                applied.replay_and_compare(snapshot, &self.entries).map_err(|error| {
                     format!("{}'s snapshot up to term/index {} {error}", step.node, snapshot.last())
                 })
             }
@@ -61,32 +59,33 @@ impl<M: Machine> Invariant<Raft<M>> for SnapshotIsThePrefix<M> {
     }
 }
 
-/// Takes in the committed entries of a node. Conflicts between nodes are reported by
+/// Appends a node's newly committed entries to `entries`. Conflicts between nodes are reported by
 /// `state_machine_safety`.
 fn learn<C: Clone>(entries: &mut Vec<Entry<C>>, log: &Log<C>, commit: Index) {
     let known = Index(0).plus(entries.len());
     if log.base().index <= known {
-        let new = usize::try_from(commit.0.saturating_sub(known.0)).expect("it fits in memory");
+        let new = usize::try_from(commit.0.saturating_sub(known.0))
+            .expect("the number of entries fits in a usize");
         entries.extend(log.entries_after(known).take(new).cloned());
     }
 }
 
-impl<M: Machine> Applied<M> {
-    fn nothing() -> Self {
+impl<M: Machine> ReplayedState<M> {
+    fn empty() -> Self {
         let (machine, sessions) = (M::default(), Sessions::default());
         let zero = Index(0);
         Self { commit: zero, upto: zero, members: zero, machine, sessions }
     }
 
-    /// Applies the entries up to the last one of a snapshot, and compares the results.
-    fn reach(
+    /// Replays the entries that `snapshot` covers, and compares the result with it.
+    fn replay_and_compare(
         &mut self,
         snapshot: &Snapshot<M>,
         entries: &[Entry<M::Command>],
     ) -> Result<(), String> {
         let last = snapshot.last().index;
         if last < self.upto {
-            *self = Self { commit: self.commit, ..Self::nothing() };
+            *self = Self { commit: self.commit, ..Self::empty() };
         }
         let rows = self.upto.next().row().zip(last.row());
         let Some(new) = rows.and_then(|(first, last)| entries.get(first..=last)) else {
@@ -119,21 +118,21 @@ mod tests {
 
     use sim_core::protocol::Protocol;
 
-    use super::super::testing::see;
+    use super::super::testing::observe;
     use super::*;
     use crate::Timer;
     use crate::flaw::Flaw;
-    use crate::testing::{asked, cx, flawed, node};
+    use crate::testing::{client_entry, cx, flawed, node};
     use sim_protocol_parts::kv::Kv;
 
-    /// A node with so many requests in its log, of which some are applied, before and after it
-    /// takes a snapshot.
+    /// Returns a node before and after taking a snapshot. Its log has `requests` entries, of which `applied` are
+    /// applied.
     fn taken(requests: u32, applied: u64, flaw: Option<Flaw>) -> (Raft<Kv>, Raft<Kv>) {
         let mut node = node(&[]);
         node.config.snapshot_after = NonZeroU64::new(2);
         node.flaw = flaw;
         for number in 1..=requests {
-            node.log.append(asked(1, number));
+            node.log.append(client_entry(1, number));
         }
         node.commit = Index(applied);
         node.apply_committed(&mut cx());
@@ -142,22 +141,23 @@ mod tests {
         (before, node)
     }
 
-    fn judged(flaw: Option<Flaw>) -> Result<(), String> {
+    fn result(flaw: Option<Flaw>) -> Result<(), String> {
         let (before, after) = taken(3, 2, flaw);
         let mut check = SnapshotIsThePrefix::default();
-        see(&mut check, 0, 0, &before, &[])?;
-        see(&mut check, 0, 0, &after, &[])
+        observe(&mut check, 0, 0, &before, &[])?;
+        observe(&mut check, 0, 0, &after, &[])
     }
 
     #[test]
     fn a_snapshot_has_the_state_after_the_committed_entries() {
-        assert_eq!(judged(None), Ok(()));
-        let error = judged(Some(Flaw::SnapshotOfUnapplied)).expect_err("more than is committed");
+        assert_eq!(result(None), Ok(()));
+        let error = result(Some(Flaw::SnapshotOfUnapplied)).expect_err("more than is committed");
         assert_eq!(
             error,
             "n0's snapshot up to term/index 1/3 covers more than the 2 committed entries"
         );
-        let error = judged(Some(Flaw::SnapshotWithoutSessions)).expect_err("strangers");
+        let error =
+            result(Some(Flaw::SnapshotWithoutSessions)).expect_err("the sessions are missing");
         assert_eq!(
             error,
             "n0's snapshot up to term/index 1/2 does not match the client sessions produced by \
@@ -166,21 +166,21 @@ mod tests {
     }
 
     #[test]
-    fn an_installed_snapshot_is_judged_like_any_other() {
+    fn an_installed_snapshot_is_checked_too() {
         let (before, after) = taken(3, 2, None);
         let mut check = SnapshotIsThePrefix::default();
-        assert_eq!(see(&mut check, 0, 0, &before, &[]), Ok(()));
-        assert_eq!(see(&mut check, 1, 0, &after, &[]), Ok(()));
+        assert_eq!(observe(&mut check, 0, 0, &before, &[]), Ok(()));
+        assert_eq!(observe(&mut check, 1, 0, &after, &[]), Ok(()));
         let mut wrong = after.clone();
-        let snapshot = Rc::make_mut(wrong.snapshot.as_mut().expect("it has one"));
-        *snapshot = taken(3, 1, None).1.snapshot().expect("it has one").clone();
-        assert_eq!(see(&mut check, 1, 0, &wrong, &[]), Ok(()), "an older one");
+        let snapshot = Rc::make_mut(wrong.snapshot.as_mut().expect("the node has a snapshot"));
+        *snapshot = taken(3, 1, None).1.snapshot().expect("the node has a snapshot").clone();
+        assert_eq!(observe(&mut check, 1, 0, &wrong, &[]), Ok(()), "an older one");
         let other = flawed(Flaw::SnapshotWithoutSessions, before);
         let mut other = Raft { log: after.log.clone(), ..other };
         other.machine = Kv::default();
         other.snapshot = None;
         other.on_timer(&mut cx(), Timer::Snapshot);
-        let error = see(&mut check, 2, 0, &other, &[]).expect_err("an empty machine");
+        let error = observe(&mut check, 2, 0, &other, &[]).expect_err("an empty machine");
         assert_eq!(
             error,
             "n0's snapshot up to term/index 1/2 does not match the state produced by its entries"
