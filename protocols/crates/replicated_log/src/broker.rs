@@ -1,11 +1,11 @@
-//! A broker: its log, and its part as leader or follower.
+//! The broker state and handlers that leaders and followers share.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::leader::Leadership;
 use super::log::Log;
-use super::wire::{LeaderAndIsr, Message, Record, Stored, Timer};
+use super::wire::{DiskRecord, LeaderAndIsr, Message, Record, Timer};
 use super::{CONTROLLER, Config, ReplicatedLog};
 
 /// A broker, with a replica of the log.
@@ -15,15 +15,14 @@ pub struct Broker {
     /// All brokers.
     replicas: NodeSet,
     pub(super) config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The latest leader and in-sync replicas that it has heard of. They are on its disk: after a
-    /// crash it must not follow the leader of an earlier epoch, and remove committed records.
+    /// The latest known leader and in-sync replicas. They are persisted, because following an older epoch's leader
+    /// after a restart could truncate committed records.
     pub(super) state: LeaderAndIsr,
     pub(super) log: Log,
-    /// The number of its records that are known to be committed.
+    /// The number of records known to be committed.
     pub(super) high_watermark: u64,
-    /// Its volatile state as the leader, while it is one.
+    /// The volatile leader state, or `None` on a follower.
     pub(super) leadership: Option<Leadership>,
 }
 
@@ -33,47 +32,47 @@ impl Broker {
         Self { me, replicas, config, flaw, state, log, high_watermark: 0, leadership: None }
     }
 
-    /// The latest leader and in-sync replicas that it has heard of.
+    /// Returns the latest known leader and in-sync replicas.
     #[must_use]
     pub const fn state(&self) -> &LeaderAndIsr {
         &self.state
     }
 
-    /// Its log.
+    /// Returns this broker's log.
     #[must_use]
     pub const fn log(&self) -> &Log {
         &self.log
     }
 
-    /// The number of its records that are known to be committed: consumers may read these.
+    /// Returns the number of records known to be committed, which consumers may read.
     #[must_use]
     pub const fn high_watermark(&self) -> u64 {
         self.high_watermark
     }
 
-    /// All brokers: each has a replica.
+    /// Returns all brokers, each of which holds a replica.
     #[must_use]
     pub const fn replicas(&self) -> &NodeSet {
         &self.replicas
     }
 
-    /// Whether it considers itself the leader.
+    /// Returns whether this broker considers itself the leader.
     #[must_use]
     pub const fn is_leader(&self) -> bool {
         self.leadership.is_some()
     }
 
-    pub(super) fn restore(&mut self, stored: Stored) {
+    pub(super) fn restore(&mut self, stored: DiskRecord) {
         match stored {
-            Stored::LeaderAndIsr(state) => self.state = state,
-            Stored::Appended(record) => self.log.append(record),
-            Stored::Truncated(offset) => self.truncate(offset),
-            Stored::HighWatermark(offset) => self.high_watermark = offset,
+            DiskRecord::LeaderAndIsr(state) => self.state = state,
+            DiskRecord::Appended(record) => self.log.append(record),
+            DiskRecord::Truncated(offset) => self.truncate(offset),
+            DiskRecord::HighWatermark(offset) => self.high_watermark = offset,
         }
     }
 
-    /// Starts, after a crash as a follower. If it led, it may lead again, but only in a new epoch:
-    /// the controller may still receive a request from before the crash.
+    /// Starts as a follower. A former leader may lead again only in a new epoch, because a request that it sent before
+    /// crashing could still reach the controller.
     pub(super) fn start(&mut self, cx: &mut Context<ReplicatedLog>) {
         if self.state.leader != Some(self.me) {
             self.follow(cx);
@@ -81,8 +80,7 @@ impl Broker {
         self.send_heartbeat(cx);
     }
 
-    /// Shows the controller that it is up, and repeats a request that the controller may not have
-    /// received.
+    /// Sends a heartbeat to the controller, and resends any pending `AlterIsr` request.
     pub(super) fn send_heartbeat(&self, cx: &mut Context<ReplicatedLog>) {
         let version = self.state.version;
         let resigns = self.state.leader == Some(self.me) && !self.is_leader();
@@ -93,7 +91,7 @@ impl Broker {
         }
     }
 
-    /// Takes in the leader and the in-sync replicas, if they are later than the known ones.
+    /// Adopts a new leader and set of in-sync replicas, unless the update is outdated.
     pub(super) fn on_leader_and_isr(
         &mut self,
         cx: &mut Context<ReplicatedLog>,
@@ -102,7 +100,7 @@ impl Broker {
         if next.version <= self.state.version {
             return;
         }
-        cx.persist(Stored::LeaderAndIsr(next.clone()));
+        cx.persist(DiskRecord::LeaderAndIsr(next.clone()));
         let before = std::mem::replace(&mut self.state, next);
         if self.state.epoch == before.epoch {
             return self.on_isr(cx);
@@ -119,24 +117,23 @@ impl Broker {
         self.lead(cx);
     }
 
-    /// Appends a record to its log, which is not durable yet.
+    /// Appends a record to the log without flushing it.
     pub(super) fn append(&mut self, cx: &mut Context<ReplicatedLog>, record: Record) {
         self.log.append(record);
-        cx.write(Stored::Appended(record));
+        cx.write(DiskRecord::Appended(record));
     }
 
-    /// Removes all records from an offset on.
+    /// Removes all records at or after `offset`.
     pub(super) fn truncate(&mut self, offset: u64) {
         self.log.truncate(offset, self.forgets_removed());
         self.high_watermark = self.high_watermark.min(offset);
     }
 
-    /// Raises its high watermark. It need not be durable: the leader's rises again with the next
-    /// fetches.
+    /// Advances the high watermark. It need not be flushed, because later fetches restore it after a crash.
     pub(super) fn commit_up_to(&mut self, cx: &mut Context<ReplicatedLog>, offset: u64) {
         if offset > self.high_watermark {
             self.high_watermark = offset;
-            cx.write(Stored::HighWatermark(offset));
+            cx.write(DiskRecord::HighWatermark(offset));
         }
     }
 }

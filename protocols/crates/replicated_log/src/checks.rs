@@ -1,4 +1,4 @@
-//! The invariants and the goal of the replicated log.
+//! Safety and liveness checks for the replicated log.
 
 use sim_protocol_parts::prelude::*;
 
@@ -31,27 +31,27 @@ impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
     }
 }
 
-/// The records that clients were told of, and the latest leader, which must have them.
+/// Tracks the records confirmed to clients, and checks that the latest leader has them.
 #[derive(Clone, Default, Hash, Debug)]
-struct Told {
+struct ConfirmedRecords {
     latest: Epoch,
-    /// For each epoch, the last record that its leader told a client of, with all records before
-    /// it. Those that the latest leader was found to have count as its own.
-    records: BTreeMap<Epoch, Prefix>,
+    /// The longest log prefix confirmed to a client in each epoch. Once the latest leader is known to have a prefix, it
+    /// moves to that leader's epoch.
+    records: BTreeMap<Epoch, ConfirmedPrefix>,
 }
 
-/// A log up to a record that a client was told of.
+/// A log prefix whose last record was confirmed to a client.
 #[derive(Clone, Copy, Hash, Debug)]
-struct Prefix {
+struct ConfirmedPrefix {
     end: u64,
     digest: u64,
-    /// The request of that client, and the epoch of the leader that answered it.
+    /// The request whose reply confirmed the record.
     id: RequestId,
     epoch: Epoch,
 }
 
-impl Told {
-    /// Takes in a step. `offset_in` finds the offset that a reply names.
+impl ConfirmedRecords {
+    /// Checks a step. `offset_in` extracts the confirmed offset from a reply.
     fn observe(
         &mut self,
         step: &Step<'_, ReplicatedLog>,
@@ -62,40 +62,41 @@ impl Told {
         for (id, reply) in step.replies() {
             let Some(end) = offset_in(reply).map(|offset| offset + 1) else { continue };
             if let Some(digest) = log.digest(end) {
-                self.note(epoch, Prefix { end, digest, id, epoch });
+                self.note(epoch, ConfirmedPrefix { end, digest, id, epoch });
             }
         }
         self.latest = epoch.max(self.latest);
-        // A deposed leader may still answer after the next one has begun, so this is judged in every
-        // step of the latest leader.
+        // A deposed leader may still reply after its successor has started, so check on every step of the latest
+        // leader.
         while epoch == self.latest
-            && let Some((&earlier, &told)) = self.records.first_key_value()
+            && let Some((&earlier, &prefix)) = self.records.first_key_value()
             && earlier < epoch
         {
-            if log.digest(told.end) != Some(told.digest) {
-                let (node, offset, id, before) = (step.node, told.end - 1, told.id, told.epoch);
+            if log.digest(prefix.end) != Some(prefix.digest) {
+                let (node, offset, id, before) =
+                    (step.node, prefix.end - 1, prefix.id, prefix.epoch);
                 return Err(format!(
                     "{node} became leader in {epoch:?}, but was missing records up to \
                      offset {offset} that had been confirmed to {id} in {before:?}"
                 ));
             }
             self.records.remove(&earlier);
-            self.note(epoch, told);
+            self.note(epoch, prefix);
         }
         Ok(())
     }
 
-    fn note(&mut self, epoch: Epoch, told: Prefix) {
-        let last = self.records.entry(epoch).or_insert(told);
-        if told.end > last.end {
-            *last = told;
+    fn note(&mut self, epoch: Epoch, prefix: ConfirmedPrefix) {
+        let last = self.records.entry(epoch).or_insert(prefix);
+        if prefix.end > last.end {
+            *last = prefix;
         }
     }
 }
 
 /// `acknowledged_is_kept`: an acknowledged record is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedIsKept(Told);
+pub struct AcknowledgedIsKept(ConfirmedRecords);
 
 impl Invariant<ReplicatedLog> for AcknowledgedIsKept {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
@@ -108,7 +109,7 @@ impl Invariant<ReplicatedLog> for AcknowledgedIsKept {
 
 /// `read_is_kept`: a record that a consumer has read is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ReadIsKept(Told);
+pub struct ReadIsKept(ConfirmedRecords);
 
 impl Invariant<ReplicatedLog> for ReadIsKept {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
@@ -125,7 +126,7 @@ pub struct SameBelowHighWatermark {
     /// The digest of the log up to each committed record, and the first broker with that record
     /// below its high watermark.
     committed: Vec<(u64, NodeId)>,
-    /// How far the log of each broker was compared.
+    /// The offset up to which each broker's log has been checked.
     compared: BTreeMap<NodeId, u64>,
 }
 
@@ -133,7 +134,7 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         let Some(broker) = broker(step) else { return Ok(()) };
         let (node, end) = (step.node, broker.high_watermark());
-        // After a crash the high watermark may be a former one.
+        // The high watermark may move backwards after a crash.
         let before = self.compared.insert(node, end).unwrap_or(0);
         for offset in before..end {
             let Some(digest) = broker.log().digest(offset + 1) else { break };
@@ -183,7 +184,7 @@ impl Invariant<ReplicatedLog> for NoGaps {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AppendedOnce {
     offsets: BTreeMap<RequestId, u64>,
-    /// The offset up to which committed records were looked at.
+    /// The offset up to which committed records have been checked.
     seen: u64,
 }
 
@@ -218,13 +219,13 @@ pub struct AllInSync {
 }
 
 impl AllInSync {
-    /// The goal of a cluster.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub const fn new(cluster: &Cluster<Config>) -> Self {
         Self { replicas: cluster.len() - 1, in_sync: 0, since: None }
     }
 
-    fn look(&mut self, time: Time, in_sync: usize) {
+    fn update(&mut self, time: Time, in_sync: usize) {
         self.in_sync = in_sync;
         self.since = (in_sync == self.replicas).then(|| self.since.unwrap_or(time));
     }
@@ -233,13 +234,13 @@ impl AllInSync {
 impl Goal<ReplicatedLog> for AllInSync {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) {
         if let Some(ReplicatedLog::Controller(controller)) = step.state {
-            self.look(step.time, controller.state().isr.len());
+            self.update(step.time, controller.state().isr.len());
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         if node == CONTROLLER {
-            self.look(time, 0);
+            self.update(time, 0);
         }
     }
 
@@ -257,15 +258,15 @@ mod tests {
     use sim_core::context::Effect;
 
     use super::super::testing::{Node, node, record, registered};
-    use super::super::wire::{Message, Stored};
+    use super::super::wire::{DiskRecord, Message};
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    /// A broker that leads this epoch with records of these epochs.
+    /// Returns the leader of `epoch`, with one record for each element of `epochs`.
     fn leader(me: u32, epoch: u64, epochs: &[u64]) -> Node {
         let mut node = node(me, None);
         let records = (0..).zip(epochs).map(|(offset, epoch)| record(offset, *epoch));
-        node.finds(records.map(Stored::Appended));
+        node.finds(records.map(DiskRecord::Appended));
         node.hears(0, Message::LeaderAndIsr(registered(epoch, me, &[me])));
         node
     }
@@ -275,7 +276,8 @@ mod tests {
         let mut check = OneLeaderPerEpoch::default();
         assert_eq!(check.observe(&step(1, &leader(1, 1, &[]), &[])), Ok(()));
         assert_eq!(check.observe(&step(2, &leader(2, 2, &[]), &[])), Ok(()));
-        let error = check.observe(&step(3, &leader(3, 2, &[]), &[])).expect_err("two");
+        let error =
+            check.observe(&step(3, &leader(3, 2, &[]), &[])).expect_err("the nodes conflict");
         assert_eq!(error, "n2 and n3 both acted as leader in epoch 2");
     }
 
@@ -287,7 +289,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &first, &tells(0))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "it has the first record");
         assert_eq!(check.observe(&step(1, &first, &tells(1))), Ok(()));
-        let error = check.observe(&step(2, &next, &[])).expect_err("it lacks the second one");
+        let error = check.observe(&step(2, &next, &[])).expect_err("the second record is missing");
         let says = "n2 became leader in epoch 2, but was missing records up to offset 1 that had \
              been confirmed to c1#1 in epoch 1";
         assert_eq!(error, says);
@@ -305,19 +307,20 @@ mod tests {
         let mut same = SameBelowHighWatermark::default();
         assert_eq!(same.observe(&step(1, &leader(1, 1, &[1, 1]), &[])), Ok(()));
         assert_eq!(same.observe(&step(2, &leader(2, 2, &[1]), &[])), Ok(()));
-        let error = same.observe(&step(3, &leader(3, 3, &[1, 2]), &[])).expect_err("they differ");
+        let error =
+            same.observe(&step(3, &leader(3, 3, &[1, 2]), &[])).expect_err("the logs differ");
         let says = "n3 and n1 committed different records at offset 1";
         assert_eq!(error, says);
 
         let mut node = node(1, None);
         let again = super::super::Record { offset: 1, ..record(0, 1) };
-        node.finds([record(0, 1), again].map(Stored::Appended));
+        node.finds([record(0, 1), again].map(DiskRecord::Appended));
         let state = registered(1, 1, &[1]);
         node.hears(0, Message::LeaderAndIsr(state));
         let error = AppendedOnce::default().observe(&step(1, &node, &[])).expect_err("two records");
         assert_eq!(error, "c1#1 was committed twice, at offsets 0 and 1");
         assert_eq!(NoGaps.observe(&step(1, &node, &[])), Ok(()));
-        node.finds([Stored::Appended(record(5, 1))]);
+        node.finds([DiskRecord::Appended(record(5, 1))]);
         let error = NoGaps.observe(&step(1, &node, &[])).expect_err("a gap");
         assert_eq!(
             error,

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// A node's settings.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
@@ -15,21 +15,19 @@ pub struct Config {
     /// The time after which the controller considers a silent broker down
     /// (`broker.session.timeout.ms`).
     pub session_timeout: Duration,
-    /// The time after which a follower repeats a fetch that had no answer
-    /// (`replica.fetch.wait.max.ms`).
+    /// How long a follower waits before retrying an unanswered fetch (`replica.fetch.wait.max.ms`).
     pub fetch_wait: Duration,
     /// The time within which an in-sync replica must catch up with the leader
     /// (`replica.lag.time.max.ms`).
     pub replica_lag: Duration,
-    /// The replicas that have a record when its producer is answered.
+    /// Which replicas must store a record before it is acknowledged.
     pub acks: Acks,
-    /// The number of in-sync replicas, the leader included, without which no record is committed
-    /// (`min.insync.replicas`).
+    /// The minimum number of in-sync replicas, including the leader, needed to commit a record (`min.insync.replicas`).
     pub min_insync_replicas: NonZeroUsize,
-    /// Whether a replica that is not in sync may lead if no other one is up
+    /// Whether an out-of-sync replica may become leader when no in-sync replica is up
     /// (`unclean.leader.election.enable`).
     pub unclean_election: bool,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -48,12 +46,12 @@ impl Default for Config {
     }
 }
 
-/// The replicas that have a record when its producer is answered.
+/// Which replicas must store a record before it is acknowledged.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Acks {
     /// All in-sync replicas.
     All,
-    /// The leader. If it fails, the record may be lost.
+    /// Only the leader. If it fails, the record may be lost.
     Leader,
 }

@@ -1,8 +1,8 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey, Timers};
 
-use super::{ReplicatedLog, Stored, Timer};
+use super::{DiskRecord, ReplicatedLog, Timer};
 
 impl Durable for ReplicatedLog {
     fn must_survive(&self, state: &mut Survey) {
@@ -19,9 +19,9 @@ impl Durable for ReplicatedLog {
         }
     }
 
-    /// The leader tells a broker the high watermark again.
-    fn may_lose(&self, record: &Stored) -> bool {
-        matches!(record, Stored::HighWatermark(_))
+    /// A broker that loses its high watermark learns it again from the leader.
+    fn may_lose(&self, record: &DiskRecord) -> bool {
+        matches!(record, DiskRecord::HighWatermark(_))
     }
 }
 

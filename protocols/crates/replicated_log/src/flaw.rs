@@ -1,8 +1,8 @@
-//! The flaws that a replicated log can be configured with.
+//! Known replication bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: truncates_to_high_watermark }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: truncates_to_high_watermark }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "replicated_log/swarm")]
 #[non_exhaustive]
@@ -15,7 +15,7 @@ pub enum Flaw {
     /// A follower keeps records from an epoch that is not in the leader's log, so the two logs
     /// diverge (KIP-279).
     ///
-    /// A leader compares its log with that of a follower by offsets alone.
+    /// The leader compares logs only by offset, ignoring epochs.
     #[breaks(
         same_below_high_watermark,
         acknowledged_is_kept,
@@ -32,8 +32,6 @@ pub enum Flaw {
     CountsDiverged,
     /// A follower counts as in sync once it reaches a new leader's high watermark, which may be
     /// stale (KAFKA-7128).
-    ///
-    /// A follower joins the in-sync replicas when it has the records up to the leader's high watermark.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "follower_joined", scenario = "replicated_log/lagging_high_watermark")]
     JoinsAtHighWatermark,
@@ -84,13 +82,11 @@ pub enum Flaw {
     /// A follower appends duplicated records a second time, so its offsets no longer match the
     /// leader's.
     ///
-    /// A follower appends records that are not the next ones.
+    /// The follower does not check that fetched records start at the end of its log.
     #[breaks(no_gaps)]
     #[flaw(trigger = "late_answer", scenario = "replicated_log/lossy")]
     AppendsLateRecords,
     /// A follower that stops fetching stays in the in-sync replicas, so no record can be committed.
-    ///
-    /// A follower that does not catch up stays among the in-sync replicas.
     #[breaks(reply, all_in_sync)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/deaf_follower", no_swarm)]
     WaitsForTheSlow,

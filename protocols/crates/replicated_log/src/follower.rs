@@ -1,26 +1,26 @@
-//! Following: a broker fetches the records that it lacks, and removes those that the leader lacks.
+//! The follower's side of replication: fetching missing records and truncating divergent ones.
 
 use sim_protocol_parts::prelude::*;
 
 use super::ReplicatedLog;
 use super::broker::Broker;
-use super::wire::{End, Epoch, Message, Record, Stored, Timer};
+use super::wire::{DiskRecord, Epoch, LogEnd, Message, Record, Timer};
 
 impl Broker {
-    /// Begins to follow the leader, in a new epoch or after a crash.
+    /// Starts following the leader, in a new epoch or after a restart.
     pub(super) fn follow(&mut self, cx: &mut Context<ReplicatedLog>) {
         self.begin_to_follow(cx);
         self.fetch(cx);
     }
 
-    /// Asks the leader for further records, and thereby acknowledges those that it has.
+    /// Requests more records from the leader, which also acknowledges those already stored.
     pub(super) fn fetch(&self, cx: &mut Context<ReplicatedLog>) {
         let Some(leader) = self.state.leader.filter(|leader| *leader != self.me) else { return };
         cx.send(leader, Message::Fetch { epoch: self.state.epoch, end: self.log.end() });
         cx.set_timer(Timer::Fetch, self.config.fetch_wait);
     }
 
-    /// Appends the records of the leader.
+    /// Appends the records fetched from the leader.
     pub(super) fn on_fetched(
         &mut self,
         cx: &mut Context<ReplicatedLog>,
@@ -42,15 +42,14 @@ impl Broker {
         self.fetch(cx);
     }
 
-    /// Removes records that the leader lacks. The epochs show which ones these are: the logs agree
-    /// up to the end of the latest epoch that both have (KIP-101), or differ there too, which the
-    /// next fetch shows (KIP-279).
+    /// Truncates the log to the end of the latest epoch that it shares with the leader (KIP-101). If the logs still
+    /// differ, the next fetch reveals that (KIP-279).
     pub(super) fn on_diverged(
         &mut self,
         cx: &mut Context<ReplicatedLog>,
         epoch: Epoch,
-        after: End,
-        shared: End,
+        after: LogEnd,
+        shared: LogEnd,
     ) {
         if !self.is_answer(cx, epoch, after == self.log.end()) {
             return;
@@ -60,8 +59,8 @@ impl Broker {
         self.fetch(cx);
     }
 
-    /// Whether a message answers the present fetch, and not an earlier one: that one may have asked
-    /// for records which the follower has by now, or named records which it has removed.
+    /// Returns whether a response belongs to the current fetch. An older response may contain records that the follower
+    /// already has, or refer to records that it has since truncated.
     fn is_answer(&self, cx: &mut Context<ReplicatedLog>, epoch: Epoch, is_next: bool) -> bool {
         if epoch == self.state.epoch && !is_next {
             cx.reached("late_answer");
@@ -71,7 +70,7 @@ impl Broker {
 
     pub(super) fn remove_from(&mut self, cx: &mut Context<ReplicatedLog>, offset: u64) {
         self.truncate(offset);
-        cx.persist(Stored::Truncated(offset));
+        cx.persist(DiskRecord::Truncated(offset));
     }
 }
 
@@ -95,7 +94,7 @@ mod tests {
     }
 
     fn length(node: &Node) -> u64 {
-        let ReplicatedLog::Broker(broker) = &**node else { unreachable!("it has a log") };
+        let ReplicatedLog::Broker(broker) = &**node else { unreachable!("the node is a broker") };
         broker.log().end().offset
     }
 
@@ -136,8 +135,8 @@ mod tests {
     #[test]
     fn after_a_crash_it_follows_in_the_epoch_that_it_knew() {
         let mut node = node(2, None);
-        let state = Stored::LeaderAndIsr(registered(5, 3, &[2, 3]));
-        let starts = node.finds([state, Stored::Appended(record(0, 1))]);
+        let state = DiskRecord::LeaderAndIsr(registered(5, 3, &[2, 3]));
+        let starts = node.finds([state, DiskRecord::Appended(record(0, 1))]);
         assert_eq!(starts[0], "-> n3 Fetch(epoch 5, from 1 (epoch 1))");
         assert!(node.hears(0, Message::LeaderAndIsr(registered(4, 1, &[1, 2]))).is_empty());
     }

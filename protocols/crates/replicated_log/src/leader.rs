@@ -1,36 +1,36 @@
-//! Leading: the leader appends records, serves fetches, and commits a record when all in-sync
-//! replicas have it.
+//! The leader's side of replication: appending records, serving fetches, and committing records once all in-sync
+//! replicas have them.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 
 use super::broker::Broker;
 use super::config::Acks;
 use super::operations::{Reply, Request};
-use super::wire::{End, Epoch, Message, Record, Timer};
+use super::wire::{Epoch, LogEnd, Message, Record, Timer};
 use super::{CONTROLLER, ReplicatedLog};
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Leadership {
-    /// The end of its log when it began to lead. Records before it may be committed, although its
-    /// high watermark does not show it yet.
+    /// The end of the log when this broker became leader. Earlier records may be committed even if they are above its
+    /// high watermark.
     pub(super) start: u64,
     followers: BTreeMap<NodeId, Follower>,
-    /// The in-sync replicas that it has asked the controller for.
+    /// The in-sync replicas in the pending `AlterIsr` request, if any.
     pub(super) asked_for: Option<NodeSet>,
-    /// The producers that wait until their records are committed, by offset.
+    /// The produce requests waiting for their records to be committed, keyed by offset.
     waiting: BTreeMap<u64, RequestId>,
 }
 
-/// A follower, as the leader knows it.
+/// The leader's view of a follower's progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Follower {
-    /// The number of the leader's records that it has.
+    /// The number of records that the follower has replicated.
     end: u64,
-    /// The number of records that it must have to count as caught up.
+    /// The offset that the follower must reach to count as caught up.
     due: u64,
-    /// Whether a fetch waits for further records.
+    /// Whether the follower's fetch is being held until new records arrive.
     waits: bool,
 }
 
@@ -75,7 +75,7 @@ impl Broker {
         self.advance(cx);
     }
 
-    /// Reads a record, or the last one.
+    /// Reads the record at `offset`, or the latest readable record if there is no offset.
     fn consume(&self, cx: &mut Context<ReplicatedLog>, id: RequestId, offset: Option<u64>) {
         let end = self.readable();
         let offset = offset.or_else(|| end.checked_sub(1)).filter(|offset| *offset < end);
@@ -86,8 +86,8 @@ impl Broker {
     }
 }
 
-/// A leader replies by its log, and consumers see no less than its high watermark.
-impl Accountable for ReplicatedLog {
+/// Replies must match the leader's log, and consumers must see every record below the high watermark.
+impl ReplyOracle for ReplicatedLog {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let Self::Broker(Broker { log, high_watermark, .. }) = self else { return Ok(()) };
         let is_right = match (*request, *reply) {
@@ -101,8 +101,9 @@ impl Accountable for ReplicatedLog {
             (Request::Consume(asked), Reply::Nothing) => asked.unwrap_or(0) >= *high_watermark,
             _ => false,
         };
-        let shown =
-            |offset: u64| log.get(offset).map_or_else(|| "nothing".into(), |it| format!("{it:?}"));
+        let shown = |offset: u64| {
+            log.get(offset).map_or_else(|| "nothing".into(), |record| format!("{record:?}"))
+        };
         match (is_right, *reply) {
             (true, _) => Ok(()),
             (false, Reply::Offset(offset) | Reply::Record { offset, .. }) => {
@@ -115,7 +116,7 @@ impl Accountable for ReplicatedLog {
 
 /// Replication.
 impl Broker {
-    /// Begins to lead.
+    /// Becomes the leader of the current epoch.
     pub(super) fn lead(&mut self, cx: &mut Context<ReplicatedLog>) {
         let (followers, waiting) = (BTreeMap::new(), BTreeMap::new());
         let start = self.log.end().offset;
@@ -126,19 +127,19 @@ impl Broker {
         self.advance(cx);
     }
 
-    /// Takes in the fetch of a follower.
+    /// Handles a follower's fetch request.
     pub(super) fn on_fetch(
         &mut self,
         cx: &mut Context<ReplicatedLog>,
         from: NodeId,
         epoch: Epoch,
-        end: End,
+        end: LogEnd,
     ) {
         if !self.is_leader() || epoch > self.state.epoch {
             return;
         }
         if epoch < self.state.epoch {
-            // The follower may have removed records since (KIP-320).
+            // The follower may have truncated its log since sending this fetch (KIP-320).
             cx.reached("old_fetch");
             return;
         }
@@ -160,7 +161,7 @@ impl Broker {
         }
     }
 
-    /// Notes that a follower has so many records. Returns the most that it is known to have.
+    /// Records that a follower has replicated `has` records. Returns the highest count that it has reported.
     fn count(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, has: u64) -> u64 {
         let Some(leadership) = &mut self.leadership else { return has };
         let new = Follower { end: 0, due: leadership.start, waits: false };
@@ -180,8 +181,8 @@ impl Broker {
         end
     }
 
-    /// Sends a follower the records that it lacks. If there are none, the fetch waits for the next
-    /// record, or until the follower repeats it.
+    /// Sends a follower the records that it lacks. If there are none, the fetch is held until a record arrives or the
+    /// follower retries.
     fn answer_fetch(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, has: u64) {
         let end = self.log.end().offset;
         let leadership = self.leadership.as_mut();
@@ -220,7 +221,7 @@ impl Broker {
         if self.state.isr.len() < self.config.min_insync_replicas.get() {
             return;
         }
-        let followers = self.must_have(leadership);
+        let followers = self.required_replicas(leadership);
         let has = |node| leadership.followers.get(&node).map_or(0, |follower| follower.end);
         let ends = followers.iter().filter(|node| *node != self.me).map(has);
         let replicated = self.replicated(ends);
@@ -235,22 +236,22 @@ impl Broker {
     }
 }
 
-/// The in-sync replicas.
+/// Maintaining the set of in-sync replicas.
 impl Broker {
-    /// Whether a follower with so many records may join the in-sync replicas.
+    /// Returns whether a follower with `has` records may join the in-sync replicas.
     fn may_join(&self, has: u64) -> bool {
         let Some(leadership) = &self.leadership else { return false };
         leadership.asked_for.is_none() && self.has_caught_up(leadership, has)
     }
 
-    /// A follower did not catch up in time, so it leaves the in-sync replicas.
+    /// Asks the controller to remove a lagging follower from the in-sync replicas.
     pub(super) fn on_lag(&mut self, cx: &mut Context<ReplicatedLog>, follower: NodeId) {
         let Some(leadership) = &self.leadership else { return };
         if leadership.asked_for.is_some() {
             return cx.set_timer(Timer::Lag(follower), self.config.heartbeat);
         }
         let mut isr = self.state.isr.clone();
-        if isr.remove(follower) && self.drops_the_slow() {
+        if isr.remove(follower) && self.removes_lagging_followers() {
             self.ask_for(cx, isr);
         }
     }
@@ -262,8 +263,8 @@ impl Broker {
         }
     }
 
-    /// The controller has registered another set of in-sync replicas, the requested one or not. A
-    /// request for the previous version has no effect from now on.
+    /// Handles a new set of in-sync replicas, which may differ from the requested one. Any pending request is dropped,
+    /// because its version is now outdated.
     pub(super) fn on_isr(&mut self, cx: &mut Context<ReplicatedLog>) {
         if let Some(leadership) = &mut self.leadership {
             leadership.asked_for = None;
@@ -276,24 +277,23 @@ impl Broker {
 mod tests {
     use super::super::flaw::Flaw;
     use super::super::testing::{Node, end, node, record, registered};
-    use super::super::wire::Stored;
+    use super::super::wire::DiskRecord;
     use super::*;
 
-    /// A broker that found records of these epochs on its disk, and leads epoch 5 with these
-    /// in-sync replicas.
+    /// Returns the leader of epoch 5, with one recovered record for each element of `epochs`.
     fn leader(epochs: &[u64], isr: &[u32], flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         let records = (0..).zip(epochs).map(|(offset, epoch)| record(offset, *epoch));
-        node.finds(records.map(Stored::Appended));
+        node.finds(records.map(DiskRecord::Appended));
         node.hears(0, Message::LeaderAndIsr(registered(5, 1, isr)));
         node
     }
 
     fn fetches(node: &mut Node, from: u32, offset: u64, epoch: u64) -> Vec<String> {
         let end = end(offset, epoch);
-        let mut told = node.hears(from, Message::Fetch { epoch: Epoch(5), end });
-        told.retain(|effect| !effect.starts_with("timer"));
-        told
+        let mut effects = node.hears(from, Message::Fetch { epoch: Epoch(5), end });
+        effects.retain(|effect| !effect.starts_with("timer"));
+        effects
     }
 
     #[test]
@@ -322,7 +322,7 @@ mod tests {
         assert_eq!(diverges(&mut node), ["reached unknown_epoch", shared]);
         let mut flawed = leader(&[1, 1, 1, 5], &[1, 2], Some(Flaw::ComparesOffsetsAlone));
         let sends = "-> n2 Fetched(epoch 5, 1 from 3, high watermark 3)";
-        assert_eq!(diverges(&mut flawed).last().expect("an answer"), sends);
+        assert_eq!(diverges(&mut flawed).last().expect("the node replies"), sends);
     }
 
     #[test]
@@ -341,12 +341,12 @@ mod tests {
             let mut node = leader(&[], &[1, 2], flaw);
             let asks = node.rings(Timer::Lag(NodeId(2)));
             assert_eq!(asks, ["-> n0 AlterIsr(version 5, {n1})"]);
-            let told = node.asked(1, Request::Produce(7));
-            assert_eq!(told.contains(&"=> c1#1 offset 0".into()), answers, "{flaw:?}");
+            let effects = node.asked(1, Request::Produce(7));
+            assert_eq!(effects.contains(&"=> c1#1 offset 0".into()), answers, "{flaw:?}");
             let isr = [1].map(NodeId).into_iter().collect();
             let state = super::super::LeaderAndIsr { version: 6, isr, ..registered(5, 1, &[]) };
-            let told = node.hears(0, Message::LeaderAndIsr(state));
-            assert_eq!(told.contains(&"=> c1#1 offset 0".into()), !answers, "{flaw:?}");
+            let effects = node.hears(0, Message::LeaderAndIsr(state));
+            assert_eq!(effects.contains(&"=> c1#1 offset 0".into()), !answers, "{flaw:?}");
         }
     }
 }

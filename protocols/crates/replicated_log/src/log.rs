@@ -2,37 +2,37 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{End, Epoch, Record};
+use super::wire::{Epoch, LogEnd, Record};
 
-/// A log. The epochs of its records never decrease.
+/// A broker's log. Record epochs never decrease along it.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{records:?}")]
 pub struct Log {
     records: Vec<Record>,
-    /// For each record, a hash of the log up to it. Checks compare logs by it; brokers never read it.
+    /// The hash of each log prefix, which checkers use to compare logs. Brokers never read it.
     digests: Vec<u64>,
-    /// The offset of each request, by which a retry is recognised.
+    /// The offset of each request's record, for detecting retries.
     offsets: BTreeMap<RequestId, u64>,
 }
 
 impl Log {
     /// The end of the log.
     #[must_use]
-    pub fn end(&self) -> End {
+    pub fn end(&self) -> LogEnd {
         self.end_at(self.records.len() as u64)
     }
 
-    /// The end of its first records, so many.
+    /// Returns the end of the prefix that consists of the first `offset` records.
     #[must_use]
-    pub fn end_at(&self, offset: u64) -> End {
+    pub fn end_at(&self, offset: u64) -> LogEnd {
         let last = offset.checked_sub(1).and_then(|last| self.get(last));
-        End { offset, epoch: last.map_or(Epoch(0), |record| record.epoch) }
+        LogEnd { offset, epoch: last.map_or(Epoch(0), |record| record.epoch) }
     }
 
-    /// The end of its records of this epoch and earlier ones. Its own epoch is an earlier one if the
-    /// log has no record of this one.
+    /// Returns the end of the records from `epoch` and earlier. The result has an earlier epoch if the log has no
+    /// record from `epoch` itself.
     #[must_use]
-    pub fn end_of(&self, epoch: Epoch) -> End {
+    pub fn end_of(&self, epoch: Epoch) -> LogEnd {
         self.end_at(self.records.partition_point(|record| record.epoch <= epoch) as u64)
     }
 
@@ -42,7 +42,7 @@ impl Log {
         self.records.get(usize::try_from(offset).ok()?)
     }
 
-    /// The records from an offset on.
+    /// Returns the records at and after `offset`.
     #[must_use]
     pub fn from(&self, offset: u64) -> &[Record] {
         let row = usize::try_from(offset).unwrap_or(usize::MAX);
@@ -55,8 +55,7 @@ impl Log {
         self.offsets.get(&id).copied()
     }
 
-    /// A hash of the first records, so many: equal only for the same ones. `None` if the log is
-    /// shorter.
+    /// Returns a hash of the first `offset` records, or `None` if the log is shorter than that.
     #[must_use]
     pub fn digest(&self, offset: u64) -> Option<u64> {
         let Some(last) = offset.checked_sub(1) else { return Some(0) };
@@ -70,7 +69,8 @@ impl Log {
         self.records.push(record);
     }
 
-    /// Removes all records from an offset on, and forgets their requests.
+    /// Removes all records at or after `offset`. If `forgets` is set, their requests are no longer recognised as
+    /// retries.
     pub(super) fn truncate(&mut self, offset: u64, forgets: bool) {
         let row = usize::try_from(offset).unwrap_or(usize::MAX).min(self.records.len());
         for record in self.records.drain(row..).filter(|_| forgets) {
@@ -93,7 +93,7 @@ mod tests {
         assert_eq!(log.end_of(Epoch(1)), end(2, 1));
         assert_eq!(log.end_of(Epoch(2)), end(2, 1), "it has no record of epoch 2");
         assert_eq!(log.end_of(Epoch(9)), end(3, 3));
-        assert_eq!(Log::default().end_of(Epoch(1)), End::default());
+        assert_eq!(Log::default().end_of(Epoch(1)), LogEnd::default());
     }
 
     #[test]

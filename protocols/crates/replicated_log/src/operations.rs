@@ -4,7 +4,7 @@ use sim_core::subject::NodeByName;
 use sim_protocol_parts::kv::value_of;
 use sim_protocol_parts::prelude::*;
 
-/// A request of a client.
+/// A client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Request {
     /// Appends a record with this value.
@@ -22,9 +22,9 @@ pub enum Reply {
     /// The record that was read.
     #[debug("{value} at {offset}")]
     Record {
-        /// Its value.
+        /// The record's value.
         value: u64,
-        /// Its offset.
+        /// The record's offset.
         offset: u64,
     },
     /// There is no such record yet.
@@ -32,11 +32,11 @@ pub enum Reply {
     Nothing,
 }
 
-/// The operations, as scripts write them.
+/// Parsers and random generators for the log's operations.
 pub(super) const OPERATIONS: Operations<Request, Request, Reply> =
     Operations { names: &["produce", "consume"], draw, parse, parse_told, ..Operations::NONE };
 
-/// Each request produces a value of its own.
+/// Generates a request. Each produced value is unique.
 fn draw(operation: usize, _: Scope, id: RequestId, _: &mut Draw) -> Request {
     match operation {
         0 => Request::Produce(value_of(id)),
@@ -67,7 +67,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
     reply.ok_or_else(|| "write `offset 3`, `7 at 3` or `nothing`".into())
 }
 
-/// The format of scripts.
+/// Prints the request in script syntax.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -85,10 +85,10 @@ mod tests {
     #[test]
     fn requests_and_replies_print_as_they_are_parsed() {
         for text in ["produce 7", "consume", "consume 3"] {
-            assert_eq!(parse(text, &|_| None).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse(text, &|_| None).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["offset 3", "7 at 3", "nothing"] {
-            assert_eq!(parse_told(text).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["produce", "produce x", "consume -1", ""] {
             assert!(parse(text, &|_| None).is_err(), "{text}");

@@ -1,4 +1,4 @@
-//! The replicated log as a subject of scenarios.
+//! Makes `replicated_log` available to scenarios.
 
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;

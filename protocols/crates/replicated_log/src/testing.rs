@@ -4,27 +4,27 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
-use super::wire::{End, Epoch, LeaderAndIsr, Record};
+use super::wire::{Epoch, LeaderAndIsr, LogEnd, Record};
 use super::{Config, Log, ReplicatedLog};
 
 pub(super) type Node = Alone<ReplicatedLog>;
 
-/// A node of four, of which the first is the controller.
+/// Creates node `me` in a four-node cluster whose first node is the controller.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// A leader and in-sync replicas. Each version begins an epoch.
+/// Builds a `LeaderAndIsr` whose epoch equals its version.
 pub(super) fn registered(version: u64, leader: u32, isr: &[u32]) -> LeaderAndIsr {
     let isr: NodeSet = isr.iter().copied().map(NodeId).collect();
     LeaderAndIsr { version, epoch: Epoch(version), leader: Some(NodeId(leader)), isr }
 }
 
-pub(super) const fn end(offset: u64, epoch: u64) -> End {
-    End { offset, epoch: Epoch(epoch) }
+pub(super) const fn end(offset: u64, epoch: u64) -> LogEnd {
+    LogEnd { offset, epoch: Epoch(epoch) }
 }
 
-/// The record of the request with the next number.
+/// Builds the record at `offset`, produced by request number `offset + 1`.
 pub(super) fn record(offset: u32, epoch: u64) -> Record {
     let id = request(offset + 1);
     Record { offset: u64::from(offset), epoch: Epoch(epoch), id, value: u64::from(id.number) }

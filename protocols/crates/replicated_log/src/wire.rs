@@ -1,9 +1,8 @@
-//! Messages, and what is stored on disk.
+//! Messages, timers and disk records.
 
 use sim_protocol_parts::prelude::*;
 
-/// A leader epoch: it identifies one leadership, and later ones are greater. Zero is the time before
-/// the first one.
+/// A leader epoch, which increases with every election. Zero means that there has been no leader yet.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("epoch {_0}")]
 pub struct Epoch(pub u64);
@@ -11,34 +10,34 @@ pub struct Epoch(pub u64);
 /// The leader and the in-sync replicas, as the controller has registered them.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct LeaderAndIsr {
-    /// Each change has the next version, from one on. Kafka calls it the partition epoch.
+    /// Starts at 1 and increases with every change. Kafka calls this the partition epoch.
     pub version: u64,
     /// The epoch of the leader.
     pub epoch: Epoch,
     /// The leader.
     pub leader: Option<NodeId>,
-    /// The in-sync replicas, the leader among them.
+    /// The in-sync replicas, including the leader.
     pub isr: NodeSet,
 }
 
-/// A record of the log.
+/// A record in the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} = {value} at {offset} ({epoch:?})")]
 pub struct Record {
-    /// Its position in the log, from zero on.
+    /// The zero-based position in the log.
     pub offset: u64,
-    /// The epoch of the leader that appended it.
+    /// The epoch in which the record was appended.
     pub epoch: Epoch,
-    /// The request of its producer.
+    /// The producer's request ID.
     pub id: RequestId,
-    /// Its value.
+    /// The payload.
     pub value: u64,
 }
 
-/// The end of a log, or of a part of it. No two logs with the same end differ.
+/// The end of a log or log prefix. Two logs with the same end are identical.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{offset} ({epoch:?})")]
-pub struct End {
+pub struct LogEnd {
     /// The number of records, which is the offset of the next one.
     pub offset: u64,
     /// The epoch of the last record.
@@ -48,64 +47,64 @@ pub struct End {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A broker shows the controller that it is up.
+    /// A broker tells the controller that it is alive.
     #[debug("Heartbeat(version {version}{})", if *resigns { ", resigns" } else { "" })]
     Heartbeat {
-        /// The latest version of [`LeaderAndIsr`] that it knows.
+        /// The latest version of [`LeaderAndIsr`] that the broker knows.
         version: u64,
-        /// Whether that version names it as the leader, and its process has crashed since.
+        /// Whether the broker is the leader in that version, but has since restarted.
         resigns: bool,
     },
     /// The controller announces the leader and the in-sync replicas.
     LeaderAndIsr(LeaderAndIsr),
-    /// The leader asks the controller for another set of in-sync replicas.
+    /// The leader asks the controller to change the in-sync replicas.
     #[debug("AlterIsr(version {version}, {isr:?})")]
     AlterIsr {
-        /// The version that it knows.
+        /// The version that the request is based on.
         version: u64,
         /// The new set.
         isr: NodeSet,
     },
-    /// A follower asks the leader for further records. It has those before them on disk.
+    /// A follower requests more records, and acknowledges that its log is durable up to `end`.
     #[debug("Fetch({epoch:?}, from {end:?})")]
     Fetch {
         /// The leader's epoch.
         epoch: Epoch,
         /// The end of the follower's log.
-        end: End,
+        end: LogEnd,
     },
     /// The leader sends records.
     #[debug("Fetched({epoch:?}, {} from {after}, high watermark {high_watermark})", records.len())]
     Fetched {
-        /// Its epoch.
+        /// The leader's epoch.
         epoch: Epoch,
         /// The number of records that the follower has.
         after: u64,
-        /// All records after these.
+        /// All records from offset `after` onwards.
         records: Rc<[Record]>,
         /// The leader's high watermark.
         high_watermark: u64,
     },
-    /// The leader's log does not continue that of the follower.
+    /// The follower's log is not a prefix of the leader's.
     #[debug("Diverged({epoch:?}, {after:?}, shared up to {shared:?})")]
     Diverged {
         /// The leader's epoch.
         epoch: Epoch,
         /// The end of the follower's log, from its fetch.
-        after: End,
-        /// The end of the leader's records up to that epoch.
-        shared: End,
+        after: LogEnd,
+        /// The end of the leader's records from `after.epoch` and earlier.
+        shared: LogEnd,
     },
 }
 
-/// A timer of a node.
+/// A node's timer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// The next heartbeat of a broker is due.
     Heartbeat,
-    /// A follower has waited long enough for the answer to its fetch.
+    /// A follower's fetch has timed out.
     Fetch,
-    /// The controller has not heard from this broker for too long.
+    /// The given broker's session has timed out.
     Silence(NodeId),
     /// This follower has not caught up with the leader in time.
     Lag(NodeId),
@@ -113,7 +112,7 @@ pub enum Timer {
 
 /// A change that a node stores on its disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Stored {
+pub enum DiskRecord {
     /// The latest leader and in-sync replicas that a node knows.
     LeaderAndIsr(LeaderAndIsr),
     /// A broker appended a record to its log.
@@ -121,7 +120,7 @@ pub enum Stored {
     /// A broker removed all records from this offset on.
     #[debug("Truncated(from {_0})")]
     Truncated(u64),
-    /// A broker's high watermark rose.
+    /// A broker advanced its high watermark.
     #[debug("HighWatermark({_0})")]
     HighWatermark(u64),
 }
