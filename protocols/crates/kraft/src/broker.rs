@@ -1,31 +1,31 @@
-//! A broker: that of the replicated log, which has a replica only while the metadata says so.
+//! Wraps a `replicated_log` broker, so that it holds a replica only while the metadata assigns it one.
 
 use sim_core::context::Lift;
 use sim_core::protocol::Found;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Replica;
-use sim_replicated_log::{CONTROLLER, LeaderAndIsr, ReplicatedLog, Stored};
+use sim_replicated_log::{CONTROLLER, DiskRecord, LeaderAndIsr, ReplicatedLog};
 
 use super::metadata::Partition;
 use super::wire::{Message, Record, Reply, Timer};
 use super::{Config, Kraft};
 
-/// A broker.
+/// A node that stores the partition while it is assigned as a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Broker {
     me: NodeId,
     controllers: NodeSet,
-    /// The controller that it has heard from last.
+    /// The controller that sent the latest metadata.
     controller: Option<NodeId>,
-    /// The latest metadata that it has heard of.
+    /// The latest metadata received.
     pub(super) partition: Partition,
     pub(super) log: ReplicatedLog,
 }
 
-/// The effects of the log become those of the broker, which knows this metadata.
-struct Outward<'a>(&'a Partition);
+/// Translates the embedded log's effects into the broker's, given the broker's current metadata.
+struct LogAdapter<'a>(&'a Partition);
 
-impl Lift<ReplicatedLog> for Outward<'_> {
+impl Lift<ReplicatedLog> for LogAdapter<'_> {
     type Outer = Kraft;
 
     fn message(&mut self, message: sim_replicated_log::Message) -> Message {
@@ -36,10 +36,10 @@ impl Lift<ReplicatedLog> for Outward<'_> {
         Timer::Broker(timer)
     }
 
-    /// The leader and the replicas are one record, so that no crash separates them.
-    fn record(&mut self, record: Stored) -> Record {
+    /// Stores the leader and the replica assignment in one record, so that they survive a crash together.
+    fn record(&mut self, record: DiskRecord) -> Record {
         match record {
-            Stored::LeaderAndIsr(_) => Record::Partition(self.0.clone()),
+            DiskRecord::LeaderAndIsr(_) => Record::Partition(self.0.clone()),
             other => Record::Broker(other),
         }
     }
@@ -61,19 +61,18 @@ impl Broker {
         Self { me, controllers, controller: None, partition: Partition::default(), log }
     }
 
-    /// Whether it considers itself the leader.
+    /// Returns whether this broker considers itself the partition leader.
     #[must_use]
     pub fn is_leader(&self) -> bool {
         self.log.is_leader()
     }
 
-    /// Whether the partition is assigned to it, as far as it knows.
+    /// Returns whether this broker's metadata lists it as a replica.
     #[must_use]
     pub fn is_replica(&self) -> bool {
         self.partition.replicas.contains(self.me)
     }
 
-    /// The controller that it has heard from last.
     pub(super) const fn controller(&self) -> Option<NodeId> {
         self.controller
     }
@@ -82,14 +81,14 @@ impl Broker {
         match record {
             Record::Partition(partition) => {
                 let state = self.adopt(partition);
-                self.change_log(Stored::LeaderAndIsr(state));
+                self.change_log(DiskRecord::LeaderAndIsr(state));
             }
             Record::Broker(stored) => self.change_log(stored),
             Record::Quorum(_) => {}
         }
     }
 
-    /// Takes in the metadata, if it is later than the known one.
+    /// Applies a metadata update, unless it is outdated.
     pub(super) fn on_partition(&mut self, cx: &mut Context<Kraft>, from: NodeId, next: Partition) {
         if next.state.version <= self.partition.state.version {
             return;
@@ -100,7 +99,7 @@ impl Broker {
         self.run(cx, |log, cx| log.on_message(cx, CONTROLLER, message));
         match (was_replica, self.is_replica()) {
             (true, false) => cx.reached("replica_deleted"),
-            // The log begins to fetch by itself only in a new epoch.
+            // The embedded log starts fetching on its own only when the epoch changes.
             (false, true) if epoch == self.partition.state.epoch => {
                 self.run(cx, |log, cx| log.on_timer(cx, sim_replicated_log::Timer::Fetch));
             }
@@ -108,29 +107,30 @@ impl Broker {
         }
     }
 
-    /// Keeps the metadata, and returns the part that the log needs. A broker without a replica has no records, and no leader
-    /// to fetch from.
+    /// Stores the metadata and returns the part that the embedded log needs. A broker that is not a replica deletes its
+    /// records and stops following the leader.
     fn adopt(&mut self, partition: Partition) -> LeaderAndIsr {
         self.partition = partition;
         let state = self.partition.state.clone();
         if self.is_replica() {
             return state;
         }
-        self.change_log(Stored::Truncated(0));
+        self.change_log(DiskRecord::Truncated(0));
         LeaderAndIsr { leader: None, ..state }
     }
 
-    fn change_log(&mut self, stored: Stored) {
+    fn change_log(&mut self, stored: DiskRecord) {
         self.log.restore(Recovered::new(vec![Found::Record(stored)]));
     }
 
-    /// Runs the log inside this node. Its messages to the one controller that it knows go to all controllers.
+    /// Runs a handler of the embedded log. That log assumes a single controller, so its messages to the controller are
+    /// sent to all controllers instead.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<Kraft>,
         run: impl FnOnce(&mut ReplicatedLog, &mut Context<ReplicatedLog>),
     ) {
-        cx.within(&mut Outward(&self.partition), |inner| {
+        cx.within(&mut LogAdapter(&self.partition), |inner| {
             run(&mut self.log, inner);
             for effect in inner.effects_mut() {
                 if let Effect::Send { to: to @ Destination::One(CONTROLLER), .. } = effect {
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{Alone, step};
 
-    /// The metadata in which n3 leads, and these brokers are replicas.
+    /// Returns metadata with n3 as the leader and the given replicas.
     fn partition(version: u64, epoch: u64, replicas: &[u32]) -> Partition {
         let (leader, isr) = (Some(NodeId(3)), [NodeId(3)].into_iter().collect());
         let state = LeaderAndIsr { version, epoch: Epoch(epoch), leader, isr };
@@ -175,7 +175,7 @@ mod tests {
         let id = sim_protocol_parts::testing::request(1);
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
         let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
-        let appended = Record::Broker(Stored::Appended(record));
+        let appended = Record::Broker(DiskRecord::Appended(record));
         node.finds([Record::Partition(partition(1, 1, &[3, 4])), appended]);
         assert_eq!(node.held().last, 1);
         node.finds([Record::Partition(partition(2, 2, &[3]))]);
@@ -186,7 +186,7 @@ mod tests {
     fn only_a_replica_has_records() {
         let id = sim_protocol_parts::testing::request(1);
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
-        let appended = Record::Broker(Stored::Appended(record));
+        let appended = Record::Broker(DiskRecord::Appended(record));
         let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
         let mut finds = |record| {
             node.finds([record]);

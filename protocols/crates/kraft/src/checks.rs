@@ -1,15 +1,15 @@
-//! The checks of the replicated log, applied to the brokers here, and the goal of the controllers.
+//! Adapts the checks of `replicated_log` to this protocol, and adds checks for reassignment.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{Held, Replica};
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replica::{LogSummary, Replica};
+use sim_protocol_parts::replies::ReplyOracle;
 use sim_replicated_log::{Epoch, ReplicatedLog};
 
 use super::Kraft;
 use super::metadata::Partition;
 use super::wire::{Reply, Request};
 
-/// An invariant of the replicated log, which sees the logs of the brokers and their replies.
+/// Checks a `replicated_log` invariant against the brokers' embedded logs and replies.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct OfBrokers<I>(I);
 
@@ -34,7 +34,7 @@ impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
 
 /// `only_replicas_store`: a broker that is no longer a replica has deleted its log.
 ///
-/// A broker is judged once it knows that it is no replica.
+/// The check applies once the broker has learned that it is not a replica.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct OnlyReplicasStore;
 
@@ -49,8 +49,8 @@ impl Invariant<Kraft> for OnlyReplicasStore {
     }
 }
 
-/// A broker replies by its log, and a controller by the committed metadata.
-impl Accountable for Kraft {
+/// A broker's replies must match its log, and a controller's must match the committed metadata.
+impl ReplyOracle for Kraft {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         match (self, request, reply) {
             (Self::Broker(broker), Request::Log(request), Reply::Log(reply)) => {
@@ -69,7 +69,7 @@ impl Accountable for Kraft {
     }
 }
 
-/// For the goals that there is one leader, and that all replicas have its log.
+/// Enables the `stable_leader` and `same_log` liveness properties.
 impl Replica for Kraft {
     type Reign = Epoch;
 
@@ -81,9 +81,9 @@ impl Replica for Kraft {
         matches!(self, Self::Broker(broker) if broker.is_leader())
     }
 
-    fn held(&self) -> Held {
+    fn held(&self) -> LogSummary {
         match self {
-            Self::Controller(_) => Held { digest: 0, committed: 0, last: 0 },
+            Self::Controller(_) => LogSummary { digest: 0, committed: 0, last: 0 },
             Self::Broker(broker) => broker.log.held(),
         }
     }
@@ -108,7 +108,7 @@ impl Kraft {
 
 /// `in_sync`: no reassignment is in progress, and all replicas are in sync.
 ///
-/// That must remain so.
+/// Once reached, this state must persist.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InSync {
     /// The latest committed metadata.

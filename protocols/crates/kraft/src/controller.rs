@@ -1,4 +1,4 @@
-//! A controller: it replicates the metadata by Raft, and as the active one decides each change of it.
+//! Controllers replicate the metadata with Raft. The active controller, which is the Raft leader, decides all changes.
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
@@ -9,34 +9,34 @@ use super::metadata::{Change, Metadata, Partition};
 use super::wire::{Message, Record, Reply, Timer};
 use super::{Config, Kraft};
 
-/// A controller.
+/// A member of the metadata quorum.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Controller {
     pub(super) config: Config,
     pub(super) raft: Raft<Metadata>,
-    /// The controller that it last heard from as the active one.
+    /// The last known active controller.
     active: Option<NodeId>,
     pub(super) brokers: NodeSet,
-    /// The brokers that were not silent for too long.
+    /// The brokers whose sessions have not timed out.
     pub(super) alive: NodeSet,
-    /// The version that it has announced last.
+    /// The metadata version most recently announced to the brokers.
     announced: u64,
-    /// The version in which the leader has crashed and restarted.
+    /// The metadata version at which the partition leader resigned after a restart.
     resigned: Option<u64>,
-    /// The in-sync replicas that the leader has asked for, and the version that it knew.
+    /// The leader's latest `AlterIsr` request: its metadata version and the requested in-sync replicas.
     wished: Option<(u64, NodeSet)>,
-    /// The latest reassignment of each client that it has to answer.
+    /// Each client's latest reassignment request that still awaits a reply.
     awaited: BTreeMap<ClientId, (RequestId, NodeSet)>,
 }
 
-/// Inputs.
+/// Event handlers.
 impl Controller {
     pub(super) fn new(me: NodeId, cluster: &Cluster<Config>, config: Config) -> Self {
         let brokers: NodeSet = (config.controllers.get()..cluster.size()).map(NodeId).collect();
         let raft = |node| sim_raft::Config {
             heartbeat: config.heartbeat,
             election_timeout: config.election_timeout,
-            // An active controller that receives nothing steps down.
+            // This also makes an isolated active controller step down.
             pre_vote: true,
             snapshot_after: config.snapshot_after,
             standing: if brokers.contains(node) { Standing::Outsider } else { Standing::Voter },
@@ -55,13 +55,13 @@ impl Controller {
         }
     }
 
-    /// Whether it considers itself the active controller.
+    /// Returns whether this node considers itself the active controller.
     #[must_use]
     pub const fn is_active(&self) -> bool {
         self.raft.is_leader()
     }
 
-    /// The metadata that it knows to be committed.
+    /// Returns the latest metadata known to be committed.
     #[must_use]
     pub const fn metadata(&self) -> &Metadata {
         self.raft.machine()
@@ -72,7 +72,7 @@ impl Controller {
         self.raft.restore(embed::records_of::<Kraft, _>(0, &disk));
     }
 
-    /// Starts with all brokers considered up: each has the full time to send its first heartbeat.
+    /// Starts by assuming that all brokers are up, giving each a full session timeout to send its first heartbeat.
     pub(super) fn start(&mut self, cx: &mut Context<Kraft>) {
         for broker in self.brokers.iter() {
             cx.set_timer(Timer::Silence(broker), self.config.session_timeout);
@@ -94,7 +94,7 @@ impl Controller {
         self.run(cx, |raft, cx| raft.on_message(cx, from, message));
     }
 
-    /// Takes in a heartbeat, or the leader's wish for other in-sync replicas. A broker repeats both.
+    /// Handles a heartbeat or an `AlterIsr` request. Brokers resend both periodically.
     pub(super) fn on_broker(
         &mut self,
         cx: &mut Context<Kraft>,
@@ -126,7 +126,7 @@ impl Controller {
         self.govern(cx);
     }
 
-    /// An administrator wants the partition on these brokers.
+    /// Handles a request to move the partition to the brokers in `target`.
     pub(super) fn on_reassign(&mut self, cx: &mut Context<Kraft>, id: RequestId, target: NodeSet) {
         if !self.is_valid(&target) {
             return cx.reply(id, Reply::Invalid);
@@ -140,13 +140,13 @@ impl Controller {
         self.govern(cx);
     }
 
-    /// Whether these nodes are brokers, and enough to commit a record.
+    /// Returns whether `target` contains only brokers, and enough of them to commit a record.
     pub(super) fn is_valid(&self, target: &NodeSet) -> bool {
         target.overlap(&self.brokers) == target.len()
             && target.len() >= self.config.min_insync_replicas.get()
     }
 
-    /// Runs Raft inside this node, and then acts on the entries that it has applied.
+    /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<Kraft>,
@@ -157,7 +157,7 @@ impl Controller {
     }
 }
 
-/// The active controller.
+/// Decisions made by the active controller.
 impl Controller {
     /// Announces the committed metadata, and proposes the next change.
     fn govern(&mut self, cx: &mut Context<Kraft>) {
@@ -174,8 +174,8 @@ impl Controller {
             reply.into_iter().for_each(|reply| cx.reply(*id, *reply));
             reply.is_none()
         });
-        // Each change follows from the one before, so that one must be committed. A new leader of Raft begins with an entry of
-        // its own, and so waits for those of its predecessors too.
+        // Each change builds on the previous one, which must therefore be committed first. A new Raft leader starts
+        // with a no-op, so this also waits for changes proposed by earlier leaders.
         if self.raft.log().last().index == self.raft.commit()
             && let Some(change) = self.next_change(cx)
         {
@@ -207,7 +207,7 @@ impl Controller {
         Some(Partition { replicas: replicas.clone(), ..self.led_by(leader, replicas) })
     }
 
-    /// Replaces a leader that is down or has restarted: by an in-sync replica, or else by an eligible one.
+    /// Replaces a crashed or restarted leader with an in-sync replica or, failing that, an eligible replica.
     fn elect(&self, cx: &mut Context<Kraft>) -> Option<Partition> {
         let Partition { state, eligible, .. } = &self.metadata().partition;
         if self.alive.contains(state.leader?) && self.resigned != Some(state.version) {
@@ -222,7 +222,8 @@ impl Controller {
         Some(self.led_by(leader, isr))
     }
 
-    /// Adds the new replicas. Those of a superseded reassignment stay until this one ends.
+    /// Starts a reassignment by adding the new replicas. Replicas added by a superseded reassignment stay until this
+    /// one ends.
     fn begin_reassignment(&self) -> Option<Change> {
         let metadata = self.metadata();
         let (id, target) = self.awaited.values().find(|(id, _)| !metadata.has_begun(*id))?;
@@ -232,8 +233,8 @@ impl Controller {
         Some(Change { partition, target: Some((*id, target.clone())), ends })
     }
 
-    /// Removes the old replicas. The epoch changes even if the leader stays: the earlier fetches of a replica that deletes its
-    /// log must not count if it is added again.
+    /// Completes a reassignment by removing the old replicas. The epoch increases even if the leader stays, so that old
+    /// fetches from a removed replica do not count if it is later added back with an empty log.
     fn finish_reassignment(&self, cx: &mut Context<Kraft>) -> Option<Change> {
         let Metadata { partition, target, .. } = self.metadata();
         let (id, target) = target.as_ref().filter(|(_, target)| self.may_finish(target))?;
@@ -245,7 +246,7 @@ impl Controller {
         Some(Change { partition, target: None, ends: Some((*id, Reply::Moved)) })
     }
 
-    /// Grants the leader's wish, unless the partition has changed since.
+    /// Applies the leader's `AlterIsr` request, unless the metadata has changed since it was sent.
     fn alter_isr(&self) -> Option<Partition> {
         let (version, isr) = self.wished.as_ref()?;
         (*version == self.metadata().partition.state.version).then(|| self.with_isr(isr.clone()))
@@ -255,7 +256,7 @@ impl Controller {
         brokers.iter().filter(|broker| self.alive.contains(*broker))
     }
 
-    /// The next version, in the next epoch.
+    /// Returns the next metadata version, with a new epoch led by `leader`.
     fn led_by(&self, leader: NodeId, isr: NodeSet) -> Partition {
         let mut next = self.with_isr(isr);
         next.state.epoch = Epoch(next.state.epoch.0 + 1);
@@ -263,7 +264,7 @@ impl Controller {
         next
     }
 
-    /// The next version, with these in-sync replicas.
+    /// Returns the next metadata version, with `isr` as the in-sync replicas.
     fn with_isr(&self, isr: NodeSet) -> Partition {
         let Partition { state, replicas, .. } = &self.metadata().partition;
         let eligible = self.eligible_beside(&isr);

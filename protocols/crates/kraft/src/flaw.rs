@@ -1,8 +1,8 @@
-//! The flaws of the controllers that a scenario can configure.
+//! Known controller bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: moves_at_once }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: moves_at_once }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "kraft/swarm")]

@@ -1,6 +1,6 @@
-//! Raft as a guest of this protocol.
+//! Embeds Raft in the controllers.
 
-use sim_protocol_parts::embed::{self, Host, Stored};
+use sim_protocol_parts::embed::{self, GuestRecords, Host};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
@@ -34,14 +34,16 @@ impl Host<Raft<Metadata>> for Kraft {
         Record::Quorum(record)
     }
 
-    /// A controller stores nothing but the records of Raft.
+    /// A controller's disk holds only Raft's records.
     fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Metadata>>) -> Effect<Self> {
         embed::whole_disk(guest, records)
     }
 
-    fn unwrap_record(record: &Record) -> Option<(usize, Stored<'_, sim_raft::Record<Metadata>>)> {
+    fn unwrap_record(
+        record: &Record,
+    ) -> Option<(usize, GuestRecords<'_, sim_raft::Record<Metadata>>)> {
         match record {
-            Record::Quorum(record) => Some((0, Stored::Record(record))),
+            Record::Quorum(record) => Some((0, GuestRecords::Record(record))),
             _ => None,
         }
     }

@@ -3,21 +3,22 @@
 //!
 //! # Guarantees
 //!
-//! Those of the replicated log, whose brokers run here unchanged: an acknowledged record is in the log of every later leader.
-//! Leaders are replaced as long as a majority of the controllers is up. The partition moves to other brokers while clients
-//! are served, also away from a dead one.
+//! The brokers of `replicated_log` run here unchanged and give the same guarantee: an acknowledged record is in the log
+//! of every later leader. Failed leaders are replaced as long as a majority of the controllers is up. The partition can
+//! move to other brokers while serving clients, even if one of its current brokers is dead.
 //!
 //! # How it works
 //!
-//! The first nodes are *controllers*, and all others *brokers*. The controllers replicate the *metadata* by Raft: the replicas
-//! of the partition, its leader, and the in-sync replicas. The leader of Raft is the *active* controller. It proposes one
-//! change at a time, and announces it when it is committed (`controller`).
+//! The first nodes are *controllers*, and the rest are *brokers*. The controllers use Raft to replicate the *metadata*:
+//! the partition's replicas, leader and in-sync replicas. The Raft leader is the *active* controller. It proposes one
+//! change at a time, and announces each once it is committed (`controller`).
 //!
 //! A *reassignment* first adds the new replicas, which fetch the log like any follower. When all of them are in sync, the old
 //! ones are removed in a new leader epoch, and delete their logs (`broker`).
 //!
-//! No record is committed while fewer than `min_insync_replicas` are in sync. So a replica that leaves such a small set still
-//! has every committed record: it is *eligible*, and leads if no in-sync replica is up (`rules`).
+//! No record is committed while fewer than `min_insync_replicas` replicas are in sync. A replica that drops out during
+//! that time still has every committed record, so it remains *eligible* to become leader if no in-sync replica is up
+//! (`rules`).
 //!
 //! # Assumptions
 //!
@@ -25,10 +26,10 @@
 //!
 //! # Differences from Kafka
 //!
-//! * Controllers push their log, as in the paper on Raft, and send the metadata to the brokers. In Kafka both are fetched.
+//! * Controllers push their log, as in the Raft paper, and push the metadata to the brokers. Kafka pulls both.
 //! * Brokers send heartbeats to all controllers, so that a new active one knows at once which brokers are up.
-//! * Only the leader removes a silent follower from the in-sync replicas, when it lags.
-//! * Brokers flush their records, so a crash makes no replica ineligible.
+//! * An unresponsive follower is removed from the in-sync replicas only at the leader's request, once it lags.
+//! * Brokers flush their records, so a crash never makes a replica ineligible.
 //!
 //! # Read first
 //!
@@ -61,28 +62,28 @@ pub use self::wire::{Message, Record, Reply, Request, Timer};
 
 sim_protocol_parts::engine!(ControlledPartition);
 
-/// The config of a node. For `controllers`, `replicas` and `min_insync_replicas` that of the first node counts.
+/// A node's settings. `controllers`, `replicas` and `min_insync_replicas` are taken from the first node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of controllers: the first nodes.
+    /// How many nodes, counting from the first, are controllers.
     pub controllers: NonZeroU32,
-    /// The number of brokers that have the partition at first. The others are spare.
+    /// The initial number of replicas. The remaining brokers are spares.
     pub replicas: NonZeroUsize,
-    /// The number of in-sync replicas, the leader included, without which no record is committed.
+    /// The minimum number of in-sync replicas, including the leader, needed to commit a record.
     pub min_insync_replicas: NonZeroUsize,
-    /// The interval of the heartbeats of brokers, and of the active controller.
+    /// The heartbeat interval of the brokers and the active controller.
     pub heartbeat: Duration,
     /// The time after which a controller considers a silent broker down.
     pub session_timeout: Duration,
     /// The time within which an in-sync replica must catch up with the leader.
     pub replica_lag: Duration,
-    /// The time that a controller waits for an active one, drawn anew each time.
+    /// The controllers' randomised Raft election timeout.
     pub election_timeout: Delay,
-    /// The number of changes after which a controller replaces its log by a snapshot. Without it, logs grow forever.
+    /// The number of metadata changes between snapshots. If unset, the controllers' logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -91,9 +92,9 @@ impl Default for Config {
         let log = sim_replicated_log::Config::default();
         let [from, to] = [300, 600].map(Duration::from_millis);
         Self {
-            controllers: NonZeroU32::new(3).expect("not zero"),
-            replicas: NonZeroUsize::new(3).expect("not zero"),
-            min_insync_replicas: NonZeroUsize::new(2).expect("not zero"),
+            controllers: NonZeroU32::new(3).expect("the default is not zero"),
+            replicas: NonZeroUsize::new(3).expect("the default is not zero"),
+            min_insync_replicas: NonZeroUsize::new(2).expect("the default is not zero"),
             heartbeat: log.heartbeat,
             session_timeout: log.session_timeout,
             replica_lag: log.replica_lag,
@@ -108,9 +109,9 @@ impl Default for Config {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Kraft {
-    /// It has a replica of the metadata.
+    /// A node that replicates the metadata.
     Controller(Box<Controller>),
-    /// It has a replica of the partition, or may get one.
+    /// A node that can hold a replica of the partition.
     Broker(Box<Broker>),
 }
 
@@ -166,7 +167,7 @@ impl Protocol for Kraft {
             (Self::Broker(broker), Message::Partition(partition)) => {
                 broker.on_partition(cx, from, partition);
             }
-            // A message for the other kind of node.
+            // Ignore messages meant for the other role.
             _ => {}
         }
     }

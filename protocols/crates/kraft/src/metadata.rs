@@ -1,4 +1,4 @@
-//! The state machine of the controllers: the partition, and its reassignments.
+//! The controllers' replicated state machine, which tracks the partition and its reassignments.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -7,15 +7,15 @@ use sim_replicated_log::LeaderAndIsr;
 
 use super::wire::Reply;
 
-/// The brokers of the partition, and their parts.
+/// The partition's replicas and their roles.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Partition {
-    /// The leader and the in-sync replicas. Its version counts all changes.
+    /// The leader and the in-sync replicas. The version increases with every metadata change.
     pub state: LeaderAndIsr,
-    /// The brokers with a replica: during a reassignment, the old and the new ones.
+    /// The brokers that hold a replica. During a reassignment, this includes both the old and the new ones.
     pub replicas: NodeSet,
-    /// The replicas that are not in sync, and yet have every committed record.
+    /// The replicas that are out of sync but still have every committed record.
     pub eligible: NodeSet,
 }
 
@@ -23,13 +23,13 @@ pub struct Partition {
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Metadata {
     pub(super) partition: Partition,
-    /// The reassignment under way: its request, and the brokers that it names.
+    /// The request ID and target brokers of the reassignment in progress.
     pub(super) target: Option<(RequestId, NodeSet)>,
-    /// The last reassignment of each client that has ended.
+    /// The result of each client's last finished reassignment.
     pub(super) ended: Sessions<Reply>,
 }
 
-/// An entry in the log of the controllers.
+/// A metadata update in the controllers' log.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Change {
     pub(super) partition: Partition,
@@ -39,7 +39,7 @@ pub struct Change {
 }
 
 impl Metadata {
-    /// Whether a reassignment has begun, or a later one of its client.
+    /// Returns whether this reassignment, or a later one from the same client, has started.
     pub(super) fn has_begun(&self, id: RequestId) -> bool {
         let is_later = |other: &RequestId| other.client == id.client && other.number >= id.number;
         self.ended.is_past(id) || self.target.as_ref().is_some_and(|(other, _)| is_later(other))

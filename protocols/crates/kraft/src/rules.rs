@@ -1,4 +1,5 @@
-//! The rules on which the controllers rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that make the controllers correct. Each function explains why its rule is needed, and gives the correct
+//! behaviour before the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,8 +8,8 @@ use super::wire::Message;
 use super::{Controller, Flaw, Kraft};
 
 impl Controller {
-    /// Brokers hear of a change only when it is committed: this controller may be deposed, and its successor may decide
-    /// otherwise.
+    /// A change is not announced before it is committed, because this controller may be deposed and its successor may
+    /// decide differently.
     #[track_caller]
     pub(super) fn before_commit(&self, cx: &mut Context<Kraft>, proposed: &Partition) {
         if self.config.flaw == Some(Flaw::AnnouncesUncommitted) {
@@ -16,29 +17,31 @@ impl Controller {
         }
     }
 
-    /// The eligible replicas beside the next in-sync ones. While those are too few, no record is committed, so the replicas
-    /// that leave them miss none. Once they are enough, records are committed without all others (KIP-966).
+    /// Returns the eligible replicas once the in-sync set becomes `isr`. While that set is too small, nothing is
+    /// committed, so replicas that leave it miss nothing. Once it is large enough, records are committed without them
+    /// (KIP-966).
     pub(super) fn eligible_beside(&self, isr: &NodeSet) -> NodeSet {
         let Partition { state, eligible, .. } = &self.metadata().partition;
-        let commits = isr.len() >= self.config.min_insync_replicas.get();
+        let commits_are_blocked = isr.len() < self.config.min_insync_replicas.get();
         let miss_nothing = match self.config.flaw {
             Some(Flaw::StaysEligible) => true,
             Some(Flaw::ElectsOnlyInSync) => false,
-            _ => !commits,
+            _ => commits_are_blocked,
         };
         let left = eligible.iter().chain(state.isr.iter()).filter(|broker| !isr.contains(*broker));
         left.filter(|_| miss_nothing).collect()
     }
 
-    /// A reassignment ends when all new replicas are in sync: each of them may lead next. The old ones need not be, because
-    /// their death may be the reason for it.
+    /// A reassignment finishes when all new replicas are in sync, because any of them may become leader. It does not
+    /// wait for the old replicas, which may be dead.
     pub(super) fn may_finish(&self, target: &NodeSet) -> bool {
         let Partition { state, replicas, .. } = &self.metadata().partition;
         let are_in_sync = |brokers: &NodeSet| brokers.overlap(&state.isr) == brokers.len();
+        let target_is_in_sync = are_in_sync(target);
         match self.config.flaw {
             Some(Flaw::MovesAtOnce) => true,
             Some(Flaw::WaitsForOldReplicas) => are_in_sync(replicas),
-            _ => are_in_sync(target),
+            _ => target_is_in_sync,
         }
     }
 }

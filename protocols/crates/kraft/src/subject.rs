@@ -1,4 +1,4 @@
-//! The subject `kraft`: a partition, its brokers and its controllers.
+//! Makes `kraft` available to scenarios.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
@@ -14,7 +14,7 @@ use super::checks::OnlyReplicasStore;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{Config, Flaw, InSync, Kraft, OfBrokers};
 
-/// A partition under a quorum of controllers.
+/// A Kafka partition managed by a quorum of controllers.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct ControlledPartition;
@@ -71,7 +71,7 @@ impl Subject for ControlledPartition {
     }
 }
 
-/// A random reassignment names up to three of the nodes behind the usual number of controllers.
+/// Generates a random request. Reassignments pick up to three brokers, assuming the default number of controllers.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
     if operation < PartitionLog::OPERATIONS.names.len() {
         return Request::Log((PartitionLog::OPERATIONS.draw)(operation, scope, id, draw));
@@ -79,7 +79,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     let first = Config::default().controllers.get().min(scope.nodes - 1);
     let mut broker = || {
         let place = draw.below(u64::from(scope.nodes - first));
-        NodeId(first + u32::try_from(place).expect("below a u32"))
+        NodeId(first + u32::try_from(place).expect("the value is less than a u32 bound"))
     };
     Request::Reassign([broker(), broker(), broker()].into_iter().collect())
 }
@@ -155,10 +155,10 @@ mod tests {
     fn requests_and_replies_print_as_they_are_parsed() {
         let node = |name: &str| name.strip_prefix('n')?.parse().ok().map(NodeId);
         for text in ["produce 7", "consume", "consume 3", "reassign n3,n5"] {
-            assert_eq!(parse(text, &node).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse(text, &node).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["offset 3", "7 at 3", "nothing", "moved", "superseded", "invalid"] {
-            assert_eq!(parse_told(text).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         assert_eq!(parse("reassign n3,E", &node), Err("unknown node `E`".into()));
         assert!(parse("reassign", &node).is_err() && parse_told("done").is_err());

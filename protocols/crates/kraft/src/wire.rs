@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::metadata::{Metadata, Partition};
 
-/// A request of a client or an administrator.
+/// A request from a client or an administrator.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
@@ -29,7 +29,7 @@ pub enum Reply {
     /// A later reassignment has taken the place of this one.
     #[debug("superseded")]
     Superseded,
-    /// The reassignment names a controller, or fewer brokers than must be in sync.
+    /// The target includes a controller, or has fewer than `min_insync_replicas` brokers.
     #[debug("invalid")]
     Invalid,
 }
@@ -38,9 +38,9 @@ pub enum Reply {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 #[non_exhaustive]
 pub enum Message {
-    /// A message of Raft, between controllers.
+    /// A Raft message between controllers.
     Quorum(sim_raft::Message<Metadata>),
-    /// A message of a broker, to another one or to the controllers.
+    /// A message from a broker to another broker or to the controllers.
     Broker(sim_replicated_log::Message),
     /// The active controller announces the committed metadata.
     Partition(Partition),
@@ -50,11 +50,11 @@ pub enum Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 #[non_exhaustive]
 pub enum Timer {
-    /// A timer of Raft.
+    /// A controller's Raft timer.
     Quorum(sim_raft::Timer),
-    /// A timer of a broker.
+    /// A broker's timer.
     Broker(sim_replicated_log::Timer),
-    /// A controller has not heard from this broker for too long.
+    /// The given broker's session has timed out.
     Silence(NodeId),
 }
 
@@ -62,10 +62,10 @@ pub enum Timer {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
 pub enum Record {
-    /// A controller's record of Raft.
+    /// A controller's Raft record.
     Quorum(sim_raft::Record<Metadata>),
-    /// A change of a broker's log.
-    Broker(sim_replicated_log::Stored),
-    /// The latest metadata that a broker knows. If the broker is no replica in it, its log is deleted.
+    /// A change to a broker's log.
+    Broker(sim_replicated_log::DiskRecord),
+    /// A broker's latest metadata. If it does not list the broker as a replica, it also deletes the broker's log.
     Partition(Partition),
 }
