@@ -1,13 +1,13 @@
-//! The invariants and the goal of the lock service.
+//! Safety and liveness checks for the lock service.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::Seen;
+use sim_protocol_parts::replica::LastSeen;
 
 use super::wire::{Record, Reply, Request, Token};
 use super::{LockService, Manager, Operation};
 
-/// A manager after a step, with the number of entries that it has applied.
+/// Returns the manager that took this step, if any, and the number of entries it has applied.
 fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
     match step.state {
         Some(LockService::Manager(manager)) => Some((manager, manager.raft().commit().0)),
@@ -20,7 +20,7 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 pub struct OneTable {
     /// The digest of the log up to each entry.
     digests: BTreeMap<u64, u64>,
-    seen: Seen<(u32, u64)>,
+    seen: LastSeen<(u32, u64)>,
 }
 
 impl Invariant<LockService> for OneTable {
@@ -45,7 +45,7 @@ impl Invariant<LockService> for OneTable {
 
 /// `one_holder`: no two clients are granted a lock with the same fencing token.
 ///
-/// Each token is told to one client, so that no two clients hold a lock at once.
+/// Each token must go to a single client, so that two clients never hold a lock at once.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneHolder {
     holders: BTreeMap<Token, RequestId>,
@@ -69,7 +69,7 @@ impl Invariant<LockService> for OneHolder {
 /// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TokensGrow {
-    /// The greatest number of applied entries, and the latest token then.
+    /// The highest applied index seen, and the token counter at that index.
     latest: (u64, Token),
 }
 
@@ -96,7 +96,7 @@ impl Invariant<LockService> for TokensGrow {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NewestToken {
     latest: BTreeMap<Key, Token>,
-    /// The write that arrived last.
+    /// The most recently received write request.
     asked: Option<(Key, Token, RequestId)>,
 }
 
@@ -115,7 +115,7 @@ impl Invariant<LockService> for NewestToken {
         // An acknowledged write counts whether or not the store has written it to disk.
         let asked = self.asked.iter().map(|(key, token, id)| (key, token, id));
         let acknowledged =
-            asked.filter(|(.., id)| step.replies().any(|it| it == (**id, &Reply::Written)));
+            asked.filter(|(.., id)| step.replies().any(|reply| reply == (**id, &Reply::Written)));
         for (key, token, id) in stored.chain(acknowledged) {
             let latest = self.latest.entry(*key).or_default();
             if token < latest {
@@ -145,22 +145,23 @@ impl Invariant<LockService> for Wanted {
     }
 }
 
-/// `counted`: a lock is held as often as its holder has acquired it, less its releases.
+/// `counted`: a lock's hold count equals its holder's acquisitions minus its releases.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Counted;
 
-/// The lock of a client, as far as its operations tell.
+/// A client's hold count for one lock, as inferred from the history.
 #[derive(Clone, Copy, Default)]
-struct Count {
+struct HoldCount {
     token: Token,
     times: u32,
-    /// The later operations of unknown outcome: each may have acquired the lock once more.
+    /// The number of acquisitions with an unknown outcome since `times` was observed. Each may have increased the
+    /// count.
     unknown: u32,
 }
 
 impl Judge<Operation, Reply> for Counted {
     fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
-        let mut counts: BTreeMap<(ClientId, Key), Count> = BTreeMap::new();
+        let mut counts: BTreeMap<(ClientId, Key), HoldCount> = BTreeMap::new();
         for operation in history.operations() {
             let (key, acquires) = match operation.asked {
                 Operation::Acquire(key, _) | Operation::Update(key) => (key, 1),
@@ -179,9 +180,9 @@ impl Judge<Operation, Reply> for Counted {
                              {times}, but should have been at most {most}"
                         ));
                     }
-                    *count = Count { token, times, unknown: 0 };
+                    *count = HoldCount { token, times, unknown: 0 };
                 }
-                Outcome::Ok(Reply::Released | Reply::NotHeld) => *count = Count::default(),
+                Outcome::Ok(Reply::Released | Reply::NotHeld) => *count = HoldCount::default(),
                 Outcome::Unknown => count.unknown += acquires,
                 Outcome::Ok(_) | Outcome::Refused => {}
             }
@@ -192,12 +193,12 @@ impl Judge<Operation, Reply> for Counted {
 
 /// `unlocked`: eventually no lock is held, because all leases have expired.
 ///
-/// That must remain so.
+/// Once reached, this state must persist.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unlocked {
-    /// The greatest number of applied entries.
+    /// The highest applied index seen on any manager.
     applied: u64,
-    /// A lock that was held then.
+    /// A lock that was held at that index, and its holder.
     held: Option<(Key, ClientId)>,
     since: Option<Time>,
 }

@@ -1,4 +1,4 @@
-//! The client: it knows the tokens of its locks, and shows them to the store.
+//! A client that remembers its fencing tokens and presents them to the store.
 
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
@@ -10,25 +10,25 @@ use sim_protocol_parts::words::parse_word;
 use super::wire::{Reply, Request, Token};
 use super::{LockService, STORE};
 
-/// An operation of a client. It is printed as scripts write it.
+/// A client operation, printed in script syntax.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Operation {
     /// Acquires a lock, writes the key, and releases the lock.
     #[debug("update {_0:?}")]
     Update(Key),
-    /// Acquires a lock, and waits for it no longer than this.
-    #[debug("acquire {_0:?}{}", _1.map_or_else(String::new, |it| format!(" within {it}")))]
+    /// Acquires a lock, with an optional timeout.
+    #[debug("acquire {_0:?}{}", _1.map_or_else(String::new, |limit| format!(" within {limit}")))]
     Acquire(Key, Option<Duration>),
-    /// Releases a lock, once.
+    /// Undoes one acquisition of a lock.
     #[debug("release {_0:?}")]
     Release(Key),
-    /// Writes a key, with the token of its lock.
+    /// Writes a key, using the fencing token of the key's lock.
     #[debug("write {_0:?}")]
     Write(Key),
 }
 
-/// The operations, as scripts write them.
+/// Parsers and random generators for the client's operations.
 pub(super) const OPERATIONS: Operations<Operation, Operation, Reply> = Operations {
     names: &["update", "acquire", "release", "write"],
     draw,
@@ -37,13 +37,13 @@ pub(super) const OPERATIONS: Operations<Operation, Operation, Reply> = Operation
     ..Operations::NONE
 };
 
-/// A client with its locks.
+/// A client of the lock service.
 #[derive(Clone, Hash, Debug)]
 pub struct Holder {
     /// The manager that gets the next request.
     target: NodeId,
     requests: u32,
-    /// The last token of each lock that it has got.
+    /// The most recent token received for each lock.
     tokens: BTreeMap<Key, Token>,
     running: Option<Running>,
 }
@@ -54,11 +54,11 @@ struct Running {
     operation: Operation,
     request: Request,
     gives_up: Time,
-    /// The attempts that were not answered: each may still take effect.
+    /// The number of unanswered attempts, any of which may still take effect.
     unanswered: u32,
-    /// Whether it waits for the next retry, and not for an answer.
+    /// Whether the client is backing off before a retry, rather than waiting for a reply.
     pausing: bool,
-    /// The result of the write of an update, which has to release its lock.
+    /// The result of an update's write, kept while the update releases its lock.
     wrote: Option<Reply>,
 }
 
@@ -70,14 +70,14 @@ impl Client<LockService> for Holder {
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0));
         let mut client = Self { target, requests: 0, tokens: BTreeMap::new(), running: None };
-        client.turn(setup.nodes, target.0);
+        client.select_manager(setup.nodes, target.0);
         client
     }
 
     fn next(&mut self, cx: &mut ClientContext<LockService, Self>, operation: Operation) {
         let gives_up = cx.now().saturating_add(cx.setup().timeout);
         if let Some(beside) = cx.setup().beside {
-            self.turn(cx.setup().nodes, beside.0);
+            self.select_manager(cx.setup().nodes, beside.0);
         }
         let request = match operation {
             Operation::Update(key) => Request::Acquire { key, within: None },
@@ -129,15 +129,15 @@ impl Client<LockService> for Holder {
             return cx.complete(if is_refused { Outcome::Refused } else { Outcome::Unknown });
         }
         if !std::mem::take(&mut running.pausing) {
-            self.turn(cx.setup().nodes, self.target.0 + 1);
+            self.select_manager(cx.setup().nodes, self.target.0 + 1);
         }
         self.ask(cx);
     }
 }
 
 impl Holder {
-    /// Turns to a manager: any node but the store.
-    fn turn(&mut self, nodes: u32, to: u32) {
+    /// Selects node `to` as the target, wrapping around and skipping the store.
+    fn select_manager(&mut self, nodes: u32, to: u32) {
         let managers = nodes.max(2) - 1;
         self.target = NodeId(1 + (to + managers - 1) % managers);
     }
@@ -147,7 +147,7 @@ impl Holder {
         RequestId { client: cx.setup().me, number: self.requests }
     }
 
-    /// A write with the token of its lock, stale or not. A client without one shows zero.
+    /// Builds a write with the last token received for `key`, even if it is stale, or with token 0 if there is none.
     fn write(&self, key: Key) -> Request {
         Request::Write { key, token: self.tokens.get(&key).copied().unwrap_or_default() }
     }
@@ -158,7 +158,7 @@ impl Holder {
         if let (Request::Acquire { key, .. }, Reply::Held { token, .. }) = (request, reply) {
             self.tokens.insert(key, token);
         }
-        // An update goes on.
+        // An update proceeds from acquiring to writing to releasing.
         let next = match (operation, reply) {
             (Operation::Update(key), Reply::Held { .. }) if wrote.is_none() => {
                 Some((self.write(key), None))
@@ -188,9 +188,9 @@ impl Holder {
         cx.set_timer(running.gives_up.since(cx.now()).min(cx.setup().retry));
     }
 
-    /// No leader is known: asks another manager after a short back-off.
+    /// Tries another manager after a short back-off. Used when no leader is known.
     fn pause(&mut self, cx: &mut ClientContext<LockService, Self>) {
-        self.turn(cx.setup().nodes, self.target.0 + 1);
+        self.select_manager(cx.setup().nodes, self.target.0 + 1);
         let Some(running) = &mut self.running else { return };
         running.pausing = true;
         cx.set_timer(running.gives_up.since(cx.now()).min(Duration::from_millis(20)));
@@ -203,7 +203,10 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Operat
         "update" => Operation::Update(key),
         "acquire" => {
             let within = [None, Some(Duration::from_millis(50)), Some(Duration::from_millis(500))];
-            Operation::Acquire(key, within[usize::try_from(draw.below(3)).expect("below three")])
+            Operation::Acquire(
+                key,
+                within[usize::try_from(draw.below(3)).expect("the value is less than 3")],
+            )
         }
         "release" => Operation::Release(key),
         _ => Operation::Write(key),

@@ -4,18 +4,18 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// A node's settings.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The silence after which a client loses its locks.
+    /// How long a client may be inactive before it loses its locks.
     pub lease: Duration,
-    /// The interval of a leader's heartbeats.
+    /// The interval between a leader's heartbeats.
     pub heartbeat: Duration,
-    /// The time that a manager waits for a leader, drawn anew each time.
+    /// The managers' randomised Raft election timeout.
     pub election_timeout: Delay,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -1,8 +1,8 @@
-//! The flaws of the lock service that a scenario can configure.
+//! Known lock service bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: grants_before_commit }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: grants_before_commit }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "lock_service/swarm")]

@@ -1,6 +1,6 @@
-//! Raft as a guest of this protocol.
+//! Embeds Raft in the lock managers.
 
-use sim_protocol_parts::embed::{self, Host, Stored};
+use sim_protocol_parts::embed::{self, GuestRecords, Host};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
@@ -31,14 +31,16 @@ impl Host<Raft<Table>> for LockService {
         Record::Raft(record)
     }
 
-    /// A manager stores nothing but the records of Raft.
+    /// A manager's disk holds only Raft's records.
     fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Table>>) -> Effect<Self> {
         embed::whole_disk(guest, records)
     }
 
-    fn unwrap_record(record: &Record) -> Option<(usize, Stored<'_, sim_raft::Record<Table>>)> {
+    fn unwrap_record(
+        record: &Record,
+    ) -> Option<(usize, GuestRecords<'_, sim_raft::Record<Table>>)> {
         match record {
-            Record::Raft(record) => Some((0, Stored::Record(record))),
+            Record::Raft(record) => Some((0, GuestRecords::Record(record))),
             Record::Written { .. } => None,
         }
     }

@@ -1,36 +1,36 @@
-//! A lock service that survives its leader: re-entrant locks, leases and fencing tokens in a table that Raft
-//! replicates (Burrows 2006, *Chubby*).
+//! A fault-tolerant lock service with re-entrant locks, leases and fencing tokens, replicated with Raft (Burrows 2006,
+//! *Chubby*).
 //!
 //! # Guarantees
 //!
-//! A lock has one holder, and passes to the clients that wait for it in the order of their requests. No lock is lost
-//! when a manager dies, as long as a majority of them is up. A client may acquire a lock again while it holds it, and
-//! has to release it as often. A client waits no longer than it wants to, and never in a cycle. A client that is
-//! silent for the length of a *lease* loses its locks.
+//! A lock has one holder, and is granted to waiting clients in request order. Locks survive manager failures as long as
+//! a majority of the managers is up. A client may acquire a lock that it already holds, and must release it the same
+//! number of times. Waits can have a timeout, and requests that would deadlock are refused. A client that is inactive
+//! for a whole *lease* loses its locks.
 //!
-//! Such a client may not know that, and still write what the lock protected. The store rejects that write by its
-//! *fencing token*, if a later holder has written before.
+//! A client may not notice that its lease has expired, and still write the protected data. The store rejects such a
+//! write because of its stale *fencing token*, provided that a later holder has already written.
 //!
 //! # How it works
 //!
-//! The first node is the *store*. All others are *managers*: replicas of a table that has the holder of each lock,
-//! the queue for it, and the last request of each client (`table`). Each change of the table is an entry in the log
-//! of Raft, and the leader answers when the entry is committed (`manager`).
+//! The first node is the *store*, and the rest are *managers*. They replicate a table with each lock's holder and
+//! queue, and each client's latest request (`table`). Every change to the table is a Raft log entry, and the leader
+//! replies once it is committed (`manager`).
 //!
-//! The leader measures leases and time limits by its own clock, and proposes an entry when one is over. So clocks
-//! decide when a lock is released, and never which manager believes it. A new leader cannot know when a client was
-//! last heard, and begins all leases anew.
+//! The leader times leases and waits with its own clock, and proposes an entry when one expires. Clocks therefore
+//! affect when a lock is released, but cannot make managers disagree. A new leader does not know when each client was
+//! last active, so it restarts all leases.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered; clocks are wrong.
-//! No node is Byzantine. The store is one node.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
+//! duplicated and reordered, and clocks may be inaccurate. The store is not replicated.
 //!
 //! # Differences from the paper
 //!
 //! * Chubby replicates a small file system, and a lock is a file. Its clients cache files, and are told of changes.
-//! * There a client sends keep-alives. Here each request renews the lease.
-//! * There a lock is not queued for, and is not re-entrant.
+//! * Chubby clients send keep-alives. Here, every request renews the lease.
+//! * Chubby locks have no wait queue and are not re-entrant.
 //!
 //! # Read first
 //!
@@ -68,15 +68,15 @@ pub use self::wire::{Record, Reply, Request, Timer, Token};
 
 sim_protocol_parts::engine!(ReplicatedLocks);
 
-/// The store: the first node. All others are managers.
+/// The ID of the store, which is the first node. All other nodes are managers.
 pub const STORE: NodeId = NodeId(0);
 
-/// A node, in one of the two roles.
+/// A node: either the store or a manager.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LockService {
-    /// It stores the data that the locks protect.
+    /// The node that stores the data protected by the locks.
     Store(Store),
-    /// It has a replica of the locks.
+    /// A node that replicates the lock table.
     Manager(Box<Manager>),
 }
 

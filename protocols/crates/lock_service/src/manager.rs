@@ -1,4 +1,4 @@
-//! A manager: it replicates the table of the locks by Raft, and as the leader measures leases and time limits.
+//! Managers replicate the lock table with Raft. The leader also times leases and waits.
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
@@ -8,16 +8,16 @@ use super::table::{Change, Command, Table};
 use super::wire::{Reply, Timer};
 use super::{Config, LockService, STORE};
 
-/// A manager.
+/// A replica of the lock table.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Manager {
     pub(super) config: Config,
     pub(super) raft: Raft<Table>,
-    /// Whether it led after its last step.
+    /// Whether this node was the leader after its previous step.
     led: bool,
-    /// The last entry that was applied then.
+    /// The applied index after the previous step.
     seen: Index,
-    /// As leader, the latest request of each client that it has to answer.
+    /// Each client's latest request that still awaits a reply (leader only).
     awaited: BTreeMap<ClientId, RequestId>,
 }
 
@@ -28,7 +28,7 @@ impl Manager {
             sim_raft::Config {
                 heartbeat: config.heartbeat,
                 election_timeout: config.election_timeout,
-                // A leader that receives nothing steps down.
+                // This also makes an isolated leader step down.
                 pre_vote: true,
                 standing: match node {
                     STORE => sim_raft::Standing::Outsider,
@@ -46,13 +46,13 @@ impl Manager {
         }
     }
 
-    /// The replica of the log, for checks.
+    /// Returns the embedded Raft node.
     #[must_use]
     pub const fn raft(&self) -> &Raft<Table> {
         &self.raft
     }
 
-    /// Runs Raft inside this node, and then handles what it has applied.
+    /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<LockService>,
@@ -62,7 +62,7 @@ impl Manager {
         self.follow(cx);
     }
 
-    /// A client asks for a change of the table.
+    /// Handles a request to acquire or release a lock.
     pub(super) fn on_request(
         &mut self,
         cx: &mut Context<LockService>,
@@ -92,7 +92,7 @@ impl Manager {
         self.follow(cx);
     }
 
-    /// The lease of a client is over. The leader proposes that, so that all managers release the same locks.
+    /// Handles an expired lease. The expiry goes through the log, so that all managers release the same locks.
     pub(super) fn on_lease_timer(&mut self, cx: &mut Context<LockService>, client: ClientId) {
         if !self.raft.is_leader() {
             return;
@@ -101,7 +101,7 @@ impl Manager {
         if owner.is_none() && self.raft.log().last().index == self.raft.commit() {
             return;
         }
-        // Its last request may be in the log and not yet committed: then it gets a lock later, and loses that too.
+        // Check again later, because an uncommitted request may still grant the client a lock that must also expire.
         cx.set_timer(Timer::Lease(client), self.config.lease);
         if let Some(id) = owner {
             cx.reached("lease_over");
@@ -109,7 +109,7 @@ impl Manager {
         }
     }
 
-    /// A client has waited for as long as it wanted to.
+    /// Handles the timeout of a request that is waiting for a lock.
     pub(super) fn on_limit_timer(&mut self, cx: &mut Context<LockService>, id: RequestId) {
         if self.raft.is_leader() && self.raft.machine().is_open(id) {
             cx.reached("waited_in_vain");
@@ -117,7 +117,7 @@ impl Manager {
         }
     }
 
-    /// After each step of Raft.
+    /// Reacts to leadership changes and newly applied entries. Called after every Raft step.
     fn follow(&mut self, cx: &mut Context<LockService>) {
         let leads = self.raft.is_leader();
         if std::mem::replace(&mut self.led, leads) != leads {
@@ -132,7 +132,7 @@ impl Manager {
         }
     }
 
-    /// A new leader does not know when the clients were heard: all leases and time limits begin anew.
+    /// Restarts all leases and timeouts, because a new leader does not know when each client was last active.
     fn take_over(&mut self, cx: &mut Context<LockService>) {
         let mut owners: BTreeMap<RequestId, Option<Duration>> =
             self.raft.machine().owners().collect();

@@ -1,4 +1,5 @@
-//! The rules on which the lock service rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that make the lock service correct. Each function explains why its rule is needed, and gives the correct
+//! behaviour before the flaws that break it.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -15,35 +16,38 @@ impl Manager {
         self.config.flaw == Some(flaw)
     }
 
-    /// The time limit that begins with a request. It begins when the request first comes, and not anew when its client
-    /// repeats it.
+    /// Returns the timeout to start for a request, if any. It starts when the request first arrives, and retries do not
+    /// reset it.
     pub(super) fn limit_from_now(&self, id: RequestId, change: Change) -> Option<Duration> {
         let Change::Acquire { within, .. } = change else { return None };
         let within =
             within.filter(|_| !self.raft.machine().knows(id) || self.has(Flaw::ProlongsWaiting));
         let takes_micros = self.has(Flaw::TimesOutEarly);
         within.map(|limit| {
-            Duration::from_nanos(limit.as_nanos() / if takes_micros { 1_000 } else { 1 })
+            Duration::from_nanos(limit.as_nanos() / if !takes_micros { 1 } else { 1_000 })
         })
     }
 
-    /// The index after which the entries of a new leader may grant locks too, though they are not committed yet. Their
-    /// leases begin now: they would never end if their clients were silent.
+    /// Returns the index after which a new leader scans its log for pending requests. Uncommitted entries may still
+    /// grant locks, which would never expire unless their lease timers are started now.
     pub(super) fn taken_over_from(&self) -> Index {
         let forgets = self.has(Flaw::ForgetsTheLatest);
-        if forgets { self.raft.log().last().index } else { self.raft.commit() }
+        if !forgets { self.raft.commit() } else { self.raft.log().last().index }
     }
 
-    /// Whether the table has the answer to a request, or will: one that is repeated counts once.
+    /// Returns whether the table has already seen this request. A retry must not take effect twice.
     pub(super) fn is_repeated(&self, id: RequestId) -> bool {
         self.raft.machine().knows(id) && !self.has(Flaw::CountsRetries)
     }
 
-    /// Proposes the change that a client requests. The client is answered when that is committed: until then the next leader
-    /// may not know of it, and grant the lock to another one.
+    /// Proposes a client's change without replying. Until it is committed, the next leader may not know about it and
+    /// could grant the lock to someone else.
     #[track_caller]
     pub(super) fn serve(&mut self, cx: &mut Context<LockService>, id: RequestId, change: Change) {
-        if self.has(Flaw::GrantsBeforeCommit) && self.raft.is_leader() {
+        if !self.has(Flaw::GrantsBeforeCommit) {
+            return self.propose(cx, id, change);
+        }
+        if self.raft.is_leader() {
             let mut table = self.raft.machine().clone();
             table.apply(&Command { id, change, flaw: self.config.flaw });
             if let Some(reply) = table.answer_to(id) {
@@ -53,7 +57,7 @@ impl Manager {
         self.propose(cx, id, change);
     }
 
-    /// A new leader goes on counting from the last token in the table: the store rejects older ones.
+    /// A new leader keeps the table's token counter, because the store rejects tokens lower than those it has seen.
     #[track_caller]
     pub(super) fn take_over_tokens(&mut self, cx: &mut Context<LockService>) {
         if self.has(Flaw::TokensRestart) {
@@ -62,44 +66,45 @@ impl Manager {
     }
 }
 
-/// The request that gets a free lock: the one that has waited longest, so that each gets it in the end.
+/// A released lock goes to the request that has waited longest, which prevents starvation.
 pub(super) fn next_in(queue: &mut VecDeque<RequestId>, flaw: Option<Flaw>) -> Option<RequestId> {
-    if flaw == Some(Flaw::ServesTheLast) { queue.pop_back() } else { queue.pop_front() }
+    if flaw != Some(Flaw::ServesTheLast) { queue.pop_front() } else { queue.pop_back() }
 }
 
 impl Store {
-    /// Whether a write is rejected. One with an older token than the latest is: the lease of its client is over, and another
-    /// one may hold the lock.
+    /// The store rejects a write with an outdated token, because its sender's lease has expired and another client may
+    /// hold the lock.
     pub(super) fn is_fenced(&self, token: Token, latest: Token) -> bool {
         token < latest && self.config.flaw != Some(Flaw::NoFencing)
     }
 }
 
 impl Table {
-    /// Whether a client would wait for itself, if it waited for the holder of a lock: perhaps through others. Then each of
-    /// them would wait for ever. A holder that waits for another lock is no reason to refuse the client.
+    /// Returns whether making `client` wait for `holder` would create a cycle of any length in the wait-for graph. A
+    /// holder that is merely waiting for another lock is not a deadlock.
     pub(super) fn would_deadlock(
         &self,
         client: ClientId,
         holder: ClientId,
         flaw: Option<Flaw>,
     ) -> bool {
-        let mut chain = self.waits_for(holder);
+        let closes_cycle = self.waits_for(holder).any(|other| other == client);
         match flaw {
-            Some(Flaw::OverlooksLongCycles) => chain.next() == Some(client),
-            Some(Flaw::RefusesWaiters) => chain.next().is_some(),
-            _ => chain.any(|other| other == client),
+            Some(Flaw::OverlooksLongCycles) => self.waits_for(holder).next() == Some(client),
+            Some(Flaw::RefusesWaiters) => self.waits_for(holder).next().is_some(),
+            _ => closes_cycle,
         }
     }
 
-    /// Whether a request has been applied: each counts once, however often its client sends it.
+    /// Returns whether a request has already been applied. Retries must not take effect twice.
     pub(super) fn is_applied(command: &Command, last: u32) -> bool {
+        let is_applied = command.id.number <= last;
         let counts_again = command.flaw == Some(Flaw::CountsRetries) && command.id.number == last;
-        command.id.number <= last && !counts_again
+        is_applied && !counts_again
     }
 
-    /// A client has sent another request, so it does not wait for its earlier one any more.
-    pub(super) fn go_on(&mut self, client: ClientId, flaw: Option<Flaw>) {
+    /// A new request cancels the client's earlier wait, because the client has given up on it.
+    pub(super) fn cancel_earlier_wait(&mut self, client: ClientId, flaw: Option<Flaw>) {
         if flaw != Some(Flaw::KeepsDeadWaiters) {
             self.stop_waiting(client);
         }

@@ -1,25 +1,26 @@
-//! The specification of the locks: what each request gets, and in which order, by the committed log.
+//! Checks the committed log against the lock specification: the result of each request, and the order in which locks
+//! are granted.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::InOrder;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 use sim_raft::{Action, Index};
 
 use super::table::{Change, Command, Table};
 use super::wire::{Reply, Request, Token};
 use super::{LockService, Operation};
 
-/// The table after the committed entries, applied one by one: a step may commit several.
+/// A lock table that replays committed entries one at a time, because a single step may commit several.
 #[derive(Clone, Default, Hash, Debug)]
-struct Committed {
+struct TableReplay {
     table: Table,
     applied: u64,
 }
 
-impl Committed {
-    /// Calls a function with each new entry, and with the table, to which it has to apply the entry.
+impl TableReplay {
+    /// Calls `apply` for each newly committed command. The callback must apply the command to the table.
     fn follow(
         &mut self,
         step: &Step<'_, LockService>,
@@ -41,8 +42,8 @@ impl Committed {
     }
 }
 
-/// The reply that a request gets in this state, by the rules; `None` if it has to wait.
-fn due(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
+/// Returns the reply that the specification requires in this state, or `None` if the request must wait.
+fn expected(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
     match change {
         Change::Acquire { key, .. } => match table.holder(key) {
             None => Some(Reply::Held { token: Token(table.token().0 + 1), times: 1 }),
@@ -69,9 +70,9 @@ fn due(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
 /// `by_the_rules`: a client waits for a lock that another client holds, and is refused only if
 /// waiting would deadlock.
 ///
-/// A request gets or releases a lock as its state allows, and is refused only if its client would wait for itself.
+/// Each committed acquisition or release is compared with the reply that the specification requires.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ByTheRules(Committed);
+pub struct ByTheRules(TableReplay);
 
 impl Invariant<LockService> for ByTheRules {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
@@ -83,10 +84,10 @@ impl Invariant<LockService> for ByTheRules {
                 table.apply(command);
                 return Ok(());
             }
-            let due = due(table, id, change);
+            let expected = expected(table, id, change);
             table.apply(command);
-            let told = table.answer_to(id);
-            if told == due {
+            let actual = table.answer_to(id);
+            if actual == expected {
                 return Ok(());
             }
             let shown = |reply: Option<Reply>| {
@@ -95,8 +96,8 @@ impl Invariant<LockService> for ByTheRules {
             };
             Err(format!(
                 "request {id} (`{change:?}`) was expected {}, not {}",
-                shown(due),
-                shown(told)
+                shown(expected),
+                shown(actual)
             ))
         })
     }
@@ -105,7 +106,7 @@ impl Invariant<LockService> for ByTheRules {
 /// `first_come_first_served`: each lock passes to the client that has waited longest for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
-    committed: Committed,
+    committed: TableReplay,
     waiting: InOrder<Key, RequestId>,
 }
 
@@ -137,7 +138,7 @@ impl Invariant<LockService> for FirstComeFirstServed {
     }
 }
 
-/// `waits_its_time`: no client is told that its time is over before it is.
+/// `waits_its_time`: no request times out before its time limit has passed.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct WaitsItsTime;
 
@@ -153,7 +154,7 @@ impl Judge<Operation, Reply> for WaitsItsTime {
                 _ => None,
             };
             let waited = ended.time.since(operation.invoked.time);
-            // The clock of the manager may be fast by a hundredth.
+            // Allow for a manager's clock that runs up to 1 % fast.
             let least = limit.map(|limit| Duration::from_nanos(limit.as_nanos() / 100 * 99));
             if least.is_none_or(|least| waited < least) {
                 let (id, asked) = (operation.id, operation.asked);
@@ -166,22 +167,27 @@ impl Judge<Operation, Reply> for WaitsItsTime {
     }
 }
 
-/// Managers reply by their table, and the store by the tokens that it has seen.
-impl Accountable for LockService {
+/// A manager's replies must match its lock table, and the store's must match the tokens it has seen.
+impl ReplyOracle for LockService {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         match (self, request) {
             (Self::Manager(manager), _) => {
-                let due = manager.raft().machine().answer_to(id);
-                if due == Some(*reply) {
+                let expected = manager.raft().machine().answer_to(id);
+                if expected == Some(*reply) {
                     Ok(())
                 } else {
-                    let due = due.map_or_else(|| "no reply".to_owned(), |it| format!("`{it:?}`"));
-                    Err(format!("according to the lock table, it should have sent {due}"))
+                    let expected = expected
+                        .map_or_else(|| "no reply".to_owned(), |reply| format!("`{reply:?}`"));
+                    Err(format!("according to the lock table, it should have sent {expected}"))
                 }
             }
             (Self::Store(store), Request::Write { key, token }) => {
-                let (latest, due) = (store.latest(*key), store.accepts(*key, *token));
-                if due == *reply { Ok(()) } else { Err(format!("the latest token is {latest:?}")) }
+                let (latest, expected) = (store.latest(*key), store.accepts(*key, *token));
+                if expected == *reply {
+                    Ok(())
+                } else {
+                    Err(format!("the latest token is {latest:?}"))
+                }
             }
             (Self::Store(_), _) => Ok(()),
         }

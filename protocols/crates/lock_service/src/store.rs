@@ -1,15 +1,15 @@
-//! The store, which the locks protect. It accepts no write with a token older than one that it has seen.
+//! The store protected by the locks. It rejects writes with stale fencing tokens.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Record, Reply, Token};
 use super::{Config, LockService};
 
-/// The store.
+/// The node that stores the data protected by the locks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Store {
     pub(super) config: Config,
-    /// The last write of each key: its token, and the request.
+    /// The token and request ID of the last write to each key.
     pub(super) written: BTreeMap<Key, (Token, RequestId)>,
 }
 
@@ -35,7 +35,7 @@ impl Store {
         if self.is_fenced(token, latest) {
             return cx.reply(id, Reply::Fenced);
         }
-        // A token has one holder. A delayed copy of its earlier write must not replace a later one.
+        // Equal tokens come from the same client, whose delayed earlier write must not overwrite a later one.
         if token != latest || id.number > last.number || !self.written.contains_key(&key) {
             cx.persist(Record::Written { key, token, id });
             self.written.insert(key, (token, id));
@@ -43,12 +43,12 @@ impl Store {
         cx.reply(id, Reply::Written);
     }
 
-    /// The latest token that it has seen for a key.
+    /// Returns the token of the last write to `key`.
     pub(super) fn latest(&self, key: Key) -> Token {
         self.written.get(&key).map_or(Token(0), |(token, _)| *token)
     }
 
-    /// The reply to a write with this token.
+    /// Returns the correct reply to a write with this token.
     pub(super) fn accepts(&self, key: Key, token: Token) -> Reply {
         match token {
             Token(0) => Reply::NotHeld,

@@ -1,4 +1,4 @@
-//! The subject `lock_service`: replicated locks, and a store that checks their tokens.
+//! Makes `lock_service` available to scenarios.
 
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
@@ -13,7 +13,7 @@ use super::{
     OneTable, Request, TokensGrow, Unlocked, WaitsItsTime, Wanted,
 };
 
-/// Locks that Raft replicates.
+/// A lock service replicated with Raft.
 #[derive(Clone, Copy, Debug)]
 pub struct ReplicatedLocks;
 
@@ -38,7 +38,7 @@ impl Subject for ReplicatedLocks {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
 
-    /// The store, and a majority of the managers.
+    /// Progress requires the store and a majority of the managers.
     fn quorum(cluster: &Cluster<Config>) -> usize {
         2 + (cluster.len() - 1) / 2
     }

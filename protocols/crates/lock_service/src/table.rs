@@ -1,4 +1,4 @@
-//! The table of the locks: the state machine that the managers replicate.
+//! The lock table, which is the state machine that the managers replicate.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -6,46 +6,46 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Reply, Token};
 use super::{Flaw, rules};
 
-/// An entry of the log.
+/// A command in the managers' log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} {change:?}")]
 pub struct Command {
-    /// The latest request of the client that it is about.
+    /// The affected client's latest request.
     pub id: RequestId,
-    /// The change.
+    /// The change to apply.
     pub change: Change,
-    /// The flaw of the leader that proposed it, if any: a state machine has no config.
+    /// The proposing leader's flaw, if any. It travels in the command because state machines have no config.
     pub flaw: Option<Flaw>,
 }
 
-/// A change of the table.
+/// A change to the lock table.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// The client requests a lock, perhaps once more.
+    /// The client requests a lock, which it may already hold.
     Acquire {
         /// The key.
         key: Key,
-        /// The time that it waits at most.
+        /// The maximum time to wait.
         within: Option<Duration>,
     },
-    /// The client releases a lock, once.
+    /// The client undoes one acquisition of a lock.
     Release(Key),
-    /// The time limit of a waiting request is over.
+    /// A waiting request has timed out.
     GiveUp,
-    /// The lease of the client is over.
+    /// The client's lease has expired.
     Expire,
-    /// A new leader counts tokens from one. No correct leader proposes that.
+    /// Resets the token counter. Only a flawed leader proposes this.
     Restart,
 }
 
 /// The locks, and the last request of each client.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Table {
-    /// The latest token.
+    /// The most recently issued fencing token.
     token: Token,
     locks: BTreeMap<Key, Lock>,
     sessions: BTreeMap<ClientId, Session>,
-    /// The last lock that passed to a waiting client: its request, and whether the client still waited.
+    /// The last queued request that was granted a lock, and whether its client was still waiting.
     passed: Option<(RequestId, bool)>,
 }
 
@@ -53,19 +53,19 @@ pub struct Table {
 struct Lock {
     holder: ClientId,
     token: Token,
-    /// How often its holder has acquired it without a release.
+    /// The holder's acquisitions minus its releases.
     times: u32,
-    /// The requests that wait for it, the first one first.
+    /// The waiting requests, oldest first.
     queue: VecDeque<RequestId>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Session {
-    /// Its latest request.
+    /// The number of the client's latest request.
     number: u32,
-    /// The answer to it; `None` while it waits for a lock.
+    /// The reply to that request, or `None` while it is waiting for a lock.
     answer: Option<Reply>,
-    /// The lock that it waits for, and for how long at most.
+    /// The lock that the client is waiting for, and its timeout.
     wants: Option<(Key, Option<Duration>)>,
 }
 
@@ -91,7 +91,7 @@ impl Machine for Table {
                 self.stop_waiting(id.client);
                 self.answer(id.client, Reply::TimedOut);
             }
-            // A later request has renewed the lease.
+            // An expiry is ignored if a later request has renewed the lease.
             Change::Expire if id.number == last => self.expire(id.client, flaw),
             Change::Restart => self.token = Token(0),
             Change::GiveUp | Change::Expire => {}
@@ -104,19 +104,19 @@ impl Machine for Table {
 }
 
 impl Table {
-    /// The latest token.
+    /// Returns the most recently issued fencing token.
     #[must_use]
     pub const fn token(&self) -> Token {
         self.token
     }
 
-    /// The last lock that passed to a waiting client: its request, and whether the client still waited.
+    /// Returns the last queued request that was granted a lock, and whether its client was still waiting.
     #[must_use]
     pub const fn passed(&self) -> Option<(RequestId, bool)> {
         self.passed
     }
 
-    /// The client that holds a lock, with its token and the times that it has acquired the lock.
+    /// Returns a lock's holder, fencing token and hold count.
     pub(super) fn holder(&self, key: Key) -> Option<(ClientId, Token, u32)> {
         self.locks.get(&key).map(|lock| (lock.holder, lock.token, lock.times))
     }
@@ -126,13 +126,13 @@ impl Table {
         self.locks.iter().map(|(key, lock)| (*key, lock.holder))
     }
 
-    /// The requests that wait for each lock, the first one first.
+    /// Iterates over the requests waiting for each lock, oldest first.
     pub(super) fn queues(&self) -> impl Iterator<Item = (Key, RequestId)> + '_ {
         self.locks.iter().flat_map(|(key, lock)| lock.queue.iter().map(|id| (*key, *id)))
     }
 
-    /// The client that a client waits for, the one that this waits for, and so on. Each waits for one lock at a time, and
-    /// each lock has one holder.
+    /// Follows the wait-for graph from `client`. The path is unique, because a client waits for at most one lock and a
+    /// lock has one holder.
     pub(super) fn waits_for(&self, client: ClientId) -> impl Iterator<Item = ClientId> + '_ {
         let next = |client: &ClientId| Some(self.locks.get(&self.wants(*client)?.0)?.holder);
         // A flawed table may have a cycle.
@@ -145,18 +145,18 @@ impl Table {
         !self.locks.is_empty()
     }
 
-    /// Whether a request is in the table, or an older one than the latest of its client.
+    /// Returns whether this request, or a later one from the same client, has been applied.
     pub(super) fn knows(&self, id: RequestId) -> bool {
         self.sessions.get(&id.client).is_some_and(|session| session.number >= id.number)
     }
 
-    /// The answer to the latest request of a client.
+    /// Returns the reply to `id`, if it is its client's latest request and is no longer waiting.
     pub(super) fn answer_to(&self, id: RequestId) -> Option<Reply> {
         let session = self.sessions.get(&id.client)?;
         if session.number == id.number { session.answer } else { None }
     }
 
-    /// Whether a request may still wait for a lock.
+    /// Returns whether a request is waiting for a lock or has not been applied yet.
     pub(super) fn is_open(&self, id: RequestId) -> bool {
         !self.knows(id) || (self.latest(id.client) == Some(id) && self.answer_to(id).is_none())
     }
@@ -166,7 +166,7 @@ impl Table {
         self.sessions.get(&client).map(|session| RequestId { client, number: session.number })
     }
 
-    /// The clients that hold a lock, or wait for one: those with the time limit of their request.
+    /// Iterates over the requests of clients that hold or await a lock. Waiting requests come with their timeout.
     pub(super) fn owners(&self) -> impl Iterator<Item = (RequestId, Option<Duration>)> {
         let held = self.locks.values().filter_map(|lock| Some((self.latest(lock.holder)?, None)));
         let waiting = self.locks.values().flat_map(|lock| &lock.queue);
@@ -177,9 +177,9 @@ impl Table {
         self.sessions.get(&client)?.wants
     }
 
-    /// A request replaces the last one of its client.
+    /// Makes `id` its client's current request.
     fn begin(&mut self, id: RequestId, flaw: Option<Flaw>) {
-        self.go_on(id.client, flaw);
+        self.cancel_earlier_wait(id.client, flaw);
         self.sessions.insert(id.client, Session { number: id.number, answer: None, wants: None });
     }
 
@@ -219,7 +219,7 @@ impl Table {
         }
     }
 
-    /// Releases a lock once.
+    /// Undoes one acquisition, and frees the lock if it was the last.
     fn release(&mut self, client: ClientId, key: Key, flaw: Option<Flaw>) -> Reply {
         let Some(lock) = self.locks.get_mut(&key).filter(|lock| lock.holder == client) else {
             return Reply::NotHeld;
@@ -232,7 +232,7 @@ impl Table {
         Reply::Released
     }
 
-    /// A lock is free: the client that has waited longest gets it.
+    /// Grants a released lock to the next waiting client, if any.
     fn pass_on(&mut self, key: Key, flaw: Option<Flaw>) {
         let next = |lock: &mut Lock| rules::next_in(&mut lock.queue, flaw);
         let Some(id) = self.locks.get_mut(&key).and_then(next) else {
@@ -243,7 +243,7 @@ impl Table {
         self.grant(id, key);
     }
 
-    /// Releases all locks of a client, which has been silent for too long.
+    /// Releases all locks of a client whose lease has expired.
     fn expire(&mut self, client: ClientId, flaw: Option<Flaw>) {
         self.stop_waiting(client);
         let held = self.locks.iter().filter(|(_, lock)| lock.holder == client);
@@ -253,7 +253,7 @@ impl Table {
         self.answer(client, Reply::NotHeld);
     }
 
-    /// Takes a client out of its queue. Its next request, or the answer to this one, ends its wish.
+    /// Removes a client from the queue it is waiting in. The caller must then clear the session's `wants`.
     pub(super) fn stop_waiting(&mut self, client: ClientId) {
         let Some((key, _)) = self.wants(client) else { return };
         if let Some(lock) = self.locks.get_mut(&key) {

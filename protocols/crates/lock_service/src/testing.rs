@@ -1,4 +1,4 @@
-//! The tests of the table and of the store.
+//! Tests for the lock table and the store.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -15,7 +15,7 @@ const fn held(token: u64, times: u32) -> Option<Reply> {
     Some(Reply::Held { token: Token(token), times })
 }
 
-/// The answer to a request of a client after a change.
+/// Applies a change and returns the resulting reply to the given request.
 fn after(
     table: &mut Table,
     flaw: Option<Flaw>,
@@ -34,16 +34,16 @@ const fn acquire(key: Key) -> Change {
 #[test]
 fn a_lock_is_released_as_often_as_it_was_acquired() {
     let mut table = Table::default();
-    let mut told = |id, change| after(&mut table, None, id, change);
-    assert_eq!(told((1, 1), acquire(X)), held(1, 1));
-    assert_eq!(told((1, 1), acquire(X)), held(1, 1), "a retry");
-    assert_eq!(told((1, 2), acquire(X)), held(1, 2));
-    assert_eq!(told((2, 1), acquire(X)), None);
-    assert_eq!(told((2, 2), Change::Release(X)), Some(Reply::NotHeld));
-    assert_eq!(told((3, 1), acquire(X)), None);
-    assert_eq!(told((1, 3), Change::Release(X)), held(1, 1));
-    assert_eq!(told((1, 4), Change::Release(X)), Some(Reply::Released));
-    assert_eq!(told((3, 1), acquire(X)), held(2, 1), "the second client has gone on");
+    let mut apply = |id, change| after(&mut table, None, id, change);
+    assert_eq!(apply((1, 1), acquire(X)), held(1, 1));
+    assert_eq!(apply((1, 1), acquire(X)), held(1, 1), "a retry");
+    assert_eq!(apply((1, 2), acquire(X)), held(1, 2));
+    assert_eq!(apply((2, 1), acquire(X)), None);
+    assert_eq!(apply((2, 2), Change::Release(X)), Some(Reply::NotHeld));
+    assert_eq!(apply((3, 1), acquire(X)), None);
+    assert_eq!(apply((1, 3), Change::Release(X)), held(1, 1));
+    assert_eq!(apply((1, 4), Change::Release(X)), Some(Reply::Released));
+    assert_eq!(apply((3, 1), acquire(X)), held(2, 1), "the second client stopped waiting");
     let mut flawed = Table::default();
     let flaw = Some(Flaw::CountsRetries);
     after(&mut flawed, flaw, (1, 1), acquire(X));
@@ -53,26 +53,26 @@ fn a_lock_is_released_as_often_as_it_was_acquired() {
 #[test]
 fn a_client_does_not_wait_in_a_cycle_nor_longer_than_it_wants() {
     let mut table = Table::default();
-    let mut told = |id, change| after(&mut table, None, id, change);
-    told((1, 1), acquire(X));
-    told((2, 1), acquire(Y));
-    assert_eq!(told((1, 2), acquire(Y)), None);
-    assert_eq!(told((2, 2), acquire(X)), Some(Reply::Deadlock));
-    assert_eq!(told((1, 2), Change::GiveUp), Some(Reply::TimedOut));
-    assert_eq!(told((2, 3), acquire(X)), None, "the first one does not wait any more");
+    let mut apply = |id, change| after(&mut table, None, id, change);
+    apply((1, 1), acquire(X));
+    apply((2, 1), acquire(Y));
+    assert_eq!(apply((1, 2), acquire(Y)), None);
+    assert_eq!(apply((2, 2), acquire(X)), Some(Reply::Deadlock));
+    assert_eq!(apply((1, 2), Change::GiveUp), Some(Reply::TimedOut));
+    assert_eq!(apply((2, 3), acquire(X)), None, "the first one does not wait any more");
 }
 
 #[test]
 fn a_silent_client_loses_its_locks_unless_a_later_request_came_before() {
     let mut table = Table::default();
-    let mut told = |id, change| after(&mut table, None, id, change);
-    told((1, 1), acquire(X));
-    told((1, 2), acquire(X));
-    told((2, 1), acquire(X));
-    told((1, 1), Change::Expire);
-    assert_eq!(told((2, 1), acquire(X)), None);
-    assert_eq!(told((1, 2), Change::Expire), Some(Reply::NotHeld));
-    assert_eq!(told((2, 1), acquire(X)), held(2, 1));
+    let mut apply = |id, change| after(&mut table, None, id, change);
+    apply((1, 1), acquire(X));
+    apply((1, 2), acquire(X));
+    apply((2, 1), acquire(X));
+    apply((1, 1), Change::Expire);
+    assert_eq!(apply((2, 1), acquire(X)), None);
+    assert_eq!(apply((1, 2), Change::Expire), Some(Reply::NotHeld));
+    assert_eq!(apply((2, 1), acquire(X)), held(2, 1));
 }
 
 #[test]
@@ -98,5 +98,5 @@ fn a_single_manager_grants_a_lock_when_that_is_on_its_disk() {
     let within = Some(Duration::from_millis(500));
     let granted = node.asked(1, Request::Acquire { key: X, within });
     assert_eq!(granted[..2], ["timer Lease(c1) in 1s", "timer Limit(c1#1) in 500ms"]);
-    assert_eq!(granted.last().expect("a reply"), "=> c1#1 #1 held 1");
+    assert_eq!(granted.last().expect("the node replies"), "=> c1#1 #1 held 1");
 }

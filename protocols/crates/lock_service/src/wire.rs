@@ -1,10 +1,10 @@
-//! Requests, replies, timers and records. The messages between managers are those of Raft.
+//! Requests, replies, timers and disk records. Managers exchange only Raft messages.
 
 use sim_protocol_parts::prelude::*;
 
 use super::table::Table;
 
-/// A fencing token: the number of a granted lock, in the order of all of them.
+/// A fencing token: a sequence number that increases with every grant of any lock.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("#{_0}")]
 pub struct Token(pub u64);
@@ -14,14 +14,14 @@ pub struct Token(pub u64);
 #[non_exhaustive]
 pub enum Request {
     /// Asks a manager for a lock.
-    #[debug("acquire {key:?}{}", within.map_or_else(String::new, |it| format!(" within {it}")))]
+    #[debug("acquire {key:?}{}", within.map_or_else(String::new, |limit| format!(" within {limit}")))]
     Acquire {
         /// The key.
         key: Key,
-        /// The time that the client waits at most. For ever, if there is none.
+        /// The maximum time to wait, or `None` to wait forever.
         within: Option<Duration>,
     },
-    /// Releases a lock, once.
+    /// Undoes one acquisition of a lock.
     #[debug("release {key:?}")]
     Release {
         /// The key.
@@ -32,33 +32,34 @@ pub enum Request {
     Write {
         /// The key.
         key: Key,
-        /// The token of its lock, as the client knows it.
+        /// The client's latest fencing token for the key.
         token: Token,
     },
 }
 
-/// The reply to a request. It is printed as scripts write it.
+/// The reply to a request, printed in script syntax.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The client holds the lock.
     #[debug("{token:?} held {times}")]
     Held {
-        /// Its fencing token.
+        /// The fencing token for this grant.
         token: Token,
-        /// How often it has acquired the lock, less its releases.
+        /// The client's acquisitions minus its releases.
         times: u32,
     },
     /// The client does not hold the lock any more.
     #[debug("released")]
     Released,
-    /// The client did not hold the lock, or its lease was over. The store replies so to a client that never held it.
+    /// The client did not hold the lock, or its lease had expired. The store also returns this for a write without a
+    /// token.
     #[debug("not held")]
     NotHeld,
     /// The client did not get the lock in time.
     #[debug("timed out")]
     TimedOut,
-    /// The client was not queued: the holder of the lock waits for it, directly or through others.
+    /// The request was refused because the lock's holder is waiting for this client, directly or indirectly.
     #[debug("deadlock")]
     Deadlock,
     /// The store wrote the key.
@@ -72,24 +73,24 @@ pub enum Reply {
 /// The timers of a manager.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 pub enum Timer {
-    /// A timer of Raft.
+    /// A Raft timer.
     #[debug("{_0:?}")]
     Raft(sim_raft::Timer),
-    /// The lease of a client.
+    /// A client's lease has expired.
     #[debug("Lease({_0})")]
     Lease(ClientId),
-    /// The time limit of a client that waits for a lock.
+    /// A request has timed out while waiting for a lock.
     #[debug("Limit({_0})")]
     Limit(RequestId),
 }
 
-/// The names of the timers.
+/// The timer names that scenarios can use.
 pub(super) const TIMERS: &[&str] = &["Election", "Heartbeat", "Quorum", "Lease", "Limit"];
 
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
-    /// A manager's record of Raft.
+    /// A manager's Raft record.
     #[debug("{_0:?}")]
     Raft(sim_raft::Record<Table>),
     /// The store wrote a key.
@@ -97,9 +98,9 @@ pub enum Record {
     Written {
         /// The key.
         key: Key,
-        /// The token that the client showed.
+        /// The token that the client presented.
         token: Token,
-        /// The request, which is also the new value.
+        /// The request ID, which also serves as the stored value.
         id: RequestId,
     },
 }
