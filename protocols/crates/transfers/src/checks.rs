@@ -1,19 +1,20 @@
-//! The invariant and the goal of transfers, and the model by which their histories are judged.
+//! Safety and liveness checks, and the sequential model that histories are checked against.
 
 use sim_core::check::linearizable::Model;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 use sim_raft::Index;
 
 use super::wire::{Reply, Request};
 use super::{Bank, Ledger, OPENING_BALANCE};
 
-/// The last entry of each shard that a check has seen applied. All replicas apply the same entries.
+/// The highest applied index that a checker has seen for each shard. All replicas apply the same entries, so one index
+/// per shard is enough.
 #[derive(Clone, Default, Hash, Debug)]
-struct Applied(BTreeMap<usize, Index>);
+struct AppliedIndexes(BTreeMap<usize, Index>);
 
-impl Applied {
-    /// The ledgers of this step that are later than all seen before, each with the number of its shard.
+impl AppliedIndexes {
+    /// Iterates over the shard numbers and ledgers that this step has advanced further than seen before.
     fn later<'a>(&mut self, step: &Step<'a, Bank>) -> Vec<(usize, &'a Ledger)> {
         let replicas = step.state.into_iter().flat_map(|bank| bank.replicas.iter().enumerate());
         let later = replicas.filter(|(shard, replica)| {
@@ -27,7 +28,7 @@ impl Applied {
 
 /// `never_overdrawn`: no account has a balance below zero.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NeverOverdrawn(Applied);
+pub struct NeverOverdrawn(AppliedIndexes);
 
 impl Invariant<Bank> for NeverOverdrawn {
     fn observe(&mut self, step: &Step<'_, Bank>) -> Result<(), String> {
@@ -44,21 +45,21 @@ impl Invariant<Bank> for NeverOverdrawn {
 
 /// `settled`: no account is locked, and no money has appeared or disappeared.
 ///
-/// That must remain so.
+/// Once reached, this state must persist.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Settled {
-    applied: Applied,
-    shards: BTreeMap<usize, Shard>,
+    applied: AppliedIndexes,
+    shards: BTreeMap<usize, ShardSummary>,
     since: Option<Time>,
 }
 
-/// The accounts of a shard.
+/// A summary of one shard's locks and balances.
 #[derive(Clone, Hash, Debug)]
-struct Shard {
+struct ShardSummary {
     /// Each locked account, and the transaction that locks it.
     locks: Vec<(Key, RequestId)>,
     balances: Vec<(Key, i64)>,
-    /// The sum of the balances, less that with which the accounts opened.
+    /// The net change in the shard's total balance.
     gained: i64,
 }
 
@@ -73,9 +74,9 @@ impl Goal<Bank> for Settled {
     fn observe(&mut self, step: &Step<'_, Bank>) {
         for (shard, ledger) in self.applied.later(step) {
             let gained = ledger.balances().map(|(_, balance)| balance - OPENING_BALANCE).sum();
-            let locks = ledger.prepared().map(|it| (it.first, it.id)).collect();
+            let locks = ledger.prepared().map(|holder| (holder.first, holder.id)).collect();
             let balances = ledger.balances().collect();
-            self.shards.insert(shard, Shard { locks, balances, gained });
+            self.shards.insert(shard, ShardSummary { locks, balances, gained });
         }
         self.since = (self.sums() == (0, 0)).then(|| self.since.unwrap_or(step.time));
     }
@@ -104,7 +105,7 @@ impl Goal<Bank> for Settled {
 }
 
 /// A leader replies with the outcome that the shard of the first account has committed.
-impl Accountable for Bank {
+impl ReplyOracle for Bank {
     fn account(&self, id: RequestId, _: &Request, reply: &Reply) -> Result<(), String> {
         match self.replicas.iter().find_map(|replica| replica.raft.machine().reply_to(id)) {
             Some(outcome) if outcome == *reply => Ok(()),
@@ -114,7 +115,7 @@ impl Accountable for Bank {
     }
 }
 
-/// All accounts as one object: a history that is linearizable for it is strictly serializable.
+/// Models all accounts as a single object, so that linearizability amounts to strict serializability.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Accounts;
@@ -123,7 +124,7 @@ impl Model for Accounts {
     type Operation = Request;
     type Result = Reply;
     type Key = &'static str;
-    /// The balances that differ from the opening one, so that equal states are written alike.
+    /// Only balances that differ from the opening balance are stored, so that each state has one representation.
     type State = BTreeMap<Key, i64>;
 
     fn key(_: &Request) -> &'static str {
@@ -138,7 +139,7 @@ impl Model for Accounts {
         let balance = |account| state.get(&account).copied().unwrap_or(OPENING_BALANCE);
         let outcome = request.outcome(balance);
         let (mut next, (one, other)) = (state.clone(), request.accounts());
-        next.extend([one, other].map(|it| (it, balance(it) + request.adds_to(it, outcome))));
+        next.extend([one, other].map(|key| (key, balance(key) + request.adds_to(key, outcome))));
         next.retain(|_, balance| *balance != OPENING_BALANCE);
         (next, outcome)
     }

@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
 use sim_protocol_parts::embed::Host;

@@ -1,8 +1,8 @@
-//! The flaws of transfers that a scenario can configure.
+//! Known transaction bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: compares_before_locking }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: compares_before_locking }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "transfers/swarm")]

@@ -1,10 +1,10 @@
-//! Raft as a guest of this protocol.
+//! Embeds one Raft group per shard.
 
-use sim_protocol_parts::embed::{Host, Stored};
+use sim_protocol_parts::embed::{GuestRecords, Host};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
-use super::wire::Written;
+use super::wire::ShardWrite;
 use super::{Bank, Ledger, Message, Record, Shard, Timer};
 
 impl Host<Raft<Ledger>> for Bank {
@@ -28,18 +28,20 @@ impl Host<Raft<Ledger>> for Bank {
     }
 
     fn wrap_record(guest: usize, record: sim_raft::Record<Ledger>) -> Record {
-        Record(shard(guest), Written::Record(record))
+        Record(shard(guest), ShardWrite::Record(record))
     }
 
-    /// The shards share one disk, so a checkpoint of one must leave the records of the others.
+    /// The shards share a disk, so one shard's checkpoint must not erase the other shards' records.
     fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Ledger>>) -> Effect<Self> {
-        Effect::Write { record: Record(shard(guest), Written::Checkpoint(records.into())) }
+        Effect::Write { record: Record(shard(guest), ShardWrite::Checkpoint(records.into())) }
     }
 
-    fn unwrap_record(record: &Record) -> Option<(usize, Stored<'_, sim_raft::Record<Ledger>>)> {
+    fn unwrap_record(
+        record: &Record,
+    ) -> Option<(usize, GuestRecords<'_, sim_raft::Record<Ledger>>)> {
         let stored = match &record.1 {
-            Written::Record(record) => Stored::Record(record),
-            Written::Checkpoint(records) => Stored::Checkpoint(records),
+            ShardWrite::Record(record) => GuestRecords::Record(record),
+            ShardWrite::Checkpoint(records) => GuestRecords::Checkpoint(records),
         };
         Some((record.0.0.into(), stored))
     }

@@ -3,34 +3,34 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Prepared, Reply, Request};
+use super::wire::{PreparedTransaction, Reply, Request};
 use super::{Flaw, OPENING_BALANCE, rules};
 
 /// The accounts of a shard.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Ledger {
-    /// The accounts that a transaction has used.
+    /// The balances of all accounts used so far.
     balances: BTreeMap<Key, i64>,
-    /// The transaction that locks an account.
-    locks: BTreeMap<Key, Prepared>,
-    /// The transactions that wait for a locked account, in the order of their arrival.
-    queues: BTreeMap<Key, VecDeque<Waiting>>,
-    /// The number of transactions that have locked each account.
+    /// The transaction that holds each account's lock.
+    locks: BTreeMap<Key, PreparedTransaction>,
+    /// The transactions waiting for each account's lock, in order of arrival.
+    queues: BTreeMap<Key, VecDeque<QueuedTransaction>>,
+    /// How many times each account has been locked. A transaction's *turn* is this count when it takes the lock.
     turns: BTreeMap<Key, u64>,
-    /// For each first account the latest turn that this shard was asked to decide, and its outcome. One is enough: the next
-    /// turn begins only when the first shard has committed that outcome.
+    /// The turn and outcome of the latest transaction that this shard was asked to decide, keyed by its first account.
+    /// One per account is enough, because the next turn starts only after the first shard has committed that outcome.
     decisions: BTreeMap<Key, (u64, Option<Reply>)>,
-    /// The latest request of each client that began here, and its outcome.
+    /// The number and outcome of each client's latest request that started on this shard.
     sessions: BTreeMap<ClientId, (u32, Option<Reply>)>,
 }
 
-/// A transaction in the queue of an account.
+/// A transaction waiting for an account's lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Waiting {
-    /// The account is its first one, and had this balance when the transaction arrived.
+enum QueuedTransaction {
+    /// Waiting for its first account. Includes the balance at the time the transaction arrived.
     First(RequestId, Request, i64),
-    /// The account is its second one.
-    Second(Prepared),
+    /// Waiting for its second account.
+    Second(PreparedTransaction),
 }
 
 /// An entry in the log of a shard.
@@ -38,29 +38,29 @@ enum Waiting {
 #[debug("{phase:?}")]
 pub struct Command {
     pub(super) phase: Phase,
-    /// A state machine has no config, so each entry names the flaw.
+    /// The proposing leader's flaw, if any. It travels in the command because state machines have no config.
     pub(super) flaw: Option<Flaw>,
 }
 
 /// The three steps of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Phase {
-    /// It asks for the lock of its first account.
+    /// Lock and read the first account.
     Prepare(RequestId, Request),
-    /// It asks for its second account, and thereby for its outcome.
-    Decide(Prepared),
-    /// It changes its first account by the outcome, and unlocks it.
-    Finish(Prepared, Reply),
+    /// Decide the outcome and apply it to the second account.
+    Decide(PreparedTransaction),
+    /// Apply the outcome to the first account and unlock it.
+    Finish(PreparedTransaction, Reply),
 }
 
 impl Ledger {
-    /// The accounts that a transaction has used, with their balances.
+    /// Iterates over the accounts used so far and their balances.
     pub fn balances(&self) -> impl Iterator<Item = (Key, i64)> {
         self.balances.iter().map(|(account, balance)| (*account, *balance))
     }
 
-    /// The transactions that lock an account, and wait for their outcomes.
-    pub fn prepared(&self) -> impl Iterator<Item = &Prepared> {
+    /// Iterates over the transactions that hold a lock and are waiting for their outcome.
+    pub fn prepared(&self) -> impl Iterator<Item = &PreparedTransaction> {
         self.locks.values()
     }
 
@@ -68,47 +68,47 @@ impl Ledger {
         self.balances.get(&account).copied().unwrap_or(OPENING_BALANCE)
     }
 
-    /// Whether a request has begun, or a later one of its client.
+    /// Returns whether this request, or a later one from the same client, has started.
     pub(super) fn has_begun(&self, id: RequestId) -> bool {
         self.sessions.get(&id.client).is_some_and(|(number, _)| *number >= id.number)
     }
 
-    /// The outcome of a request that is finished.
+    /// Returns the outcome of a finished request.
     pub(super) fn reply_to(&self, id: RequestId) -> Option<Reply> {
         self.sessions.get(&id.client).filter(|(number, _)| *number == id.number)?.1
     }
 
-    /// The latest turn of an account that this shard was asked to decide.
+    /// Returns the lock sequence number of the latest transaction on `first` that this shard was asked to decide.
     pub(super) fn latest_turn(&self, first: Key) -> u64 {
         self.decisions.get(&first).map_or(0, |(turn, _)| *turn)
     }
 
     /// The outcome of a transaction that this shard has decided.
-    pub(super) fn decision(&self, it: &Prepared) -> Option<Reply> {
-        self.decisions.get(&it.first).filter(|(turn, _)| *turn == it.turn)?.1
+    pub(super) fn decision(&self, transaction: &PreparedTransaction) -> Option<Reply> {
+        self.decisions.get(&transaction.first).filter(|(turn, _)| *turn == transaction.turn)?.1
     }
 
-    /// Whether a transaction still locks its first account.
-    pub(super) fn is_locked_by(&self, it: &Prepared) -> bool {
-        self.locks.get(&it.first) == Some(it)
+    /// Returns whether a transaction still holds the lock on its first account.
+    pub(super) fn is_locked_by(&self, transaction: &PreparedTransaction) -> bool {
+        self.locks.get(&transaction.first) == Some(transaction)
     }
 
-    /// Serves the queue of an account, until a transaction locks it.
+    /// Runs an account's queued transactions until one of them locks it.
     fn serve(&mut self, account: Key, flaw: Option<Flaw>) {
         while !self.locks.contains_key(&account)
             && let Some(next) = self.queues.get_mut(&account).and_then(VecDeque::pop_front)
         {
             match next {
-                Waiting::First(id, request, on_arrival) => {
+                QueuedTransaction::First(id, request, on_arrival) => {
                     let balance = rules::compared(request, self.balance(account), on_arrival, flaw);
                     self.prepare(id, request, balance, flaw);
                 }
-                Waiting::Second(it) => self.decide(&it),
+                QueuedTransaction::Second(transaction) => self.decide(&transaction),
             }
         }
     }
 
-    /// Locks the first account. A transaction with one account ends here.
+    /// Locks the first account. A single-account transaction completes immediately instead.
     fn prepare(&mut self, id: RequestId, request: Request, balance: i64, flaw: Option<Flaw>) {
         let (first, second) = rules::lock_order(request, flaw);
         if first == second {
@@ -116,16 +116,21 @@ impl Ledger {
         }
         let turn = self.turns.entry(first).or_default();
         *turn += 1;
-        self.locks.insert(first, Prepared { id, request, first, second, turn: *turn, balance });
+        self.locks.insert(
+            first,
+            PreparedTransaction { id, request, first, second, turn: *turn, balance },
+        );
     }
 
-    /// The point at which a transaction takes effect: its first account is locked, and its second one is free.
-    fn decide(&mut self, it: &Prepared) {
-        let balance =
-            |account| if account == it.first { it.balance } else { self.balance(account) };
-        let outcome = it.request.outcome(balance);
-        self.book(it.second, it.request, outcome);
-        self.decisions.insert(it.first, (it.turn, Some(outcome)));
+    /// Decides the outcome. This is the transaction's linearization point: it holds the first account's lock, and the
+    /// second account is unlocked.
+    fn decide(&mut self, transaction: &PreparedTransaction) {
+        let balance = |account| {
+            if account == transaction.first { transaction.balance } else { self.balance(account) }
+        };
+        let outcome = transaction.request.outcome(balance);
+        self.book(transaction.second, transaction.request, outcome);
+        self.decisions.insert(transaction.first, (transaction.turn, Some(outcome)));
     }
 
     fn book(&mut self, account: Key, request: Request, outcome: Reply) {
@@ -141,7 +146,7 @@ impl Ledger {
         }
     }
 
-    fn enqueue(&mut self, account: Key, waiting: Waiting, flaw: Option<Flaw>) {
+    fn enqueue(&mut self, account: Key, waiting: QueuedTransaction, flaw: Option<Flaw>) {
         self.queues.entry(account).or_default().push_back(waiting);
         self.serve(account, flaw);
     }
@@ -158,22 +163,22 @@ impl Machine for Ledger {
                 let (first, _) = rules::lock_order(request, flaw);
                 let balance = self.balance(first);
                 if rules::waits_for_lock(request, flaw) {
-                    self.enqueue(first, Waiting::First(id, request, balance), flaw);
+                    self.enqueue(first, QueuedTransaction::First(id, request, balance), flaw);
                 } else {
                     self.answer(id, request.outcome(|_| balance));
                 }
             }
-            Phase::Decide(it) if self.is_new(&it, flaw) => {
-                self.decisions.insert(it.first, (it.turn, None));
-                self.enqueue(it.second, Waiting::Second(it), flaw);
+            Phase::Decide(transaction) if self.is_new(&transaction, flaw) => {
+                self.decisions.insert(transaction.first, (transaction.turn, None));
+                self.enqueue(transaction.second, QueuedTransaction::Second(transaction), flaw);
             }
-            Phase::Finish(it, outcome) if self.is_locked_by(&it) => {
-                self.book(it.first, it.request, outcome);
-                self.answer(it.id, outcome);
-                self.locks.remove(&it.first);
-                self.serve(it.first, flaw);
+            Phase::Finish(transaction, outcome) if self.is_locked_by(&transaction) => {
+                self.book(transaction.first, transaction.request, outcome);
+                self.answer(transaction.id, outcome);
+                self.locks.remove(&transaction.first);
+                self.serve(transaction.first, flaw);
             }
-            // A leader has proposed the step again, or its successor has.
+            // Ignore duplicates, which the same leader or its successor may have proposed.
             Phase::Prepare(..) | Phase::Decide(_) | Phase::Finish(..) => {}
         }
     }
@@ -196,12 +201,12 @@ mod tests {
         ledger.apply(&Command { phase, flaw: None });
     }
 
-    /// Decides and finishes the transaction that locks `x`, with each entry twice.
+    /// Decides and finishes the transaction that has locked `x`, applying each entry twice to test idempotence.
     fn complete(first: &mut Ledger, second: &mut Ledger) -> Reply {
-        let it = *first.prepared().next().expect("a lock");
-        (0..2).for_each(|_| apply(second, Phase::Decide(it)));
-        let outcome = second.decision(&it).expect("an outcome");
-        (0..2).for_each(|_| apply(first, Phase::Finish(it, outcome)));
+        let transaction = *first.prepared().next().expect("an account is locked");
+        (0..2).for_each(|_| apply(second, Phase::Decide(transaction)));
+        let outcome = second.decision(&transaction).expect("an outcome");
+        (0..2).for_each(|_| apply(first, Phase::Finish(transaction, outcome)));
         outcome
     }
 

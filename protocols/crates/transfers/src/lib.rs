@@ -1,36 +1,35 @@
-//! Transfers of money between regions: transactions that read and compare, by two-phase commit over groups of Raft, as in
-//! Spanner.
+//! Money transfers between regions, using two-phase commit over Raft groups as in Spanner.
 //!
 //! # Guarantees
 //!
-//! Transactions are strictly serializable. A transfer changes both accounts or neither, and only if the payer has the
-//! amount: no account is overdrawn, and no money appears or disappears. An audit reads two accounts at one instant. No
-//! transaction waits for ever while a majority of the nodes is up.
+//! Transactions are strictly serializable. A transfer changes both accounts or neither, and only if the payer has
+//! sufficient funds, so no account is overdrawn and money is conserved. An audit reads two accounts atomically. Every
+//! transaction finishes as long as a majority of the nodes is up.
 //!
 //! # How it works
 //!
-//! Accounts are dealt to *shards* in turn, and each opens with a balance of 100. A shard is a group of Raft with a replica on
-//! every node. Its first leader is usually its *home*: the first node for the first shard, the second for the second.
+//! Accounts are assigned to *shards* round-robin, and each opens with a balance of 100. A shard is a Raft group with a
+//! replica on every node. Node `i` is the *preferred leader* of shard `i`, and usually wins its first election.
 //!
-//! A transaction locks its accounts in the order of their names, so no two transactions wait for each other. The shard of the
-//! first account *prepares*: it locks the account, and sends its balance to the shard of the second one. That shard *decides*
-//! when no earlier transaction locks its own account: it compares, changes its account, and replies with the outcome. Then
-//! the first shard changes its account, unlocks it, and answers the client (`ledger`).
+//! A transaction locks its accounts in key order, which prevents deadlock. The first account's shard *prepares*: it
+//! locks the account and sends its balance to the second account's shard. Once the second account is unlocked, that
+//! shard *decides*: it checks the funds, updates its account and returns the outcome. The first shard then updates and
+//! unlocks its account, and replies to the client (`ledger`).
 //!
-//! Each of these three steps is an entry in the log of a shard. So a new leader finds the locks and the outcomes, and
-//! continues every transaction (`shard`): the loss of a region blocks none.
+//! Each of these three steps is an entry in a shard's log. A new leader therefore inherits all locks and outcomes and
+//! resumes every transaction (`shard`), so losing a region blocks none of them.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered; clocks are wrong. No node
-//! is Byzantine.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
+//! duplicated and reordered, and clocks may be inaccurate.
 //!
 //! # Differences from the paper
 //!
 //! * A transaction has two accounts at most, and its last participant decides, which saves a round of messages.
-//! * Spanner prevents deadlocks by wound-wait, and reads without locks at a time of its synchronized clocks. Here reads lock
-//!   too, and clocks only start elections.
-//! * A leader stays where it was elected, also when the home of its shard is back.
+//! * Spanner prevents deadlock with wound-wait, and serves lock-free reads at a timestamp from its synchronised clocks.
+//!   Here, reads take locks too, and clocks only drive timeouts.
+//! * Leadership does not move back when a shard's preferred leader recovers.
 //!
 //! # Read first
 //!
@@ -56,40 +55,43 @@ pub use self::flaw::Flaw;
 pub use self::ledger::{Command, Ledger};
 use self::shard::Replica;
 pub use self::subject::Transfers;
-pub use self::wire::{Message, Prepared, Record, Reply, Request, Shard, Timer};
+pub use self::wire::{Message, PreparedTransaction, Record, Reply, Request, Shard, Timer};
+
+/// The released name of [`PreparedTransaction`].
+pub use self::PreparedTransaction as Prepared;
 
 sim_protocol_parts::engine!(Transfers);
 
 /// The balance with which each account opens.
 pub const OPENING_BALANCE: i64 = 100;
 
-/// The config of a node.
+/// A node's settings.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of shards. That of the first node counts for all.
+    /// The number of shards. All nodes use the first node's value.
     pub shards: NonZeroU8,
-    /// The interval of a leader's heartbeats.
+    /// The interval between a leader's heartbeats.
     pub heartbeat: Duration,
-    /// The least time that the home of a shard waits for a leader; other nodes wait twice as long. A prepared transaction is
-    /// sent again at this interval.
+    /// The minimum election timeout of a shard's preferred leader. Other nodes wait twice as long. Prepared
+    /// transactions are also resent at this interval.
     pub election_timeout: Duration,
-    /// The number of entries after which a replica replaces its log by a snapshot. Without it, logs grow forever.
+    /// The number of entries between snapshots. If unset, logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let [heartbeat, election_timeout] = [100, 500].map(Duration::from_millis);
-        let shards = NonZeroU8::new(3).expect("not zero");
+        let shards = NonZeroU8::new(3).expect("the default is not zero");
         Self { shards, heartbeat, election_timeout, snapshot_after: None, flaw: None }
     }
 }
 
-/// A node: a replica of each shard.
+/// A node, which holds one replica of every shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Bank {
     config: Config,
@@ -101,7 +103,7 @@ impl Bank {
         &mut self.replicas[usize::from(shard.0)]
     }
 
-    /// Lets the replica of a shard take a step, and sends the transactions that it has prepared to their second shards.
+    /// Runs `step` on a shard's replica, and then forwards newly prepared transactions to their second shards.
     fn step(
         &mut self,
         cx: &mut Context<Self>,
@@ -159,13 +161,13 @@ impl Protocol for Bank {
             Message::Raft(shard, message) => {
                 self.step(cx, shard, |replica, cx| replica.on_raft(cx, from, message));
             }
-            Message::Prepared(it) => {
-                let shard = Shard::of(it.second, shards);
-                self.step(cx, shard, |replica, cx| replica.on_prepared(cx, from, it));
+            Message::Prepared(transaction) => {
+                let shard = Shard::of(transaction.second, shards);
+                self.step(cx, shard, |replica, cx| replica.on_prepared(cx, from, transaction));
             }
-            Message::Decided(it, outcome) => {
-                let shard = Shard::of(it.first, shards);
-                self.step(cx, shard, |replica, cx| replica.on_decided(cx, it, outcome));
+            Message::Decided(transaction, outcome) => {
+                let shard = Shard::of(transaction.first, shards);
+                self.step(cx, shard, |replica, cx| replica.on_decided(cx, transaction, outcome));
             }
         }
     }

@@ -1,35 +1,36 @@
-//! The rules on which transfers rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that make transfers correct. Each function explains why its rule is needed, and gives the correct
+//! behaviour before the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Prepared, Request};
+use super::wire::{PreparedTransaction, Request};
 use super::{Flaw, Ledger};
 
-/// All transactions lock their accounts in one order, so that no two of them each hold the lock that the other needs.
+/// All transactions lock their accounts in the same order, which prevents deadlock.
 pub(super) fn lock_order(request: Request, flaw: Option<Flaw>) -> (Key, Key) {
     let (one, other) = request.accounts();
     let ordered = (one.min(other), one.max(other));
-    if flaw == Some(Flaw::LocksPayerFirst) { (one, other) } else { ordered }
+    if flaw != Some(Flaw::LocksPayerFirst) { ordered } else { (one, other) }
 }
 
-/// A transfer compares its amount with the balance under its lock: the transfers before it in the queue may have spent the
-/// money that was there when it arrived.
+/// A transfer checks the balance while holding the lock, because transfers ahead of it in the queue may have spent the
+/// money since it arrived.
 pub(super) fn compared(request: Request, locked: i64, on_arrival: i64, flaw: Option<Flaw>) -> i64 {
-    match (request, flaw) {
-        (Request::Transfer { .. }, Some(Flaw::ComparesBeforeLocking)) => on_arrival,
-        _ => locked,
+    if flaw != Some(Flaw::ComparesBeforeLocking) {
+        return locked;
     }
+    if matches!(request, Request::Transfer { .. }) { on_arrival } else { locked }
 }
 
-/// A read waits for the lock too: the second shard may have decided a transfer, and shown it to a client.
+/// Reads wait for the lock too, because a transfer may already be visible to clients on its second shard.
 pub(super) fn waits_for_lock(request: Request, flaw: Option<Flaw>) -> bool {
     !matches!((request, flaw), (Request::Balance(_), Some(Flaw::ReadsLockedAccounts)))
 }
 
 impl Ledger {
-    /// A transaction is decided once. The first shard sends it again until it has the outcome.
-    pub(super) fn is_new(&self, it: &Prepared, flaw: Option<Flaw>) -> bool {
-        let latest = self.latest_turn(it.first);
-        it.turn > latest || it.turn == latest && flaw == Some(Flaw::DecidesAgain)
+    /// Each transaction is decided only once, although the first shard resends it until it receives the outcome.
+    pub(super) fn is_new(&self, transaction: &PreparedTransaction, flaw: Option<Flaw>) -> bool {
+        let latest = self.latest_turn(transaction.first);
+        transaction.turn > latest || transaction.turn == latest && flaw == Some(Flaw::DecidesAgain)
     }
 }

@@ -1,20 +1,20 @@
-//! The replica of a shard: it runs Raft, and as the leader takes each transaction to its next step.
+//! A shard replica. It runs Raft and, while it is the leader, drives transactions through their phases.
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Index, Raft};
 
 use super::ledger::{Command, Ledger, Phase};
-use super::wire::{Message, Prepared, Reply, Request, Shard};
+use super::wire::{Message, PreparedTransaction, Reply, Request, Shard};
 use super::{Bank, Config, Flaw};
 
-/// The replica of a shard.
+/// One node's replica of a shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Replica {
     shard: Shard,
     flaw: Option<Flaw>,
     pub(super) raft: Raft<Ledger>,
-    /// The node that it last heard from as the leader, or this one.
+    /// The shard's last known leader, which may be this node.
     leader: Option<NodeId>,
     leadership: Option<Leadership>,
 }
@@ -22,13 +22,13 @@ pub(super) struct Replica {
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Leadership {
-    /// The last entry that it has acted on.
+    /// The commit index up to which outcomes have been sent.
     seen: Index,
-    /// The latest request of each client that it has to answer.
+    /// Each client's latest request that still awaits a reply.
     awaited: BTreeMap<ClientId, RequestId>,
-    /// The transactions whose outcomes it has to send, by their first accounts, each with the node that asked.
-    asked: BTreeMap<Key, (Prepared, NodeId)>,
-    /// The turn of each locked account that it has sent to the second shard.
+    /// The transactions whose outcome another shard is waiting for, with the node to notify. Keyed by first account.
+    asked: BTreeMap<Key, (PreparedTransaction, NodeId)>,
+    /// For each account, the `turn` of the last transaction that was sent to its second shard.
     sent: BTreeMap<Key, u64>,
 }
 
@@ -42,12 +42,12 @@ impl Replica {
         let halves = |count: u64| {
             Duration::from_nanos((config.election_timeout.as_nanos() / 2).saturating_mul(count))
         };
-        let is_home = me.0 == u32::from(shard.0) % cluster.size();
-        let (from, to) = if is_home { (halves(2), halves(3)) } else { (halves(4), halves(6)) };
+        let is_preferred = me.0 == u32::from(shard.0) % cluster.size();
+        let (from, to) = if is_preferred { (halves(2), halves(3)) } else { (halves(4), halves(6)) };
         let raft = sim_raft::Config {
             heartbeat: config.heartbeat,
             election_timeout: Delay::Uniform { from, to },
-            // A region that was cut off deposes no leader when it is back.
+            // Keeps a partitioned region from deposing the leader when it reconnects.
             pre_vote: true,
             snapshot_after: config.snapshot_after,
             ..sim_raft::Config::default()
@@ -79,7 +79,7 @@ impl Replica {
         self.run(cx, |raft, cx| raft.on_message(cx, from, message));
     }
 
-    /// A client begins a transaction whose first account is in this shard, or retries it.
+    /// Handles a new or retried transaction whose first account is in this shard.
     pub(super) fn on_request(&mut self, cx: &mut Context<Bank>, id: RequestId, request: Request) {
         let Some(leadership) = &mut self.leadership else { return cx.redirect(id, self.leader) };
         let known = leadership.awaited.get(&id.client);
@@ -93,38 +93,53 @@ impl Replica {
         self.propose(cx, Phase::Prepare(id, request));
     }
 
-    /// Another shard has prepared a transaction whose second account is in this one.
-    pub(super) fn on_prepared(&mut self, cx: &mut Context<Bank>, from: NodeId, it: Prepared) {
+    /// Handles a prepared transaction whose second account is in this shard.
+    pub(super) fn on_prepared(
+        &mut self,
+        cx: &mut Context<Bank>,
+        from: NodeId,
+        transaction: PreparedTransaction,
+    ) {
         let Some(leadership) = &mut self.leadership else { return };
-        let known = leadership.asked.get(&it.first).map_or(0, |(known, _)| known.turn);
-        if known > it.turn {
+        let known = leadership.asked.get(&transaction.first).map_or(0, |(known, _)| known.turn);
+        if known > transaction.turn {
             return;
         }
-        leadership.asked.insert(it.first, (it, from));
-        if self.raft.machine().decision(&it).is_some() {
+        leadership.asked.insert(transaction.first, (transaction, from));
+        if self.raft.machine().decision(&transaction).is_some() {
             cx.reached("asked_again");
         }
-        if known < it.turn && self.raft.machine().is_new(&it, self.flaw) {
-            self.propose(cx, Phase::Decide(it));
+        if known < transaction.turn && self.raft.machine().is_new(&transaction, self.flaw) {
+            self.propose(cx, Phase::Decide(transaction));
         }
         self.answer(cx);
     }
 
-    /// The shard of the second account has decided.
-    pub(super) fn on_decided(&mut self, cx: &mut Context<Bank>, it: Prepared, outcome: Reply) {
-        if self.is_leader() && self.raft.machine().is_locked_by(&it) {
-            self.propose(cx, Phase::Finish(it, outcome));
+    /// Handles the outcome decided by the second account's shard.
+    pub(super) fn on_decided(
+        &mut self,
+        cx: &mut Context<Bank>,
+        transaction: PreparedTransaction,
+        outcome: Reply,
+    ) {
+        if self.is_leader() && self.raft.machine().is_locked_by(&transaction) {
+            self.propose(cx, Phase::Finish(transaction, outcome));
         }
     }
 
     /// The prepared transactions that this leader has not sent to their second shards yet.
-    pub(super) fn take_unsent(&mut self) -> Vec<Prepared> {
+    pub(super) fn take_unsent(&mut self) -> Vec<PreparedTransaction> {
         let Some(leadership) = &mut self.leadership else { return Vec::new() };
         let prepared = self.raft.machine().prepared().copied();
-        prepared.filter(|it| leadership.sent.insert(it.first, it.turn) != Some(it.turn)).collect()
+        prepared
+            .filter(|transaction| {
+                leadership.sent.insert(transaction.first, transaction.turn)
+                    != Some(transaction.turn)
+            })
+            .collect()
     }
 
-    /// Counts all prepared transactions as unsent: a message may be lost, or its receiver deposed.
+    /// Marks all prepared transactions for resending, in case a message was lost or its receiver was deposed.
     pub(super) fn resend(&mut self) {
         if let Some(leadership) = &mut self.leadership {
             leadership.sent.clear();
@@ -138,7 +153,7 @@ impl Replica {
         });
     }
 
-    /// Runs Raft inside this node, and then acts on the entries that it has applied.
+    /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<Bank>,
@@ -178,9 +193,9 @@ impl Replica {
             cx.reply(*id, reply);
             false
         });
-        leadership.asked.retain(|_, (it, asker)| {
-            let Some(outcome) = ledger.decision(it) else { return true };
-            cx.send(*asker, Message::Decided(*it, outcome));
+        leadership.asked.retain(|_, (transaction, asker)| {
+            let Some(outcome) = ledger.decision(transaction) else { return true };
+            cx.send(*asker, Message::Decided(*transaction, outcome));
             false
         });
     }

@@ -1,4 +1,4 @@
-//! The subject `transfers`: accounts in several regions.
+//! Makes `transfers` available to scenarios.
 
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{self, parse_key};
@@ -48,13 +48,14 @@ impl Subject for Transfers {
     }
 }
 
-/// A transaction over different accounts. Amounts reach the opening balance, so that some are not covered.
+/// Generates a transaction on distinct accounts. Amounts go up to the opening balance, so that some transfers have
+/// insufficient funds.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
     let accounts = u64::from(scope.keys.max(2));
     let one = draw.below(accounts);
     let other = (one + 1 + draw.below(accounts - 1)) % accounts;
-    let [one, other, amount] =
-        [one, other, 1 + draw.below(100)].map(|it| u32::try_from(it).expect("below a u32"));
+    let [one, other, amount] = [one, other, 1 + draw.below(100)]
+        .map(|value| u32::try_from(value).expect("the value is less than a u32 bound"));
     match operation {
         0 => Request::Transfer { from: Key(one), to: Key(other), amount },
         1 => Request::Balance(Key(one)),
@@ -125,10 +126,10 @@ mod tests {
     #[test]
     fn requests_and_replies_print_as_they_are_parsed() {
         for text in ["transfer 30 from x to k3", "balance y", "audit x and y"] {
-            assert_eq!(parse(text).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["done", "insufficient", "70", "70 and 130"] {
-            assert_eq!(parse_told(text).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["transfer -1 from x to y", "transfer x y 30", "balance", "audit x and w"] {
             assert!(parse(text).is_err(), "{text}");

@@ -6,11 +6,11 @@ use sim_protocol_parts::prelude::*;
 
 use super::Ledger;
 
-/// A transaction of a client.
+/// A client's transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
-    /// Moves money, if the payer has it.
+    /// Moves money if the payer has sufficient funds.
     #[debug("transfer {amount} from {from:?} to {to:?}")]
     Transfer {
         /// The payer's account.
@@ -47,7 +47,7 @@ pub enum Reply {
 }
 
 impl Request {
-    /// Its outcome, if its accounts have these balances.
+    /// Returns the transaction's outcome for the given balances.
     pub(super) fn outcome(self, balance: impl Fn(Key) -> i64) -> Reply {
         match self {
             Self::Transfer { from, amount, .. } if balance(from) >= amount.into() => Reply::Done,
@@ -57,13 +57,13 @@ impl Request {
         }
     }
 
-    /// The amount that it adds to an account, with this outcome.
+    /// Returns the change to `account`'s balance for the given outcome.
     pub(super) fn adds_to(self, account: Key, outcome: Reply) -> i64 {
         let (Self::Transfer { from, to, amount }, Reply::Done) = (self, outcome) else { return 0 };
         i64::from(amount) * (i64::from(account == to) - i64::from(account == from))
     }
 
-    /// Its accounts as it names them; the same one twice, if it has only one.
+    /// Returns the accounts in the order the request lists them. A single account is returned twice.
     pub(super) const fn accounts(self) -> (Key, Key) {
         match self {
             Self::Transfer { from: one, to: other, .. } | Self::Audit(one, other) => (one, other),
@@ -72,22 +72,25 @@ impl Request {
     }
 }
 
-/// A shard: some accounts, and the group of Raft that replicates them.
+/// Identifies a shard: a set of accounts and the Raft group that replicates them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("shard{_0}")]
 pub struct Shard(pub(super) u8);
 
 impl Shard {
-    /// The shard of an account.
+    /// Returns the shard that stores `account`.
     pub(super) fn of(account: Key, shards: NonZeroU8) -> Self {
-        Self(u8::try_from(account.0 % u32::from(shards.get())).expect("below a u8"))
+        Self(
+            u8::try_from(account.0 % u32::from(shards.get()))
+                .expect("the remainder is less than a u8 divisor"),
+        )
     }
 }
 
 /// A transaction that has locked and read its first account.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} {request:?}, {first:?} has {balance}")]
-pub struct Prepared {
+pub struct PreparedTransaction {
     pub(super) id: RequestId,
     pub(super) request: Request,
     pub(super) first: Key,
@@ -104,34 +107,34 @@ pub struct Prepared {
 pub enum Message {
     /// A message between the replicas of a shard.
     Raft(Shard, sim_raft::Message<Ledger>),
-    /// The shard of the first account asks that of the second one to decide.
-    Prepared(Prepared),
+    /// Asks the second account's shard to decide a prepared transaction.
+    Prepared(PreparedTransaction),
     /// The shard of the second account has committed this outcome.
-    Decided(Prepared, Reply),
+    Decided(PreparedTransaction, Reply),
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 #[non_exhaustive]
 pub enum Timer {
-    /// A timer of the replica of a shard.
+    /// A shard's Raft timer.
     Raft(Shard, sim_raft::Timer),
-    /// Prepared transactions without an outcome are sent again.
+    /// Triggers resending of prepared transactions that have no outcome yet.
     Resend,
 }
 
-/// A record on a node's disk: one of the replica of a shard.
+/// A disk record, tagged with the shard that wrote it.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_1:?} of {_0:?}")]
-pub struct Record(pub(super) Shard, pub(super) Written);
+pub struct Record(pub(super) Shard, pub(super) ShardWrite);
 
-/// What the replica of a shard writes at once.
+/// The contents of one atomic write by a shard.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub(super) enum Written {
-    /// One more record.
+pub(super) enum ShardWrite {
+    /// A single appended record.
     #[debug("{_0:?}")]
     Record(sim_raft::Record<Ledger>),
-    /// The records that replace all earlier ones of the shard.
+    /// Records that replace all of the shard's earlier records.
     #[debug("Checkpoint({} records)", _0.len())]
     Checkpoint(Rc<[sim_raft::Record<Ledger>]>),
 }
