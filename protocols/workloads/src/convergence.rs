@@ -17,9 +17,9 @@ pub trait Replica: Protocol {
     fn value(&self) -> Self::Value;
 }
 
-/// The acknowledged updates, which the value that the replicas converge on must include.
-pub(crate) trait Acknowledged<P: Replica>: Default {
-    /// Notes a reply. A request may be answered more than once.
+/// Tracks the acknowledged updates, all of which must be included in the converged value.
+pub(crate) trait AcknowledgedUpdates<P: Replica>: Default {
+    /// Records a reply. A request may be answered more than once.
     fn note(&mut self, id: RequestId, reply: &P::Reply);
 
     /// Describes an acknowledged update that a value lacks.
@@ -27,7 +27,7 @@ pub(crate) trait Acknowledged<P: Replica>: Default {
 }
 
 /// For workloads in which a later update may overwrite an earlier one.
-impl<P: Replica> Acknowledged<P> for () {
+impl<P: Replica> AcknowledgedUpdates<P> for () {
     fn note(&mut self, _: RequestId, _: &P::Reply) {}
 
     fn missing_from(&self, _: &P::Value) -> Option<String> {
@@ -39,23 +39,23 @@ impl<P: Replica> Acknowledged<P> for () {
 #[must_use]
 pub const fn converges<S: Subject<Protocol: Replica>>() -> Property<S> {
     let about = "all running nodes end up with the same value";
-    Property::eventually::<Converges<S::Protocol, ()>>("converges", about)
+    Property::eventually::<Convergence<S::Protocol, ()>>("converges", about)
 }
 
 /// Met while all running nodes have the same value, and that value includes the updates in `A`.
-pub(crate) struct Converges<P: Replica, A> {
+pub(crate) struct Convergence<P: Replica, A> {
     values: BTreeMap<NodeId, P::Value>,
     acknowledged: A,
     since: Option<Time>,
 }
 
-impl<P: Replica, A: Default> Default for Converges<P, A> {
+impl<P: Replica, A: Default> Default for Convergence<P, A> {
     fn default() -> Self {
         Self { values: BTreeMap::new(), acknowledged: A::default(), since: None }
     }
 }
 
-impl<P: Replica, A: Acknowledged<P>> Converges<P, A> {
+impl<P: Replica, A: AcknowledgedUpdates<P>> Convergence<P, A> {
     /// The value of all running nodes, if they agree.
     fn common(&self) -> Option<&P::Value> {
         let mut values = self.values.values();
@@ -68,7 +68,7 @@ impl<P: Replica, A: Acknowledged<P>> Converges<P, A> {
     }
 }
 
-impl<P: Replica, A: Acknowledged<P>> Goal<P> for Converges<P, A> {
+impl<P: Replica, A: AcknowledgedUpdates<P>> Goal<P> for Convergence<P, A> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let mut has_changed = false;
         for (id, reply) in step.replies() {

@@ -12,8 +12,8 @@ use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::MayBeRead;
 
 use crate::Uses;
-use crate::convergence::{Acknowledged, Converges, Replica};
-use crate::history::{Matching, Reads, answered_at, named};
+use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
+use crate::history::{ReadFreshness, ReplyMatcher, answered_at, named};
 
 /// A request to the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -24,7 +24,7 @@ pub enum Request {
     Read,
 }
 
-/// A reply of the counter.
+/// A reply from the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Reply {
     /// `added 3`: the reply to an addition, which repeats its amount.
@@ -39,7 +39,7 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
     draw: |kind, _, _, draw| {
         if kind == 0 { Request::Add(1 + draw.below(5)) } else { Request::Read }
     },
-    // The limit keeps every sum of a script far from overflowing.
+    // Limiting amounts to `u32` keeps the sum from overflowing.
     parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
         ["add", amount] => (amount.parse::<u32>().map(|amount| Request::Add(amount.into())))
             .map_err(|_| format!("`{amount}` is not an amount: write 0 to {}", u32::MAX)),
@@ -61,14 +61,14 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
 #[must_use]
 pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "a read counts every acknowledged addition, and no more than were requested";
-    Property::of_the_history("fresh_reads", about, || checker(Reads::Fresh))
+    Property::of_the_history("fresh_reads", about, || checker(ReadFreshness::Fresh))
 }
 
 /// `valid_reads`: a read may be stale, but counts no more than had been requested when it ended.
 #[must_use]
 pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "a read counts no more than was requested";
-    Property::of_the_history("valid_reads", about, || checker(Reads::MayBeStale))
+    Property::of_the_history("valid_reads", about, || checker(ReadFreshness::MayBeStale))
 }
 
 /// `converges`: all running nodes end up with the same [sum](Replica), which is at least that of
@@ -76,7 +76,7 @@ pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
 #[must_use]
 pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>>() -> Property<S> {
     let about = "all running nodes end up with the same sum, and no acknowledged addition is lost";
-    Property::eventually::<Converges<S::Protocol, Additions>>("converges", about)
+    Property::eventually::<Convergence<S::Protocol, Additions>>("converges", about)
 }
 
 /// A counter on one machine.
@@ -96,17 +96,17 @@ impl State {
     }
 }
 
-fn checker(reads: Reads) -> Box<dyn Judge<Request, Reply>> {
+fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| match request {
         Request::Add(amount) => *reply == Reply::Added(*amount),
         Request::Read => matches!(reply, Reply::Value(_)),
     };
-    Box::new(Matching { answers, check: Box::new(WithinBounds(reads)) })
+    Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
 }
 
-struct WithinBounds(Reads);
+struct BoundsChecker(ReadFreshness);
 
-impl Judge<Request, Reply> for WithinBounds {
+impl Judge<Request, Reply> for BoundsChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
         let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
         let (mut counter, mut checked) = (Counter::default(), Vec::new());
@@ -114,7 +114,7 @@ impl Judge<Request, Reply> for WithinBounds {
             let open = operation.invoked.order..answered_at(operation);
             match (operation.asked, &operation.outcome) {
                 (_, Outcome::Refused) => continue,
-                (Request::Add(amount), Outcome::Ok(_)) if self.0 == Reads::Fresh => {
+                (Request::Add(amount), Outcome::Ok(_)) if self.0 == ReadFreshness::Fresh => {
                     counter.add(Fate::Committed, open, signed(amount));
                 }
                 (Request::Add(amount), _) => counter.add(Fate::Unknown, open, signed(amount)),
@@ -138,7 +138,7 @@ struct Additions {
     sum: u64,
 }
 
-impl<P: Replica<Value = u64> + Protocol<Reply = Reply>> Acknowledged<P> for Additions {
+impl<P: Replica<Value = u64> + Protocol<Reply = Reply>> AcknowledgedUpdates<P> for Additions {
     fn note(&mut self, id: RequestId, reply: &Reply) {
         if let Reply::Added(amount) = reply
             && self.requests.insert(id)
@@ -183,11 +183,11 @@ mod tests {
     use super::*;
     use crate::testing::{Node, assert_sound, assert_verdicts, unmet};
 
-    type Tested = Node<Request, Reply, u64>;
+    type TestNode = Node<Request, Reply, u64>;
 
     #[test]
     fn the_sequential_counter_has_fresh_reads() {
-        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
     }
 
     #[test]
@@ -201,7 +201,7 @@ mod tests {
                 ("read => 3; add 3 => added 3", false),
                 ("add 3 => added 2", false),
             ];
-            assert_verdicts::<Tested>(&OPERATIONS, &property, &cases);
+            assert_verdicts::<TestNode>(&OPERATIONS, &property, &cases);
         }
     }
 

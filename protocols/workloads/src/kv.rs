@@ -35,11 +35,11 @@ mod tests {
     use super::*;
     use crate::testing::{Node, assert_sound, assert_verdicts};
 
-    type Tested = Node<Request, Reply>;
+    type TestNode = Node<Request, Reply>;
 
     #[test]
     fn the_sequential_store_is_linearizable() {
-        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[linearizable()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[linearizable()]);
     }
 
     #[test]
@@ -48,6 +48,6 @@ mod tests {
             ("put x 1 => done; get y => absent", true),
             ("put x 1 => done; get x => absent", false),
         ];
-        assert_verdicts::<Tested>(&OPERATIONS, &linearizable(), &cases);
+        assert_verdicts::<TestNode>(&OPERATIONS, &linearizable(), &cases);
     }
 }

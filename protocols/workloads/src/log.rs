@@ -14,7 +14,7 @@ use sim_protocol_parts::kv::{linearizability, parse_value, value_of};
 
 use crate::Uses;
 pub use crate::convergence::converges;
-use crate::history::Matching;
+use crate::history::ReplyMatcher;
 use crate::numbers;
 
 /// A request to the log.
@@ -26,7 +26,7 @@ pub enum Request {
     Read,
 }
 
-/// A reply of the log.
+/// A reply from the log.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Reply {
     /// `done`: the reply to an append.
@@ -89,7 +89,7 @@ impl State {
 fn checker(keeps: Keeps) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
     let check = Box::new(ListAppend::new(Level::Serializable, keeps, OPERATIONS.reading));
-    Box::new(Matching { answers, check })
+    Box::new(ReplyMatcher { answers, check })
 }
 
 fn reading(request: Request, reply: Option<&Reply>) -> Reading {
@@ -143,11 +143,11 @@ mod tests {
     use super::*;
     use crate::testing::{Node, assert_sound, assert_verdicts};
 
-    type Tested = Node<Request, Reply>;
+    type TestNode = Node<Request, Reply>;
 
     #[test]
     fn the_sequential_log_is_linearizable() {
-        assert_sound::<Tested, _>(
+        assert_sound::<TestNode, _>(
             &OPERATIONS,
             State::apply,
             &[linearizable(), consistent_prefix()],
@@ -167,7 +167,7 @@ mod tests {
                 ("read => [1]", false),
                 ("read => done", false),
             ];
-            assert_verdicts::<Tested>(&OPERATIONS, &property, &cases);
+            assert_verdicts::<TestNode>(&OPERATIONS, &property, &cases);
         }
     }
 }

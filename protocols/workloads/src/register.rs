@@ -21,7 +21,7 @@ pub enum Request {
     Read,
 }
 
-/// A reply of the register.
+/// A reply from the register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Reply {
     /// `done`: the reply to a write.
@@ -148,11 +148,11 @@ mod tests {
     use super::*;
     use crate::testing::{Node, assert_sound, assert_verdicts};
 
-    type Tested = Node<Request, Reply>;
+    type TestNode = Node<Request, Reply>;
 
     #[test]
     fn the_sequential_register_is_linearizable() {
-        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[linearizable()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[linearizable()]);
     }
 
     #[test]
@@ -162,6 +162,6 @@ mod tests {
             ("write 1 => ?; read => 1; read => absent", false),
             ("write 1 => done; read => done", false),
         ];
-        assert_verdicts::<Tested>(&OPERATIONS, &linearizable(), &cases);
+        assert_verdicts::<TestNode>(&OPERATIONS, &linearizable(), &cases);
     }
 }

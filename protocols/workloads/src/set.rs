@@ -11,8 +11,8 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{parse_value, value_of};
 
 use crate::Uses;
-use crate::convergence::{Acknowledged, Converges, Replica};
-use crate::history::{Matching, Reads, answered_at, named};
+use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
+use crate::history::{ReadFreshness, ReplyMatcher, answered_at, named};
 use crate::numbers;
 
 /// A request to the set.
@@ -24,7 +24,7 @@ pub enum Request {
     Read,
 }
 
-/// A reply of the set.
+/// A reply from the set.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Reply {
     /// `added 7`: the reply to an addition, which repeats its element.
@@ -55,7 +55,7 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
 #[must_use]
 pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "a read returns every acknowledged element, and only elements that were added";
-    Property::of_the_history("fresh_reads", about, || checker(Reads::Fresh))
+    Property::of_the_history("fresh_reads", about, || checker(ReadFreshness::Fresh))
 }
 
 /// `valid_reads`: a read may be stale, but returns only elements that had been requested when it
@@ -63,7 +63,7 @@ pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
 #[must_use]
 pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "a read returns only elements that were added";
-    Property::of_the_history("valid_reads", about, || checker(Reads::MayBeStale))
+    Property::of_the_history("valid_reads", about, || checker(ReadFreshness::MayBeStale))
 }
 
 /// `converges`: all running nodes end up with the same [set](Replica), which has every
@@ -74,7 +74,7 @@ where
     S: Subject<Protocol: Replica<Value = BTreeSet<u64>, Reply = Reply>>,
 {
     let about = "all running nodes end up with the same set, and no acknowledged element is lost";
-    Property::eventually::<Converges<S::Protocol, Additions>>("converges", about)
+    Property::eventually::<Convergence<S::Protocol, Additions>>("converges", about)
 }
 
 /// A set on one machine.
@@ -94,17 +94,17 @@ impl State {
     }
 }
 
-fn checker(reads: Reads) -> Box<dyn Judge<Request, Reply>> {
+fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| match request {
         Request::Add(element) => *reply == Reply::Added(*element),
         Request::Read => matches!(reply, Reply::Elements(_)),
     };
-    Box::new(Matching { answers, check: Box::new(WithinBounds(reads)) })
+    Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
 }
 
-struct WithinBounds(Reads);
+struct BoundsChecker(ReadFreshness);
 
-impl Judge<Request, Reply> for WithinBounds {
+impl Judge<Request, Reply> for BoundsChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
         // When each element was first requested, and the additions in the order of their replies.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
@@ -112,7 +112,7 @@ impl Judge<Request, Reply> for WithinBounds {
         for add in history.operations().iter().filter(|it| it.outcome != Outcome::Refused) {
             if let Request::Add(element) = add.asked {
                 requested.entry(element).or_insert(add.invoked.order);
-                acknowledged.extend((self.0 == Reads::Fresh).then_some((element, add)));
+                acknowledged.extend((self.0 == ReadFreshness::Fresh).then_some((element, add)));
             }
         }
         acknowledged.sort_by_key(|(_, add)| answered_at(add));
@@ -138,7 +138,9 @@ impl Judge<Request, Reply> for WithinBounds {
 #[derive(Default)]
 struct Additions(BTreeSet<u64>);
 
-impl<P: Replica<Value = BTreeSet<u64>> + Protocol<Reply = Reply>> Acknowledged<P> for Additions {
+impl<P: Replica<Value = BTreeSet<u64>> + Protocol<Reply = Reply>> AcknowledgedUpdates<P>
+    for Additions
+{
     fn note(&mut self, _: RequestId, reply: &Reply) {
         if let Reply::Added(element) = reply {
             self.0.insert(*element);
@@ -180,11 +182,11 @@ mod tests {
     use super::*;
     use crate::testing::{Node, assert_sound, assert_verdicts, unmet};
 
-    type Tested = Node<Request, Reply, BTreeSet<u64>>;
+    type TestNode = Node<Request, Reply, BTreeSet<u64>>;
 
     #[test]
     fn the_sequential_set_has_fresh_reads() {
-        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
     }
 
     #[test]
@@ -198,7 +200,7 @@ mod tests {
                 ("read => [3]; add 3 => added 3", false),
                 ("read => added 3", false),
             ];
-            assert_verdicts::<Tested>(&OPERATIONS, &property, &cases);
+            assert_verdicts::<TestNode>(&OPERATIONS, &property, &cases);
         }
     }
 

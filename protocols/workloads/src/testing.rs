@@ -14,7 +14,7 @@ use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
 
-/// What the types of a [`Node`] must implement.
+/// The bounds on a [`Node`]'s type parameters.
 pub(crate) trait Data: Clone + PartialEq + Hash + Debug + 'static {}
 
 impl<T: Clone + PartialEq + Hash + Debug + 'static> Data for T {}
@@ -65,8 +65,8 @@ fn judge<S: Subject>(
     checker().judge(history)
 }
 
-/// Executes random requests one at a time. Requests and replies must parse as they print, and the
-/// properties must hold.
+/// Executes random requests sequentially. Asserts that requests and replies round-trip through their parsers, and that
+/// the properties hold.
 pub(crate) fn assert_sound<S: Subject, M: Default>(
     operations: &OperationsOf<S>,
     apply: fn(&mut M, RequestId, &AskedOf<S>) -> ToldOf<S>,
@@ -117,8 +117,8 @@ pub(crate) fn assert_verdicts<S: Subject>(
     }
 }
 
-/// Why a liveness property is not met after two nodes with these values have both sent a reply to
-/// the same request.
+/// Simulates two nodes with the given values replying to the same request. Returns why the liveness property is not
+/// met, or `None` if it is.
 pub(crate) fn unmet<Q: Data, R: Data, V: Data + Default>(
     property: &Property<Node<Q, R, V>>,
     reply: R,

@@ -16,11 +16,11 @@ use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::Key;
 use sim_protocol_parts::transactions::consistent;
 pub use sim_protocol_parts::transactions::{
-    Found as Reply, List, OPERATIONS, Transaction as Request,
+    List, OPERATIONS, ReadResults as Reply, Transaction as Request,
 };
 
 use crate::Uses;
-use crate::history::Matching;
+use crate::history::ReplyMatcher;
 
 /// `strict_serializable`: the transactions appear to run one at a time, in an order that agrees
 /// with real time.
@@ -79,7 +79,7 @@ fn checker(level: Level, keeps: Keeps) -> Box<dyn Judge<Request, Reply>> {
         let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
         keys.len() == reply.0.len() && keys == request.read().collect()
     };
-    Box::new(Matching { answers, check: consistent(level, keeps) })
+    Box::new(ReplyMatcher { answers, check: consistent(level, keeps) })
 }
 
 #[cfg(test)]
@@ -87,15 +87,15 @@ mod tests {
     use super::*;
     use crate::testing::{Node, assert_sound, assert_verdicts};
 
-    type Tested = Node<Request, Reply>;
+    type TestNode = Node<Request, Reply>;
 
-    fn strongest_first() -> [Property<Tested>; 4] {
+    fn strongest_first() -> [Property<TestNode>; 4] {
         [strict_serializable(), serializable(), snapshot_isolation(), read_committed()]
     }
 
     #[test]
     fn the_sequential_database_has_every_guarantee() {
-        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &strongest_first());
+        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &strongest_first());
     }
 
     #[test]
