@@ -17,8 +17,7 @@ const MERCHANT: NodeId = NodeId(1);
 
 type Run = Simulation<Nakamoto, OneReply<Nakamoto>>;
 
-/// A run in which the first of two nodes attacks, with so many percent of the hash power. Messages
-/// take no time.
+/// Sets up two nodes with zero latency. The first is an attacker with `percent` percent of the hash power.
 fn run(seed: u64, percent: u32, config: &Config) -> Run {
     let of = |percent| Config { hash_power: Chance::from_percent(percent), ..config.clone() };
     let honest = Config { strategy: Strategy::Honest, ..of(100 - percent) };
@@ -31,33 +30,36 @@ fn run(seed: u64, percent: u32, config: &Config) -> Run {
     Simulation::new(setup)
 }
 
-/// The blocks of the chain that a node extends, the last one first.
+/// Iterates over the chain that `node` is mining on, newest block first.
 fn chain(run: &Run, node: NodeId) -> impl Iterator<Item = &Block> {
-    let tree = run.process(Seat(node.0)).expect("it is up").tree();
+    let tree = run.process(Seat(node.0)).expect("the node is up").tree();
     tree.chain(tree.tip()).map(AsRef::as_ref)
 }
 
-/// How many blocks the attacker is behind when its payment has all confirmations, and whether it
-/// reverses the payment.
+/// Runs an attack. Returns how many blocks the attacker was behind when its payment was confirmed, and whether it
+/// reversed the payment.
 fn double_spend(mut run: Run, confirmations: u32) -> (i32, bool) {
     let is_attacking = |run: &Run| run.process(Seat(0)).is_some_and(|it| it.role() == "thief");
     let mut behind = None;
     while !is_attacking(&run) && run.next_event() {}
     while is_attacking(&run) && run.next_event() {
         if behind.is_none() && chain(&run, ATTACKER).count() == confirmations as usize {
-            let tree = run.process(Seat(0)).expect("it is up").tree();
+            let tree = run.process(Seat(0)).expect("the node is up").tree();
             let own = tree.blocks().filter(|block| block.header().miner == ATTACKER).count();
-            behind = Some(confirmations.cast_signed() - i32::try_from(own).expect("a few"));
+            behind = Some(
+                confirmations.cast_signed()
+                    - i32::try_from(own).expect("the block count fits in an i32"),
+            );
         }
     }
     let is_reversed = chain(&run, ATTACKER).flat_map(Block::payments).any(|it| it.to == ATTACKER);
-    (behind.expect("it waits for the goods"), is_reversed)
+    (behind.expect("the attack lasts until the payment is confirmed"), is_reversed)
 }
 
-/// Asserts that a share of so many runs is as expected, within four standard deviations.
+/// Asserts that a proportion observed over `runs` runs is within four standard deviations of `expected`.
 fn assert_about(share: f64, expected: f64, runs: f64, what: &str) {
     let sigma = (expected * (1.0 - expected) / runs).sqrt();
-    // With few runs the share is coarse, so one run more or less is allowed.
+    // Allow one extra run of slack, because small samples are coarse.
     assert!(
         (share - expected).abs() <= 4.0 * sigma + 1.0 / runs,
         "{what}: {share:.3}, expected {expected:.3} ± {sigma:.3}"
@@ -100,7 +102,7 @@ fn selfish_mining_earns_the_computed_share() {
         let blocks = miners.len() as f64;
         let own = miners.iter().filter(|miner| **miner == ATTACKER).count() as f64;
         let expected = laws::selfish_revenue(f64::from(percent) / 100.0, 0.0);
-        // The blocks of one miner come in runs, so fewer of them are independent.
+        // A miner's blocks come in streaks, which reduces the effective sample size.
         assert_about(own / blocks, expected, blocks / 4.0, &format!("{percent} %"));
     }
 }

@@ -1,9 +1,9 @@
-//! The paper, sentence by sentence: Ongaro & Ousterhout, *In Search of an Understandable Consensus
-//! Algorithm* (extended version, 2014). Every test quotes what it tests.
+//! Tests Raft against individual statements in Ongaro & Ousterhout, *In Search of an Understandable Consensus
+//! Algorithm* (extended version, 2014). Each test quotes the statement that it checks.
 
 mod net;
 
-use net::Net;
+use net::TestCluster;
 use sim_protocols::raft::{Batch, Config, EntryId, Index, Message, Term};
 
 fn without_noop() -> Config {
@@ -17,7 +17,7 @@ fn id(term: u64, index: u64) -> EntryId {
 /// "If a server receives a request with a stale term number, it rejects the request."
 #[test]
 fn s5_1_a_request_of_a_stale_term_is_rejected() {
-    let mut net = Net::with_logs(&[&[1, 3], &[1, 3], &[1, 3]], Config::default());
+    let mut net = TestCluster::with_logs(&[&[1, 3], &[1, 3], &[1, 3]], Config::default());
     net.receives(0, 1, Message::RequestVote { term: Term(2), last: id(9, 9), told: false });
     let (previous, entries, commit) = (id(1, 1), Batch::EMPTY, Index(2));
     net.receives(0, 1, Message::AppendEntries { term: Term(2), previous, entries, commit });
@@ -30,7 +30,7 @@ fn s5_1_a_request_of_a_stale_term_is_rejected() {
 /// follower state."
 #[test]
 fn s5_1_a_server_that_is_out_of_date_reverts_to_follower() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
     net.times_out(1);
     net.drop_in_flight();
@@ -52,7 +52,7 @@ fn s5_1_a_server_that_is_out_of_date_reverts_to_follower() {
 /// servers."
 #[test]
 fn s5_2_a_candidate_votes_for_itself_and_asks_all_others() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.times_out(0);
     assert_eq!(net.show(0), "candidate of term 1, log 0/0, commit 0");
     assert_eq!(net.node(0).vote(), Some(sim_core::NodeId(0)));
@@ -65,19 +65,19 @@ fn s5_2_a_candidate_votes_for_itself_and_asks_all_others() {
 /// cluster for the same term."
 #[test]
 fn s5_2_a_majority_of_the_full_cluster_wins() {
-    let mut net = Net::new(5);
+    let mut net = TestCluster::new(5);
     net.connects_only(&[0, 1]);
     net.elects(0);
-    assert!(!net.node(0).is_leader(), "two of five, and all that it reaches");
+    assert!(!net.node(0).is_leader(), "two of five is not a majority");
     net.connects_only(&[0, 1, 2]);
     net.elects(0);
     assert!(net.node(0).is_leader(), "three of five");
 }
 
-/// The same, for a vote that the network duplicates: it counts once.
+/// A vote that the network duplicates counts only once towards the majority.
 #[test]
 fn s5_2_a_vote_that_arrives_twice_is_one_vote() {
-    let mut net = Net::new(5);
+    let mut net = TestCluster::new(5);
     net.times_out(0);
     for _ in 0..2 {
         net.receives(0, 1, Message::Vote { term: Term(1), granted: true });
@@ -89,7 +89,7 @@ fn s5_2_a_vote_that_arrives_twice_is_one_vote() {
 /// basis", and "votedFor" is on stable storage (Figure 2).
 #[test]
 fn s5_2_a_server_votes_once_a_term_even_if_it_crashes() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.receives(0, 1, Message::RequestVote { term: Term(1), last: id(0, 0), told: false });
     net.crash(0);
     net.restart(0);
@@ -107,7 +107,7 @@ fn s5_2_a_server_votes_once_a_term_even_if_it_crashes() {
 /// recognizes the leader as legitimate and returns to follower state."
 #[test]
 fn s5_2_a_candidate_follows_the_winner() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.times_out(0);
     let late = net.drop_in_flight();
     net.connects_only(&[1, 2]);
@@ -124,7 +124,7 @@ fn s5_2_a_candidate_follows_the_winner() {
 /// obtains a majority. When this happens, each candidate will time out and start a new election."
 #[test]
 fn s5_2_a_split_vote_is_followed_by_another_election() {
-    let mut net = Net::new(4);
+    let mut net = TestCluster::new(4);
     for (candidate, voter) in [(0, 2), (1, 3)] {
         net.connects_only(&[candidate, voter]);
         net.elects(candidate);
@@ -141,9 +141,9 @@ fn s5_2_a_split_vote_is_followed_by_another_election() {
 /// applies the entry to its state machine and returns the result of that execution to the client."
 #[test]
 fn s5_3_a_command_is_replicated_then_applied_then_answered() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
-    net.asks(0, 1, "put x 42");
+    net.request(0, 1, "put x 42");
     assert_eq!(net.show(0), "leader of term 1, log 1/2, commit 1");
     assert!(net.answers.is_empty());
     net.settle();
@@ -156,10 +156,10 @@ fn s5_3_a_command_is_replicated_then_applied_then_answered() {
 /// machine (in log order)."
 #[test]
 fn s5_3_followers_apply_what_they_learn_to_be_committed() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
     for (number, command) in (1..).zip(["put x 1", "put y 2", "put x 3"]) {
-        net.asks(0, number, command);
+        net.request(0, number, command);
     }
     net.settle();
     net.heartbeats(0);
@@ -173,13 +173,13 @@ fn s5_3_followers_apply_what_they_learn_to_be_committed() {
 /// eventually store all log entries."
 #[test]
 fn s5_3_the_leader_retries_until_all_followers_store_all_entries() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
     net.crash(2);
-    net.asks(0, 1, "put x 1");
+    net.request(0, 1, "put x 1");
     net.settle();
     assert_eq!(net.answers, ["n0 => c1#1 done"]);
-    net.asks(0, 2, "put x 2");
+    net.request(0, 2, "put x 2");
     net.drop_in_flight();
     net.heartbeats(0);
     net.restart(2);
@@ -191,7 +191,7 @@ fn s5_3_the_leader_retries_until_all_followers_store_all_entries() {
 /// the new entries."
 #[test]
 fn s5_3_entries_without_a_matching_previous_entry_are_refused() {
-    let mut net = Net::with_logs(&[&[1, 2], &[1, 1], &[1, 1]], Config::default());
+    let mut net = TestCluster::with_logs(&[&[1, 2], &[1, 1], &[1, 1]], Config::default());
     for previous in [id(1, 2), id(1, 3)] {
         let (entries, commit) = (Batch::EMPTY, Index(3));
         net.receives(0, 1, Message::AppendEntries { term: Term(3), previous, entries, commit });
@@ -216,15 +216,15 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
         &[1, 1, 1, 4, 4, 4, 4],
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
-    let mut net = Net::with_logs(&logs, without_noop());
-    // Its first election tells it of term 7, where it cannot yet win against (d).
+    let mut net = TestCluster::with_logs(&logs, without_noop());
+    // Two elections take the node from term 6 to term 8, as in the figure. (c) and (d) would refuse their votes.
     net.connects_only(&[0, 1, 2, 5, 6]);
     net.elects(0);
     net.elects(0);
     assert_eq!(net.show(0), "leader of term 8, log 6/10, commit 0");
     net.connects_only(&[0, 1, 2, 3, 4, 5, 6]);
     net.heartbeats(0);
-    net.asks(0, 1, "put x 1");
+    net.request(0, 1, "put x 1");
     net.settle();
     for follower in 1..7 {
         assert_eq!(net.terms(follower), [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8], "follower {follower}");
@@ -239,11 +239,11 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
 /// entries.
 #[test]
 fn s5_3_a_late_message_removes_no_entries() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
-    net.asks(0, 1, "put x 1");
+    net.request(0, 1, "put x 1");
     let late = net.drop_in_flight();
-    net.asks(0, 2, "put x 2");
+    net.request(0, 2, "put x 2");
     net.settle();
     net.deliver_late(late);
     assert_eq!(net.terms(1), [1, 1, 1]);
@@ -258,26 +258,26 @@ fn s5_4_1_a_voter_denies_its_vote_to_a_log_that_is_less_up_to_date() {
     for (candidate, granted) in
         [(id(3, 1), true), (id(2, 3), true), (id(2, 2), true), (id(2, 1), false), (id(1, 9), false)]
     {
-        let mut net = Net::with_logs(&[&[1, 2], &[1], &[1]], Config::default());
+        let mut net = TestCluster::with_logs(&[&[1, 2], &[1], &[1]], Config::default());
         net.receives(0, 1, Message::RequestVote { term: Term(4), last: candidate, told: false });
         let word = if granted { "granted" } else { "refused" };
         assert_eq!(net.in_flight(), [format!("n0 -> n1 Vote(term 4, {word})")], "{candidate}");
     }
 }
 
-/// Figure 8 up to (c), in a cluster of five that all have the first entry.
-fn figure_8() -> Net {
-    let mut net = Net::with_logs(&[&[1][..]; 5], without_noop());
+/// Plays Figure 8 up to step (c), starting with five nodes that all have the first entry.
+fn figure_8() -> TestCluster {
+    let mut net = TestCluster::with_logs(&[&[1][..]; 5], without_noop());
     // (a) S1 is leader and partially replicates the log entry at index 2.
     net.elects(0);
     net.connects_only(&[0, 1]);
-    net.asks(0, 1, "put x 2");
+    net.request(0, 1, "put x 2");
     net.settle();
     // (b) S1 crashes; S5 is elected by S3, S4 and itself, and accepts a different entry at index 2.
     net.crash(0);
     net.connects_only(&[2, 3, 4]);
     net.elects(4);
-    net.asks(4, 1, "put x 3");
+    net.request(4, 1, "put x 3");
     net.drop_in_flight();
     // (c) S5 crashes; S1 restarts, is elected leader, and continues replication.
     net.crash(4);
@@ -312,7 +312,7 @@ fn s5_4_2_never_commits_old_terms_by_counting() {
 fn s5_4_2_an_entry_of_the_current_term_commits_all_before_it() {
     let mut net = figure_8();
     // (e) S1 replicates an entry from its current term on a majority before crashing.
-    net.asks(0, 2, "put x 4");
+    net.request(0, 2, "put x 4");
     net.settle();
     assert_eq!(net.node(0).commit(), Index(3));
     net.crash(0);
@@ -326,9 +326,9 @@ fn s5_4_2_an_entry_of_the_current_term_commits_all_before_it() {
 /// same RPC again after it restarts. Raft RPCs are idempotent, so this causes no harm."
 #[test]
 fn s5_5_a_duplicate_message_does_no_harm() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
-    net.asks(0, 1, "put x 1");
+    net.request(0, 1, "put x 1");
     let messages = net.drop_in_flight();
     net.deliver_late(messages.clone());
     net.crash(1);
@@ -342,20 +342,20 @@ fn s5_5_a_duplicate_message_does_no_harm() {
 /// (Figure 2).
 #[test]
 fn f2_a_follower_commits_no_further_than_what_it_was_sent() {
-    let mut net = Net::with_logs(&[&[1, 1, 2], &[1], &[1]], Config::default());
+    let mut net = TestCluster::with_logs(&[&[1, 1, 2], &[1], &[1]], Config::default());
     let (previous, entries, commit) = (id(1, 1), Batch::EMPTY, Index(3));
     net.receives(0, 1, Message::AppendEntries { term: Term(3), previous, entries, commit });
-    assert_eq!(net.node(0).commit(), Index(1), "its third entry may be another's");
+    assert_eq!(net.node(0).commit(), Index(1), "later entries may be from an earlier leader");
 }
 
-/// A leader of three that has answered so many requests and discarded all but the last of them,
-/// while the third node was disconnected.
-fn compacted(requests: u32) -> Net {
-    let mut net = Net::new(3);
+/// Returns a three-node cluster whose leader has served `requests` requests and compacted all but the last, while the
+/// third node was disconnected.
+fn compacted(requests: u32) -> TestCluster {
+    let mut net = TestCluster::new(3);
     net.elects(0);
     net.connects_only(&[0, 1]);
     for number in 1..=requests {
-        net.asks(0, number, &format!("put x {number}"));
+        net.request(0, number, &format!("put x {number}"));
         net.settle();
         if number + 1 >= requests {
             net.snapshots(0);
@@ -375,7 +375,7 @@ fn s7_a_follower_that_is_too_far_behind_is_sent_a_snapshot() {
     assert_eq!(net.show(2), "follower of term 1, log 1/6, commit 6");
     assert_eq!(net.node(2).machine(), net.node(0).machine());
     assert!(net.reached.contains(&"snapshot_installed"));
-    net.asks(0, 6, "put x 6");
+    net.request(0, 6, "put x 6");
     net.settle();
     net.heartbeats(0);
     assert_eq!(net.show(2), "follower of term 1, log 1/7, commit 7", "and goes on from there");
@@ -388,11 +388,11 @@ fn s7_a_follower_that_is_too_far_behind_is_sent_a_snapshot() {
 fn s7_entries_behind_a_late_snapshot_are_retained() {
     let mut net = compacted(5);
     net.connects_only(&[0, 1, 2]);
-    // The snapshot is sent, and sent again, and only the second one arrives at once.
+    // The snapshot is sent twice, and the first copy is delayed.
     net.sends_heartbeats(0);
     let late = net.drop_in_flight();
     net.heartbeats(0);
-    net.asks(0, 6, "put x 6");
+    net.request(0, 6, "put x 6");
     net.settle();
     let before = net.show(2);
     net.deliver_late(late);
@@ -400,8 +400,8 @@ fn s7_entries_behind_a_late_snapshot_are_retained() {
     assert!(net.reached.contains(&"late_snapshot_ignored"));
 }
 
-/// "Each server takes snapshots independently": a server needs no discarded entry to restart, nor
-/// to be elected.
+/// "Each server takes snapshots independently": a server can restart and be elected without the entries it has
+/// discarded.
 #[test]
 fn s7_a_server_restarts_from_its_own_snapshot() {
     let mut net = compacted(5);
@@ -412,14 +412,14 @@ fn s7_a_server_restarts_from_its_own_snapshot() {
     net.elects(0);
     assert!(net.node(0).is_leader());
     net.answers.clear();
-    net.asks(0, 5, "put x 5");
+    net.request(0, 5, "put x 5");
     assert_eq!(net.answers, ["n0 => c1#5 done"], "its clients are in the snapshot too");
 }
 
 /// "Each leader commits a blank no-op entry into the log at the start of its term."
 #[test]
 fn s8_a_leader_commits_a_no_op_at_the_start_of_its_term() {
-    let mut net = Net::with_logs(&[&[1, 1][..]; 3], Config::default());
+    let mut net = TestCluster::with_logs(&[&[1, 1][..]; 3], Config::default());
     net.elects(0);
     assert_eq!(net.show(0), "leader of term 2, log 2/3, commit 3");
     assert!(net.reached.contains(&"old_term_entry_committed"));
@@ -429,10 +429,10 @@ fn s8_a_leader_commits_a_no_op_at_the_start_of_its_term() {
 /// leader it has heard from."
 #[test]
 fn s8_a_follower_names_its_leader() {
-    let mut net = Net::new(3);
-    net.asks(1, 1, "put x 1");
+    let mut net = TestCluster::new(3);
+    net.request(1, 1, "put x 1");
     net.elects(0);
-    net.asks(1, 1, "put x 1");
+    net.request(1, 1, "put x 1");
     assert_eq!(net.answers, ["n1 => c1#1 ask another", "n1 => c1#1 ask n0"]);
 }
 
@@ -441,29 +441,28 @@ fn s8_a_follower_names_its_leader() {
 /// solution is for clients to assign unique serial numbers to every command."
 #[test]
 fn s8_a_retry_with_a_new_leader_takes_effect_once() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
-    net.asks(0, 1, "put x 1");
+    net.request(0, 1, "put x 1");
     net.settle();
-    net.asks(0, 2, "cas x 1 2");
+    net.request(0, 2, "cas x 1 2");
     net.settle();
     net.crash(0);
     net.answers.clear();
     net.elects(1);
-    net.asks(1, 2, "cas x 1 2");
+    net.request(1, 2, "cas x 1 2");
     assert_eq!(net.answers, ["n1 => c1#2 done"], "a second execution would find it to differ");
     assert_eq!(net.terms(1), [1, 1, 1, 2]);
     assert!(net.reached.contains(&"session_answered"));
 }
 
-/// The basis of every guarantee to clients: a leader that is cut off from the majority answers no
-/// request.
+/// A leader that is cut off from the majority must not acknowledge requests. Every client guarantee depends on this.
 #[test]
 fn a_lone_leader_stops_answering() {
-    let mut net = Net::new(3);
+    let mut net = TestCluster::new(3);
     net.elects(0);
     net.connects_only(&[0]);
-    net.asks(0, 1, "put x 1");
+    net.request(0, 1, "put x 1");
     (0..10).for_each(|_| net.heartbeats(0));
     net.connects_only(&[1, 2]);
     net.elects(1);

@@ -1,6 +1,5 @@
-//! Symmetry reduction. Each protocol declares which of its nodes are alike. A search that relies on
-//! this finds the same violation after as many steps as one that does not, and its states represent
-//! exactly the states of the other.
+//! Tests symmetry reduction, for which each protocol declares which nodes are interchangeable. A reduced search must
+//! find the same violation at the same depth as a full search, and represent exactly the same states.
 
 use std::ops::ControlFlow;
 
@@ -12,7 +11,7 @@ use sim_core::{Cluster, NodeId, Time};
 use sim_protocols::paxos::{self, SingleDecree};
 use sim_protocols::two_phase_commit::{self, AtomicCommit};
 
-/// Searches all runs of these nodes with these requests.
+/// Exhaustively explores the cluster with the scripted requests.
 fn search<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],
@@ -23,8 +22,8 @@ fn search<S: Subject>(
     model.alike = alike;
     model.budget = budget.clone();
     let named = |name: &str| Some(NodeId(u32::from(name.as_bytes()[0] - b'A')));
-    model.script.extend(script.iter().map(|&(through, asks)| {
-        let task = (S::OPERATIONS.parse)(asks, &named).expect("it can be asked");
+    model.script.extend(script.iter().map(|&(through, request)| {
+        let task = (S::OPERATIONS.parse)(request, &named).expect("the request is valid");
         Scripted { at: Time::ZERO, through: NodeId(through), task, expect: None }
     }));
     // These are the invariants of `always: all`.
@@ -33,9 +32,9 @@ fn search<S: Subject>(
             model.invariants.push((property.name, make(cluster)));
         }
     }
-    let begin: fn(_) -> Exploration = S::EXPLORE.expect("it can be searched");
+    let begin: fn(_) -> Exploration = S::EXPLORE.expect("the protocol supports exploration");
     let go_on = |_: &_| ControlFlow::Continue(());
-    begin(model).run(&Limits::default(), &Alone, go_on).expect("it can be searched")
+    begin(model).run(&Limits::default(), &Alone, go_on).expect("the protocol supports exploration")
 }
 
 /// The violated property, if any, and the depth of the search.
@@ -65,7 +64,7 @@ fn assert_alike<S: Subject>(
     }
 }
 
-/// A cluster of so many acceptors and two proposers.
+/// Returns a cluster with `acceptors` acceptors and two proposers.
 fn synod(acceptors: usize, flaw: Option<paxos::Flaw>) -> Cluster<paxos::Config> {
     let config = |role| paxos::Config {
         roles: [role].into(),

@@ -1,4 +1,4 @@
-//! A few Raft nodes and a network that the test controls, without time and chance.
+//! A small Raft cluster in which the test controls every message and timer.
 //!
 //! No step is interrupted, each flush succeeds at once, and all invariants of Raft are checked.
 
@@ -17,7 +17,7 @@ use sim_protocols::raft::{
 type Envelope = (NodeId, NodeId, Message<Kv>);
 
 /// Nodes, their disks, and the messages between them.
-pub(crate) struct Net {
+pub(crate) struct TestCluster {
     cluster: Cluster<Config>,
     nodes: Vec<Option<Raft<Kv>>>,
     disks: Vec<Vec<Found<Record<Kv>>>>,
@@ -37,14 +37,13 @@ struct NamedInvariant {
     invariant: Box<dyn Invariant<Raft<Kv>>>,
 }
 
-impl Net {
-    /// So many nodes, which are up and have empty disks.
+impl TestCluster {
+    /// Starts `nodes` nodes with empty disks.
     pub(crate) fn new(nodes: u32) -> Self {
         Self::with_logs(&vec![&[][..]; nodes as usize], Config::default())
     }
 
-    /// Nodes that start with logs whose entries have these terms. Each node is in the term of its
-    /// last entry.
+    /// Starts one node per log, each given as a list of entry terms. A node's term is that of its last entry.
     pub(crate) fn with_logs(logs: &[&[u64]], config: Config) -> Self {
         let cluster = Cluster::new(vec![config; logs.len()]);
         let invariants = RaftKv::PROPERTIES.iter().filter_map(|property| match property.check {
@@ -68,14 +67,14 @@ impl Net {
         net
     }
 
-    /// The state of a node, in a line.
+    /// Returns a one-line summary of a node's state.
     pub(crate) fn show(&self, node: u32) -> String {
         format!("{:?}", self.node(node))
     }
 
-    /// A node that is up.
+    /// Returns a node's state. Panics if the node is down.
     pub(crate) fn node(&self, node: u32) -> &Raft<Kv> {
-        self.nodes[node as usize].as_ref().expect("it is up")
+        self.nodes[node as usize].as_ref().expect("the node is up")
     }
 
     /// The terms of a node's entries.
@@ -84,46 +83,46 @@ impl Net {
         log.entries_after(Index(0)).map(|entry| entry.term.0).collect()
     }
 
-    /// The election timeout of a node expires.
+    /// Fires a node's election timer.
     pub(crate) fn times_out(&mut self, node: u32) {
         self.step(node, |raft, cx| raft.on_timer(cx, Timer::Election));
     }
 
-    /// The election timeout of a node expires, and all messages arrive.
+    /// Fires a node's election timer, and delivers all resulting messages.
     pub(crate) fn elects(&mut self, node: u32) {
         self.times_out(node);
         self.settle();
     }
 
-    /// A leader sends heartbeats.
+    /// Fires a leader's heartbeat timer.
     pub(crate) fn sends_heartbeats(&mut self, node: u32) {
         self.step(node, |raft, cx| raft.on_timer(cx, Timer::Heartbeat));
     }
 
-    /// A leader sends heartbeats, and all messages arrive.
+    /// Fires a leader's heartbeat timer, and delivers all resulting messages.
     pub(crate) fn heartbeats(&mut self, node: u32) {
         self.sends_heartbeats(node);
         self.settle();
     }
 
-    /// A node takes a snapshot.
+    /// Makes a node take a snapshot.
     pub(crate) fn snapshots(&mut self, node: u32) {
         self.step(node, |raft, cx| raft.on_timer(cx, Timer::Snapshot));
     }
 
-    /// A client sends its request of this number to a node.
-    pub(crate) fn asks(&mut self, node: u32, number: u32, command: &str) {
+    /// Delivers a client request to a node.
+    pub(crate) fn request(&mut self, node: u32, number: u32, command: &str) {
         let id = RequestId { client: ClientId(0), number };
-        let command = kv::parse_command(command).expect("a command");
+        let command = kv::parse_command(command).expect("the command is valid");
         self.step(node, |raft, cx| raft.on_request(cx, id, Request::Command(command)));
     }
 
-    /// A message arrives, whether it was sent or not.
+    /// Delivers an arbitrary message, which need not have been sent.
     pub(crate) fn receives(&mut self, node: u32, from: u32, message: Message<Kv>) {
         self.step(node, |raft, cx| raft.on_message(cx, NodeId(from), message));
     }
 
-    /// From now on only messages between these nodes arrive.
+    /// Restricts future deliveries to messages between `nodes`.
     pub(crate) fn connects_only(&mut self, nodes: &[u32]) {
         self.connected = nodes.to_vec();
     }
@@ -151,7 +150,7 @@ impl Net {
         self.settle();
     }
 
-    /// The messages in flight, printed.
+    /// Formats the messages in flight.
     pub(crate) fn in_flight(&self) -> Vec<String> {
         self.in_flight
             .iter()
@@ -159,13 +158,13 @@ impl Net {
             .collect()
     }
 
-    /// A node crashes, and loses its volatile state.
+    /// Crashes a node, discarding its volatile state.
     pub(crate) fn crash(&mut self, node: u32) {
         self.nodes[node as usize] = None;
         self.incarnations[node as usize] += 1;
     }
 
-    /// A node restarts with its disk.
+    /// Restarts a node from its disk.
     pub(crate) fn restart(&mut self, node: u32) {
         let mut raft = Raft::new(NodeId(node), &self.cluster);
         raft.restore(Recovered::new(self.disks[node as usize].clone()));
@@ -176,7 +175,7 @@ impl Net {
     fn step(&mut self, node: u32, run: impl FnOnce(&mut Raft<Kv>, &mut Context<Raft<Kv>>)) {
         let me = NodeId(node);
         let mut cx = Context::bare(me, self.cluster.size());
-        let raft = self.nodes[me.index()].as_mut().expect("it is up");
+        let raft = self.nodes[me.index()].as_mut().expect("the node is up");
         run(raft, &mut cx);
         let raft = &*raft;
         let step = Step {
