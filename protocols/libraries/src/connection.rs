@@ -1,31 +1,31 @@
-//! Connections over the simulated network, for libraries that rely on TCP: messages arrive once and in order as long as
-//! both processes live.
+//! Reliable connections over the simulated network, for libraries that assume TCP. Messages arrive exactly once and in
+//! order as long as neither process crashes.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-/// The number of a process among those of its node, in the order of their starts. Zero is none.
+/// A node's incarnation number, which increases with each start. Zero means unknown.
 pub(crate) type Process = u64;
 
-/// The number of messages that are sent again at once.
+/// The maximum number of messages retransmitted at once.
 const WINDOW: usize = 64;
 
 /// One end of a connection.
 pub(crate) struct Connection<M> {
-    /// The process at the other end, as far as this one knows.
+    /// The peer's latest known incarnation.
     other: Process,
     /// The number of messages that were sent.
     sent: u64,
-    /// The last of them, which the other end has not acknowledged.
+    /// The sent messages that the peer has not acknowledged yet.
     unheard: VecDeque<M>,
     /// The number of messages that were received in order.
     heard: u64,
-    /// Messages that arrived before an earlier one.
+    /// Messages that arrived out of order, keyed by sequence number.
     early: BTreeMap<u64, M>,
 }
 
-/// A message on its way, or an acknowledgement without one.
+/// An acknowledgement, optionally carrying a message.
 #[derive(Clone)]
 pub(crate) struct Packet<M> {
     from: Process,
@@ -35,11 +35,11 @@ pub(crate) struct Packet<M> {
     pub(crate) message: Option<M>,
 }
 
-/// The result of a packet.
+/// The result of receiving a packet.
 pub(crate) struct Arrived<M> {
-    /// Whether there is a new process at the other end. Messages to the old one are lost.
+    /// Whether the peer is a new incarnation. Messages to the previous one are lost.
     pub(crate) is_new: bool,
-    /// The messages whose turn it is.
+    /// The messages that can now be delivered in order.
     pub(crate) messages: Vec<M>,
     /// An acknowledgement to send.
     pub(crate) acknowledges: Option<Packet<M>>,
@@ -51,14 +51,14 @@ impl<M: Clone> Connection<M> {
         Self { other, sent: 0, unheard, heard: 0, early }
     }
 
-    /// The packet that carries a message.
+    /// Buffers `message` for retransmission and returns the packet to send.
     pub(crate) fn send(&mut self, me: Process, message: M) -> Packet<M> {
         self.sent += 1;
         self.unheard.push_back(message.clone());
         self.packet(me, self.sent, Some(message))
     }
 
-    /// The packets to send again when no acknowledgement has come for a while.
+    /// Returns the packets to retransmit after a timeout.
     pub(crate) fn again(&self, me: Process) -> impl Iterator<Item = Packet<M>> {
         let first = self.sent + 1 - self.unheard.len() as u64;
         let messages = self.unheard.iter().take(WINDOW).cloned();
@@ -74,7 +74,7 @@ impl<M: Clone> Connection<M> {
         if packet.from < self.other {
             return arrived;
         }
-        // A message to an earlier process of this node, or to none, is lost; its sender learns of this one.
+        // Drop messages addressed to another incarnation. The acknowledgement tells the sender the current one.
         if packet.to == me {
             let unheard = usize::try_from(self.sent - packet.heard)
                 .expect("the number of unacknowledged messages fits in a usize");
@@ -116,7 +116,7 @@ impl<M: Hash> Hash for Packet<M> {
 mod tests {
     use super::*;
 
-    /// Both ends of a connection, whose processes know each other.
+    /// Returns both ends of an established connection.
     fn ends() -> [Connection<char>; 2] {
         [Connection::to(1), Connection::to(1)]
     }
@@ -130,7 +130,7 @@ mod tests {
         assert_eq!((arrived.is_new, arrived.messages), (false, vec!['a', 'b']));
         assert!(other.receive(1, b).messages.is_empty(), "a copy");
         assert_eq!(one.again(1).count(), 2);
-        one.receive(1, arrived.acknowledges.expect("it had a message"));
+        one.receive(1, arrived.acknowledges.expect("a message is acknowledged"));
         assert_eq!(one.again(1).count(), 0);
     }
 
@@ -141,7 +141,7 @@ mod tests {
         let mut other = Connection::to(0);
         let arrived = other.receive(2, late.clone());
         assert!(arrived.is_new && arrived.messages.is_empty());
-        let learns = one.receive(1, arrived.acknowledges.expect("it had a message"));
+        let learns = one.receive(1, arrived.acknowledges.expect("a message is acknowledged"));
         assert!(learns.is_new && one.again(1).next().is_none());
         let next = one.send(1, 'b');
         assert_eq!(other.receive(2, next).messages, ['b']);

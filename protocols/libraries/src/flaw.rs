@@ -1,8 +1,8 @@
-//! A row of the table of an adapter's flaws.
+//! A helper for declaring an adapter's flaws.
 
 use sim_core::subject::Flaw;
 
-/// A flaw with the properties that it breaks, the first of them in most runs, and the scenario that provokes it.
+/// Declares a flaw. `breaks` lists the properties that it violates, most common first, and `scenario` exposes it.
 pub(crate) const fn flaw(
     name: &'static str,
     about: &'static str,

@@ -1,8 +1,7 @@
-//! `foca`, a library for group membership by SWIM.
+//! An adapter for `foca`, a group membership library based on SWIM.
 //!
-//! The library returns datagrams to send, events to hand back after a time, and notifications. The adapter adds what the
-//! library leaves to a program: identities that differ from one start to the next, and the way back into the group for a
-//! member that has lost all others.
+//! The library returns datagrams to send, timer events to schedule, and notifications. The adapter supplies what the
+//! library leaves to the application: a fresh identity on each start, and a way for an isolated member to rejoin.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -29,25 +28,25 @@ use crate::flaw::flaw;
 type Library = Foca<Id, PostcardCodec, ChaCha8Rng, NoCustomBroadcast>;
 type Runtime = AccumulatingRuntime<Id>;
 
-/// One process of the group.
+/// A member of the group.
 pub(crate) struct Process {
     me: NodeId,
     nodes: u32,
     config: Config,
-    /// It exists as soon as the process has started.
+    /// `None` until the process has started.
     library: Option<Library>,
-    /// The events that the library waits for, and the number of the next one.
+    /// The library's scheduled events, keyed by timer number.
     events: BTreeMap<u64, ::foca::Timer<Id>>,
     next: u64,
-    /// Whether another member has accepted its present identity.
+    /// Whether another member has accepted this process's current identity.
     is_accepted: bool,
-    /// The members that it does not count as active.
+    /// The members that the library does not consider active.
     dead: NodeSet,
-    /// Those of them that were active before.
+    /// The members that were active and have since been declared dead.
     declared: NodeSet,
 }
 
-/// The keys under `config:`, as those of `swim`.
+/// The adapter's settings, named like those of the built-in `swim`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -66,15 +65,15 @@ impl Default for Config {
     }
 }
 
-/// A mistake of programs that use the library.
+/// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Mistake {
-    /// A node has one identity for ever, as a plain address is, and cannot come back once it was declared dead.
+    /// The node never changes its identity, as with a plain address, so it cannot rejoin after being declared dead.
     OneIdentity,
-    /// No message goes to members that were declared dead, as with `Config::simple`.
+    /// No messages are sent to members that were declared dead, as with `Config::simple`.
     ForsakesTheDead,
-    /// A member looks for the others when it starts, and never again.
+    /// A member announces itself only at startup.
     JoinsOnce,
 }
 
@@ -82,7 +81,7 @@ enum Mistake {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct Id {
     node: u32,
-    /// A later identity of a node has a greater number. Zero stands for any.
+    /// Increases with each new identity of the node. Zero is a wildcard.
     number: u64,
 }
 
@@ -104,13 +103,13 @@ impl Identity for Id {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum Timer {
-    /// Time to look for the others, unless one has accepted this process.
+    /// Announces this process to its peers, unless one has already accepted it.
     Join,
-    /// An event of the library.
+    /// An event scheduled by the library.
     Event(u64),
 }
 
-/// A datagram of the library.
+/// A message encoded by the library.
 #[derive(Clone, Hash)]
 pub(crate) struct Datagram(Rc<[u8]>);
 
@@ -135,7 +134,7 @@ impl Protocol for Process {
         let identity = Id { node: self.me.0, number };
         let config = self.config.of_the_library(self.nodes);
         self.library = Some(Foca::new(identity, config, cx.entropy(), PostcardCodec));
-        // So it looks for them, as for all that are down.
+        // Marking the peers as down makes the library announce itself to them periodically.
         let others = cx.peers().into_iter().map(|peer| Member::down(any(peer)));
         self.call(cx, |library, runtime| library.apply_many(others, false, runtime));
         self.on_timer(cx, Timer::Join);
@@ -156,8 +155,8 @@ impl Protocol for Process {
                 self.call(cx, |library, runtime| library.handle_timer(event, runtime));
             }
             Timer::Join => {
-                // After a partition, all members may take new identities at once, and address each other by the old ones.
-                // An announcement reaches a node by any identity.
+                // After a partition, all members may renew their identities at once while still addressing each other
+                // by the old ones. Announcements are accepted under any identity.
                 let is_accepted = self.is_accepted;
                 for peer in cx.peers().into_iter().filter(|_| !is_accepted) {
                     self.call(cx, |library, runtime| library.announce(any(peer), runtime));
@@ -187,7 +186,7 @@ impl Protocol for Process {
 }
 
 impl Process {
-    /// Calls the library, and carries out what it asks for.
+    /// Calls the library and performs the effects that it requests.
     fn call(
         &mut self,
         cx: &mut Context<Self>,
@@ -196,7 +195,7 @@ impl Process {
         let library = self.library.as_mut().expect("the process has started");
         let mut runtime = Runtime::new();
         match act(library, &mut runtime) {
-            // A process that stood still finds its last probe unfinished. The library begins the next one.
+            // A paused process resumes with an unfinished probe. The library recovers by starting the next one.
             Ok(()) | Err(Error::IncompleteProbeCycle) => {}
             Err(error) => panic!("{error}"),
         }
@@ -247,7 +246,7 @@ impl Config {
             probe_rtt: length(self.timeout),
             num_indirect_probes: self.helpers,
             suspect_to_down_after: length(self.suspicion),
-            // The members are always the same ones.
+            // The set of nodes is fixed, so dead members need not be forgotten.
             remove_down_after: None,
             periodic_announce_to_down_members: (!forsakes).then(|| every(length(self.suspicion))),
             periodic_gossip: Some(every(length(self.period))),
@@ -256,7 +255,7 @@ impl Config {
     }
 }
 
-/// The identity of a node, whatever its number.
+/// Returns the wildcard identity of `node`.
 const fn any(node: NodeId) -> Id {
     Id { node: node.0, number: 0 }
 }
@@ -265,14 +264,14 @@ fn header(mut bytes: &[u8]) -> ::foca::Header<Id> {
     PostcardCodec.decode_header(&mut bytes).expect("the network does not corrupt messages")
 }
 
-/// So the goals of the catalogue's SWIM judge it.
+/// Lets the built-in SWIM's liveness properties check this library.
 impl Detector for Process {
     fn dead(&self) -> &NodeSet {
         &self.dead
     }
 }
 
-/// A goal of the catalogue's SWIM, and how it sees a step of this library.
+/// Adapts a liveness property of the built-in SWIM, given a function that observes this library's steps.
 struct Shared<G>(G, fn(&mut G, &Step<'_, Process>));
 
 impl<G: Goal<Swim>> Goal<Process> for Shared<G> {
@@ -305,7 +304,7 @@ impl fmt::Debug for Process {
     }
 }
 
-/// The group, as scenarios know it.
+/// Makes `foca` available to scenarios.
 pub(crate) struct FocaMembers;
 
 impl Subject for FocaMembers {

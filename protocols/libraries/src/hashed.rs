@@ -1,9 +1,9 @@
-//! Hashes of values whose type has none.
+//! Hashing for types that do not implement `Hash`.
 
 use std::fmt::{self, Debug, Write as _};
 use std::hash::Hasher;
 
-/// Hashes a value as it prints.
+/// Hashes a value's `Debug` output.
 pub(crate) fn hash_printed(value: &impl Debug, state: &mut impl Hasher) {
     struct Text<'a, H>(&'a mut H);
 

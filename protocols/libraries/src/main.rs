@@ -1,4 +1,4 @@
-//! Production libraries under the scenarios of the catalogue, judged by its invariants.
+//! Runs production libraries in the built-in scenarios, and checks them with the built-in protocols' invariants.
 //!
 //! ```text
 //! cd protocols/libraries

@@ -1,4 +1,4 @@
-//! The nodes of a replicated log, as libraries number them and as the goals of the catalogue see them.
+//! Node ID conversions and liveness support for the replicated log libraries.
 
 use sim_core::NodeId;
 
@@ -7,13 +7,13 @@ pub(crate) fn number(node: NodeId) -> u64 {
     u64::from(node.0) + 1
 }
 
-/// The node with this number; zero is none.
+/// Converts a library's node number to a `NodeId`. Zero means no node.
 pub(crate) fn node(number: u64) -> Option<NodeId> {
     number.checked_sub(1).map(|node| NodeId(u32::try_from(node).expect("a node ID fits in a u32")))
 }
 
-/// Lets the goals judge a type that the invariants judge as a [`Node`](sim_raft::Node). Rust allows no implementation for
-/// all nodes here, because other crates define both traits.
+/// Implements `Replica` for a [`Node`](sim_raft::Node), which enables the liveness properties. The orphan rule forbids
+/// a blanket implementation, because both traits come from other crates.
 macro_rules! judged_by_goals {
     ($node:ty) => {
         impl sim_protocol_parts::replica::Replica for $node {

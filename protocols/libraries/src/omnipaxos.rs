@@ -1,8 +1,8 @@
-//! `omnipaxos` (Ng, Haridi and Carbone 2023) under a key-value store.
+//! A key-value store replicated with `omnipaxos` (Ng, Haridi and Carbone 2023).
 //!
-//! The library keeps its state on a [`Disk`], and hands out messages. The adapter writes all changes of one call to the
-//! simulated disk, waits until they are durable, and only then sends the messages and answers clients. The library counts
-//! on connections, which [`Connection`] provides.
+//! The library keeps its state on a [`Disk`] and returns messages to send. After each call, the adapter writes all
+//! changes to the simulated disk and waits for them to be durable before sending messages or replies. The library
+//! assumes reliable connections, which [`Connection`] provides.
 
 mod disk;
 mod messages;
@@ -32,7 +32,7 @@ use crate::members::{judged_by_goals, node, number};
 use crate::store::{Store, properties};
 use crate::ticks::{TICK, Tick, ticks};
 
-/// A node of the store.
+/// A replica of the key-value store.
 pub(crate) struct Server {
     me: NodeId,
     config: Config,
@@ -41,13 +41,13 @@ pub(crate) struct Server {
     ticks: u64,
     disk: Disk,
     library: OmniPaxos<Proposal, Disk>,
-    /// The entries that it has accepted, in the form that the invariants read.
+    /// A copy of the accepted entries, in the form that the Raft invariants expect.
     log: Log<Command>,
     applied: usize,
     store: Store,
 }
 
-/// The keys under `config:`, as those of `raft`.
+/// The adapter's settings, named like those of the built-in `raft`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -64,15 +64,15 @@ impl Default for Config {
     }
 }
 
-/// A mistake of programs that use the library.
+/// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Mistake {
-    /// It writes, and does not wait until the disk has synced.
+    /// Writes are not synced to disk.
     NoFsync,
-    /// It stores the log, and not the promises.
+    /// The log is persisted, but promises are not.
     NoPromise,
-    /// It hands over messages as the network brings them: late ones, and copies.
+    /// Reordered and duplicated messages are passed straight to the library.
     Datagrams,
 }
 
@@ -82,7 +82,7 @@ impl Protocol for Server {
     type Timer = Tick;
     type Request = Command;
     type Reply = Output;
-    /// The changes of one call, which a crash keeps or loses together.
+    /// All changes from one library call, written atomically.
     type Record = Rc<[Write]>;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
@@ -166,7 +166,7 @@ impl Protocol for Server {
 }
 
 impl Server {
-    /// Calls the library, and carries out the effects in the order that makes them safe.
+    /// Calls the library, and persists its changes before sending any message or reply.
     fn call(&mut self, cx: &mut Context<Self>, act: impl FnOnce(&mut OmniPaxos<Proposal, Disk>)) {
         let led = Node::is_leader(self);
         act(&mut self.library);
@@ -190,8 +190,8 @@ impl Server {
         }
     }
 
-    /// The leader whose log this node accepts. A candidate that it has only promised a ballot may have lost, and would send
-    /// clients back.
+    /// Returns the leader whose entries this node accepts. A candidate that has only received a promise may have lost,
+    /// and would redirect clients back here.
     fn followed(&self) -> Option<NodeId> {
         let (leader, accepts) = self.library.get_current_leader()?;
         node(leader).filter(|_| accepts)
@@ -211,7 +211,7 @@ impl Server {
         if changes.is_empty() {
             return;
         }
-        // A node that forgets which entries are decided hears it again.
+        // The decided index need not be flushed, because a node that loses it learns it again.
         let is_needed = changes.iter().any(|change| !matches!(change, Write::Decided(_)));
         cx.write(changes.into());
         if is_needed && self.config.flaw != Some(Mistake::NoFsync) {
@@ -219,7 +219,7 @@ impl Server {
         }
     }
 
-    /// Takes a change into the log that the invariants read. Returns whether it removes entries.
+    /// Mirrors a change in the log that the invariants read. Returns whether entries were removed.
     fn learn(&mut self, change: &Write) -> bool {
         let Write::Log(kept, entries) = change else { return false };
         let first = Index(*kept as u64).next();
@@ -234,13 +234,13 @@ impl Server {
     }
 }
 
-/// A node that goes on from this disk.
+/// Creates a library instance that resumes from `disk`.
 fn start(me: NodeId, nodes: u32, config: &Config, disk: &Disk) -> OmniPaxos<Proposal, Disk> {
     let nodes = (0..nodes).map(|node| number(NodeId(node))).collect();
     let cluster = ClusterConfig { configuration_id: 1, nodes, flexible_quorum: None };
     let server = ServerConfig {
         pid: number(me),
-        // Both have to be longer than a round trip.
+        // Both timeouts must be longer than a round trip.
         election_tick_timeout: ticks(config.election_timeout.longest()),
         resend_message_tick_timeout: ticks(config.election_timeout.longest()),
         ..ServerConfig::default()
@@ -257,7 +257,7 @@ impl fmt::Debug for Server {
     }
 }
 
-/// So the invariants of the catalogue's Raft judge it: a ballot is a term, and a promise a vote.
+/// Lets the Raft invariants check this library, by treating ballots as terms and promises as votes.
 impl Node for Server {
     type Command = Command;
 
@@ -301,7 +301,7 @@ impl Node for Server {
 
 judged_by_goals!(Server);
 
-/// The store, as scenarios know it.
+/// Makes `omnipaxos` available to scenarios.
 pub(crate) struct OmniPaxosKv;
 
 impl Subject for OmniPaxosKv {

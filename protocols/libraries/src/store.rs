@@ -1,5 +1,5 @@
-//! The parts that libraries for replicated logs share: a key-value store above the log, and the invariants of the
-//! catalogue's Raft, which judge the log.
+//! Code shared by the replicated log adapters: a key-value store on top of the log, and the Raft invariants that check
+//! the log.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use sim_raft::{
     Node, OneLeaderPerTerm, OneVotePerTerm, StateMachineSafety, Term,
 };
 
-/// The store of one process, with the requests that it has to answer.
+/// One replica's key-value store and pending requests.
 #[derive(Default)]
 pub(crate) struct Store {
     machine: Kv,
@@ -23,7 +23,7 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    /// Whether a retry was answered from the client session.
+    /// Replies from the client session if `id` has already been applied. Returns whether it replied.
     pub(crate) fn answers<P: Protocol<Reply = Output>>(
         &self,
         cx: &mut Context<P>,
@@ -35,12 +35,12 @@ impl Store {
         true
     }
 
-    /// This process proposes the command of a request.
+    /// Records that this process is proposing the request, and must reply to it.
     pub(crate) fn expect(&mut self, id: RequestId) {
         self.asked.insert(id);
     }
 
-    /// The command was not proposed after all.
+    /// Forgets a request that the library refused to propose.
     pub(crate) fn forget(&mut self, id: RequestId) {
         self.asked.remove(&id);
     }
@@ -61,7 +61,7 @@ impl Store {
     }
 }
 
-/// The properties of a store above such a log.
+/// Returns the properties of a key-value store built on a replicated log.
 pub(crate) const fn properties<S>() -> [Property<S>; 11]
 where
     S: Subject<Protocol: Node<Request = Command, Reply = Output> + Replica<Reign = Term>>,

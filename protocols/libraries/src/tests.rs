@@ -1,5 +1,5 @@
-//! Each library passes sweeps of shipped scenarios, with the same runs in every build, and each mistake in its use fails
-//! one.
+//! Tests that each library passes the shipped scenarios with the recorded fingerprints, and that each way of misusing
+//! it is detected.
 
 use std::panic::catch_unwind;
 
@@ -17,7 +17,7 @@ mod recorded;
 
 fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
     let mut set = vec![format!("protocol={}", S::NAME), format!("run.seeds=0..{seeds}")];
-    // A library does not report all coverage points of the catalogue's own protocol.
+    // The adapters do not report all coverage points of the built-in protocols.
     set.push("expect.sometimes=~".into());
     set.extend(flaw.map(|flaw| format!("config.flaw={flaw}")));
     let path = format!("../../scenarios/{scenario}.yaml");
@@ -26,7 +26,7 @@ fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
     if flaw.is_none() {
         let source = Source::read(&path).and_then(|source| source.with_overrides(&set));
         let prepared = source.and_then(|source| crate::catalogue().prepare(&source));
-        let prepared = prepared.expect("it passed");
+        let prepared = prepared.expect("the scenario is valid");
         let mut worker = prepared.worker();
         let runs = (0..3).map(|seed| worker.run(seed).fingerprint);
         assert_recorded(&format!("{} {scenario}", S::NAME), runs);
@@ -36,7 +36,7 @@ fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
 fn finds_its_flaws<S: Subject>() {
     for flaw in S::FLAWS {
         let found = catch_unwind(|| sweep::<S>(flaw.scenario, 100, Some(flaw.name)));
-        let report = found.expect_err(flaw.name).downcast::<String>().expect("a report");
+        let report = found.expect_err(flaw.name).downcast::<String>().expect("the panic payload is a report");
         assert!(report.contains("FAILED: "), "{}: {report}", flaw.name);
     }
 }
@@ -52,7 +52,7 @@ fn omnipaxos() {
     sweep::<OmniPaxosKv>("raft/lost_vote", 20, None);
     sweep::<OmniPaxosKv>("multi_paxos/swarm", 20, None);
     finds_its_flaws::<OmniPaxosKv>();
-    // A flaw of the library itself.
+    // These scenarios expose a bug in the library itself.
     for scenario in ["omnipaxos_left_alone", "omnipaxos_two_left_alone"] {
         let scenario = format!("scenarios/{scenario}.yaml");
         sim_runner::assert_passes(&crate::catalogue(), scenario, &["run.seeds=0..5"]);

@@ -1,4 +1,4 @@
-//! `raft`, the library of TiKV, under a key-value store.
+//! A key-value store replicated with TiKV's `raft` library.
 //!
 //! The library is a state machine that reports work in a [`Ready`](raft::Ready). The adapter does that work in the order
 //! that the library asks for: it sends a leader's messages, applies committed entries, writes entries and hard state,
@@ -29,17 +29,17 @@ use crate::members::{judged_by_goals, node, number};
 use crate::store::{Store, properties};
 use crate::ticks::{TICK, Tick, ticks};
 
-/// A node of the store.
+/// A replica of the key-value store.
 pub(crate) struct Member {
     me: NodeId,
     config: Config,
     library: RawNode<MemStorage>,
-    /// The entries that it has written, in the form that the invariants read.
+    /// A copy of the written entries, in the form that the invariants expect.
     log: Log<Command>,
     store: Store,
 }
 
-/// The keys under `config:`, as those of `raft`.
+/// The adapter's settings, named like those of the built-in `raft`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -59,17 +59,17 @@ impl Default for Config {
     }
 }
 
-/// A mistake of programs that use the library.
+/// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Mistake {
-    /// It writes, and does not wait until the disk has synced.
+    /// Writes are not synced to disk.
     NoFsync,
-    /// It writes the entries, and not the hard state.
+    /// Entries are persisted, but the hard state (term, vote and commit index) is not.
     NoHardState,
 }
 
-/// A message of the library, as bytes.
+/// A serialised library message.
 #[derive(Clone, Hash)]
 pub(crate) struct Packet {
     kind: MessageType,
@@ -78,7 +78,7 @@ pub(crate) struct Packet {
     bytes: Rc<[u8]>,
 }
 
-/// The writes of one [`Ready`](raft::Ready), which a crash keeps or loses together.
+/// The writes from one [`Ready`](raft::Ready), stored atomically.
 #[derive(Clone, Debug)]
 pub(crate) struct Batch {
     entries: Rc<[Entry]>,
@@ -125,7 +125,7 @@ impl Protocol for Member {
 
     fn on_message(&mut self, cx: &mut Context<Self>, _: NodeId, packet: Packet) {
         let message = packet.message();
-        // It refuses messages of a node that is no member, and there are none.
+        // The library rejects messages from non-members, but every node here is a member.
         self.call(cx, |library| {
             library.step(message).expect("the message comes from a cluster member")
         });
@@ -167,7 +167,7 @@ impl Protocol for Member {
 }
 
 impl Member {
-    /// Calls the library, and does the work that it then reports.
+    /// Calls the library and processes every resulting `Ready`.
     fn call(&mut self, cx: &mut Context<Self>, act: impl FnOnce(&mut RawNode<MemStorage>)) {
         let before = (self.library.raft.state, self.library.raft.term);
         act(&mut self.library);
@@ -181,8 +181,8 @@ impl Member {
             }
             _ => {}
         }
-        // The library draws each election timeout from the operating system. At the start of a wait, the seed draws it
-        // again.
+        // The library randomises election timeouts with operating system entropy. Replace each new timeout with a
+        // seeded one, to keep runs deterministic.
         if raft.election_elapsed == 0 {
             let ticks = self.config.election_ticks();
             let more = cx.choose((ticks.end - ticks.start) as u64);
@@ -219,7 +219,7 @@ impl Member {
         self.library.advance_apply();
     }
 
-    /// Takes a batch into the storage that the library reads. Returns whether it replaces entries.
+    /// Applies a batch to the library's in-memory storage. Returns whether it overwrote entries.
     fn keep(&mut self, batch: &Batch) -> bool {
         let mut storage = self.library.store().wl();
         storage.append(&batch.entries).expect("the storage is in memory");
@@ -255,7 +255,7 @@ impl Config {
     }
 }
 
-/// A node that goes on from this storage.
+/// Creates a library instance that resumes from `storage`.
 fn start(me: NodeId, config: &Config, storage: MemStorage) -> RawNode<MemStorage> {
     let ticks = config.election_ticks();
     let settings = ::raft::Config {
@@ -283,13 +283,13 @@ fn send(cx: &mut Context<Member>, messages: Vec<Message>) {
     }
 }
 
-/// The data of an entry: the request, and its command as a script writes it.
+/// Encodes an entry's data: the request ID followed by the command in script syntax.
 fn encoded(id: RequestId, command: &Command) -> Vec<u8> {
     let (client, number) = (id.client.0.to_le_bytes(), id.number.to_le_bytes());
     [&client[..], &number, format!("{command:?}").as_bytes()].concat()
 }
 
-/// The command of an entry; a new leader begins with an entry that has none.
+/// Decodes an entry's data. Returns `None` for the empty entry that a new leader appends.
 fn decoded(entry: &Entry) -> Option<(RequestId, Command)> {
     let (client, rest) = entry.data.split_first_chunk()?;
     let (number, text) = rest.split_first_chunk()?;
@@ -324,7 +324,7 @@ impl fmt::Debug for Member {
     }
 }
 
-/// So the invariants of the catalogue's Raft judge this one.
+/// Lets the built-in Raft's invariants check this library.
 impl Node for Member {
     type Command = Command;
 
@@ -365,7 +365,7 @@ impl Node for Member {
 
 judged_by_goals!(Member);
 
-/// The store, as scenarios know it.
+/// Makes `tikv_raft` available to scenarios.
 pub(crate) struct TikvRaft;
 
 impl Subject for TikvRaft {
@@ -420,7 +420,7 @@ impl Subject for TikvRaft {
     }
 }
 
-/// The types of messages, in the order of their numbers.
+/// The message names, indexed by `MessageType`.
 const MESSAGES: &[&str] = &[
     "Hup",
     "Beat",

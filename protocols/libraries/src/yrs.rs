@@ -1,8 +1,8 @@
-//! `yrs`, the library of Yjs in Rust, under a shared text.
+//! Collaborative text editing with `yrs`, the Rust port of Yjs.
 //!
-//! A document is a state machine: an edit returns an *update*, and other documents take it in. The adapter stores each
-//! update, broadcasts its own ones once they are durable, and at intervals tells another node what it knows, which sends
-//! the rest.
+//! Editing a document produces an *update* that other documents can apply. The adapter stores every update, and
+//! broadcasts local ones once they are durable. It also periodically sends its state vector to a random peer, which
+//! replies with the missing updates.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -35,13 +35,13 @@ pub(crate) struct Copy {
     config: Config,
     document: Doc,
     text: TextRef,
-    /// The letters that were typed, as far as it knows. A state vector counts only those before the first gap.
+    /// The IDs of all known inserted characters. A state vector would cover only those before the first gap.
     typed: IdSet,
     /// The last request of each client that changed the text here.
     done: BTreeMap<ClientId, u32>,
 }
 
-/// The keys under `config:`, as those of `shared_text`.
+/// The adapter's settings, named like those of the built-in `shared_text`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -58,27 +58,27 @@ impl Default for Config {
     }
 }
 
-/// A mistake of programs that use the library.
+/// A mistake that an application can make when using the library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Mistake {
     /// All documents use the same client ID.
     OneClientId,
-    /// It broadcasts an edit before it is durable, and goes on with the same client id after a crash.
+    /// Edits are broadcast before they are durable, and the client ID is reused after a crash.
     NoFsync,
-    /// It broadcasts each edit, and never asks for lost ones.
+    /// Edits are broadcast once, and lost ones are never requested.
     NoSync,
 }
 
-/// A message between nodes, in the formats of Yjs.
+/// A message between nodes, in the Yjs encoding.
 #[derive(Clone, Hash)]
 pub(crate) enum Message {
     Update(Rc<[u8]>),
-    /// The edits that the sender knows. It asks for the others.
+    /// Summarises the edits that the sender has, and requests the rest.
     StateVector(Rc<[u8]>),
 }
 
-/// An update, with the request that made it.
+/// A stored update, with the request that produced it if it is local.
 #[derive(Clone, Hash, Debug)]
 pub(crate) struct Record {
     update: Rc<[u8]>,
@@ -98,7 +98,7 @@ impl Protocol for Copy {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = cluster.config(me).clone();
-        // The library draws an id from the operating system, unless it is given one.
+        // Pass explicit IDs, because the library would otherwise generate them from operating system entropy.
         let one = config.flaw == Some(Mistake::OneClientId);
         let client = if one { ClientID::new(1) } else { client(me) };
         let mut options = Options::with_guid_and_client_id("text".into(), client);
@@ -145,7 +145,8 @@ impl Protocol for Copy {
                 if known != document.state_vector() {
                     cx.reached("told_again");
                 }
-                // An update has all erasures, because a state vector does not count them.
+                // Reply even if the state vectors match. They do not track deletions, so every update includes all of
+                // them.
                 cx.send(from, update_for(&document, &known));
             }
             Message::Update(update) => {
@@ -157,7 +158,7 @@ impl Protocol for Copy {
                 } else if !document.has_changes() {
                     return cx.reached("heard_again");
                 }
-                // No flush: its author has it on disk, and a later exchange brings it again.
+                // No flush is needed, because the author has the update on disk and anti-entropy will deliver it again.
                 cx.write(Record { update, asked: None });
             }
         }
@@ -198,19 +199,19 @@ impl Protocol for Copy {
     }
 }
 
-/// Takes in an update. The document keeps it aside as long as an earlier one is missing.
+/// Applies an update. The document buffers it until its dependencies have arrived.
 fn take_in(document: &mut TransactionMut<'_>, update: &[u8]) {
     let update =
         Update::decode_v1(update).expect("the network and the disk do not corrupt updates");
     document.apply_update(update).expect("the update was produced by a valid document");
 }
 
-/// All that a node lacks which knows this.
+/// Returns the update needed by a node whose state vector is `known`.
 fn update_for(document: &impl ReadTxn, known: &StateVector) -> Message {
     Message::Update(document.encode_state_as_update_v1(known).into())
 }
 
-/// The id of a node as a client of Yjs, which orders concurrent words by it.
+/// Returns a node's Yjs client ID, which Yjs uses to order concurrent insertions.
 fn client(node: NodeId) -> ClientID {
     ClientID::new(u64::from(node.0) + 1)
 }
@@ -223,7 +224,7 @@ impl HasCopy for Copy {
     }
 }
 
-/// So invariants of the catalogue's shared text judge this one.
+/// Lets the invariants of the built-in `shared_text` check this library.
 impl Editor for Copy {
     fn knows(&self) -> Cow<'_, [u32]> {
         let erased = self.document.transact().snapshot().delete_set;
@@ -237,7 +238,7 @@ impl Editor for Copy {
         [numbers(&self.typed), vec![0], numbers(&erased)].concat().into()
     }
 
-    /// Its own letters.
+    /// Returns the number of characters that this node has inserted.
     fn keeps(&self) -> u32 {
         self.document.transact().state_vector().get(&client(self.me))
     }
@@ -268,7 +269,7 @@ impl fmt::Debug for Copy {
     }
 }
 
-/// The text, as scenarios know it.
+/// Makes `yrs` available to scenarios.
 pub(crate) struct YrsText;
 
 impl Subject for YrsText {

@@ -1,4 +1,4 @@
-//! The log and the promises of `omnipaxos` on the simulated disk.
+//! Stores the log and promises of `omnipaxos` on the simulated disk.
 
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;
@@ -9,7 +9,7 @@ use sim_core::RequestId;
 use sim_protocol_parts::kv::Command;
 use sim_raft::Term;
 
-/// An entry of the log.
+/// A log entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Proposal {
     /// The ballot of the leader that appended it.
@@ -22,20 +22,20 @@ impl Entry for Proposal {
     type Snapshot = NoSnapshot;
 }
 
-/// A change of the disk.
+/// A change to the persistent state.
 #[derive(Clone, Hash, Debug)]
 pub(crate) enum Write {
-    /// A process of this node started.
+    /// The node started a new incarnation.
     Started,
     Promised(Term),
-    /// The ballot in which it accepted the log.
+    /// The ballot in which the log was accepted.
     Accepted(Term),
     Decided(usize),
-    /// These entries replace all that follow so many.
+    /// Truncates the log to the given length, and then appends the entries.
     Log(usize, Rc<[Proposal]>),
 }
 
-/// The disk as the library sees it.
+/// The storage backend passed to the library.
 #[derive(Clone, Default)]
 pub(crate) struct Disk(Rc<RefCell<Contents>>);
 
@@ -64,7 +64,7 @@ impl Contents {
 }
 
 impl Disk {
-    /// Takes a change that was found on the simulated disk.
+    /// Replays a change recovered from the simulated disk.
     pub(super) fn restore(&self, change: Write) {
         self.0.borrow_mut().change(change);
     }
@@ -86,12 +86,12 @@ impl Disk {
     }
 }
 
-/// The reason why the parts of a [`Storage`] for snapshots and new members are not needed.
+/// The error returned by the [`Storage`] methods for snapshots and reconfiguration.
 const UNUSED: &str = "this store does not support snapshots or membership changes";
 
 impl Storage<Proposal> for Disk {
     fn write_atomically(&mut self, changes: Vec<StorageOp<Proposal>>) -> StorageResult<()> {
-        // All changes of a call become one record.
+        // This is atomic because all changes from one library call become a single record.
         changes.into_iter().try_for_each(|change| match change {
             StorageOp::AppendEntry(entry) => self.append_entry(entry),
             StorageOp::AppendEntries(entries) => self.append_entries(entries),
@@ -181,10 +181,10 @@ impl Storage<Proposal> for Disk {
     }
 }
 
-/// More than the number of any node.
+/// An upper bound on node numbers.
 const NODES: u64 = 1_000;
 
-/// A ballot as one number: ballot 3 of node 2 is 3002.
+/// Encodes a ballot as a single number. For example, ballot 3 of node 2 is 3002.
 pub(super) fn term(ballot: Ballot) -> Term {
     Term(u64::from(ballot.n) * NODES + ballot.pid)
 }

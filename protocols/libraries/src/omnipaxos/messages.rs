@@ -1,4 +1,4 @@
-//! The messages of `omnipaxos`, with hashes and kinds.
+//! Hashing, formatting and classification of `omnipaxos` messages.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -12,7 +12,7 @@ use sim_core::protocol::Kind;
 use super::disk::Proposal;
 use crate::hashed::hash_printed;
 
-/// A message of the library.
+/// A shared `omnipaxos` message.
 #[derive(Clone)]
 pub(crate) struct Sent(pub(super) Rc<Message<Proposal>>);
 
@@ -31,7 +31,7 @@ impl Hash for Sent {
     }
 }
 
-/// The kinds of messages. `Heard` is an acknowledgement of a connection.
+/// The message names. `Heard` is a connection-level acknowledgement.
 pub(super) const MESSAGES: &[&str] = &[
     "Heard",
     "Request",
