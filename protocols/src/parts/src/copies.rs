@@ -16,13 +16,13 @@ pub trait HasCopy: Protocol {
 /// `same_copies`: all nodes that are up hold identical replicas.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct SameCopies<C> {
-    nodes: BTreeMap<NodeId, C>,
+    nodes: SortedMap<NodeId, C>,
     since: Option<Time>,
 }
 
 impl<C> Default for SameCopies<C> {
     fn default() -> Self {
-        Self { nodes: BTreeMap::new(), since: None }
+        Self { nodes: SortedMap::new(), since: None }
     }
 }
 

@@ -17,20 +17,22 @@ pub struct Dot {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Dots {
     /// A version vector: the set contains each node's dots up to this number.
-    up_to: BTreeMap<NodeId, u32>,
+    up_to: SortedMap<NodeId, u32>,
     /// The dots that follow a gap. A replica has none, while a delta may consist only of these.
-    after_gap: BTreeSet<Dot>,
+    after_gap: SortedSet<Dot>,
 }
 
 impl Dots {
     /// Returns the highest `n` such that the set contains the first `n` dots of `node`.
     #[must_use]
+    #[inline]
     pub fn up_to(&self, node: NodeId) -> u32 {
         self.up_to.get(&node).copied().unwrap_or(0)
     }
 
     /// Whether a dot is in the set.
     #[must_use]
+    #[inline]
     pub fn contains(&self, dot: Dot) -> bool {
         dot.number <= self.up_to(dot.by) || self.after_gap.contains(&dot)
     }
@@ -46,13 +48,15 @@ impl Dots {
         if self.contains(dot) {
             return false;
         }
-        self.after_gap.insert(dot);
         let Dot { by, mut number } = dot;
+        if self.up_to(by) + 1 < number {
+            return self.after_gap.insert(dot);
+        }
         // Filling a gap moves the dots that follow it into the version vector.
-        while self.up_to(by) + 1 == number && self.after_gap.remove(&Dot { by, number }) {
-            self.up_to.insert(by, number);
+        while self.after_gap.remove(&Dot { by, number: number + 1 }) {
             number += 1;
         }
+        self.up_to.insert(by, number);
         true
     }
 

@@ -159,18 +159,33 @@ pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: Kind) -> Kind {
 /// The invariant sees the guests' states and outgoing messages. Copying the messages is expensive, so set `MESSAGES` to
 /// `false` if `I` reads them only in steps that a crash interrupted.
 #[derive(Debug)]
-pub struct GuestInvariant<G: Protocol, I> {
+pub struct GuestInvariant<G: Protocol, I, const MESSAGES: bool = true> {
     invariants: Vec<I>,
     /// A buffer for the messages of one guest in one step.
     sent: Shortcut<Vec<Effect<G>>>,
 }
 
-impl<G: Protocol, I: Described> Described for GuestInvariant<G, I> {
+impl<G: Protocol, I: Described, const MESSAGES: bool> Described for GuestInvariant<G, I, MESSAGES> {
     const NAME: &'static str = I::NAME;
     const ABOUT: &'static str = I::ABOUT;
 }
 
-impl<G: Protocol, I: Invariant<G> + Default> GuestInvariant<G, I> {
+impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvariant<G, I, MESSAGES> {
+    /// Checks each guest on its state and a copy of the messages it sent.
+    #[inline(never)]
+    fn observe_fully<H: Host<G>>(&mut self, step: &Step<'_, H>) -> Result<(), String> {
+        if let Some(host) = step.state {
+            let mut guests = host.guests().enumerate();
+            return guests
+                .try_for_each(|(guest, state)| self.observe_guest(step, guest, Some(state)));
+        }
+        // If a crash interrupted the step, only its messages are known.
+        let senders = step.messages().filter_map(H::unwrap_message).map(|(guest, _)| guest);
+        let senders: BTreeSet<usize> = senders.collect();
+        senders.into_iter().try_for_each(|guest| self.observe_guest(step, guest, None))
+    }
+
+    #[inline(always)]
     fn observe_guest<H: Host<G>>(
         &mut self,
         step: &Step<'_, H>,
@@ -192,33 +207,36 @@ impl<G: Protocol, I: Invariant<G> + Default> GuestInvariant<G, I> {
     }
 }
 
-impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default> Invariant<H> for GuestInvariant<G, I> {
+impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> Invariant<H>
+    for GuestInvariant<G, I, MESSAGES>
+{
     fn observe(&mut self, step: &Step<'_, H>) -> Result<(), String> {
-        if let Some(host) = step.state {
-            let mut guests = host.guests().enumerate();
-            return guests
-                .try_for_each(|(guest, state)| self.observe_guest(step, guest, Some(state)));
+        let Some(host) = step.state else { return self.observe_fully(step) };
+        if MESSAGES && step.messages().any(|message| H::unwrap_message(message).is_some()) {
+            return self.observe_fully(step);
         }
-        // If a crash interrupted the step, only its messages are known.
-        let senders = step.messages().filter_map(H::unwrap_message).map(|(guest, _)| guest);
-        let senders: BTreeSet<usize> = senders.collect();
-        senders.into_iter().try_for_each(|guest| self.observe_guest(step, guest, None))
+        let Step { time, seat, node, incarnation, .. } = *step;
+        for (guest, state) in host.guests().enumerate() {
+            let step = Step { time, seat, node, incarnation, state: Some(state), effects: &[] };
+            grow_to(&mut self.invariants, guest).observe(&step)?;
+        }
+        Ok(())
     }
 }
 
-impl<G: Protocol, I> Default for GuestInvariant<G, I> {
+impl<G: Protocol, I, const MESSAGES: bool> Default for GuestInvariant<G, I, MESSAGES> {
     fn default() -> Self {
         Self { invariants: Vec::new(), sent: Shortcut::default() }
     }
 }
 
-impl<G: Protocol, I: Clone> Clone for GuestInvariant<G, I> {
+impl<G: Protocol, I: Clone, const MESSAGES: bool> Clone for GuestInvariant<G, I, MESSAGES> {
     fn clone(&self) -> Self {
         Self { invariants: self.invariants.clone(), sent: Shortcut::default() }
     }
 }
 
-impl<G: Protocol, I: Hash> Hash for GuestInvariant<G, I> {
+impl<G: Protocol, I: Hash, const MESSAGES: bool> Hash for GuestInvariant<G, I, MESSAGES> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.invariants.hash(state);
     }

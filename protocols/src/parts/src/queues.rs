@@ -33,10 +33,16 @@ impl<K: Copy + Ord, W: Copy + Ord> InOrder<K, W> {
     /// given order.
     pub fn update(&mut self, now: impl IntoIterator<Item = (K, W)>) {
         let now: Vec<(K, W)> = now.into_iter().collect();
-        let still: BTreeSet<(K, W)> = now.iter().copied().collect();
-        self.waiting.retain(|waits| still.contains(waits));
-        let known: BTreeSet<(K, W)> = self.waiting.iter().copied().collect();
-        self.waiting.extend(now.into_iter().filter(|waits| !known.contains(waits)));
+        if now == self.waiting {
+            return;
+        }
+        let mut sorted = now.clone();
+        sorted.sort_unstable();
+        self.waiting.retain(|request| sorted.binary_search(request).is_ok());
+        sorted.clone_from(&self.waiting);
+        sorted.sort_unstable();
+        self.waiting
+            .extend(now.into_iter().filter(|request| sorted.binary_search(request).is_err()));
     }
 }
 

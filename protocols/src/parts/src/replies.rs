@@ -24,25 +24,34 @@ pub trait ReplyOracle: Protocol {
 #[derive(Clone, Hash, Debug)]
 pub struct ReplyFits<R> {
     /// The number and contents of each client's latest request.
-    asked: BTreeMap<ClientId, (u32, R)>,
+    asked: SortedMap<ClientId, (u32, R)>,
 }
 
 impl<R> Default for ReplyFits<R> {
     fn default() -> Self {
-        Self { asked: BTreeMap::new() }
+        Self { asked: SortedMap::new() }
     }
 }
 
 impl<P: ReplyOracle> Invariant<P> for ReplyFits<P::Request> {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &P::Request) {
-        let latest = self.asked.get(&id.client).map_or(0, |(number, _)| *number);
-        // Ignore delayed duplicates of older requests.
-        if id.number >= latest {
-            self.asked.insert(id.client, (id.number, request.clone()));
-        }
+        let latest = self.asked.entry(id.client).and_modify(|latest| {
+            // Ignore delayed duplicates of older requests.
+            if id.number >= latest.0 {
+                *latest = (id.number, request.clone());
+            }
+        });
+        latest.or_insert_with(|| (id.number, request.clone()));
     }
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+        if step.replies().next().is_none() { Ok(()) } else { self.check(step) }
+    }
+}
+
+impl<R: fmt::Debug> ReplyFits<R> {
+    #[inline(never)]
+    fn check<P: ReplyOracle<Request = R>>(&self, step: &Step<'_, P>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let earlier = if P::SERVES_SEVERAL { step.replies().count().saturating_sub(1) } else { 0 };
         for (id, reply) in step.replies().skip(earlier) {

@@ -5,13 +5,13 @@ use crate::prelude::*;
 /// Tracks which nodes are waiting and for what, or else how long no node has been waiting.
 #[derive(Clone, Hash, Debug)]
 pub struct Waiting<W> {
-    nodes: BTreeMap<NodeId, W>,
+    nodes: SortedMap<NodeId, W>,
     since: Option<Time>,
 }
 
 impl<W> Default for Waiting<W> {
     fn default() -> Self {
-        Self { nodes: BTreeMap::new(), since: None }
+        Self { nodes: SortedMap::new(), since: None }
     }
 }
 

@@ -52,8 +52,17 @@ impl Survey {
     pub fn part<T: Hash + fmt::Debug + ?Sized>(&mut self, name: &'static str, value: &T) {
         match &mut self.parts {
             None => value.hash(&mut self.hasher),
-            Some(parts) => parts.push((name, content(value), format!("{value:?}"))),
+            Some(parts) => Self::describe(parts, name, value),
         }
+    }
+
+    #[cold]
+    fn describe<T: Hash + fmt::Debug + ?Sized>(
+        parts: &mut Vec<(&'static str, u64, String)>,
+        name: &'static str,
+        value: &T,
+    ) {
+        parts.push((name, content(value), format!("{value:?}")));
     }
 
     /// Returns the hash of the durable state and the number of values hashed.
@@ -93,6 +102,12 @@ impl Hasher for CountingHasher {
     fn write_u64(&mut self, value: u64) {
         self.values = self.values.wrapping_add(1);
         self.hash.absorb(value);
+    }
+
+    #[inline]
+    fn write_u128(&mut self, value: u128) {
+        self.write_u64(value as u64);
+        self.write_u64((value >> 64) as u64);
     }
 
     #[inline]
@@ -210,6 +225,9 @@ impl<P: Durable> DiskModel<P> {
                 }
                 _ => {}
             }
+        }
+        if self.unsynced.is_empty() {
+            return Ok(has_sent);
         }
         match self.find_unsynced(|record| !self.is_unknown && process.considers_synced(record)) {
             Some(record) => Err(format!("{node} takes {record:?} for synced, but it is not")),

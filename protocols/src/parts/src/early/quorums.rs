@@ -64,6 +64,37 @@ enum PendingInput<M, R> {
 }
 
 impl<P: Quorums> RepliesAreFresh<P> {
+    /// Records the replies that a step sent, and checks that it did not count a stale one.
+    #[inline(never)]
+    fn check(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+        let input = self.inputs.get_mut(step.seat.index()).and_then(Option::take);
+        for effect in step.effects {
+            if let Effect::Send { to: Destination::One(to), message } = effect
+                && P::exchange(message) == Some(Exchange::Reply)
+            {
+                let round = match input {
+                    Some(PendingInput::Request { from, round }) if from == *to => Some(round),
+                    _ => None,
+                };
+                let known =
+                    self.answered.entry((step.node, *to, content(message))).or_insert(round);
+                *known = known.zip(round).map(|(known, round)| known.max(round));
+            }
+        }
+        match (input, step.state) {
+            (Some(PendingInput::StaleReply { from, reply, answered, before }), Some(state))
+                if state.tally(from, &reply) != Some(before) =>
+            {
+                Err(format!(
+                    "{} counted {reply:?} from {from} towards round {:?}, but it is the reply to a \
+                     request of round {answered:?}",
+                    step.node, before.round
+                ))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Returns `PendingInput::StaleReply` if `reply` answers a round older than the one the receiver is counting.
     fn stale(
         &self,
@@ -104,32 +135,9 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
     }
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
-        let input = self.inputs.get_mut(step.seat.index()).and_then(Option::take);
-        for effect in step.effects {
-            if let Effect::Send { to: Destination::One(to), message } = effect
-                && P::exchange(message) == Some(Exchange::Reply)
-            {
-                let round = match input {
-                    Some(PendingInput::Request { from, round }) if from == *to => Some(round),
-                    _ => None,
-                };
-                let known =
-                    self.answered.entry((step.node, *to, content(message))).or_insert(round);
-                *known = known.zip(round).map(|(known, round)| known.max(round));
-            }
-        }
-        match (input, step.state) {
-            (Some(PendingInput::StaleReply { from, reply, answered, before }), Some(state))
-                if state.tally(from, &reply) != Some(before) =>
-            {
-                Err(format!(
-                    "{} counted {reply:?} from {from} towards round {:?}, but it is the reply to a \
-                     request of round {answered:?}",
-                    step.node, before.round
-                ))
-            }
-            _ => Ok(()),
-        }
+        let is_reply = |message| P::exchange(message) == Some(Exchange::Reply);
+        let has_input = matches!(self.inputs.get(step.seat.index()), Some(Some(_)));
+        if has_input || step.messages().any(is_reply) { self.check(step) } else { Ok(()) }
     }
 
     fn corrupted(&mut self, node: NodeId) {

@@ -19,7 +19,7 @@ pub trait Timers: Protocol {
 #[derive(CustomDebug, Described)]
 pub struct TimersAreSet<P: Timers> {
     /// The pending timers of each process, indexed by seat.
-    set: Vec<BTreeSet<P::Timer>>,
+    set: Vec<SortedSet<P::Timer>>,
 }
 
 impl<P: Timers> Invariant<P> for TimersAreSet<P> {

@@ -1,6 +1,7 @@
 //! A map stored as a sorted vector.
 
 use std::borrow::Borrow;
+use std::cmp::Ordering;
 use std::ops::{Bound, Index, Range, RangeBounds};
 use std::{fmt, mem, slice, vec};
 
@@ -168,8 +169,11 @@ impl<K: Ord, V> SortedMap<K, V> {
     #[inline]
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         // Keys such as sequence numbers mostly arrive in ascending order, and need no search.
-        let is_largest = self.0.last().is_none_or(|(last, _)| *last < key);
-        let position = if is_largest { Err(self.len()) } else { self.search(&key) };
+        let position = match self.0.last().map(|(last, _)| last.cmp(&key)) {
+            None | Some(Ordering::Less) => Err(self.len()),
+            Some(Ordering::Equal) => Ok(self.len() - 1),
+            Some(Ordering::Greater) => self.search(&key),
+        };
         match position {
             Ok(index) => Entry::Occupied(OccupiedEntry { map: self, index }),
             Err(index) => Entry::Vacant(VacantEntry { map: self, index, key }),
