@@ -14,8 +14,14 @@ use super::Raft;
 use super::flaw::Flaw;
 
 impl Flaw {
+    /// Returns whether enabling this flaw enables `other`.
+    #[cold]
+    pub(super) fn includes(self, other: Self) -> bool {
+        self == other || self.components().contains(&other)
+    }
+
     /// Returns the simpler flaws that this flaw also enables.
-    pub(super) const fn components(self) -> &'static [Self] {
+    const fn components(self) -> &'static [Self] {
         match self {
             Self::ExerciseAsWritten => {
                 &[Self::VoteNotDurable, Self::StaleVoteReply, Self::AcknowledgedBeforeCommitted]

@@ -77,13 +77,17 @@ macro_rules! with_raft_invariants {
         &[
             $($property,)*
             $(::sim_core::subject::Property::invariant::<
-                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::$invariant>,
+                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::$invariant, false>,
             >(),)*
+            // Only this invariant reads the messages of completed steps.
+            ::sim_core::subject::Property::invariant::<
+                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::CountsItsOwnTerm>,
+            >(),
         ]
     };
     ($machine:ty; $($property:expr),* $(,)?) => {
         $crate::with_raft_invariants!(@ $machine; $($property),*;
             OneLeaderPerTerm, OneVotePerTerm, LeaderAppendOnly, LogMatching, LeaderCompleteness,
-            StateMachineSafety, CommitMonotone, CountsItsOwnTerm)
+            StateMachineSafety, CommitMonotone)
     };
 }

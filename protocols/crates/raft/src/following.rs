@@ -45,6 +45,7 @@ impl<M: Machine> Raft<M> {
     }
 
     /// Accepts `leader` as the leader of `term` if possible. Returns whether its message should be processed.
+    #[inline]
     pub(super) fn follow(&mut self, cx: &mut Context<Self>, leader: NodeId, term: Term) -> bool {
         if term < self.term {
             // A deposed leader learns the later term from this reply (§5.1).

@@ -107,7 +107,9 @@ impl<M: Machine> Raft<M> {
 
     /// Records contact with the current leader and resets the election timer.
     pub(super) fn note_leader_contact(&mut self, cx: &mut Context<Self>, leader: NodeId) {
-        self.role = Role::Follower;
+        if !matches!(self.role, Role::Follower) {
+            self.role = Role::Follower;
+        }
         self.leader = Some(leader);
         if self.handover.is_some() {
             self.answer_transfer(cx);

@@ -43,7 +43,7 @@ impl<M: Machine> Raft<M> {
         let alike = first.is_open(window)
             && followers.all(|other| other.next == next && other.is_open(window));
         let Some(previous) = self.log.id(next.previous()).filter(|_| alike) else { return false };
-        let entries = self.log.batch(next, self.config.max_batch.get());
+        let entries = self.batches.get(&self.log, next, self.config.max_batch.get());
         let upto = previous.index.plus(entries.len());
         self.send_to_members(cx, self.append_entries(previous, entries));
         if window.is_some() {
@@ -94,7 +94,7 @@ impl<M: Machine> Raft<M> {
             return progress.sent_snapshot();
         };
         let most = if cx.buggify("one_entry_at_a_time") { most.min(1) } else { most };
-        let entries = self.log.batch(next, most);
+        let entries = self.batches.get(&self.log, next, most);
         let upto = previous.index.plus(entries.len());
         cx.send(follower, self.append_entries(previous, entries));
         if self.config.pipeline.is_some() {

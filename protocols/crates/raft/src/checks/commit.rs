@@ -31,20 +31,27 @@ impl CommittedLog {
     }
 
     /// Records a node's committed entries. Returns `false` if they conflict with those already known.
-    #[inline]
+    #[inline(always)]
     fn extend<C>(&mut self, log: &Log<C>, commit: Index) -> bool {
-        let agrees = self.agrees(log, commit);
-        if agrees && self.last() < commit {
-            self.learn(log, commit);
+        // Fast path: some node has already committed this same prefix.
+        if let Some(Some(known)) = commit.row().and_then(|row| self.digests.get(row))
+            && log.digest_at(commit) == Some(*known)
+        {
+            return true;
         }
-        agrees
+        self.learn(log, commit)
     }
 
-    fn learn<C>(&mut self, log: &Log<C>, commit: Index) {
+    #[inline(never)]
+    fn learn<C>(&mut self, log: &Log<C>, commit: Index) -> bool {
+        if !self.agrees(log, commit) {
+            return false;
+        }
         let last = commit.min(log.last().index);
         while self.last() < last {
             self.digests.push(log.digest_at(self.last().next()));
         }
+        true
     }
 }
 
@@ -58,6 +65,7 @@ pub struct StateMachineSafety {
 }
 
 impl<N: Node> Invariant<N> for StateMachineSafety {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         // Watch the log too, so that overwriting a committed entry is detected.
@@ -90,11 +98,12 @@ impl StateMachineSafety {
 pub struct LeaderCompleteness {
     committed: CommittedLog,
     /// The highest commit index reached in each term, and the first node that reached it.
-    by_term: BTreeMap<Term, (Index, NodeId)>,
+    by_term: SortedMap<Term, (Index, NodeId)>,
     seen: LastSeen<(Index, Option<Term>)>,
 }
 
 impl<N: Node> Invariant<N> for LeaderCompleteness {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (state.commit(), led_by(state));
@@ -114,10 +123,7 @@ impl LeaderCompleteness {
         let (commit, led_before) = self.seen.note(step.seat.index(), (state.commit(), led));
         if commit != state.commit() && self.committed.extend(state.log(), state.commit()) {
             let upto = state.commit().min(self.committed.last());
-            let latest = match self.by_term.last_entry() {
-                Some(last) if *last.key() == state.term() => last.into_mut(),
-                _ => self.by_term.entry(state.term()).or_insert((upto, step.node)),
-            };
+            let latest = self.by_term.entry(state.term()).or_insert((upto, step.node));
             if latest.0 < upto {
                 *latest = (upto, step.node);
             }
@@ -128,6 +134,7 @@ impl LeaderCompleteness {
         }
     }
 
+    #[cold]
     fn has_all_before<C>(&self, node: NodeId, term: Term, log: &Log<C>) -> Result<(), String> {
         // Prefer the earliest term on ties. `max_by_key` returns the last maximum, hence the reversal.
         let earlier = self.by_term.range(..term).rev().max_by_key(|(_, (upto, _))| *upto);
@@ -164,18 +171,16 @@ struct Watermarks {
 }
 
 impl<N: Node> Invariant<N> for CommitMonotone {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
         let now = Watermarks { incarnation, term, commit };
-        if commit > self.highest {
-            self.highest = commit;
-            if self.members.as_ref() != state.committed_members() {
-                self.members = state.committed_members().cloned();
-            }
-        }
         match self.seen.get_mut(step.seat.index()) {
-            Some(before) if before.may_become(now) && commit <= state.log().last().index => {
+            Some(before)
+                if before.may_become(now)
+                    && commit <= state.log().last().index.min(self.highest) =>
+            {
                 *before = now;
                 Ok(())
             }
@@ -196,6 +201,12 @@ impl CommitMonotone {
     #[inline(never)]
     fn check<N: Node>(&mut self, step: &Step<'_, N>, state: &N) -> Result<(), String> {
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
+        if commit > self.highest {
+            self.highest = commit;
+            if self.members.as_ref() != state.committed_members() {
+                self.members = state.committed_members().cloned();
+            }
+        }
         let before = self.seen.note(step.seat.index(), Watermarks { incarnation, term, commit });
         let (node, last) = (step.node, state.log().last().index);
         let is_outsider =
@@ -227,6 +238,7 @@ pub struct AcknowledgedIsCommitted {
 }
 
 impl<N: Node> Invariant<N> for AcknowledgedIsCommitted {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let seat = step.seat.index();
         let same = |state: &N| self.seen.is_last(seat, (state.commit(), state.term()));
@@ -275,7 +287,8 @@ impl AcknowledgedIsCommitted {
     fn learn<C>(&mut self, log: &Log<C>, commit: Index) -> Result<(), String> {
         let known = self.committed.last();
         // A conflict with other nodes is reported by `state_machine_safety`.
-        if !self.committed.extend(log, commit) || self.committed.last() == known {
+        if commit <= known || !self.committed.extend(log, commit) || self.committed.last() == known
+        {
             return Ok(());
         }
         let new = self.committed.last().0 - known.max(log.base().index).0;

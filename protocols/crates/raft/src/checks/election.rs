@@ -18,6 +18,7 @@ pub struct OneLeaderPerTerm {
 }
 
 impl<N: Node> Invariant<N> for OneLeaderPerTerm {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let led = match step.state {
             Some(state) => state.is_leader().then(|| state.term()),
@@ -64,6 +65,7 @@ pub struct OneVotePerTerm {
 }
 
 impl<N: Node> Invariant<N> for OneVotePerTerm {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         match step.state {
             Some(state) if self.latest.is_last(step.seat.index(), (state.term(), state.vote())) => {

@@ -26,6 +26,7 @@ struct LeaderLog {
 }
 
 impl<N: Node> Invariant<N> for LeaderAppendOnly {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = LeaderLog::by(state, step.incarnation);
@@ -74,6 +75,7 @@ pub struct LogMatching {
 }
 
 impl<N: Node> Invariant<N> for LogMatching {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let digest = state.log().digest();
@@ -101,8 +103,12 @@ impl LogMatching {
     }
 
     /// The digest of the first log that ended with this entry. Empty logs are always equal.
+    #[inline]
     fn recorded(&mut self, last: EntryId, digest: u64) -> u64 {
         let Some(row) = last.index.row() else { return digest };
+        if row == self.first.len() {
+            self.first.push(None);
+        }
         let (term, first) = *grow_to(&mut self.first, row).get_or_insert((last.term, digest));
         if term == last.term { first } else { *self.others.entry(last).or_insert(digest) }
     }

@@ -55,6 +55,7 @@ impl LeaderConfiguration {
 }
 
 /// Checks that the leader was allowed to append a configuration after the one at index `before`.
+#[cold]
 fn check_change<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(), String> {
     let (latest, _) = state.configurations.latest();
     if before > state.commit || state.configurations.after(state.commit) > 1 {

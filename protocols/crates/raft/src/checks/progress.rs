@@ -1,9 +1,12 @@
 //! Checks a leader's match indexes against what its followers have acknowledged.
 
+use sim_core::check::Shortcut;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
+use super::LastSeen;
 use crate::log::{Index, Term};
+use crate::progress::Progress;
 use crate::wire::Message;
 use crate::{Raft, Role};
 
@@ -16,26 +19,45 @@ use crate::{Raft, Role};
 /// A wrong match index loses a committed entry only if further faults occur. This invariant detects it immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsItsOwnTerm {
-    acknowledged: BTreeMap<(Term, NodeId), Index>,
+    acknowledged: SortedMap<(Term, NodeId), Index>,
+    /// Caches the entry of `acknowledged` that each node updated last.
+    latest: Shortcut<LastSeen<Option<(Term, Index)>>>,
 }
 
 impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
+    #[inline]
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         // Checkers observe a step only once its writes are durable (rule 13 of the engine's contract), so a premature
         // acknowledgement does not count until then.
         for message in step.messages() {
-            if let Message::Appended { term, matched } = *message {
+            if let Message::Appended { term, matched } = *message
+                && !self.latest.is_last(step.node.index(), Some((term, matched)))
+            {
                 let highest = self.acknowledged.entry((term, step.node)).or_default();
                 *highest = matched.max(*highest);
+                self.latest.note(step.node.index(), Some((term, *highest)));
             }
         }
         let Some(Raft { role: Role::Leader(leadership), term, .. }) = step.state else {
             return Ok(());
         };
-        let leader = step.node;
-        for (follower, progress) in (0..).map(NodeId).zip(&leadership.nodes) {
+        let is_justified = |(node, progress): (usize, &Progress)| match self.latest.0.0.get(node) {
+            Some(&Some((latest, highest))) if latest == *term => progress.matched <= highest,
+            _ => progress.matched == Index(0) || node == step.node.index(),
+        };
+        if leadership.nodes.iter().enumerate().all(is_justified) {
+            return Ok(());
+        }
+        self.check(step.node, *term, &leadership.nodes)
+    }
+}
+
+impl CountsItsOwnTerm {
+    #[cold]
+    fn check(&self, leader: NodeId, term: Term, nodes: &[Progress]) -> Result<(), String> {
+        for (follower, progress) in (0..).map(NodeId).zip(nodes) {
             let acknowledged =
-                self.acknowledged.get(&(*term, follower)).copied().unwrap_or_default();
+                self.acknowledged.get(&(term, follower)).copied().unwrap_or_default();
             if follower != leader && progress.matched > acknowledged {
                 return Err(format!(
                     "{leader} counts {follower} as having entry {}, but the last entry that \

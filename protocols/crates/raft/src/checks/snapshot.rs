@@ -44,6 +44,13 @@ impl<M: Machine> Invariant<Raft<M>> for SnapshotIsThePrefix<M> {
         if state.config.snapshot_after.is_none() && state.snapshot.is_none() {
             return Ok(());
         }
+        self.check(step, state)
+    }
+}
+
+impl<M: Machine> SnapshotIsThePrefix<M> {
+    #[inline(never)]
+    fn check(&mut self, step: &Step<'_, Raft<M>>, state: &Raft<M>) -> Result<(), String> {
         let applied = self.seen.row(step.seat.index()).get_or_insert_with(ReplayedState::empty);
         if std::mem::replace(&mut applied.commit, state.commit) != state.commit {
             learn(&mut self.entries, &state.log, state.commit);
@@ -78,6 +85,7 @@ impl<M: Machine> ReplayedState<M> {
     }
 
     /// Replays the entries that `snapshot` covers, and compares the result with it.
+    #[inline(never)]
     fn replay_and_compare(
         &mut self,
         snapshot: &Snapshot<M>,

@@ -1,0 +1,59 @@
+//! Reuses the batch that a leader keeps resending to an unreachable follower.
+
+use sim_protocol_parts::prelude::*;
+
+use super::log::{Batch, Index, Log};
+
+/// The last full batch, with the log's digest at its end. `Eq` and `Hash` ignore it, because it never affects behaviour.
+#[derive(Clone, Eq)]
+pub(super) struct BatchCache<C> {
+    batch: Batch<C>,
+    digest: u64,
+}
+
+impl<C: Clone + Hash> BatchCache<C> {
+    pub(super) const fn new() -> Self {
+        Self { batch: Batch::EMPTY, digest: 0 }
+    }
+
+    /// Equivalent to [`Log::batch`], provided that the entry at `from` has not been discarded.
+    #[inline]
+    pub(super) fn get(&mut self, log: &Log<C>, from: Index, most: usize) -> Batch<C> {
+        let end = Index(from.previous().0.saturating_add(most as u64));
+        let Some(digest) = log.digest_at(end).filter(|_| most > 1) else {
+            return log.batch(from, most);
+        };
+        if (self.batch.len(), self.digest) != (most, digest) {
+            *self = Self { batch: log.batch(from, most), digest };
+        }
+        self.batch.clone()
+    }
+}
+
+impl<C> PartialEq for BatchCache<C> {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl<C> Hash for BatchCache<C> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::node;
+
+    #[test]
+    fn a_cached_batch_is_not_reused_for_other_entries() {
+        let mut cache = BatchCache::new();
+        let logs = [node(&[1, 2, 3, 4]).log, node(&[1, 2, 5, 5]).log];
+        for (log, from, most) in
+            [(0, 2, 2), (0, 2, 2), (1, 2, 2), (1, 1, 3), (1, 2, 3), (1, 2, usize::MAX)]
+        {
+            let (log, from) = (&logs[log], Index(from));
+            assert_eq!(cache.get(log, from, most), log.batch(from, most));
+        }
+    }
+}
