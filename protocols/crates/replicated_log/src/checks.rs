@@ -1,6 +1,7 @@
 //! Safety and liveness checks for the replicated log.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::operations::Reply;
 use super::wire::Epoch;
@@ -16,7 +17,7 @@ const fn broker<'a>(step: &Step<'a, ReplicatedLog>) -> Option<&'a Broker> {
 /// `one_leader_per_epoch`: each epoch has at most one leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaderPerEpoch {
-    leaders: BTreeMap<Epoch, NodeId>,
+    leaders: SortedMap<Epoch, NodeId>,
 }
 
 impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
@@ -37,7 +38,7 @@ struct ConfirmedRecords {
     latest: Epoch,
     /// The longest log prefix confirmed to a client in each epoch. Once the latest leader is known to have a prefix, it
     /// moves to that leader's epoch.
-    records: BTreeMap<Epoch, ConfirmedPrefix>,
+    records: SortedMap<Epoch, ConfirmedPrefix>,
 }
 
 /// A log prefix whose last record was confirmed to a client.
@@ -126,8 +127,8 @@ pub struct SameBelowHighWatermark {
     /// The digest of the log up to each committed record, and the first broker with that record
     /// below its high watermark.
     committed: Vec<(u64, NodeId)>,
-    /// The offset up to which each broker's log has been checked.
-    compared: BTreeMap<NodeId, u64>,
+    /// The offset up to which each broker's log has been checked, indexed by node.
+    compared: Vec<Option<u64>>,
 }
 
 impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
@@ -135,7 +136,7 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
         let Some(broker) = broker(step) else { return Ok(()) };
         let (node, end) = (step.node, broker.high_watermark());
         // The high watermark may move backwards after a crash.
-        let before = self.compared.insert(node, end).unwrap_or(0);
+        let before = grow_to(&mut self.compared, node.index()).replace(end).unwrap_or(0);
         for offset in before..end {
             let Some(digest) = broker.log().digest(offset + 1) else { break };
             let row = usize::try_from(offset).unwrap_or(usize::MAX);

@@ -16,11 +16,11 @@ pub(super) struct Leadership {
     /// The end of the log when this broker became leader. Earlier records may be committed even if they are above its
     /// high watermark.
     pub(super) start: u64,
-    followers: BTreeMap<NodeId, Follower>,
+    followers: SortedMap<NodeId, Follower>,
     /// The in-sync replicas in the pending `AlterIsr` request, if any.
     pub(super) asked_for: Option<NodeSet>,
     /// The produce requests waiting for their records to be committed, keyed by offset.
-    waiting: BTreeMap<u64, RequestId>,
+    waiting: SortedMap<u64, RequestId>,
 }
 
 /// The leader's view of a follower's progress.
@@ -118,7 +118,7 @@ impl ReplyOracle for ReplicatedLog {
 impl Broker {
     /// Becomes the leader of the current epoch.
     pub(super) fn lead(&mut self, cx: &mut Context<ReplicatedLog>) {
-        let (followers, waiting) = (BTreeMap::new(), BTreeMap::new());
+        let (followers, waiting) = (SortedMap::new(), SortedMap::new());
         let start = self.log.end().offset;
         self.leadership = Some(Leadership { start, followers, asked_for: None, waiting });
         for follower in self.state.isr.iter().filter(|replica| *replica != self.me) {
