@@ -21,15 +21,24 @@ impl<I: Described> Described for OfBrokers<I> {
 impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
     fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
         let Some(Kraft::Broker(broker)) = step.state else { return Ok(()) };
-        let replies = step.replies().filter_map(|(request, reply)| match *reply {
-            Reply::Log(reply) => Some(Effect::Reply { request, reply }),
-            _ => None,
-        });
-        let effects: Vec<Effect<ReplicatedLog>> = replies.collect();
+
         let Step { time, seat, node, incarnation, .. } = *step;
         let state = Some(&broker.log);
-        self.0.observe(&Step { time, seat, node, incarnation, state, effects: &effects })
+        let inner = Step { time, seat, node, incarnation, state, effects: &[] };
+        if step.replies().next().is_none() {
+            return self.0.observe(&inner);
+        }
+        self.0.observe(&Step { effects: &log_replies(step), ..inner })
     }
+}
+
+#[inline(never)]
+fn log_replies(step: &Step<'_, Kraft>) -> Vec<Effect<ReplicatedLog>> {
+    let replies = step.replies().filter_map(|(request, reply)| match *reply {
+        Reply::Log(reply) => Some(Effect::Reply { request, reply }),
+        _ => None,
+    });
+    replies.collect()
 }
 
 /// `only_replicas_store`: a broker that is no longer a replica has deleted its log.

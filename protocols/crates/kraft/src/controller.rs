@@ -26,7 +26,7 @@ pub struct Controller {
     /// The leader's latest `AlterIsr` request: its metadata version and the requested in-sync replicas.
     wished: Option<(u64, NodeSet)>,
     /// Each client's latest reassignment request that still awaits a reply.
-    awaited: BTreeMap<ClientId, (RequestId, NodeSet)>,
+    awaited: SortedMap<ClientId, (RequestId, NodeSet)>,
 }
 
 /// Event handlers.
@@ -51,7 +51,7 @@ impl Controller {
             announced: 0,
             resigned: None,
             wished: None,
-            awaited: BTreeMap::new(),
+            awaited: SortedMap::new(),
         }
     }
 
@@ -190,11 +190,19 @@ impl Controller {
     fn next_change(&self, cx: &mut Context<Kraft>) -> Option<Change> {
         let keeps_target =
             |partition| Change { partition, target: self.metadata().target.clone(), ends: None };
-        let elected = self.create().or_else(|| self.elect(cx)).map(keeps_target);
-        elected
-            .or_else(|| self.finish_reassignment(cx))
-            .or_else(|| self.begin_reassignment())
-            .or_else(|| self.alter_isr().map(keeps_target))
+        if let Some(partition) = self.create() {
+            return Some(keeps_target(partition));
+        }
+        if let Some(partition) = self.elect(cx) {
+            return Some(keeps_target(partition));
+        }
+        if let Some(change) = self.finish_reassignment(cx) {
+            return Some(change);
+        }
+        if let Some(change) = self.begin_reassignment() {
+            return Some(change);
+        }
+        self.alter_isr().map(keeps_target)
     }
 
     /// Places the partition on the first brokers. All logs are empty, so all replicas are in sync.
