@@ -19,7 +19,7 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneTable {
     /// The digest of the log up to each entry.
-    digests: BTreeMap<u64, u64>,
+    digests: SortedMap<u64, u64>,
     seen: LastSeen<(u32, u64)>,
 }
 
@@ -48,7 +48,7 @@ impl Invariant<LockService> for OneTable {
 /// Each token must go to a single client, so that two clients never hold a lock at once.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneHolder {
-    holders: BTreeMap<Token, RequestId>,
+    holders: SortedMap<Token, RequestId>,
 }
 
 impl Invariant<LockService> for OneHolder {
@@ -95,7 +95,7 @@ impl Invariant<LockService> for TokensGrow {
 /// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NewestToken {
-    latest: BTreeMap<Key, Token>,
+    latest: SortedMap<Key, Token>,
     /// The most recently received write request.
     asked: Option<(Key, Token, RequestId)>,
 }
@@ -108,6 +108,9 @@ impl Invariant<LockService> for NewestToken {
     }
 
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+        if let Some(LockService::Manager(_)) = step.state {
+            return Ok(());
+        }
         let stored = step.records().filter_map(|record| match record {
             Record::Written { key, token, id } => Some((key, token, id)),
             Record::Raft(_) => None,
@@ -161,7 +164,7 @@ struct HoldCount {
 
 impl Judge<Operation, Reply> for Counted {
     fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
-        let mut counts: BTreeMap<(ClientId, Key), HoldCount> = BTreeMap::new();
+        let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
             let (key, acquires) = match operation.asked {
                 Operation::Acquire(key, _) | Operation::Update(key) => (key, 1),

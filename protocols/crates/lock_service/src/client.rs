@@ -44,7 +44,7 @@ pub struct Holder {
     target: NodeId,
     requests: u32,
     /// The most recent token received for each lock.
-    tokens: BTreeMap<Key, Token>,
+    tokens: SortedMap<Key, Token>,
     running: Option<Running>,
 }
 
@@ -69,7 +69,7 @@ impl Client<LockService> for Holder {
 
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0));
-        let mut client = Self { target, requests: 0, tokens: BTreeMap::new(), running: None };
+        let mut client = Self { target, requests: 0, tokens: SortedMap::new(), running: None };
         client.select_manager(setup.nodes, target.0);
         client
     }

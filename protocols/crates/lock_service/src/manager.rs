@@ -18,7 +18,7 @@ pub struct Manager {
     /// The applied index after the previous step.
     seen: Index,
     /// Each client's latest request that still awaits a reply (leader only).
-    awaited: BTreeMap<ClientId, RequestId>,
+    awaited: SortedMap<ClientId, RequestId>,
 }
 
 impl Manager {
@@ -42,7 +42,7 @@ impl Manager {
             raft: Raft::new(me, &embed::cluster(me, cluster, raft)),
             led: false,
             seen: Index(0),
-            awaited: BTreeMap::new(),
+            awaited: SortedMap::new(),
         }
     }
 
@@ -134,7 +134,7 @@ impl Manager {
 
     /// Restarts all leases and timeouts, because a new leader does not know when each client was last active.
     fn take_over(&mut self, cx: &mut Context<LockService>) {
-        let mut owners: BTreeMap<RequestId, Option<Duration>> =
+        let mut owners: SortedMap<RequestId, Option<Duration>> =
             self.raft.machine().owners().collect();
         for entry in self.raft.log().entries_after(self.taken_over_from()) {
             if let Action::Command { command: Command { id, change, .. }, .. } = &entry.action {

@@ -115,10 +115,10 @@ impl Invariant<LockService> for FirstComeFirstServed {
         let Self { committed, waiting } = self;
         committed.follow(step, |table, command| {
             let holder = |table: &Table, key| table.holder(key).map(|(client, ..)| client);
-            let before: BTreeMap<Key, Option<ClientId>> =
+            let before: SortedMap<Key, Option<ClientId>> =
                 waiting.iter().map(|(key, _)| (key, holder(table, key))).collect();
             table.apply(command);
-            let still = table.queues().collect();
+
             for (key, before) in before {
                 let Some(client) = holder(table, key).filter(|now| Some(*now) != before) else {
                     continue;
@@ -126,6 +126,7 @@ impl Invariant<LockService> for FirstComeFirstServed {
                 let served =
                     waiting.iter().find(|(wanted, id)| *wanted == key && id.client == client);
                 let served = served.map_or(command.id, |(_, id)| id);
+                let still = table.queues().collect();
                 if let Some(other) = waiting.passed_over(key, served, &still) {
                     return Err(format!(
                         "{served} was granted lock {key:?} before {other}, which had waited longer"

@@ -10,12 +10,12 @@ use super::{Config, LockService};
 pub struct Store {
     pub(super) config: Config,
     /// The token and request ID of the last write to each key.
-    pub(super) written: BTreeMap<Key, (Token, RequestId)>,
+    pub(super) written: SortedMap<Key, (Token, RequestId)>,
 }
 
 impl Store {
     pub(super) const fn new(config: Config) -> Self {
-        Self { config, written: BTreeMap::new() }
+        Self { config, written: SortedMap::new() }
     }
 
     pub(super) fn on_write(

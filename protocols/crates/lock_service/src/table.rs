@@ -43,8 +43,8 @@ pub enum Change {
 pub struct Table {
     /// The most recently issued fencing token.
     token: Token,
-    locks: BTreeMap<Key, Lock>,
-    sessions: BTreeMap<ClientId, Session>,
+    locks: SortedMap<Key, Lock>,
+    sessions: SortedMap<ClientId, Session>,
     /// The last queued request that was granted a lock, and whether its client was still waiting.
     passed: Option<(RequestId, bool)>,
 }
