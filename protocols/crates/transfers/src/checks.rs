@@ -3,26 +3,26 @@
 use sim_core::check::linearizable::Model;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::rows::grow_to;
 use sim_raft::Index;
 
 use super::wire::{Reply, Request};
-use super::{Bank, Ledger, OPENING_BALANCE};
+use super::{Bank, Ledger, OPENING_BALANCE, Replica};
 
 /// The highest applied index that a checker has seen for each shard. All replicas apply the same entries, so one index
 /// per shard is enough.
 #[derive(Clone, Default, Hash, Debug)]
-struct AppliedIndexes(BTreeMap<usize, Index>);
+struct AppliedIndexes(Vec<Index>);
 
 impl AppliedIndexes {
-    /// Iterates over the shard numbers and ledgers that this step has advanced further than seen before.
-    fn later<'a>(&mut self, step: &Step<'a, Bank>) -> Vec<(usize, &'a Ledger)> {
-        let replicas = step.state.into_iter().flat_map(|bank| bank.replicas.iter().enumerate());
-        let later = replicas.filter(|(shard, replica)| {
-            let seen = self.0.entry(*shard).or_insert(Index(0));
-            let before = std::mem::replace(seen, replica.raft.commit().max(*seen));
-            before < *seen
-        });
-        later.map(|(shard, replica)| (shard, replica.raft.machine())).collect()
+    /// Returns the replica's ledger if it has applied more entries than were seen for its shard before.
+    fn advance<'a>(&mut self, shard: usize, replica: &'a Replica) -> Option<&'a Ledger> {
+        let (seen, commit) = (grow_to(&mut self.0, shard), replica.raft.commit());
+        if commit <= *seen {
+            return None;
+        }
+        *seen = commit;
+        Some(replica.raft.machine())
     }
 }
 
@@ -32,14 +32,17 @@ pub struct NeverOverdrawn(AppliedIndexes);
 
 impl Invariant<Bank> for NeverOverdrawn {
     fn observe(&mut self, step: &Step<'_, Bank>) -> Result<(), String> {
-        let mut balances = self.0.later(step).into_iter().flat_map(|(_, ledger)| ledger.balances());
-        match balances.find(|(_, balance)| *balance < 0) {
-            Some((account, balance)) => Err(format!(
-                "account {account:?} was overdrawn: its balance was {balance} on node {}",
-                step.node
-            )),
-            None => Ok(()),
+        let replicas = step.state.map_or(&[][..], |bank| &bank.replicas);
+        for (shard, replica) in replicas.iter().enumerate() {
+            let Some(ledger) = self.0.advance(shard, replica) else { continue };
+            if let Some((account, balance)) = ledger.balances().find(|(_, balance)| *balance < 0) {
+                return Err(format!(
+                    "account {account:?} was overdrawn: its balance was {balance} on node {}",
+                    step.node
+                ));
+            }
         }
+        Ok(())
     }
 }
 
@@ -49,7 +52,7 @@ impl Invariant<Bank> for NeverOverdrawn {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Settled {
     applied: AppliedIndexes,
-    shards: BTreeMap<usize, ShardSummary>,
+    shards: SortedMap<usize, ShardSummary>,
     since: Option<Time>,
 }
 
@@ -72,7 +75,9 @@ impl Settled {
 
 impl Goal<Bank> for Settled {
     fn observe(&mut self, step: &Step<'_, Bank>) {
-        for (shard, ledger) in self.applied.later(step) {
+        let replicas = step.state.map_or(&[][..], |bank| &bank.replicas);
+        for (shard, replica) in replicas.iter().enumerate() {
+            let Some(ledger) = self.applied.advance(shard, replica) else { continue };
             let gained = ledger.balances().map(|(_, balance)| balance - OPENING_BALANCE).sum();
             let locks = ledger.prepared().map(|holder| (holder.first, holder.id)).collect();
             let balances = ledger.balances().collect();

@@ -10,18 +10,18 @@ use super::{Flaw, OPENING_BALANCE, rules};
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Ledger {
     /// The balances of all accounts used so far.
-    balances: BTreeMap<Key, i64>,
+    balances: SortedMap<Key, i64>,
     /// The transaction that holds each account's lock.
-    locks: BTreeMap<Key, PreparedTransaction>,
+    locks: SortedMap<Key, PreparedTransaction>,
     /// The transactions waiting for each account's lock, in order of arrival.
-    queues: BTreeMap<Key, VecDeque<QueuedTransaction>>,
+    queues: SortedMap<Key, VecDeque<QueuedTransaction>>,
     /// How many times each account has been locked. A transaction's *turn* is this count when it takes the lock.
-    turns: BTreeMap<Key, u64>,
+    turns: SortedMap<Key, u64>,
     /// The turn and outcome of the latest transaction that this shard was asked to decide, keyed by its first account.
     /// One per account is enough, because the next turn starts only after the first shard has committed that outcome.
-    decisions: BTreeMap<Key, (u64, Option<Reply>)>,
+    decisions: SortedMap<Key, (u64, Option<Reply>)>,
     /// The number and outcome of each client's latest request that started on this shard.
-    sessions: BTreeMap<ClientId, (u32, Option<Reply>)>,
+    sessions: SortedMap<ClientId, (u32, Option<Reply>)>,
 }
 
 /// A transaction waiting for an account's lock.

@@ -25,11 +25,11 @@ struct Leadership {
     /// The commit index up to which outcomes have been sent.
     seen: Index,
     /// Each client's latest request that still awaits a reply.
-    awaited: BTreeMap<ClientId, RequestId>,
+    awaited: SortedMap<ClientId, RequestId>,
     /// The transactions whose outcome another shard is waiting for, with the node to notify. Keyed by first account.
-    asked: BTreeMap<Key, (PreparedTransaction, NodeId)>,
+    asked: SortedMap<Key, (PreparedTransaction, NodeId)>,
     /// For each account, the `turn` of the last transaction that was sent to its second shard.
-    sent: BTreeMap<Key, u64>,
+    sent: SortedMap<Key, u64>,
 }
 
 impl Replica {
