@@ -1,11 +1,11 @@
-//! Durations and delays as people read them.
+//! Human-readable formatting of durations and delays.
 
 use sim_core::chance::Delay;
 use sim_core::{Duration, Time};
 
 use super::words::grouped;
 
-/// A length of time in three digits: `12.3ms`.
+/// Formats a duration with three significant digits: `12.3ms`.
 pub fn rough(length: Duration) -> String {
     const UNITS: [(u64, &str); 4] =
         [(1_000_000_000, "s"), (1_000_000, "ms"), (1_000, "us"), (1, "ns")];
@@ -25,7 +25,7 @@ pub fn rough(length: Duration) -> String {
     }
 }
 
-/// A length of real time: `850ms`, `12.3s`, `2min 05s`, `3h 12min`.
+/// Formats elapsed wall-clock time: `850ms`, `12.3s`, `2min 05s`, `3h 12min`.
 pub fn spent(length: Duration) -> String {
     let seconds = length.as_nanos() / 1_000_000_000;
     match seconds {
@@ -35,7 +35,7 @@ pub fn spent(length: Duration) -> String {
     }
 }
 
-/// A delay, with durations as [`length`] prints them.
+/// Formats a delay distribution, using [`length`] for each duration.
 pub fn delay(delay: Delay) -> String {
     let capped = |text: String, max: Duration| {
         if max == Duration::MAX { text } else { format!("{text} max {}", length(max)) }
@@ -50,7 +50,7 @@ pub fn delay(delay: Delay) -> String {
     }
 }
 
-/// A duration as a scenario writes it, above a millisecond to the microsecond: `50ms`, `97.123ms`.
+/// Formats a duration in scenario syntax: `50ms`, `97.123ms`. Durations above a millisecond have microsecond precision.
 pub fn length(length: Duration) -> String {
     const MILLISECOND: u64 = 1_000_000;
     let nanos = length.as_nanos();

@@ -1,5 +1,5 @@
-//! The one way in which files are written: a text goes to a temporary file, which is then renamed. So a file is whole, or
-//! still the one that it was, however the process ends.
+//! Atomic file writes. The contents go to a temporary file that is then renamed, so the destination is either complete
+//! or unchanged, even if the process is killed.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -12,7 +12,7 @@ use tempfile::NamedTempFile;
 
 use super::paths;
 
-/// Checks, before there is a file, that it can be written.
+/// Checks that a file can be written at `path`, without creating it.
 pub fn find_room_for(path: &Path) -> anyhow::Result<()> {
     if path.is_dir() {
         anyhow::bail!("{} is a folder: name a file in it", path.display());
@@ -36,18 +36,18 @@ fn find_room(folder: &Path, remedy: &str) -> anyhow::Result<()> {
         let why = anyhow::anyhow!("{} is not a folder{remedy}", there.display());
         return Err(why.context(wrong()));
     }
-    // This one has no name, so nothing can be left of it.
+    // The temporary file is anonymous, so it cannot be left behind.
     let try_it = || tempfile::tempfile_in(there)?.write_all(b"\n");
     try_it().with_context(|| format!("{}: cannot create a file in {}", wrong(), there.display()))
 }
 
-/// Writes a text to a file, which is complete or not there.
+/// Writes `text` to a file atomically.
 pub fn place_text(path: &Path, text: &str) -> anyhow::Result<()> {
     place_with(path, |file| file.write_all(text.as_bytes()))
         .with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// The same for any content, given a function that writes it.
+/// Writes a file atomically, with the contents that `write` produces.
 pub fn place_with(
     path: &Path,
     write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
@@ -57,7 +57,7 @@ pub fn place_with(
         write(&mut file)?;
         return file.flush();
     }
-    // A link stays, and the file that it names is replaced.
+    // If the path is a symbolic link, replace its target rather than the link.
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.into());
     let folder = paths::folder_of(&path);
     fs::create_dir_all(folder)?;
@@ -75,13 +75,13 @@ pub fn place_with(
     written.map(drop)
 }
 
-/// Whether a path names something that takes a text and is no file: `/dev/stdout`, or a pipe.
+/// Whether the path is a special file, such as `/dev/stdout` or a pipe.
 fn is_device(path: &Path) -> bool {
     fs::metadata(path).is_ok_and(|there| !there.is_file() && !there.is_dir())
 }
 
-/// A file that is deleted when it is dropped, unless it is moved to its place. It is locked until then: so an unlocked
-/// one was left by a process that was killed.
+/// Creates a temporary file that is deleted on drop unless it is persisted. The file is locked while in use, so an
+/// unlocked one must have been left by a killed process.
 fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(UNFINISHED.0).suffix(UNFINISHED.1);
@@ -93,7 +93,7 @@ fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     }
     loop {
         let file = builder.tempfile_in(folder)?;
-        // Where files cannot be locked, nothing is taken for abandoned.
+        // Ignoring the error is safe: on a file system without locks, no file is considered abandoned.
         let _ = file.as_file().lock();
         // Another process may have removed it before it was locked.
         if file.path().exists() {
@@ -102,7 +102,7 @@ fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     }
 }
 
-/// Beginning and end of the name of an incomplete file.
+/// The prefix and suffix of temporary file names.
 const UNFINISHED: (&str, &str) = (".sim-", ".tmp");
 
 /// Removes the incomplete files that killed processes left in a folder.
@@ -115,7 +115,7 @@ pub fn remove_abandoned(folder: &Path) -> io::Result<()> {
         if !name.to_str().is_some_and(is_unfinished) {
             continue;
         }
-        // It may be gone already, or in use.
+        // Skip files that have already been removed or are still in use.
         if let Ok(file) = File::open(entry.path())
             && file.try_lock().is_ok()
         {
@@ -132,7 +132,7 @@ fn being_written(change: impl FnOnce(&mut BTreeSet<PathBuf>) -> bool) {
     change(&mut BEING_WRITTEN.lock().unwrap_or_else(PoisonError::into_inner));
 }
 
-/// Removes the files that this process is writing, because it ends now.
+/// Removes the temporary files that this process is writing. Call this just before an abrupt exit.
 pub fn remove_unfinished() {
     let files = BEING_WRITTEN.lock().unwrap_or_else(PoisonError::into_inner);
     files.iter().for_each(|file| drop(fs::remove_file(file)));

@@ -1,7 +1,7 @@
-//! The files of the host that a run reads, such as the libraries of a Linux program.
+//! Tracks the host files that a run reads, such as the shared libraries of a Linux program.
 //!
-//! The run notes them as it goes, and whoever records or replays it collects the notes. The two are
-//! on the same thread, but are separated by the engine, which knows nothing about files.
+//! The run registers each file that it opens, and the recorder or replayer collects the list. They communicate through
+//! a thread-local because the engine, which sits between them, knows nothing about files.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -14,16 +14,16 @@ use sim_core::hash::content;
 use crate::words::hex;
 
 thread_local! {
-    /// The files that have been noted, while someone collects them.
+    /// The files registered so far, or `None` outside a call to [`collect`].
     static NOTED: RefCell<Option<BTreeSet<PathBuf>>> = const { RefCell::new(None) };
 }
 
-/// Notes that the run on this thread depends on the contents of a file.
+/// Records that the run on this thread depends on the contents of a file.
 pub fn note(file: &Path) {
     NOTED.with_borrow_mut(|noted| noted.as_mut().map(|files| files.insert(file.into())));
 }
 
-/// Calls `run`, and also returns the files that it has noted.
+/// Calls `run` and returns its result, along with the files that it passed to [`note`].
 pub fn collect<T>(run: impl FnOnce() -> T) -> (T, BTreeSet<PathBuf>) {
     let outer = NOTED.replace(Some(BTreeSet::new()));
     let result = run();

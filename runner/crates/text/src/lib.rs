@@ -1,6 +1,6 @@
-//! Text utilities: words and numbers, durations, tables, files and their paths, the names of nodes.
+//! Utilities for formatting numbers, durations, tables, paths and node names, and for writing files.
 //!
-//! This folder knows neither scenarios nor runs.
+//! Nothing here depends on scenarios or runs.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
@@ -15,5 +15,5 @@ pub mod suggest;
 pub mod table;
 pub mod words;
 
-/// The name of the program in the files that it writes: that of its package, which users know.
+/// The program name recorded in output files. This is the name of the package that users install.
 pub const PROGRAM: &str = "sim-runner";

@@ -8,7 +8,7 @@ use sim_core::protocol::Kind;
 use sim_core::trap;
 use sim_core::world::{Endpoint, World};
 
-/// The name of a kind of message in its protocol's list.
+/// Looks up the name of a message type in the protocol's list of messages.
 #[doc(hidden)]
 pub fn message(messages: &[&'static str], kind: Kind) -> &'static str {
     messages.get(usize::from(kind.0)).copied().unwrap_or("message")
@@ -23,7 +23,7 @@ pub fn timer(timer: &dyn fmt::Debug) -> String {
     name
 }
 
-/// The names of a trap's placeholders for nodes.
+/// The names of the node placeholders in triggered faults.
 const STAND_INS: [(Seat, &str); 4] = [
     (trap::IT, "it"),
     (trap::RECEIVER, "receiver"),
@@ -35,24 +35,24 @@ const STAND_INS: [(Seat, &str); 4] = [
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Names {
     nodes: Vec<String>,
-    /// The nodes whose identity also occurs as a word in the scenario's data.
+    /// Nodes whose default name, such as `n1`, also appears in the scenario's request data.
     in_data: Vec<NodeId>,
 }
 
 impl Names {
-    /// Names for this many nodes: A, B, …, Z, then n26 and so on.
+    /// Creates default names for `nodes` nodes: A, B, …, Z, then n26 and so on.
     #[must_use]
     pub fn letters(nodes: u32) -> Self {
         Self::new(Vec::new()).continued(nodes)
     }
 
-    /// The names that a scenario gives.
+    /// Creates a list from the names given in a scenario.
     #[must_use]
     pub const fn new(nodes: Vec<String>) -> Self {
         Self { nodes, in_data: Vec::new() }
     }
 
-    /// At least this many names: a swarm may draw more nodes than the scenario names.
+    /// Adds default names until there are at least `nodes`. A swarm may use more nodes than the scenario names.
     #[must_use]
     pub fn continued(mut self, nodes: u32) -> Self {
         for index in u32::try_from(self.nodes.len()).unwrap_or(u32::MAX)..nodes {
@@ -81,7 +81,7 @@ impl Names {
         self.nodes.get(node.index()).cloned().unwrap_or_else(|| numbered(node.0))
     }
 
-    /// The name of a seat: that of its node, with a prime for the node's second process.
+    /// The name of a process: its node's name, followed by `'` if the process is a Byzantine twin.
     #[must_use]
     pub fn seat(&self, seat: Seat, world: &World) -> String {
         if let Some((_, name)) = STAND_INS.iter().find(|(stand_in, _)| *stand_in == seat) {
@@ -97,7 +97,7 @@ impl Names {
         client.to_string()
     }
 
-    /// The name of an end of a link.
+    /// The name of a network endpoint, which is either a node or a client.
     #[must_use]
     pub fn endpoint(&self, end: Endpoint, world: &World) -> String {
         match end {
@@ -113,20 +113,20 @@ impl Names {
         u32::try_from(position).ok().map(NodeId)
     }
 
-    /// Formats values of the protocol with the scenario's names for the nodes. Only a [`NodeId`] is replaced, and never
-    /// text that looks like one.
+    /// Formats protocol values using the scenario's node names. Only actual [`NodeId`] values are replaced, not text
+    /// that looks like one.
     #[must_use]
     pub fn format(&self, arguments: fmt::Arguments<'_>) -> String {
         self.resolve(MarkedText::new(arguments))
     }
 
-    /// The same for values that were formatted earlier.
+    /// Like [`format`](Self::format), but for values that have already been formatted.
     #[must_use]
     pub fn resolve(&self, text: MarkedText) -> String {
         text.with_names(|node| self.node(node))
     }
 
-    /// Notes that the words of this text are data, which [`rename`](Self::rename) must leave alone.
+    /// Marks the words in `text` as data that [`rename`](Self::rename) must not change.
     #[must_use]
     pub fn with_data(mut self, text: &str) -> Self {
         self.in_data.extend(identities(text).map(|(_, node)| node));
@@ -135,13 +135,14 @@ impl Names {
         self
     }
 
-    /// A finished text of the protocol, such as the message of a violation, with the scenario's names: protocols print
-    /// a node by its identity, as `n0` for the node that the scenario calls `A`.
+    /// Replaces node IDs such as `n0` with the scenario's names, such as `A`, in a string that the protocol produced
+    /// (for example, a violation message).
     ///
-    /// Such a text has no types, so a word stays as it is if it may be data: between double quotes, or if the scenario's
-    /// requests contain it. Prefer [`format`](Self::format) where the values are at hand.
+    /// A string has no type information, so a word is left unchanged if it might be data, which means that it is in
+    /// double quotes or appears in the scenario's requests. Prefer [`format`](Self::format) when the values are
+    /// available.
     ///
-    /// A scenario may call its own nodes `n1`, `n2`, …, so a text is renamed once, as it comes from the protocol.
+    /// Call this only once per string, because a scenario may itself name its nodes `n1`, `n2`, ….
     #[must_use]
     pub fn rename(&self, text: &str) -> String {
         let mut renamed = String::with_capacity(text.len());
@@ -168,7 +169,7 @@ impl Names {
     }
 }
 
-/// The words of a text that look like the identity of a node, with their positions.
+/// Finds the words in `text` that look like node IDs, with their byte ranges.
 fn identities(text: &str) -> impl Iterator<Item = (Range<usize>, NodeId)> {
     let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     text.match_indices('n').filter_map(move |(at, _)| {

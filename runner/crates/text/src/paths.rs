@@ -1,4 +1,4 @@
-//! Paths in one form, however they were typed. Only their text counts: no symbolic link is followed.
+//! Path normalisation. All operations are lexical and do not follow symbolic links.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -7,8 +7,8 @@ pub fn absolute(path: &Path) -> PathBuf {
     normal(&std::path::absolute(path).unwrap_or_else(|_| path.into()))
 }
 
-/// A path that reveals nothing about this machine and does not depend on how the file was typed: relative to the
-/// working directory. A file outside of it that was typed with an absolute path is reduced to its name.
+/// Formats a path relative to the working directory, so that it reveals nothing about this machine and does not depend
+/// on how the user spelt it. An absolute path outside that directory is reduced to its file name.
 pub fn anywhere(path: &Path) -> String {
     std::env::current_dir().map_or_else(|_| shown(path), |here| anywhere_from(&here, path))
 }
@@ -27,24 +27,24 @@ fn anywhere_from(here: &Path, path: &Path) -> String {
     shown(&relative)
 }
 
-/// The folder of a file; `.` for a name alone.
+/// The folder that contains a file, or `.` for a bare file name.
 pub fn folder_of(file: &Path) -> &Path {
     file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
 }
 
-/// A path with `/` between its parts, on every system.
+/// Formats a path with `/` as the separator on every platform.
 pub fn shown(path: &Path) -> String {
     let shown = path.display().to_string();
     if cfg!(windows) { shown.replace('\\', "/") } else { shown }
 }
 
-/// A path for people to read: letters that would move the cursor or turn the text around are spelt out.
+/// Escapes the characters in a path that would move the cursor or change the text direction.
 pub fn visible(path: &str) -> String {
     let spell = |c: char| if is_invisible(c) { c.escape_unicode().to_string() } else { c.into() };
     path.chars().map(spell).collect()
 }
 
-/// Whether a terminal obeys a letter, and does not show it.
+/// Whether a terminal would interpret this character instead of displaying it.
 pub fn is_invisible(c: char) -> bool {
     let turns =
         matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');

@@ -2,16 +2,16 @@
 
 use crate::words::clipped;
 
-/// A longer name is cut in messages.
+/// Names longer than this are truncated in messages.
 const WIDEST: usize = 60;
 
-/// The candidate that a misspelt word probably means.
+/// Returns the candidate most similar to a misspelt word, if any is close enough.
 pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let word = word.to_lowercase();
     let allowed = (word.chars().count() / 3).max(1);
     let distance_to = |candidate: &str| {
         let candidate = candidate.to_lowercase();
-        // A word is close to a name if it is the beginning or the end of the name, or begins with it.
+        // Treat the word as close if it is a prefix or suffix of the candidate, or starts with the candidate.
         let part = word.len() >= 3 && (candidate.starts_with(&word) || candidate.ends_with(&word))
             || candidate.len() >= 2 && word.starts_with(&candidate);
         if part && word != candidate { 1 } else { distance(&word, &candidate) }
@@ -26,7 +26,7 @@ pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         .map(|(_, candidate)| candidate)
 }
 
-/// The edit distance: how many letters to insert, delete, replace or swap with their neighbour.
+/// The edit distance, counting insertions, deletions, substitutions and adjacent transpositions.
 pub(crate) fn distance(from: &str, to: &str) -> usize {
     let (from, to): (Vec<char>, Vec<char>) = (from.chars().collect(), to.chars().collect());
     if from.len().abs_diff(to.len()) > MOST || from.len().max(to.len()) > LONGEST {
@@ -49,7 +49,7 @@ pub(crate) fn distance(from: &str, to: &str) -> usize {
     last[to.len()]
 }
 
-/// "A", "A and B", "A, B and C"; long lists are cut.
+/// Joins names as in "A", "A and B" or "A, B and C". Long lists are truncated.
 pub fn list<'a>(names: impl IntoIterator<Item = &'a str>, and: &str) -> String {
     // A name may be of any length, but a message must stay readable.
     let names: Vec<String> = names.into_iter().map(|name| clipped(name, WIDEST)).collect();
@@ -63,7 +63,8 @@ pub fn list<'a>(names: impl IntoIterator<Item = &'a str>, and: &str) -> String {
     }
 }
 
-/// "did you mean `B`? The nodes are A, B and C", or only the second sentence if no candidate is close.
+/// Builds a hint such as "did you mean `B`? The nodes are A, B and C". The question is omitted if no candidate is
+/// close.
 pub fn did_you_mean<'a>(
     word: &str,
     candidates: impl IntoIterator<Item = &'a str> + Clone,
@@ -80,11 +81,11 @@ pub fn did_you_mean<'a>(
     }
 }
 
-/// Words that differ by more edits are not suggested.
+/// Words whose lengths differ by more than this are not compared.
 const MOST: usize = 8;
-/// Longer words are not compared.
+/// Words longer than this are not compared.
 const LONGEST: usize = 80;
-/// The number of names that a message lists.
+/// The maximum number of names to list in a message.
 const SHOWN: usize = 30;
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
-//! Text in columns.
+//! Plain-text tables with aligned columns.
 
 use anstyle::Style;
 
-/// A piece of text that is all of one style.
+/// A table cell, with a single text style.
 #[derive(Clone, Default, Debug)]
 pub struct Cell {
     text: String,
@@ -11,7 +11,7 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// A text in a style.
+    /// Creates a cell with the given style.
     pub fn styled(text: impl Into<String>, style: Style) -> Self {
         Self { text: text.into(), style, least: 0 }
     }
@@ -32,7 +32,7 @@ impl<T: Into<String>> From<T> for Cell {
     }
 }
 
-/// The rows, one line each: every column as wide as its widest cell, two spaces between.
+/// Renders each row as a line. Every column is as wide as its widest cell, and columns are separated by two spaces.
 pub fn aligned<R: AsRef<[Cell]>>(rows: &[R]) -> Vec<String> {
     let mut widths: Vec<usize> = Vec::new();
     for row in rows.iter().map(AsRef::as_ref) {

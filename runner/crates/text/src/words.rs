@@ -1,11 +1,11 @@
-//! Numbers and sentences for people.
+//! Human-readable formatting of numbers, lists and paragraphs.
 
 use sim_core::chance::Chance;
 
-/// The width of texts for people, in columns.
+/// The width of human-readable output, in columns.
 pub const WIDTH: usize = 80;
 
-/// A number in groups of three: `10,000`.
+/// Formats a number with thousands separators: `10,000`.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut grouped = String::new();
@@ -18,12 +18,12 @@ pub fn grouped(number: u64) -> String {
     grouped
 }
 
-/// A count with its noun: `1 run`, `10,000 runs`.
+/// Formats a count with a singular or plural noun: `1 run`, `10,000 runs`.
 pub fn many(number: u64, of: &str) -> String {
     format!("{} {of}{}", grouped(number), if number == 1 { "" } else { "s" })
 }
 
-/// A probability in percent, to a tenth; smaller ones in parts per million.
+/// Formats a probability as a percentage with up to one decimal place. Values below 0.1% keep their full precision.
 pub fn share(chance: Chance) -> String {
     match chance.ppm() {
         ppm if ppm < 1_000 || ppm.is_multiple_of(10_000) => chance.to_string(),
@@ -31,13 +31,13 @@ pub fn share(chance: Chance) -> String {
     }
 }
 
-/// A fingerprint in hexadecimal, with all of its digits.
+/// Formats a fingerprint as 16 hexadecimal digits.
 pub fn hex(fingerprint: u64) -> String {
     format!("{fingerprint:016x}")
 }
 
-/// Breaks a text between words into lines of at most `width` columns. Existing line breaks stay, and the rest of a line
-/// keeps its indentation.
+/// Word-wraps `text` to `width` columns. Existing line breaks are preserved, and continuation lines keep the
+/// indentation of the original line.
 pub fn wrapped(text: &str, width: usize) -> Vec<String> {
     let mut lines = Vec::new();
     for line in text.lines() {
@@ -61,7 +61,7 @@ pub fn wrapped(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// Names in rows of at most `width` columns, two blanks between.
+/// Packs names into rows of at most `width` columns, separated by two spaces.
 pub fn in_rows(names: &[String], width: usize) -> Vec<String> {
     let mut rows: Vec<String> = Vec::new();
     for name in names {
@@ -76,7 +76,7 @@ pub fn in_rows(names: &[String], width: usize) -> Vec<String> {
     rows
 }
 
-/// The beginning of a text, at most this many columns.
+/// Truncates `text` to `width` columns, ending it with an ellipsis if anything was removed.
 pub fn clipped(text: &str, width: usize) -> String {
     if text.chars().count() <= width {
         return text.into();
@@ -85,7 +85,7 @@ pub fn clipped(text: &str, width: usize) -> String {
     format!("{}…", kept.trim_end())
 }
 
-/// A text with users' values in it, which may have thousands of letters: each long word is cut, and then the whole.
+/// Shortens a message that may contain huge user values, by truncating each long word and then the whole message.
 pub fn readable(text: &str) -> String {
     const LONGEST_WORD: usize = 60;
     const LONGEST: usize = 1_000;
@@ -93,7 +93,7 @@ pub fn readable(text: &str) -> String {
     clipped(&words.join(" "), LONGEST)
 }
 
-/// The first sentence of a text, on one line.
+/// Returns the first sentence of `text`, on a single line.
 pub fn first_sentence(text: &str) -> String {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     let end = text
@@ -103,7 +103,7 @@ pub fn first_sentence(text: &str) -> String {
     text[..end.unwrap_or(text.len())].into()
 }
 
-/// Words as a sentence lists them: `a, b and c`.
+/// Joins words into an English list: `a, b and c`.
 pub fn listed(words: &[impl AsRef<str>]) -> String {
     match words {
         [] => String::new(),
