@@ -1,5 +1,5 @@
-//! Corrections of text that is not YAML. They see only lines, because there is no tree, and need to be right only where
-//! the error is the only one.
+//! Suggested edits for YAML syntax errors. They work on lines because parsing has failed, and only need to be correct
+//! when the file has a single error.
 
 use std::ops::Range;
 
@@ -11,7 +11,7 @@ fn line_at(text: &str, span: &Range<usize>) -> Range<usize> {
     start..text[start..].find('\n').map_or(text.len(), |newline| start + newline)
 }
 
-/// The last line with text before this one.
+/// The nearest non-blank line above `line`.
 fn line_above(text: &str, line: &Range<usize>) -> Option<Range<usize>> {
     let end = text[..line.start].trim_end().len();
     (end > 0).then(|| line_at(text, &(end - 1..end)))
@@ -21,7 +21,7 @@ fn indentation(line: &str) -> usize {
     line.len() - line.trim_start_matches([' ', '\t']).len()
 }
 
-/// A line's code, without a comment.
+/// Strips the trailing comment from a line.
 fn code(line: &str) -> &str {
     line.split(" #").next().unwrap_or_default().trim_end()
 }
@@ -31,14 +31,14 @@ fn indented(text: &str, line: &Range<usize>, columns: usize) -> Vec<Edit> {
     vec![(line.start..line.start + blanks, " ".repeat(columns))]
 }
 
-/// This line begins in the same column as the one above.
+/// Indents the offending line to match the line above.
 pub(crate) fn indented_as_above(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let above = line_above(text, &line);
     above.map_or_else(Vec::new, |above| indented(text, &line, indentation(&text[above])))
 }
 
-/// The same, or two columns further right below a key without a value.
+/// Replaces tabs with the indentation of the line above, plus two spaces if that line opens a block.
 pub(crate) fn without_tabs(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let Some(above) = line_above(text, &line).map(|above| &text[above]) else { return Vec::new() };
@@ -46,7 +46,7 @@ pub(crate) fn without_tabs(text: &str, span: &Range<usize>) -> Vec<Edit> {
     indented(text, &line, indentation(above) + deeper)
 }
 
-/// This line's key belongs to the list entry above.
+/// Indents the offending key so that it belongs to the preceding list entry.
 pub(crate) fn in_the_entry_above(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let mut above = line_above(text, &line);
@@ -59,14 +59,14 @@ pub(crate) fn in_the_entry_above(text: &str, span: &Range<usize>) -> Vec<Edit> {
     Vec::new()
 }
 
-/// `key: - value` on two lines.
+/// Splits `key: - value` into two lines.
 pub(crate) fn on_a_line_of_its_own(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let column = indentation(&text[line]) + 2;
     vec![(span.start..span.start, format!("\n{}", " ".repeat(column)))]
 }
 
-/// A key goes with its value: its line, and those that are indented below it.
+/// Removes a key and its value, including any indented lines below it.
 pub(crate) fn without_block(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let column = indentation(&text[line.clone()]);
@@ -98,13 +98,14 @@ pub(crate) fn without_directives(text: &str, _: &Range<usize>) -> Vec<Edit> {
     without_lines(text, |line| line.starts_with('%'))
 }
 
-/// The first document stays.
+/// Removes everything after the first document.
 pub(crate) fn without_second_document(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let start = text[..span.start].rfind("\n---").map(|newline| newline + 1);
     start.map_or_else(Vec::new, |start| vec![(start..text.len(), String::new())])
 }
 
-/// The brackets that are still open after a text, each with its line. Brackets in quotes are counted too: they are rare.
+/// Returns the brackets that are still open at the end of `text`, with their line numbers. Brackets inside quotes are
+/// rare, so they get no special treatment.
 pub(crate) fn open_brackets(text: &str) -> Vec<(char, usize)> {
     let mut open = Vec::new();
     for (number, line) in (1..).zip(text.lines()) {
@@ -123,13 +124,13 @@ fn closing(open: &[(char, usize)]) -> String {
     open.iter().rev().map(|(bracket, _)| if *bracket == '[' { "]" } else { " }" }).collect()
 }
 
-/// All brackets that are open at the end are closed there.
+/// Closes all open brackets at the end of the file.
 pub(crate) fn with_closed_brackets(text: &str, _: &Range<usize>) -> Vec<Edit> {
     let end = text.trim_end().len();
     vec![(end..end, closing(&open_brackets(text)))]
 }
 
-/// The brackets that are open before this place are closed at the end of their line.
+/// Closes the brackets that are open before `span`, at the end of the line where the first one was opened.
 pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let open = open_brackets(&text[..span.start]);
     let Some((_, number)) = open.first() else { return Vec::new() };
@@ -138,7 +139,7 @@ pub(crate) fn with_closed_line(text: &str, span: &Range<usize>) -> Vec<Edit> {
     vec![(end..end, closing(&open))]
 }
 
-/// The last line before this place with a single quotation mark gets a second one.
+/// Adds a closing quote to the nearest line, at or above `span`, that has an unmatched one.
 pub(crate) fn with_closed_quote(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let mut line = Some(line_at(text, span));
     while let Some(at) = line {
@@ -158,7 +159,7 @@ fn quoted(text: &str, value: Range<usize>) -> Vec<Edit> {
     vec![(value, written)]
 }
 
-/// The value that begins here.
+/// Quotes the value that starts at `span`.
 pub(crate) fn with_quotes(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let rest = code(&text[span.start..line_at(text, span).end]);
     let in_brackets = !open_brackets(&text[..span.start]).is_empty();
@@ -166,7 +167,7 @@ pub(crate) fn with_quotes(text: &str, span: &Range<usize>) -> Vec<Edit> {
     quoted(text, span.start..span.start + rest[..end].trim_end().len())
 }
 
-/// The value behind the first colon of this line.
+/// Quotes everything after the first colon on the offending line.
 pub(crate) fn with_quoted_value(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let written = code(&text[line.clone()]);
@@ -174,13 +175,13 @@ pub(crate) fn with_quoted_value(text: &str, span: &Range<usize>) -> Vec<Edit> {
     value.map_or_else(Vec::new, |value| quoted(text, value))
 }
 
-/// Each backslash of this line is one, and begins no escape.
+/// Escapes every backslash on the offending line.
 pub(crate) fn with_plain_backslash(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     vec![(line.clone(), text[line].replace('\\', "\\\\"))]
 }
 
-/// The word with ! before this place goes.
+/// Removes the `!tag` from the offending line.
 pub(crate) fn without_tag(text: &str, span: &Range<usize>) -> Vec<Edit> {
     let line = line_at(text, span);
     let Some(tag) = text[line.clone()].find('!').map(|mark| line.start + mark) else {

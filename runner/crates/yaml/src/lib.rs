@@ -1,7 +1,7 @@
 //! YAML as a tree of values with their positions.
 //!
-//! A crate of its own, because a search reads thousands of scenarios: every profile optimises this crate, and not the
-//! rest of the runner.
+//! This is a separate crate so that it can be optimised even in debug builds, because a search parses thousands of
+//! scenarios.
 
 mod correction;
 mod read;

@@ -1,7 +1,7 @@
-//! Reads YAML. Only this file names the YAML library, so that it can be replaced.
+//! Parses YAML. Only this file uses the YAML library, which makes the library easy to replace.
 //!
-//! The library only builds the tree with positions, and the caller interprets it. So the library reports only errors of
-//! syntax, and `explain` rewords them.
+//! The library only builds a tree with source positions, which the caller interprets. All of its errors are therefore
+//! syntax errors, which `explain` rewords for users.
 
 use std::fmt;
 use std::ops::Range;
@@ -15,21 +15,21 @@ use serde_saphyr::{Location, Spanned};
 use crate::correction;
 use crate::tree::{Node, Value};
 
-/// An error of syntax.
+/// A YAML syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Mistake {
-    /// The bytes of the text that are wrong.
+    /// The byte range of the error in the source.
     pub span: Range<usize>,
-    /// The error.
+    /// The error message.
     pub error: String,
-    /// The remedy.
+    /// A suggested fix.
     pub help: String,
-    /// The edits that correct it, if a program can make them: some bytes, and the text that takes their place.
+    /// The edits that fix the error. Empty if it cannot be fixed automatically.
     pub correction: Vec<Edit>,
 }
 
-/// Some bytes of a text, and what takes their place.
+/// A byte range and its replacement text.
 pub type Edit = (Range<usize>, String);
 
 impl Mistake {
@@ -42,7 +42,7 @@ impl Mistake {
     }
 }
 
-/// Parses one document, on a thread with a large stack: each level of nesting takes a part of it.
+/// Parses one document. The parser is recursive, so it runs on a thread with a large stack.
 ///
 /// # Errors
 /// If the text is not YAML, or larger or nested more deeply than a scenario may be.
@@ -61,7 +61,7 @@ fn tree(text: &str) -> Result<Node, Mistake> {
         strict_booleans: true,
         with_snippet: false,
         reject_unsupported_tags: true,
-        // `.inf` and `.nan` are text here.
+        // Treat `.inf` and `.nan` as strings.
         non_finite_float_policy: NonFiniteFloatPolicy::AsString,
         budget: serde_saphyr::budget! { max_nodes: MOST_NODES, max_depth: DEEPEST },
         alias_limits: alias_limits(),
@@ -75,7 +75,7 @@ fn alias_limits() -> AliasLimits {
     serde_saphyr::alias_limits! { max_total_replayed_events: MOST_NODES }
 }
 
-/// The values as the library visits them, before they get their text.
+/// A parsed value, before the source text of its plain scalars is attached.
 enum Raw {
     Null,
     Plain,
@@ -132,7 +132,7 @@ fn bytes(text: &str, location: &Location) -> Range<usize> {
     })
 }
 
-/// Rewords an error of the library, and adds what to write instead.
+/// Rewords an error from the YAML library and adds a suggested fix.
 fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
     let error = error.without_snippet();
     let span = error.location().map_or(0..0, |location| bytes(text, &location));
@@ -186,10 +186,10 @@ fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
     }
 }
 
-/// The line before and after code in Markdown.
+/// The delimiter of a Markdown code block.
 const FENCE: &str = "```";
 
-/// A part of the library's message, the error in our words, the remedy, and the edits that make it.
+/// A substring of the library's message, followed by our message, help text and automatic fix.
 type Known = (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) -> Vec<Edit>);
 
 const KNOWN: [Known; 16] = [
@@ -283,14 +283,14 @@ const KNOWN: [Known; 16] = [
     ),
 ];
 
-/// Only the author can correct this.
+/// Returns no edits, for errors that cannot be fixed automatically.
 const fn by_hand(_: &str, _: &Range<usize>) -> Vec<Edit> {
     Vec::new()
 }
 
 const MOST_NODES: usize = 20_000;
 const DEEPEST: usize = 64;
-/// Unoptimised builds need about 40 KB for a level.
+/// The parser's stack size. Unoptimised builds need about 40 KB per level of nesting.
 const STACK: usize = 16 << 20;
 
 impl<'de> Deserialize<'de> for Raw {
@@ -416,7 +416,7 @@ mod tests {
                     let plain = text.trim_start_matches('\u{feff}');
                     let plain = plain.replace("\r\n", "\n").replace('\r', "\n");
                     let theirs: yaml_serde::Value = yaml_serde::from_str(&plain).expect("YAML");
-                    // It merges keys only on request.
+                    // `yaml_serde` does not apply merge keys by default.
                     let mut theirs = theirs;
                     theirs.apply_merge().expect("merged");
                     assert!(same(&ours, &theirs), "{}: {ours:?} {theirs:?}", path.display());

@@ -1,18 +1,18 @@
-//! The promises of the first releases, as thin conversions.
+//! Thin wrappers that preserve the API of earlier releases.
 
 use std::ops::Range;
 
 use crate::read::{Mistake, read};
 use crate::tree::Node;
 
-/// An error of syntax. [`Mistake`] has its correction too.
+/// A YAML syntax error. Prefer [`Mistake`], which also contains an automatic fix.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Problem {
-    /// The bytes of the text that are wrong.
+    /// The byte range of the error in the source.
     pub span: Range<usize>,
-    /// The error.
+    /// The error message.
     pub error: String,
-    /// The remedy.
+    /// A suggested fix.
     pub help: String,
 }
 

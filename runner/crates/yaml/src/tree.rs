@@ -2,27 +2,28 @@
 
 use std::ops::Range;
 
-/// A value and its position.
+/// A YAML value and its position in the source.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Node {
     /// The value.
     pub value: Value,
-    /// The bytes of a scalar, or the opening bracket of a list or map; empty where a block begins.
+    /// The byte range of a scalar, or of the opening bracket of a flow collection. For a block collection, this is an
+    /// empty range at its start.
     pub span: Range<usize>,
-    /// Whether it comes from elsewhere, through an alias or a merge key.
+    /// Whether the value was included through an alias or a merge key.
     pub borrowed: bool,
 }
 
-/// The kinds of values.
+/// A YAML value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Value {
     /// An empty value, or `~`.
     Null,
-    /// A text, a number, true or false.
+    /// A string, number or boolean.
     Scalar {
-        /// As written; with escapes resolved, if quoted.
+        /// The source text, with escape sequences resolved if it is quoted.
         text: String,
-        /// Whether quotes make it a text, even if it looks like a number.
+        /// Whether the scalar is quoted, which makes it a string even if it looks like a number.
         quoted: bool,
     },
     /// A list.
@@ -32,12 +33,12 @@ pub enum Value {
 }
 
 impl Node {
-    /// The value under a key, if this is a map that has it.
+    /// Returns the value for `key`, or `None` if the key is absent or this is not a map.
     pub fn get(&self, key: &str) -> Option<&Self> {
         self.entry(key).map(|(_, value)| value)
     }
 
-    /// The value under a key, mutable.
+    /// Returns a mutable reference to the value for `key`.
     pub fn get_mut(&mut self, key: &str) -> Option<&mut Self> {
         let Value::Map(entries) = &mut self.value else { return None };
         entries.iter_mut().find(|(known, _)| known.text() == Some(key)).map(|(_, value)| value)
@@ -71,7 +72,7 @@ impl Node {
         }
     }
 
-    /// The key and the value under it, if this is a map that has it.
+    /// Like [`get`](Self::get), but also returns the key's node.
     pub fn entry(&self, key: &str) -> Option<(&Self, &Self)> {
         let (key, value) = self.entries().iter().find(|(known, _)| known.text() == Some(key))?;
         Some((key, value))

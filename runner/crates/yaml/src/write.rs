@@ -1,4 +1,4 @@
-//! Writes a tree as YAML: in brackets if it fits into a line, otherwise as a block.
+//! Serialises a tree as YAML, in flow style if a value fits on one line and in block style otherwise.
 
 use crate::tree::{Node, Value};
 
@@ -21,7 +21,7 @@ fn node(value: Value) -> Node {
     Node { value, span: 0..0, borrowed: false }
 }
 
-/// A document of these keys.
+/// Serialises a document with the given top-level entries.
 pub fn document(entries: &[(Node, Node)]) -> String {
     let mut out = String::new();
     for (key, value) in entries {
@@ -73,7 +73,7 @@ fn is_plan(node: &Node) -> bool {
     node.items().iter().any(|item| matches!(item.value, Value::Map(_)))
 }
 
-/// Writes the keys of a map in this column; `first` stands before the first key.
+/// Writes the entries of a map, indented to `column`. `first` replaces the indentation of the first line.
 fn block(out: &mut String, entries: &[(Node, Node)], column: usize, first: &str) {
     let indent = " ".repeat(column);
     for (place, (key, value)) in entries.iter().enumerate() {
@@ -82,12 +82,12 @@ fn block(out: &mut String, entries: &[(Node, Node)], column: usize, first: &str)
     }
 }
 
-/// A value that stands outside of brackets, on one line.
+/// Formats a value on one line, for use outside a flow collection.
 fn on_one_line(node: &Node) -> String {
     if is_scalar(node) { word(node, false) } else { in_brackets(node) }
 }
 
-/// Writes a long text as a folded block, broken at its blanks.
+/// Writes a long string as a folded block scalar, wrapping at spaces.
 fn folded(out: &mut String, text: &str) {
     out.push_str(" >-\n");
     let mut line = String::from(" ");
@@ -104,7 +104,7 @@ fn folded(out: &mut String, text: &str) {
     out.push('\n');
 }
 
-/// The value on one line.
+/// Formats a value on one line, in flow style.
 pub fn in_brackets(node: &Node) -> String {
     match &node.value {
         Value::Null | Value::Scalar { .. } => word(node, true),
@@ -127,7 +127,7 @@ const fn is_scalar(node: &Node) -> bool {
     matches!(node.value, Value::Null | Value::Scalar { .. })
 }
 
-/// A scalar as YAML, in quotes if it needs them at this place.
+/// Formats a scalar, quoting it if the context requires that.
 fn word(node: &Node, in_brackets: bool) -> String {
     match &node.value {
         Value::Scalar { text, quoted } => {
