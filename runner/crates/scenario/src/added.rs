@@ -1,5 +1,4 @@
-//! Entries that a user adds to a scenario while its run is open: a fault or a request at a time, or a decision that goes
-//! otherwise.
+//! Entries that a user adds to a scenario interactively: faults, requests and overridden decisions.
 
 use std::fmt;
 
@@ -14,22 +13,22 @@ use super::{ScenarioErrors, Source, place, tree_of, yaml};
 /// An entry, and the list to which it is added.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Added {
-    /// The key of the list: one of [`LISTS`].
+    /// The key of the target list, which must be one of [`LISTS`].
     pub to: &'static str,
     /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
     pub entry: String,
 }
 
-/// The lists that take entries.
+/// The scenario lists to which entries can be added.
 pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
 
 impl Added {
-    /// A decision that goes otherwise.
+    /// Creates an entry that overrides a decision.
     pub fn decision(entry: &Entry) -> Self {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
     }
 
-    /// An entry as typed. It happens right after this time, unless it names a time or an event.
+    /// Creates an entry from user input. It takes effect just after `now`, unless it has its own time or trigger.
     pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
         let typed = Self { to, entry: entry.into() };
         // An error in the entry is reported when it is added.
@@ -42,7 +41,7 @@ impl Added {
         Self { to, entry: in_brackets(&node) }
     }
 
-    /// The entry as a map.
+    /// Parses the entry as a YAML map.
     fn read(&self) -> Result<Node, Problem> {
         let wrong = |what: &str| {
             Err(Problem::new(what).help("write an entry such as { crash: A, at: 2s }"))
@@ -69,9 +68,11 @@ impl fmt::Display for Added {
 }
 
 impl Source {
-    /// The same scenario with these entries at the ends of their lists. A decision replaces an earlier one about the same
-    /// message, timer or choice, and outages of a node may overlap. The script expects no replies any more: its author
-    /// did not know of these entries. Comments go.
+    /// Returns the scenario with these entries appended to their lists.
+    ///
+    /// A decision replaces any earlier one for the same message, timer or choice, and outages of a node are allowed to
+    /// overlap. The script's expected replies are removed, because the new entries may invalidate them. Comments are
+    /// not preserved.
     ///
     /// # Errors
     /// If an entry is not YAML.
@@ -99,7 +100,7 @@ impl Source {
         Ok(self.written(&tree))
     }
 
-    /// The same scenario without its goals.
+    /// Returns the scenario without its liveness properties.
     #[doc(hidden)]
     pub fn without_goals(&self) -> Self {
         let mut tree = tree_of(&self.text);
@@ -119,7 +120,7 @@ impl Source {
     }
 }
 
-/// Whether two entries of a schedule are about the same decision, which their first keys name.
+/// Whether two schedule entries control the same decision, which is identified by their first key and value.
 fn decides_the_same(one: &Node, other: &Node) -> bool {
     match (one.entries().first(), other.entries().first()) {
         (Some((key, about)), Some((other_key, other_about))) => {

@@ -50,8 +50,8 @@ use crate::tactics::Tactics;
 use crate::unvaried::unvaried;
 use crate::vocabulary::Vocabulary;
 
-/// Compiles the scenario of a protocol with these facts; `terms` read the protocol's own values. Returns the
-/// warnings too.
+/// Compiles a scenario for the protocol that `facts` describes, and returns it with any warnings. `terms` parses the
+/// protocol-specific values.
 pub(super) fn scenario(
     text: &str,
     tree: &Node,
@@ -79,7 +79,7 @@ pub(super) fn scenario(
     let topology = Topology::new(&mut check, words, &document);
     let run = run(&mut check, &document);
     check.chaos = run.chaos;
-    // An unknown end rejects no time as too late.
+    // If the run length is invalid, avoid follow-up errors about times that are too late.
     let end = run.end.unwrap_or(Time::MAX);
     let network = network::network(&mut check, &topology, words, &document);
     let calm = run.chaos.unwrap_or(end);
@@ -146,7 +146,7 @@ pub(super) fn scenario(
     let unlisted = measured.iter().map(|it| it.name).filter(|name| !measure.contains(name));
     measure.extend(unlisted.collect::<Vec<_>>());
     let explore = explore::explore(&mut check, &topology, words, &document);
-    // Which nodes are up at a time is known only if every fault was read.
+    // The remaining checks need to know which nodes are up when, so every fault must be valid.
     let (Some(configs), true) = (configs, check.problems.is_empty()) else {
         return Err(check.problems);
     };
@@ -173,7 +173,8 @@ pub(super) fn scenario(
     let spared = topology.spared.clone();
     let names = clients::names_beside_data(tree, topology.names, terms);
     let implied = expect::implied(&document, &expect);
-    // A protocol may lower a default of `swarm: all` to fit a small cluster. The author wrote no such value.
+    // A protocol may lower a default of `swarm: all` to fit a small cluster. Don't warn about values that the author
+    // never wrote.
     let defaults = swarm_all::requested(written).map(|word| word.span.clone());
     check.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
     let warnings = check.warnings.iter().map(|warning| warning.in_a_line(text)).collect();
@@ -227,7 +228,7 @@ fn check_protocol(check: &mut Checker<'_>, words: &Vocabulary, document: &Docume
     }
 }
 
-/// The length of a run, and the seeds.
+/// The run's phases and seeds. A field is `None` if it is invalid or does not apply.
 #[derive(Default)]
 struct Run {
     end: Option<Time>,
@@ -303,16 +304,16 @@ fn run(check: &mut Checker<'_>, document: &Document) -> Run {
     }
 }
 
-/// The seeds as written, or an example.
+/// The source text of `seeds`, or an example if it is missing or invalid.
 fn seeds_of(check: &Checker<'_>, spec: &RunSpec) -> String {
     let written = spec.seeds.as_ref().filter(|at| at.value.is_some());
     written.map_or("0..1_000", |at| &check.text[at.span.clone()]).to_owned()
 }
 
-/// The seeds of a scenario that names none.
+/// The default seeds.
 const SEEDS: Range<u64> = 0..1_000;
 
-/// An example of `run`.
+/// An example value for `run`, used in suggested fixes.
 const RUN: &str = "{ for: 20s, seeds: 0..1_000 }";
 
 fn seeded_ties(check: &mut Checker<'_>, document: &Document) -> bool {

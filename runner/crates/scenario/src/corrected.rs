@@ -1,4 +1,4 @@
-//! Applies remedies to the text that provoked them, which proves that they are right.
+//! Applies suggested fixes to a scenario, so that tests can verify that they work.
 
 use std::ops::Range;
 
@@ -15,8 +15,8 @@ pub fn messages(errors: &ScenarioErrors) -> Vec<String> {
     errors.parts().1.iter().map(Problem::text).collect()
 }
 
-/// Each error, and the texts to which its remedy leads: a list for each change that is enough. A change that offers names
-/// to choose from leads to several texts, and only the author knows which is meant.
+/// Returns each error message with the results of applying its fixes, one list per alternative fix. A fix that offers a
+/// choice of names produces one scenario per name.
 #[must_use]
 pub fn corrected(errors: &ScenarioErrors) -> Vec<(String, Vec<Vec<String>>)> {
     let (text, problems) = errors.parts();
@@ -32,7 +32,7 @@ fn applied(text: &str, problem: &Problem, change: &Change) -> Vec<String> {
         let written = names.iter().map(|name| vec![Edit::Write(name.clone())]);
         return written.flat_map(|change| applied(text, problem, &change)).collect();
     }
-    // A text that is not YAML has no tree, and only errors of syntax.
+    // Invalid YAML has no tree, but fixes for syntax errors do not need one.
     let tree =
         yaml::parse(text).unwrap_or(Node { value: Value::Null, span: 0..0, borrowed: false });
     let here = Here { text, tree: &tree, span: problem.span.clone().unwrap_or(0..0) };
@@ -42,7 +42,7 @@ fn applied(text: &str, problem: &Problem, change: &Change) -> Vec<String> {
     vec![splices.iter().fold(text.to_owned(), |text, splice| splice.applied_to(&text))]
 }
 
-/// The place that an error marks.
+/// The location of an error, against which edits are resolved.
 struct Here<'a> {
     text: &'a str,
     tree: &'a Node,
@@ -65,7 +65,7 @@ impl Here<'_> {
                 {
                     self.set(&path, with)
                 }
-                // A block of text has no place for another value.
+                // A block scalar cannot be edited in place, so replace the whole value.
                 Value::Scalar { ref text, .. } if text.contains('\n') => self.set(&path, with),
                 _ => Some(Splice { at: self.span.clone(), with: with.clone() }),
             },
@@ -104,7 +104,7 @@ impl Here<'_> {
         splice::set(self.text, self.tree, &path, value).ok()
     }
 
-    /// Adds a name to a list, to a single name without brackets, or to nothing.
+    /// Appends a name to a list, which may be absent or written as a single bare name.
     fn append(&self, list: &[String], name: &str) -> Option<Splice> {
         let names = follow(self.tree, list).map(|names| match &names.value {
             Value::List(items) => items.iter().map(sim_yaml::in_brackets).collect(),
@@ -118,7 +118,7 @@ impl Here<'_> {
         splice::remove(self.text, self.tree, path)
     }
 
-    /// A name of a list that is a text, such as `A,B`: it goes with a comma.
+    /// Removes a name and its comma from a comma-separated string such as `A,B`.
     fn cut_word(&self) -> Splice {
         let Range { start, end } = self.span;
         let before = self.text[..start].trim_end();

@@ -1,4 +1,4 @@
-//! Turns a counterexample of an exhaustive search into a scenario that repeats it on every seed.
+//! Converts a counterexample from an exhaustive search into a scenario that reproduces it on every seed.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -13,7 +13,7 @@ use super::schedule_entry::{as_node, entry_of, mid_step_crash, step_name};
 use super::{place, tree_of};
 use sim_text::names::Names;
 
-/// The scenario of the counterexample, built from the text of the scenario that was searched.
+/// Builds a scenario that reproduces the counterexample, based on the scenario that was searched.
 ///
 /// # Panics
 /// If the text is not a scenario that was read before.
@@ -28,7 +28,7 @@ pub fn retell(
         tree.set(key, None);
     }
     if tree.get("nodes").is_some_and(|nodes| nodes.items().is_empty()) {
-        // The text only counts the nodes; the decisions need their names.
+        // The original only gives a node count, but the decisions refer to nodes by name.
         tree.set("nodes", Some(list(names.iter().map(scalar).collect())));
     }
     let beat = scalar(Counterexample::BEAT.to_string());
@@ -54,7 +54,7 @@ fn since_start(time: Time) -> Node {
     scalar(time.since(Time::ZERO).to_string())
 }
 
-/// The requests that were sent, each at its time. The search numbers them in order of time.
+/// The script lines that the counterexample uses, with their new times. The search indexes them chronologically.
 fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
     let mut lines = tree.get("script").map_or(&[][..], Node::items).to_vec();
     lines.sort_by_key(|line| {

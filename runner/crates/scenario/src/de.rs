@@ -1,7 +1,7 @@
-//! Serde's view of a tree with positions.
+//! A serde deserializer for YAML trees that tracks source positions.
 //!
-//! A common deserializer stops at the first error. This one records an error below an [`At`] and reads on beside it,
-//! and it records and skips unknown keys. So one pass finds every error in a file.
+//! Most deserializers stop at the first error. This one records any error inside an [`At`] and continues with the next
+//! value. It also records and skips unknown keys, so a single pass finds every error in a file.
 
 mod marked;
 mod read_error;
@@ -59,21 +59,22 @@ fn read_as<'de, T>(
 /// The errors found so far.
 struct Sink {
     problems: RefCell<Vec<Problem>>,
-    /// The last error with a known position. A trait object passes it on as text, without the position.
+    /// The most recent error with a position. `erased_serde` reduces errors to strings, so this is used to recover the
+    /// position.
     last: Cell<Option<Box<Problem>>>,
 }
 
-/// The tree as serde reads it.
+/// The deserializer for one node of the tree.
 #[derive(Clone, Copy)]
 struct Reader<'de, 's> {
     node: &'de Node,
     owner: Owner<'de>,
     sink: &'s Sink,
-    /// Whether a comma cut off the rest of the value; that is recorded already.
+    /// Whether the value was truncated at a comma. That error has already been recorded.
     is_cut: bool,
 }
 
-/// The owner of the keys that are read, for messages.
+/// The map that contains the keys being read, as named in error messages.
 #[derive(Clone, Copy)]
 enum Owner<'de> {
     Scenario,
@@ -92,7 +93,7 @@ impl fmt::Display for Owner<'_> {
 }
 
 impl<'de> Reader<'de, '_> {
-    /// Places an error at this node, unless a deeper node has placed it already.
+    /// Attaches this node's position to an error, unless it already has a more precise one.
     fn located(self, mut error: ReadError) -> ReadError {
         if error.0.span.is_none() {
             match self.sink.last.take().filter(|last| last.text() == error.0.text()) {
@@ -141,7 +142,8 @@ impl<'de> Reader<'de, '_> {
         visitor.visit_seq(items).map_err(|error| self.located(error))
     }
 
-    // Separate functions, because `list` and `map` are compiled once per type of the schema.
+    // `items` and `entries` are factored out to reduce code size, because `list` and `map` are instantiated for every
+    // schema type.
     fn items(self, wanted: &dyn Expected) -> Result<&'de [Node], ReadError> {
         match &self.node.value {
             Value::List(items) => Ok(items),
@@ -181,7 +183,7 @@ impl<'de> Reader<'de, '_> {
     }
 }
 
-/// Methods of a deserializer that all read their value by the same method of the reader.
+/// Forwards several `Deserializer` methods to a single method of the reader.
 macro_rules! read_by {
     ($read:ident: $($method:ident)*) => {
         $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
@@ -349,7 +351,7 @@ struct Fields<'de, 's> {
 }
 
 impl<'de, 's> Fields<'de, 's> {
-    /// The next known key; its value is kept for the next call.
+    /// Advances to the next known key, and saves its value for `next_value_seed`.
     fn next_known(&mut self) -> Option<Reader<'de, 's>> {
         while let Some((key, value)) = self.entries.next() {
             let text = key.text().unwrap_or_default();
@@ -379,12 +381,12 @@ impl<'de, 's> Fields<'de, 's> {
         let begins_with_digit = text.starts_with(|c: char| c.is_ascii_digit());
         let goes_on = |part: &str| match self.known {
             Some(known) => !known.contains(&part),
-            // Any name may be a key here. A name behind a quantity is a key whose value is missing.
+            // This map accepts any key, so treat a name after a quantity as a key with a missing value.
             None => !begins_with_digit || is_digits(part),
         };
         let (mut whole, mut end) = (text.clone(), value.span.end);
         while let [(next, nothing), ..] = self.entries.as_slice() {
-            // In braces a comma and perhaps a blank separate them; in a block, a line break.
+            // In flow style, the parts are separated by a comma and an optional space. Block style has a longer gap.
             let gap = match next.span.start.checked_sub(end) {
                 Some(1) => ",",
                 Some(2) => ", ",
@@ -484,7 +486,7 @@ impl<'de> VariantAccess<'de> for Reader<'de, '_> {
     }
 }
 
-/// The parts of an [`At`]: its position, and the value if it could be read.
+/// Yields the fields of an [`At`]: the start and end of its span, then the value if it is valid.
 struct Placed<'de, 's> {
     reader: Reader<'de, 's>,
     step: usize,
@@ -508,7 +510,7 @@ impl<'de> SeqAccess<'de> for Placed<'de, '_> {
     }
 }
 
-/// The spellings of true and false, in either case.
+/// The accepted spellings of true and false, which are case-insensitive.
 const TRUE: [&str; 3] = ["true", "yes", "on"];
 const FALSE: [&str; 3] = ["false", "no", "off"];
 

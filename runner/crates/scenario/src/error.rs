@@ -1,5 +1,4 @@
-//! The errors in a scenario: each with its place, the line, and what would have been accepted. Plain text of at most 80
-//! columns; the caller adds colour.
+//! Scenario errors, each with a source position and a suggested fix.
 
 use std::fmt;
 use std::ops::Range;
@@ -7,20 +6,20 @@ use std::ops::Range;
 use super::remedy::{Change, Remedy};
 use sim_text::paths::visible;
 
-/// All errors in a scenario, in the order of the file.
+/// All errors in a scenario, in source order.
 #[derive(Clone, Debug)]
 pub struct ScenarioErrors {
     path: String,
     text: String,
     problems: Vec<Problem>,
-    /// The `--set` overrides that are part of the text.
+    /// The `--set` overrides that have been applied to `text`.
     overrides: Vec<String>,
 }
 
-/// One error.
+/// A single error or warning in a scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Problem {
-    /// The bytes of the text that are wrong; `None` if it concerns the file as a whole.
+    /// The byte range of the error, or `None` if it concerns the whole file.
     pub(crate) span: Option<Range<usize>>,
     what: String,
     remedy: Option<Remedy>,
@@ -32,12 +31,12 @@ impl Problem {
         Self { span: None, what: what.into(), remedy: None }
     }
 
-    /// An error about these bytes of the text.
+    /// Creates an error for a byte range of the source.
     pub fn at(span: Range<usize>, what: impl Into<String>) -> Self {
         Self { span: Some(span), what: what.into(), remedy: None }
     }
 
-    /// A warning as one sentence, with its line in this text.
+    /// Formats a warning as one sentence that includes its line number in `text`.
     pub(super) fn in_a_line(&self, text: &str) -> String {
         let what = self.what.strip_prefix("warning: ").unwrap_or(&self.what);
         let before = self.span.as_ref().and_then(|span| text.get(..span.start));
@@ -47,7 +46,7 @@ impl Problem {
         }
     }
 
-    /// The same error at another place.
+    /// Moves the error to another source position.
     pub(super) fn placed(self, span: Range<usize>) -> Self {
         Self { span: Some(span), ..self }
     }
@@ -57,12 +56,12 @@ impl Problem {
         Self { remedy: Some(remedy.into()), ..self }
     }
 
-    /// The changes that correct it, each of which is enough.
+    /// The alternative ways to fix the error.
     pub(super) fn changes(&self) -> &[Change] {
         self.remedy.as_ref().map_or(&[], Remedy::changes)
     }
 
-    /// The error, and after a semicolon what would have been right.
+    /// The message and the suggested fix, separated by a semicolon.
     pub(crate) fn text(&self) -> String {
         match &self.remedy {
             Some(remedy) => format!("{}; {remedy}", self.what),
@@ -70,7 +69,7 @@ impl Problem {
         }
     }
 
-    /// Splits such a text into the error and its remedy.
+    /// Parses the format that [`text`](Self::text) produces.
     pub(crate) fn from_text(text: &str) -> Self {
         match text.split_once("; ") {
             Some((what, remedy)) => Self::new(what).help(Remedy::from_text(remedy)),
@@ -97,7 +96,8 @@ impl ScenarioErrors {
         Self { overrides: overrides.to_vec(), ..self }
     }
 
-    /// A defect of the errors themselves: a position beyond the text, an empty message, or no remedy.
+    /// Describes the first malformed error, if any: one with an out-of-range position, an empty message or no suggested
+    /// fix.
     #[doc(hidden)]
     pub fn defect(&self) -> Option<String> {
         let is_inside = |span: &Range<usize>| self.text.get(span.clone()).is_some();
@@ -116,12 +116,12 @@ impl ScenarioErrors {
         })
     }
 
-    /// The text, and the errors in it.
+    /// The source text and its errors.
     pub(super) fn parts(&self) -> (&str, &[Problem]) {
         (&self.text, &self.problems)
     }
 
-    /// The first error, without its place.
+    /// The message of the first error, without its position.
     #[doc(hidden)]
     pub fn first(&self) -> String {
         self.problems.first().map_or_else(String::new, |problem| problem.what.to_string())
@@ -184,14 +184,14 @@ fn show_help(f: &mut fmt::Formatter<'_>, problem: &Problem, long: Long) -> fmt::
     }
 }
 
-/// A line of the text, and the marked part of it.
+/// A source line with a highlighted range.
 struct Place<'a> {
-    /// Counted from one.
+    /// The 1-based line number.
     number: usize,
-    /// In characters, counted from one.
+    /// The 1-based column, in characters.
     column: usize,
     line: &'a str,
-    /// In bytes of the line.
+    /// The highlighted byte range within the line.
     marked: Range<usize>,
 }
 
@@ -219,18 +219,18 @@ impl<'a> Place<'a> {
     }
 }
 
-/// The line and the carets below it, in at most `room` columns.
+/// Renders the source line and the carets below it, in at most `room` columns.
 fn excerpt(place: &Place<'_>, room: usize) -> (String, String) {
     let cells = cells(place.line);
     let column_of = |byte: usize| -> usize {
         cells.iter().take_while(|cell| cell.byte < byte).map(|cell| cell.width).sum()
     };
     let (from, to) = (column_of(place.marked.start), column_of(place.marked.end));
-    // A value that is missing at the end of a line is marked behind it.
+    // If a value is missing at the end of a line, the caret goes just past the end.
     let total = cells.iter().map(|cell| cell.width).sum::<usize>().max(from + 1);
     let (mut left, mut right) = (0, total);
     if total > room {
-        // A third of the room goes to what precedes the mark, the rest to what follows it.
+        // Use a third of the width for the text before the carets.
         left = if from < room * 2 / 3 { 0 } else { from - room / 3 };
         right = total.min(left + room);
     }
@@ -278,8 +278,8 @@ fn cells(line: &str) -> Vec<Cell> {
     cells
 }
 
-/// The number of columns that a terminal gives a character. Only the common ranges of Unicode: in rarer scripts the
-/// caret may be a column off.
+/// The display width of a character. Only common Unicode ranges are covered, so the caret may be slightly off in rarer
+/// scripts.
 const fn width(c: char) -> usize {
     match c as u32 {
         0x300..=0x36f | 0x200b..=0x200f | 0xfe00..=0xfe0f => 0,
@@ -296,7 +296,7 @@ const fn width(c: char) -> usize {
     }
 }
 
-/// Wraps a text between its words; the first line begins in column `first`, the others in column `indent`.
+/// Joins words into wrapped lines. The first line starts at column `first`, and the rest at column `indent`.
 fn wrap(words: Vec<String>, first: usize, indent: usize) -> String {
     let mut wrapped = String::new();
     let mut column = first;
@@ -319,14 +319,13 @@ fn wrap(words: Vec<String>, first: usize, indent: usize) -> String {
 /// How a long word outside backticks is shown.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Long {
-    /// Whole: it may be a path that the reader copies.
+    /// Show the whole word, since it may be a path that the user wants to copy.
     Stays,
-    /// Clipped: it is a name in the scenario, of any length.
+    /// Truncate the word, since names in a scenario can be arbitrarily long.
     Clipped,
 }
 
-/// The words of a text. An example in braces or backticks is one word if it is short, so that a line break does not
-/// split it.
+/// Splits `text` into words. A short example in braces or backticks counts as one word, so that it is not wrapped.
 fn words(text: &str, long: Long) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     let (mut depth, mut quoted, mut glued) = (0_usize, false, false);
@@ -337,7 +336,7 @@ fn words(text: &str, long: Long) -> Vec<String> {
         let clips = quoted || ticks > 0 || long == Long::Clipped;
         if clips && part.chars().count() > LONGEST_WORD {
             part = part.chars().take(LONGEST_WORD).chain(['…']).collect();
-            // The clipped part must open or close a quotation as the whole word would have.
+            // Keep the backticks balanced after truncation.
             if (part.matches('`').count() + ticks) % 2 == 1 {
                 part.push('`');
             }
@@ -356,7 +355,7 @@ fn words(text: &str, long: Long) -> Vec<String> {
     words
 }
 
-/// Longer words are quoted from the scenario.
+/// Words longer than this can only be user input, and may be truncated.
 const LONGEST_WORD: usize = 60;
 const WIDTH: usize = 80;
 const TAB: usize = 4;

@@ -1,5 +1,5 @@
-//! Turns one run into a scenario of its own: the world that its seed drew is written out. The seed stays the same, so
-//! all other random choices are drawn as before, and the run is the same.
+//! Converts one run into a standalone scenario by writing out the faults and settings that its seed generated. The seed
+//! is kept, so all other random choices, and therefore the run, are unchanged.
 
 use sim_core::adversary::How;
 use sim_core::chance::{Chance, Delay};
@@ -18,7 +18,7 @@ use super::schedule_entry::{Entry, step_name};
 use super::{swarm_all, yaml};
 use sim_text::names::Names;
 
-/// The scenario of this text, with the world of a seed written out and with these decisions in its schedule.
+/// Rewrites a scenario with the faults and settings of one seed made explicit, and adds `decisions` to its schedule.
 ///
 /// # Panics
 /// If the text is not a scenario that was read before.
@@ -67,7 +67,7 @@ pub fn explicit(
     document(&entries)
 }
 
-/// The faults of a run, as entries of a scenario.
+/// Converts the faults of a run into scenario entries.
 pub fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
     let made = Made { tree: map([]), names, world };
     let spell = |fault: &Fault| {
@@ -78,7 +78,7 @@ pub fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node>
     faults.iter().map(spell).collect()
 }
 
-/// The position of a key in the usual order.
+/// The index of a top-level key in the conventional order.
 pub fn place(key: &Node) -> usize {
     ORDER.iter().position(|known| key.text() == Some(known)).unwrap_or(ORDER.len())
 }
@@ -89,11 +89,11 @@ const ORDER: [&str; 18] = [
     "script", "faults", "schedule", "swarm", "explore", "run", "ties", "limits", "expect",
 ];
 
-/// Lets the outages among these faults strike a node that another fault may have struck already.
+/// Sets `regardless` on each outage, allowing it to hit a node that is already affected by another fault.
 pub(super) fn let_outages_meet(faults: &mut [Node]) {
     for fault in faults {
         let mut kinds = fault.entries().iter().filter_map(|(key, _)| Kind::called(key.text()?));
-        // A fault with `when` strikes regardless.
+        // Faults with `when` can always overlap.
         let is_said = fault.get("regardless").or_else(|| fault.get("when")).is_some();
         if kinds.any(|kind| kind.family.outage().is_some()) && !is_said {
             fault.set("regardless", Some(scalar("true")));
@@ -108,7 +108,7 @@ struct Made<'a> {
     world: &'a World,
 }
 
-/// A key of an entry, and its value.
+/// A key and value in a YAML map.
 type Said = (&'static str, Node);
 
 impl Made<'_> {
@@ -120,17 +120,17 @@ impl Made<'_> {
         self.tree.set(key, value);
     }
 
-    /// The entries of a list.
+    /// Returns a copy of the items of a top-level list.
     fn written(&self, key: &str) -> Vec<Node> {
         self.get(key).map_or(&[][..], Node::items).to_vec()
     }
 
-    /// Names all nodes, each with its clock if the seed drew an error for it.
+    /// Lists every node by name, with any clock skew and drift that the seed generated for it.
     fn nodes(&mut self, keys: &Keys) {
         let written = self.written("nodes");
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
-            // A node that names its role may have another number than its place in the list.
+            // A node with a `role` may have been reordered, so its ID can differ from its index in the list.
             let is_it = |node: &&Node| node.get("name").unwrap_or(node).text() == Some(&name);
             let node = written.get(index as usize).filter(is_it);
             let node = node.or_else(|| written.iter().find(is_it));
@@ -178,7 +178,7 @@ impl Made<'_> {
         }
     }
 
-    /// The planned faults as they are written, followed by the drawn faults and the drawn traps.
+    /// Writes the original faults, followed by the generated faults and traps.
     fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &Facts) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
@@ -189,7 +189,7 @@ impl Made<'_> {
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
-    /// Ends triggered faults with the chaos: without a swarm they would go on until the end of the run.
+    /// Limits triggered faults to the chaos phase. Without the swarm, they would stay armed until the end of the run.
     fn end_waiting(&mut self) {
         let chaos = self.get("run").and_then(|run| run.get("chaos")).cloned();
         let Some(Node { value: Value::List(faults), .. }) = self.tree.get_mut("faults") else {
@@ -236,7 +236,7 @@ impl Made<'_> {
         map([what].into_iter().chain(extras).chain([when]).chain(lasting))
     }
 
-    /// The clients' settings that the seed drew.
+    /// Writes the client settings that the seed generated.
     fn workload(&mut self, base: &World, operations: &[&str]) {
         let (was, is) = (&base.clients, &self.world.clients);
         let (keys, think) = (is.keys, is.pace);
@@ -261,7 +261,8 @@ impl Made<'_> {
         self.set("clients", Some(clients));
     }
 
-    /// The nodes that goals are about, if the seed limits them to some nodes or none.
+    /// Restricts liveness properties to the nodes that the seed selected, or removes them if the seed only checks
+    /// safety.
     fn core(&mut self) {
         let Some(mut expect) = self.get("expect").cloned() else { return };
         if self.world.safety_only {
@@ -274,7 +275,8 @@ impl Made<'_> {
         self.set("expect", Some(expect));
     }
 
-    /// Extends the goals' times: without a swarm they count from the last fault, and not from the end of the chaos.
+    /// Extends the liveness time limits, because without a swarm they start at the last fault rather than at the end of
+    /// the chaos phase.
     fn deadlines(&mut self) {
         let more = self.world.calm_from().since(self.world.last_fault());
         let goals = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
@@ -298,7 +300,7 @@ impl Made<'_> {
         map(entries)
     }
 
-    /// The kind of a fault with the nodes that it strikes, and its further keys.
+    /// Returns a fault's main entry (its type and targets) and its additional entries.
     fn kind(&self, kind: &FaultKind) -> (Said, Vec<Said>) {
         let targets = match kind.targets() {
             Targets::Sides(sides) => {
@@ -337,7 +339,7 @@ impl Made<'_> {
         ((kind.name(), targets), further)
     }
 
-    /// Whether one of the nodes may be down, paused, gone or not started when this fault strikes it.
+    /// Whether any target may already be down, paused, removed or not yet started when this fault occurs.
     fn may_meet_another(&self, fault: &Fault) -> bool {
         let end = |fault: &Fault| fault.until.unwrap_or(Time::MAX);
         outages(fault).iter().any(|seat| {
@@ -371,7 +373,7 @@ impl Made<'_> {
     }
 }
 
-/// The faults that the seed drew, in order.
+/// The faults that the seed generated, in order.
 fn drawn<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
     let mut planned = base.faults.iter().peekable();
     let is_drawn = |fault: &&Fault| planned.next_if(|planned| planned == fault).is_none();
@@ -383,7 +385,7 @@ fn outages(fault: &Fault) -> &[Seat] {
     if fault.kind.family().outage() == Some(Outage::Begins) { fault.kind.seats() } else { &[] }
 }
 
-/// `+200ms`, `-200ms`.
+/// Formats a signed clock offset, such as `+200ms` or `-200ms`.
 fn shift(nanos: i64) -> String {
     let length = Duration::from_nanos(nanos.unsigned_abs());
     format!("{}{length}", if nanos < 0 { "-" } else { "+" })
@@ -406,7 +408,7 @@ fn disk(world: &World) -> Node {
     ])
 }
 
-/// A delay as a scenario writes it: a fixed one or a range as text, a distribution as a map.
+/// Converts a delay to scenario syntax: a scalar for a fixed value or range, and a map for other distributions.
 fn delay(delay: Delay) -> Node {
     let mut parts = match delay {
         Delay::Fixed(_) | Delay::Uniform { .. } => return scalar(delay.to_string()),
@@ -421,7 +423,7 @@ fn delay(delay: Delay) -> Node {
     map(parts.into_iter().map(|(key, length)| (key, scalar(length.to_string()))))
 }
 
-/// Whether an entry of `expect` is about a sweep, and not about each run.
+/// Whether a key of `expect` applies to the sweep as a whole rather than to each run.
 fn is_counted(key: Option<&str>) -> bool {
     matches!(key, Some("sometimes" | "often" | "measured"))
 }

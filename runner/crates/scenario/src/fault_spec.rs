@@ -1,4 +1,4 @@
-//! An entry of `faults`, as written. The table of kinds gives the keys of the kinds, and the type of each value.
+//! Deserializes an entry of `faults`, using the table of fault types to recognise keys and parse their operands.
 
 use std::fmt;
 use std::ops::Range;
@@ -13,14 +13,14 @@ use super::de::{At, OneOrMore};
 use super::schema::{All, Arrow, FaultKeys, Maybe, NodeList, Sides};
 use super::shape::keys_of;
 
-/// A fault: exactly one kind, and the keys that belong to it.
+/// An unvalidated fault entry. A valid one has exactly one fault type.
 pub(super) struct FaultSpec {
-    /// In the order of the file.
+    /// The fault types in the entry, in source order.
     pub(super) kinds: Vec<Named>,
     pub(super) keys: FaultKeys,
 }
 
-/// A kind that an entry names, with its value and the position of that.
+/// A fault type and its operand, such as `crash: A`, with the operand's source position.
 pub(super) struct Named {
     pub(super) kind: &'static Kind,
     pub(super) span: Range<usize>,
@@ -63,7 +63,7 @@ impl<'de> Visitor<'de> for FaultVisitor {
     }
 }
 
-/// A map that keeps the kinds, and passes the other keys on.
+/// A map adapter that extracts the fault-type keys and passes all other keys through.
 struct WithoutKinds<A> {
     map: A,
     kinds: Vec<Named>,

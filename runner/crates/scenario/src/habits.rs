@@ -1,5 +1,5 @@
-//! Habits from other tools, and their notation here: `1,000/s`, `[1ms, 10ms]`, `${RATE}`, and keys
-//! that stand elsewhere or have another name.
+//! Better error messages for common mistakes: syntax borrowed from other tools (`1,000/s`, `[1ms, 10ms]`, `${RATE}`),
+//! and misplaced or misnamed keys.
 
 mod keys;
 mod quantities;
@@ -12,7 +12,7 @@ use super::error::Problem;
 use super::remedy::{Edit, Remedy, write};
 use super::splice::{follow, path_to};
 
-/// Rewords the errors that come from such a habit, and drops those about keys that are there under another name.
+/// Rewords errors caused by common mistakes, and drops "missing key" errors for keys that are only misnamed.
 pub(super) fn recognized(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec<Problem> {
     let reword = |problem: Problem| habit(text, tree, &problem).unwrap_or(problem);
     let mut problems: Vec<Problem> = problems.into_iter().map(reword).collect();
@@ -106,7 +106,7 @@ fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Remedy)> {
     Some(("a number cannot contain a comma", of_commas(text)?))
 }
 
-/// Whether the value that belongs here has a form with two dots.
+/// Whether the expected value can be written as a range with `..`.
 fn may_be_a_range(problem: &Problem) -> bool {
     let notations = problem.changes().iter().flatten().filter_map(|edit| match edit {
         Edit::Choose(notations) => Some(notations),
@@ -122,7 +122,7 @@ fn with_values(names: &[&str], example: &str) -> Remedy {
     write(format!("{{ {} }}", entries.join(", ")))
 }
 
-/// An example of the values in a map that has one for each name.
+/// An example value for a map from names to values, if `path` refers to such a map.
 fn example_of(path: &[&str]) -> Option<&'static str> {
     const MAPS: [([&str; 2], &str); 4] = [
         (["expect", "eventually"], "2s"),

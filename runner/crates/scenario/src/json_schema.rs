@@ -1,7 +1,7 @@
 //! The JSON schema of scenarios, for editors.
 //!
-//! Keys and values follow from the types that read them, and names from the vocabulary of each protocol, so a new one
-//! is never missing. `compile` checks more than a schema can say.
+//! Keys and value types are derived from the `Deserialize` implementations, and names from each protocol's vocabulary,
+//! so the schema cannot go stale. The compiler performs further checks that a schema cannot express.
 
 use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
@@ -15,7 +15,7 @@ use super::vocabulary::{ALWAYS_JUDGED, COMMON};
 /// A name and its description.
 type Word = [&'static str; 2];
 
-/// The schema of scenarios of these protocols, with the parts that depend on the protocol.
+/// Builds the complete schema from the list of protocols and their protocol-specific parts.
 pub fn of_scenarios(protocols: &[Word], parts: impl Iterator<Item = Value>) -> Value {
     let mut schema = of_shape(&shape_of::<Document>());
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();

@@ -1,4 +1,4 @@
-//! Config values that each seed sets anew, to one of their extremes.
+//! Config values that a swarm varies from seed to seed.
 
 use sim_core::chance::Chance;
 use sim_core::hash::content;
@@ -19,7 +19,7 @@ struct Knob {
 }
 
 impl Knobs {
-    /// The knobs of a scenario.
+    /// Reads `swarm.config` from a scenario.
     pub(super) fn of(tree: &Node) -> Self {
         let Some(swarm) = tree.get("swarm") else { return Self::default() };
         let keep_each = swarm.get("keep_each").and_then(|keep| keep.text()?.parse().ok());
@@ -40,7 +40,7 @@ impl Knobs {
         ways.fold(1, usize::saturating_mul)
     }
 
-    /// The config values of a combination.
+    /// The config values for the combination with this index.
     pub(super) fn set(&self, way: usize) -> Node {
         let mut rest = way;
         let mut entries = Vec::new();
@@ -58,7 +58,7 @@ impl Knobs {
         self.set(self.way(seed))
     }
 
-    /// The config values that a seed sets, in words: `max_batch 1, noop false`.
+    /// Describes the config values that a seed sets: `max_batch 1, noop false`.
     #[doc(hidden)]
     pub fn said(&self, seed: u64) -> String {
         let drawn = self.drawn(seed);
@@ -68,7 +68,8 @@ impl Knobs {
         each.collect::<Vec<_>>().join(", ")
     }
 
-    /// The combination of a seed. Each knob is set with the chance `keep_each`, as each setting of a swarm is.
+    /// The index of the combination that a seed uses. Like any swarm setting, each knob is set with probability
+    /// `keep_each`.
     pub(crate) fn way(&self, seed: u64) -> usize {
         let keys = Keys::new(seed).swarm.about(content("config"));
         let (mut way, mut place) = (0, 1);
@@ -81,7 +82,7 @@ impl Knobs {
     }
 }
 
-/// 0 if the knob stays as it is, otherwise the number of a value, counted from 1.
+/// Returns 0 to leave the knob unchanged, or the 1-based index of a random value.
 fn turned(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
     let mut draw = key.draw();
     let is_turned = !values.is_empty() && draw.chance(knobs.keep_each);
@@ -138,7 +139,7 @@ mod tests {
         let knobs = knobs();
         let mut seen = [0; 9];
         (0..1_600).for_each(|seed| seen[knobs.way(seed)] += 1);
-        // 400 ± 17 as written, 200 ± 13 with one of the two, 100 ± 10 with both (one sigma).
+        // Expected counts (± one sigma): 400 ± 17 with neither knob set, 200 ± 13 with one, and 100 ± 10 with both.
         for (way, seeds) in seen.into_iter().enumerate() {
             let expected = 400 >> u32::from(way % 3 > 0) >> u32::from(way / 3 > 0);
             assert!((expected * 2 / 3..expected * 4 / 3).contains(&seeds), "{seen:?}");

@@ -1,8 +1,8 @@
-//! Scenarios: a YAML file becomes a world that can run, or a list of all errors in it.
+//! Compiles a YAML scenario into a runnable plan, or reports all the errors in it.
 //!
-//! The stages are `source` (bytes to text, and `--set`), `yaml` (text to a tree with positions), `schema` through `de`
-//! (tree to keys and quantities) and `compile` (names to numbers, and every check). The protocol's name decides the
-//! type of `config`, so it is read first. `swarm_all` adds the defaults of `swarm: all` to the tree.
+//! The stages are `source` (decode the file and apply `--set`), `yaml` (parse it into a tree with positions), `de`
+//! (deserialize the tree into the types in `schema`) and `compile` (resolve names and validate). The protocol name is
+//! read first, because it determines the type of `config`. `swarm_all` adds the defaults of `swarm: all` to the tree.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
@@ -92,13 +92,13 @@ pub struct Scenario<S: Subject> {
     pub configs: Configs<ConfigOf<S>>,
     /// The nodes' configs for each combination of the [knobs](Outline::knobs); empty without knobs.
     pub turned: Vec<Configs<ConfigOf<S>>>,
-    /// The scripted requests of clients beside nodes, in order of time.
+    /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<Scripted<TaskOf<S>, ToldOf<S>>>,
-    /// The scripted requests of each client of the workload, in order of time; empty if none is scripted.
+    /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<Ask<TaskOf<S>>>>,
 }
 
-/// A scenario that is ready to run, with the protocol's own values as ids of its [`Terms`].
+/// A type-erased scenario that is ready to run. Protocol-specific values are IDs that refer to its [`Terms`].
 pub struct Compiled {
     /// The parts of the scenario that do not depend on the protocol's types.
     pub outline: Outline,
@@ -106,29 +106,29 @@ pub struct Compiled {
     pub configs: Configs<ConfigId>,
     /// The configs for each combination of the knobs; empty without knobs.
     pub(crate) turned: Vec<Configs<ConfigId>>,
-    /// The scripted requests of clients beside nodes, in order of time.
+    /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<Scripted<TaskId, ResultId>>,
-    /// The scripted requests of each client of the workload, in order of time; empty if none is scripted.
+    /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<Ask<TaskId>>>,
-    /// The limits of links and nodes.
+    /// The capacity limits of links and nodes.
     pub traffic: Traffic,
-    /// The time in which every request is answered, whatever faults there are.
+    /// The deadline for answering every request, regardless of faults.
     pub answered_within: Option<Duration>,
-    /// Whether a sweep may pass although it never applies a decision of the schedule.
+    /// Whether a sweep can pass even if one of the schedule's decisions is never applied.
     pub is_schedule_optional: bool,
-    /// Whether requests wait for their client, and count from their beginning.
+    /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
     /// The expected values of measured quantities.
     pub measured: Vec<Expected>,
-    /// The nodes that no drawn fault strikes.
+    /// The nodes that are exempt from random faults.
     pub spared: Vec<Seat>,
-    /// The properties that only `always: all` asks for.
+    /// The properties that are only included through `always: all`.
     pub implied: Vec<&'static str>,
-    /// The settings that are not applied as written, each as a sentence.
+    /// One sentence for each setting that is not applied as written.
     pub warnings: Vec<String>,
-    /// The conditions that its swarm never varies, in words.
+    /// Descriptions of the conditions that the swarm never varies.
     pub unvaried: Vec<String>,
-    /// The further choices of each seed under `swarm: all`.
+    /// The additional per-seed variations of `swarm: all`.
     pub(crate) tactics: Option<Tactics>,
 }
 
@@ -137,25 +137,25 @@ pub struct Compiled {
 pub struct Outline {
     /// The author's description; may be empty.
     pub about: String,
-    /// The names of the nodes, as many as a swarm may draw.
+    /// The node names, covering the largest cluster that the swarm can generate.
     pub names: Names,
-    /// The world, before a swarm draws anything.
+    /// The base environment, before the swarm adds any random faults or settings.
     pub world: World,
     /// The ranges that each seed draws from, if there are any.
     pub swarm: Option<Swarm>,
-    /// The config values that each seed sets anew.
+    /// The config values that vary by seed.
     pub knobs: Knobs,
-    /// Decisions that are fixed instead of drawn.
+    /// Decisions whose outcomes are fixed rather than random.
     pub schedule: Vec<Decision>,
     /// The limits of an exhaustive search, if the scenario has them.
     pub explore: Option<Explore>,
-    /// The faults that wait for the protocol: the line of each, and its description.
+    /// The line number and description of each triggered fault.
     pub traps: Vec<(usize, String)>,
     /// The seeds to run; never empty.
     pub seeds: Range<u64>,
-    /// The points and quantities to measure.
+    /// The coverage points and quantities to measure.
     pub measure: Vec<&'static str>,
-    /// The expected properties and points.
+    /// The expected properties and coverage points.
     pub expect: Expect,
     /// Whether a quorum is up and connected at some time after the last planned fault.
     pub quorum_remains: bool,
@@ -166,31 +166,31 @@ pub struct Outline {
 pub struct Explore {
     /// Which faults may happen, and how often.
     pub budget: Budget,
-    /// The most steps of a run; no limit if `None`.
+    /// The maximum number of steps in a run, or `None` for no limit.
     pub depth: Option<u32>,
 }
 
-/// A scripted request of a client of the workload.
+/// A scripted request from a workload client.
 #[derive(Clone, Debug)]
 pub struct Ask<T> {
-    /// The time at which it is sent.
+    /// The time at which the request is sent.
     pub at: Time,
     /// The operation.
     pub task: T,
 }
 
-/// A fixed decision, and where it is written.
+/// A decision that the schedule fixes, with its source location.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Decision {
-    /// The line of the scenario, with overrides in place, counted from 1.
+    /// The 1-based line number in the scenario, after overrides have been applied.
     pub line: usize,
     /// The decision's name as written, such as `message: A -> B Vote#3`.
     pub anchor: String,
-    /// Its outcome.
+    /// The decision and its fixed outcome.
     pub chosen: Chosen,
 }
 
-/// The nodes' configs: the cluster's, those of single nodes, and those of upgrades.
+/// The protocol configs of a scenario: the cluster default, per-node overrides and upgrades.
 #[derive(Clone, Debug)]
 pub struct Configs<C> {
     usual: C,
@@ -198,27 +198,27 @@ pub struct Configs<C> {
     upgrades: Vec<C>,
 }
 
-/// The expectations of a scenario, by the names of properties and points.
+/// The properties and coverage points that a scenario expects.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Expect {
-    /// Invariants, which hold in every run.
+    /// Invariants that must hold in every run.
     pub always: Vec<&'static str>,
-    /// Liveness goals, which every run reaches within this time after the last fault.
+    /// Liveness properties, each with the time after the last fault by which it must hold.
     pub eventually: Vec<(&'static str, Duration)>,
-    /// Points that at least one run of a sweep reaches.
+    /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
-    /// Points that at least this many runs of a sweep reach.
+    /// Coverage points that a minimum number or percentage of runs must reach.
     pub often: Vec<(&'static str, Least)>,
-    /// Properties that at least one run violates: the scenario demonstrates a failure.
+    /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
     pub violated: Vec<&'static str>,
 }
 
-/// The least number of runs of a sweep that must reach a point.
+/// How many runs of a sweep must reach a coverage point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Least {
-    /// This many runs.
+    /// A minimum number of runs.
     Runs(u32),
-    /// This share of the runs.
+    /// A minimum fraction of the runs.
     Share(Chance),
 }
 
@@ -246,13 +246,13 @@ impl fmt::Display for Least {
 }
 
 impl Expect {
-    /// Whether a property is judged in every run: expected to hold, or to be violated.
+    /// Whether a property is checked in every run, because it is listed under `always` or `violated`.
     #[must_use]
     pub fn judges(&self, property: &str) -> bool {
         self.always.contains(&property) || self.violated.contains(&property)
     }
 
-    /// The time that a goal has after the last fault, if it is expected.
+    /// The time limit of a liveness property, if the scenario checks it.
     #[must_use]
     pub fn within(&self, goal: &str) -> Option<Duration> {
         self.eventually.iter().find(|(name, _)| *name == goal).map(|(_, within)| *within)
@@ -282,7 +282,7 @@ impl<C: Clone> Configs<C> {
         self.own.iter().find(|(whose, _)| *whose == node).map_or(&self.usual, |(_, own)| own)
     }
 
-    /// The configs of upgrades, by the number that the fault gives.
+    /// The configs of the upgrades, indexed by the `to` field of their faults.
     #[must_use]
     pub fn upgrades(&self) -> &[C] {
         &self.upgrades
@@ -290,7 +290,7 @@ impl<C: Clone> Configs<C> {
 }
 
 impl<S: Subject> Scenario<S> {
-    /// The nodes' configs in the run of a seed.
+    /// The node configs for a seed.
     #[must_use]
     pub fn configs_of(&self, seed: u64) -> &Configs<ConfigOf<S>> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
@@ -298,7 +298,7 @@ impl<S: Subject> Scenario<S> {
 }
 
 impl Compiled {
-    /// The world of a seed.
+    /// Generates the environment and fault schedule for a seed.
     pub fn world_of(&self, seed: u64) -> World {
         let (base, keys) = (&self.outline.world, Keys::new(seed));
         let mut world = match (&self.outline.swarm, &self.tactics) {
@@ -310,12 +310,12 @@ impl Compiled {
         world
     }
 
-    /// The nodes' configs in the run of a seed.
+    /// The node configs for a seed.
     pub fn configs_of(&self, seed: u64) -> &Configs<ConfigId> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
     }
 
-    /// Replaces ids by the protocol's own values.
+    /// Replaces the IDs with the protocol's typed values.
     fn typed<S: Subject>(self, terms: &TermsOf<S>) -> Scenario<S> {
         let typed =
             |configs: &Configs<ConfigId>| configs.map(|config| terms.config_of(*config).clone());
@@ -353,14 +353,14 @@ impl<S: Subject> fmt::Debug for Scenario<S> {
     }
 }
 
-/// A scenario whose text was parsed.
+/// A scenario that has been parsed as YAML but not yet compiled.
 pub struct Parsed<'s> {
     source: &'s Source,
     tree: Node,
 }
 
 impl<'s> Parsed<'s> {
-    /// Parses the text of a scenario: a map of keys and values.
+    /// Parses a scenario and checks that its top level is a map.
     pub fn new(source: &'s Source) -> Result<Self, ScenarioErrors> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
         let problem = match tree.value {
@@ -376,7 +376,7 @@ impl<'s> Parsed<'s> {
         Err(source.errors(vec![problem]))
     }
 
-    /// The protocol that the scenario names, one of these.
+    /// Returns the scenario's protocol, which must be in `known`.
     pub fn protocol(&self, known: &[&str], built_in: BuiltIn) -> Result<&str, ScenarioErrors> {
         let list = suggest::list(known.iter().copied(), "or");
         let problem = match self.tree.get("protocol") {
@@ -416,7 +416,7 @@ impl<'s> Parsed<'s> {
     }
 }
 
-/// The protocol that a scenario names.
+/// Returns the name of a scenario's protocol.
 ///
 /// # Errors
 /// If the text is not YAML or names no known protocol.
@@ -424,7 +424,7 @@ pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioEr
     Parsed::new(source)?.protocol(known, released::shipped_or(BuiltIn::NONE)).map(String::from)
 }
 
-/// A key that looks like a misspelling of this one.
+/// Finds a top-level key that looks like a misspelling of `key`.
 fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
     let similar = |text: &str| suggest::closest(text, [key]).is_some();
     tree.entries().iter().map(|(key, _)| key).find(|key| key.text().is_some_and(similar))
@@ -452,7 +452,7 @@ where
     Ok(compiled.typed(&terms))
 }
 
-/// Reads a scenario of the protocol with these facts; `terms` read the protocol's own values.
+/// Compiles a scenario for the protocol that `facts` describes. `terms` parses the protocol-specific values.
 pub fn compile(
     parsed: &Parsed<'_>,
     facts: &Facts,
@@ -466,7 +466,7 @@ pub fn compile(
     Ok(compiled)
 }
 
-/// Parses a text that was read as a scenario before.
+/// Parses a scenario that is already known to be valid YAML.
 ///
 /// # Panics
 /// If it is not YAML.

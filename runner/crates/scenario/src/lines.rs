@@ -1,11 +1,11 @@
-//! The lines of a scenario's expectations.
+//! Finds the line numbers of a scenario's expectations.
 
 use sim_yaml::Node;
 
 use super::yaml;
 
-/// The line that names a property or a point under `expect`, counted from 1. If none does, the line of a key of this
-/// name, as for `script`, or that of `expect`.
+/// Returns the 1-based line on which a property or coverage point appears under `expect`. Falls back to a top-level key
+/// with that name (such as `script`), and then to `expect` itself.
 pub fn line_of(text: &str, name: &str) -> usize {
     let Ok(tree) = yaml::parse(text) else { return 1 };
     let expect = tree.entry("expect");
@@ -15,7 +15,7 @@ pub fn line_of(text: &str, name: &str) -> usize {
     1 + text[..start.min(text.len())].matches('\n').count()
 }
 
-/// The key or value with this text.
+/// Searches recursively for a key or value equal to `name`.
 fn find<'t>(node: &'t Node, name: &str) -> Option<&'t Node> {
     let is_it = |node: &&Node| node.text() == Some(name);
     let below = || node.items().iter().find_map(|item| find(item, name));

@@ -1,7 +1,7 @@
-//! A grid of values, with one scenario for each of its cells.
+//! Expands the `matrix` section into one scenario per combination of values.
 //!
-//! A cell replaces some values of the scenario, as `--set` does. So each cell can be run and replayed by itself, and
-//! its errors are those of an ordinary scenario.
+//! Each cell overrides values in the same way as `--set`, so it can be run and replayed separately, and its errors are
+//! reported like those of any other scenario.
 
 use std::ops::Range;
 
@@ -12,33 +12,33 @@ use super::source::Source;
 use super::splice::{self, Splice};
 use super::{overrides, yaml};
 
-/// A cell of a grid.
+/// One combination of values in a matrix.
 #[derive(Clone, Debug)]
 pub struct Cell {
-    /// Its label on each axis.
+    /// The cell's label on each axis.
     pub labels: Vec<String>,
-    /// The values that it replaces, as `key=value`.
+    /// The cell's overrides, as `key=value`.
     pub overrides: Vec<String>,
-    /// The place of each in the text.
+    /// The source position of each override.
     places: Vec<Range<usize>>,
 }
 
-/// The grid of a scenario.
+/// A scenario's parameter matrix.
 #[derive(Clone, Debug)]
 pub struct Matrix {
     /// The names of the axes.
     pub axes: Vec<String>,
-    /// All cells, those of the last axis side by side.
+    /// All cells, with the last axis varying fastest.
     pub cells: Vec<Cell>,
 }
 
 impl Matrix {
-    /// The grid of a scenario, if it has one.
+    /// Reads a scenario's matrix, if it has one.
     ///
     /// # Errors
     /// All errors in the grid, except those in the values of its cells.
     pub fn of(source: &Source) -> Result<Option<Self>, ScenarioErrors> {
-        // The reader of the scenario reports text that is not YAML, and with more detail.
+        // Leave syntax errors to the scenario parser, which reports them in more detail.
         let Ok(tree) = yaml::parse(&source.text) else { return Ok(None) };
         let Some(grid) = tree.get("matrix").filter(|grid| grid.value != Value::Null) else {
             return Ok(None);
@@ -48,7 +48,8 @@ impl Matrix {
         if problems.is_empty() { Ok(Some(matrix)) } else { Err(source.errors(problems)) }
     }
 
-    /// The scenario of each cell, without the grid: to read it in each cell would take quadratic time.
+    /// Returns the scenario for each cell. The matrix is removed from each, because parsing it once per cell would take
+    /// quadratic time.
     ///
     /// # Errors
     /// If a value cannot be put in its place.
@@ -74,7 +75,7 @@ impl Cell {
     }
 }
 
-/// The text without its grid. All other lines keep their numbers.
+/// Blanks out the `matrix` section, preserving line numbers.
 fn without_grid(text: &str) -> String {
     let Ok(tree) = yaml::parse(text) else { return text.into() };
     let grid = splice::set(text, &tree, &["matrix"], "~");
@@ -114,7 +115,7 @@ fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
     matrix
 }
 
-/// The choices on an axis: values of the key that names the axis, or named groups of several keys.
+/// The choices on an axis: either a list of values for one key, or named groups of overrides.
 fn choices(axis: &str, values: &Node, problems: &mut Vec<Problem>) -> Vec<Cell> {
     let choices: Vec<Cell> = match &values.value {
         Value::List(values) => values.iter().map(|value| plain(axis, value)).collect(),

@@ -1,5 +1,5 @@
-//! `--set path=value`. The value is put into the text itself, at the position that the tree knows. So the result is an
-//! ordinary scenario, and its errors show the overridden line.
+//! Implements `--set path=value` by editing the source text. The result is an ordinary scenario, so error messages show
+//! the overridden line.
 
 use sim_yaml::{Node, Value};
 
@@ -8,9 +8,9 @@ use super::splice::{self, follow, plain, quoted};
 use super::swarm_all::{ALL, EXTENDS};
 use super::yaml;
 
-/// Why an override cannot be made.
+/// The reason why an override could not be applied.
 pub(super) enum Refusal {
-    /// The override is wrong.
+    /// The override is invalid.
     Override(Problem),
     /// The scenario itself cannot be read.
     Scenario(Problem),
@@ -57,7 +57,7 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     }
     let splice = splice::set(text, &tree, &keys, &written).map_err(Refusal::Override)?;
     let changed = splice.applied_to(text);
-    // Only a YAML parser knows whether the value was placed well beside comments, anchors and block texts.
+    // Comments, anchors and block scalars can interfere with the edit, so parse the result to verify it.
     let there = yaml::parse(&changed).ok();
     let there = there.as_ref().and_then(|tree| follow(tree, &keys));
     match there {
@@ -66,14 +66,14 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     }
 }
 
-/// The value on one line, valid inside brackets too. `None` if it is a block.
+/// Formats the value so that it is also valid inside a flow collection. Returns `None` for a block collection.
 fn in_brackets(value: &str, node: &Node) -> Option<String> {
     match &node.value {
         Value::Null => Some("~".into()),
         Value::Scalar { text, quoted: false } if plain(text) => Some(text.clone()),
         Value::Scalar { quoted: false, .. } => Some(quoted(value)),
         Value::Scalar { text, .. } if plain(text) && text == value => Some(value.into()),
-        // Some letters need an escape, such as a line break.
+        // Some characters, such as line breaks, must be escaped.
         Value::Scalar { .. } => Some(sim_yaml::in_brackets(node)),
         Value::List(_) if value.starts_with('[') => Some(value.into()),
         Value::Map(_) if value.starts_with('{') => Some(value.into()),

@@ -1,4 +1,4 @@
-//! The file of the program that nodes run, which a scenario names as `config.program`.
+//! Pins the executable in `config.program` to a hash of its contents.
 
 use sim_core::hash::content;
 
@@ -7,8 +7,8 @@ use super::yaml;
 
 const KEYS: [&str; 2] = ["config", "program"];
 
-/// The text of a scenario with the hash of its program behind the name, by which a later replay knows whether it is still
-/// the same. A scenario without a program is as it was.
+/// Appends the program's hash to its path in the scenario, so that a replay can detect whether it has changed. A
+/// scenario without a program is returned unchanged.
 pub fn pinned(text: &str) -> String {
     let pinned = || {
         let tree = yaml::parse(text).ok()?;

@@ -1,11 +1,12 @@
-//! Quantities as people type them: `2 s`, `10 %`, `5µs`, `1m30s`, `0 .. 3`. The tool prints some of them so too.
+//! Normalises informal spellings of quantities, such as `2 s`, `10 %`, `5µs`, `1m30s` and `0 .. 3`. Some of these also
+//! appear in our own output.
 //!
-//! Their parsers accept only the form `2s`, so a tree contains that form.
+//! The value parsers only accept the canonical form, such as `2s`.
 
 use sim_core::Duration;
 use sim_yaml::{Node, Value};
 
-/// Gives each quantity of a tree the form that its parser accepts. Keys stay as written.
+/// Normalises every quantity in a tree. Keys are not changed.
 pub(super) fn make_plain(tree: &mut Node) {
     match &mut tree.value {
         Value::Scalar { text, .. } => {
@@ -19,10 +20,10 @@ pub(super) fn make_plain(tree: &mut Node) {
     }
 }
 
-/// A quantity, or a range of two, without blanks and with a unit in plain letters. `None` if it has that form already, or
-/// is another text.
+/// Normalises a quantity or range to have no spaces and an ASCII unit. Returns `None` if `text` is already canonical or
+/// is not a quantity.
 pub fn plain(text: &str) -> Option<String> {
-    // Nearly all texts are not quantities, and the first letter shows it.
+    // Fast path: the first character rules out almost all strings.
     let begins = text.starts_with(|c: char| c.is_ascii_digit() || c == '+' || c == '-');
     let has_parts = || {
         text.as_bytes()
@@ -38,7 +39,7 @@ pub fn plain(text: &str) -> Option<String> {
     Some(format!("{}..{}", end(from)?, end(to)?))
 }
 
-/// A text that begins as a number and has no blanks: `1_000`, `50/s`.
+/// Accepts a string that starts like a number and contains no whitespace, such as `1_000` or `50/s`.
 fn number(text: &str) -> Option<String> {
     let begins = text.starts_with(|c: char| c.is_ascii_digit() || c == '+' || c == '-');
     (begins && !text.contains(char::is_whitespace)).then(|| text.to_owned())
@@ -56,7 +57,8 @@ fn quantity(text: &str) -> Option<String> {
     (has_digits && UNITS.contains(&unit.as_str())).then(|| format!("{number}{unit}"))
 }
 
-/// `1h30m`, `1m30s`, as Go, Kubernetes and Prometheus write a duration. Beside another unit, `m` is minutes.
+/// Converts a compound duration such as `1h30m` or `1m30s`, as used by Go, Kubernetes and Prometheus. Here `m` means
+/// minutes.
 fn in_parts(text: &str) -> Option<String> {
     const PARTS: [(&str, &str); 6] =
         [("h", "h"), ("m", "min"), ("s", "s"), ("ms", "ms"), ("us", "us"), ("ns", "ns")];

@@ -1,4 +1,4 @@
-//! The sorts of measured quantities, and the values that a scenario expects of them.
+//! The kinds of measured quantities, and their expected ranges.
 
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
@@ -9,21 +9,21 @@ use sim_core::units::Between;
 
 use super::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 
-/// A sort of quantity.
+/// The kind of a measured quantity, which determines its unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Sort {
-    /// Whether and when a point is reached: a share of the runs, and the time.
+    /// A coverage point: the fraction of runs that reach it, and when they do.
     Point,
-    /// A share of something else.
+    /// A ratio between two counts.
     Share,
-    /// A number, on average.
+    /// A number, reported as a mean.
     Number,
-    /// Durations.
+    /// A distribution of durations.
     Lengths,
 }
 
 impl Sort {
-    /// The sort of a point or a quantity.
+    /// Looks up the kind of a coverage point or quantity by name.
     #[doc(hidden)]
     pub fn of(name: &str, facts: &Facts) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
@@ -38,26 +38,26 @@ impl Sort {
     }
 }
 
-/// The values that a scenario expects of a quantity: a share, a number, or a mean duration in seconds.
+/// The expected range of a quantity, which is a fraction, a number or a mean duration in seconds.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Expected {
     /// The name of the quantity.
     pub name: &'static str,
-    /// The least and the greatest value.
+    /// The inclusive lower and upper bounds.
     ends: [f64; 2],
-    /// The values as written: `30%..45%`.
+    /// The range as written, such as `30%..45%`.
     pub text: String,
 }
 
 impl Expected {
-    /// Reads the values of a quantity of this sort.
+    /// Parses the expected range for a quantity of this kind.
     ///
     /// # Errors
     /// The mistake and, after a semicolon, its remedy.
     pub fn read(name: &'static str, sort: Sort, text: &str) -> Result<Self, String> {
         let ends = match sort {
             Sort::Point => chances(text),
-            // A share, such as the messages for each comparison, may be more than the whole.
+            // A ratio, such as messages per comparison, can exceed 100%.
             Sort::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
             Sort::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
             Sort::Number => numbers(text, ""),
@@ -65,10 +65,10 @@ impl Expected {
         Ok(Self { name, ends: ends?, text: text.into() })
     }
 
-    /// Whether a measured value is among them.
+    /// Whether a measured value is within the range.
     pub fn includes(&self, value: f64) -> bool {
         let [least, greatest] = self.ends;
-        // A mean that is exactly an end may have been rounded to the other side of it.
+        // Allow for rounding errors when the mean is exactly on a bound.
         let rounding = value.abs() * 1e-12;
         (least - rounding..=greatest + rounding).contains(&value)
     }

@@ -1,72 +1,72 @@
-//! Remedies of errors: as data, and in the words that follow from it.
+//! Suggested fixes, each consisting of machine-applicable edits and help text generated from them.
 //!
-//! `set("count", "3").or(remove("clients"))` prints "write `count: 3`, or remove `clients`". So a remedy that is printed
-//! can be applied, and a test applies each to the scenario that provoked it (`tests/scenarios/remedies.rs`).
+//! For example, `set("count", "3").or(remove("clients"))` prints "write `count: 3`, or remove `clients`". A test
+//! applies every fix to the scenario that caused the error, to verify that the advice works.
 
 use std::fmt;
 use std::ops::Range;
 
 use sim_text::suggest;
 
-/// A remedy of an error. A plain text is advice: only the author can follow it.
+/// A suggested fix for an error. One created from a plain string has no edits, and must be applied manually.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Remedy {
-    /// Each of them is enough.
+    /// Alternative changes, any one of which fixes the error.
     changes: Vec<Change>,
     words: String,
 }
 
-/// Edits that correct an error together.
+/// A set of edits that must be applied together.
 pub(super) type Change = Vec<Edit>;
 
-/// An edit of the scenario, at the place that the error marks or near it.
+/// An edit to a scenario, usually relative to the span of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Edit {
-    /// The marked text becomes this one.
+    /// Replace the highlighted text.
     Write(String),
-    /// The marked text becomes one of these names. Only the author knows which.
+    /// Replace the highlighted text with one of these names, chosen by the user.
     Choose(Vec<String>),
-    /// The nearest map gets this key and value.
+    /// Set a key in the nearest enclosing map.
     Set(String, String),
-    /// The value with this path from the top becomes this one.
+    /// Set the value at an absolute path.
     SetAt(Vec<String>, String),
-    /// The nearest key of this name goes, with its value.
+    /// Remove this key from the nearest enclosing map that has it.
     Remove(String),
-    /// The value with this path from the top goes.
+    /// Remove the value at an absolute path.
     RemoveAt(Vec<String>),
-    /// The mark goes: a name of a list, or a key with its value.
+    /// Remove the highlighted list item or map entry.
     Cut,
-    /// The entry of a list around the mark goes.
+    /// Remove the list entry that encloses the highlighted text.
     CutEntry,
-    /// These bytes become this text.
+    /// Replace a byte range.
     Splice(Range<usize>, String),
 }
 
-/// Write this instead.
+/// Suggests replacing the highlighted text.
 pub(super) fn write(text: impl Into<String>) -> Remedy {
     let text = text.into();
     Remedy::new(format!("write `{text}`"), Edit::Write(text))
 }
 
-/// The greatest value that is accepted.
+/// Suggests using the maximum allowed value.
 pub(super) fn limit(value: impl Into<String>) -> Remedy {
     let value = value.into();
     let words = format!("the limit is `{value}`");
     write(value).in_words(words)
 }
 
-/// These bytes become this text.
+/// Suggests replacing a byte range.
 pub(super) fn replace(bytes: Range<usize>, text: &str) -> Remedy {
     Remedy::new(format!("write `{text}`"), Edit::Splice(bytes, text.into()))
 }
 
-/// Write this key and value here.
+/// Suggests setting a key in the enclosing map.
 pub(super) fn set(key: &str, value: impl Into<String>) -> Remedy {
     let value = value.into();
     Remedy::new(format!("write `{key}: {value}`"), Edit::Set(key.into(), value))
 }
 
-/// Write this value under these keys.
+/// Suggests setting the value at an absolute path.
 pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) -> Remedy {
     let value = value.into();
     let mut shown = value.clone();
@@ -79,36 +79,36 @@ pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) 
     Remedy::new(format!("write `{shown}`"), Edit::SetAt(path.map(String::from).into(), value))
 }
 
-/// In place of a list's last key: behind its entries.
+/// A final path segment that means "append to this list".
 pub(super) const APPENDED: &str = "-";
 
-/// Remove this key, which stands here or further out.
+/// Suggests removing a key from the nearest enclosing map that has it.
 pub(super) fn remove(key: &str) -> Remedy {
     Remedy::new(format!("remove `{key}`"), Edit::Remove(key.into()))
 }
 
-/// Remove the value under these keys.
+/// Suggests removing the value at an absolute path.
 pub(super) fn remove_at<const N: usize>(path: [&str; N]) -> Remedy {
     let last = path.last().copied().unwrap_or_default();
     Remedy::new(format!("remove `{last}`"), Edit::RemoveAt(path.map(String::from).into()))
 }
 
-/// Remove what is marked.
+/// Suggests removing the highlighted text.
 pub(super) fn cut() -> Remedy {
     Remedy::new("remove it", Edit::Cut)
 }
 
-/// Remove the entry of a list in which the mark is.
+/// Suggests removing the enclosing list entry.
 pub(super) fn cut_entry() -> Remedy {
     Remedy::new("remove this entry", Edit::CutEntry)
 }
 
-/// One of these names. The words say which there are.
+/// Suggests choosing one of `names`. `words` is the help text, and should list them.
 pub(super) fn choose<'a>(names: impl IntoIterator<Item = &'a str>, words: String) -> Remedy {
     Remedy::new(words, Edit::Choose(names.into_iter().map(String::from).collect()))
 }
 
-/// The name that a misspelt word probably means, or else one of the known ones.
+/// Suggests the closest match for a misspelt word, or all known names if none is close.
 pub(super) fn meant<'a>(
     word: &str,
     known: impl IntoIterator<Item = &'a str> + Clone,
@@ -127,19 +127,19 @@ impl Remedy {
         Self { changes: vec![vec![edit]], words: words.into() }
     }
 
-    /// The same edits in other words.
+    /// Replaces the help text, keeping the edits.
     pub(super) fn in_words(self, words: impl Into<String>) -> Self {
         Self { words: words.into(), ..self }
     }
 
-    /// Another remedy, which is enough too.
+    /// Adds an alternative fix.
     pub(super) fn or(mut self, other: impl Into<Self>) -> Self {
         let other = other.into();
         self.changes.extend(other.changes);
         Self { words: joined(&self.words, "or", &other.words), ..self }
     }
 
-    /// Both remedies, which are needed together.
+    /// Combines two fixes that must both be applied.
     pub(super) fn and(self, other: Self) -> Self {
         let both = self.changes.iter().flat_map(|one| {
             other.changes.iter().map(|other| one.iter().chain(other).cloned().collect())
@@ -147,25 +147,25 @@ impl Remedy {
         Self { changes: both.collect(), words: joined(&self.words, "and", &other.words) }
     }
 
-    /// The reason, or a rule to remember.
+    /// Appends an explanation to the help text.
     pub(super) fn because(self, reason: impl fmt::Display) -> Self {
         Self { words: format!("{}: {reason}", self.words), ..self }
     }
 
-    /// The changes, each of which is enough.
+    /// The alternative changes, any one of which fixes the error.
     pub(super) fn changes(&self) -> &[Change] {
         &self.changes
     }
 
-    /// A remedy for a text that is not YAML: words, and edits of its bytes.
+    /// Creates a fix for a syntax error from help text and byte-range edits.
     pub(super) fn of_text(words: String, edits: Vec<sim_yaml::Edit>) -> Self {
         let change: Change = edits.into_iter().map(|(at, with)| Edit::Splice(at, with)).collect();
         let changes = if change.is_empty() { Vec::new() } else { vec![change] };
         Self { changes, words }
     }
 
-    /// A remedy that came as a text, from a type that reads a value. Its notations in backticks may stand in place of
-    /// the value.
+    /// Creates a fix from the help text of a value parser. Each example in backticks is treated as a possible
+    /// replacement value.
     pub(super) fn from_text(text: &str) -> Self {
         let notations: Vec<String> = text.split('`').skip(1).step_by(2).map(String::from).collect();
         let choice = (!notations.is_empty()).then(|| vec![Edit::Choose(notations)]);
@@ -173,7 +173,7 @@ impl Remedy {
     }
 }
 
-/// "write `a`", "write `b`": "write `a` or `b`".
+/// Joins two suggestions without repeating the verb: "write `a`" and "write `b`" become "write `a` or `b`".
 fn joined(one: &str, and: &str, other: &str) -> String {
     let verb = one.split(' ').next().unwrap_or_default();
     match other.strip_prefix(verb).filter(|rest| rest.starts_with(" `")) {

@@ -1,4 +1,4 @@
-//! Entries of a schedule: single decisions, as a scenario writes them.
+//! Formats decisions as entries of a scenario's `schedule`.
 
 use sim_core::Duration;
 use sim_core::decide::{Left, Parcel, Sent};
@@ -9,16 +9,16 @@ use sim_yaml::{Node, map, scalar};
 
 use sim_text::names::{self, Names};
 
-/// A decision as an entry of a schedule: `message: A -> B Vote#3`, `delay: 5ms`.
+/// The keys and values of a schedule entry, such as `message: A -> B Vote#3` and `delay: 5ms`.
 pub type Entry = Vec<(&'static str, String)>;
 
-/// The writes that survived a crash: the number `kept`, and `torn` if a torn one follows.
+/// The `kept` and `torn` keys, which describe the writes that survived a crash.
 fn left(left: &Left) -> Entry {
     let torn = left.torn.then(|| ("torn", String::from("true")));
     [("kept", left.kept.to_string())].into_iter().chain(torn).collect()
 }
 
-/// The entry of a decision.
+/// Converts a decision into a schedule entry.
 pub fn entry_of(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> Entry {
     let node = |seat: &Seat| names.node(NodeId(seat.0));
     let end = |end: Endpoint| match end {
@@ -66,7 +66,7 @@ pub fn entry_of(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> En
     }
 }
 
-/// The name of a step, as a scenario writes it.
+/// The name of a step in scenario syntax.
 pub fn step_name(step: &StepName, messages: &[&'static str]) -> String {
     match step {
         StepName::Start => "start".into(),
@@ -78,7 +78,7 @@ pub fn step_name(step: &StepName, messages: &[&'static str]) -> String {
     }
 }
 
-/// A map of these keys and texts.
+/// Converts key-value pairs into a YAML map.
 pub fn as_node(pairs: &[(&str, String)]) -> Node {
     map(pairs.iter().map(|(key, text)| (*key, scalar(text.as_str()))))
 }

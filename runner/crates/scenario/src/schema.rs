@@ -1,7 +1,7 @@
 //! The scenario language: its keys, and the type of each value.
 //!
-//! `compile` checks which keys are required, which exclude each other, and which names exist; there the errors can be
-//! more helpful. Every value that may be wrong is an [`At`].
+//! Required keys, conflicting keys and names are checked in `compile`, which can give better errors than serde. Every
+//! value that can be invalid is wrapped in an [`At`].
 
 use std::fmt;
 
@@ -16,10 +16,10 @@ use super::de::{At, Entries, OneOrMore};
 use super::fault_spec::FaultSpec;
 use super::seeds::Seeds;
 
-/// An optional value.
+/// An optional key, with its source position.
 pub(super) type Maybe<T> = Option<At<T>>;
 
-/// A scenario.
+/// The top level of a scenario file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Document {
@@ -27,7 +27,7 @@ pub(super) struct Document {
     pub(super) protocol: Maybe<String>,
     pub(super) nodes: Maybe<Nodes>,
     pub(super) groups: Maybe<Entries<NodeList>>,
-    /// `config::Reader` reads it as the protocol's own type.
+    /// Parsed separately by `config::Reader`, using the protocol's config type.
     #[serde(rename = "config")]
     _config: Option<IgnoredAny>,
     pub(super) network: Maybe<NetworkSpec>,
@@ -44,7 +44,7 @@ pub(super) struct Document {
     pub(super) ties: Maybe<String>,
     pub(super) limits: Maybe<LimitsSpec>,
     pub(super) expect: Maybe<ExpectSpec>,
-    /// `Matrix` reads it: a cell of the grid is an ordinary scenario.
+    /// Parsed separately by `Matrix`, which turns each cell into an ordinary scenario.
     #[serde(rename = "matrix")]
     _matrix: Option<IgnoredAny>,
 }
@@ -65,7 +65,7 @@ pub(super) enum NodeSpec {
 #[serde(deny_unknown_fields)]
 pub(super) struct FullNode {
     pub(super) name: Maybe<String>,
-    /// `roles` reads it before the nodes are numbered.
+    /// Read by the `roles` pass, before node IDs are assigned.
     #[serde(rename = "role")]
     _role: Maybe<String>,
     pub(super) region: Maybe<String>,
@@ -157,7 +157,7 @@ pub(super) struct ScriptLine {
     pub(super) expect: Maybe<String>,
 }
 
-/// The keys of a fault besides its kind. The table of kinds says which kind has which.
+/// The keys of a fault entry other than its type. The table of fault types defines which ones each type accepts.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FaultKeys {
@@ -173,7 +173,7 @@ pub(super) struct FaultKeys {
     pub(super) how: Maybe<String>,
     pub(super) towards: Maybe<NodeList>,
     pub(super) late: Maybe<Duration>,
-    /// `config::Reader` reads it as the protocol's own type.
+    /// Parsed separately by `config::Reader`, using the protocol's config type.
     pub(super) config: Maybe<IgnoredAny>,
     pub(super) latency: Maybe<Delay>,
     pub(super) loss: Maybe<Chance>,
@@ -224,25 +224,25 @@ pub(super) struct WhenSpec {
     pub(super) after_effect: Maybe<u32>,
 }
 
-/// The outcome of a choice: the length of a timer, or the number of an option.
+/// The outcome of a choice: a duration or the index of an option.
 #[derive(Clone, Copy)]
 pub(super) enum Is {
     Length(Duration),
     Pick(u64),
 }
 
-/// Names of nodes or groups; an entry may contain several, with commas.
+/// A list of node or group names. Each item may contain several names separated by commas.
 pub(super) type NodeList = OneOrMore<At<Listed>>;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSpec {
-    /// `swarm_all` reads it, and adds the keys that it stands for.
+    /// Read by `swarm_all`, which fills in the inherited keys.
     pub(super) extends: Maybe<String>,
-    /// `Tactics` reads it.
+    /// Read by `Tactics`.
     pub(super) startup: Maybe<Duration>,
     pub(super) keep_each: Maybe<Chance>,
-    /// `Knobs` reads it, and `config::Reader` its values.
+    /// Read by `Knobs`. The values are parsed by `config::Reader`.
     pub(super) config: Option<IgnoredAny>,
     pub(super) node_count: Maybe<OneOrMore<At<u32>>>,
     pub(super) network: Maybe<SwarmNetwork>,
@@ -418,7 +418,7 @@ pub(super) struct ExpectSpec {
 /// The expected values of a quantity, in its unit: `30%..45%`, `4..8`.
 pub(super) struct Values(pub(super) String);
 
-/// Names of nodes or groups, with commas: `A,B`.
+/// Comma-separated node or group names, such as `A,B`.
 pub(super) struct Listed(pub(super) String);
 
 /// The two sides of a link: `A,B -> C`.
@@ -427,7 +427,7 @@ pub(super) struct Arrow(pub(super) String);
 /// The sides of a partition: `A,B | C`.
 pub(super) struct Sides(pub(super) String);
 
-/// The word `all`, or nothing.
+/// The keyword `all`. An empty value is also accepted.
 pub(super) struct All;
 
 impl<'de> Deserialize<'de> for Values {

@@ -1,4 +1,4 @@
-//! Ranges of seeds: half-open, `0..1_000`, or a number of seeds from zero on, `1_000`.
+//! Parses seeds, given either as a half-open range (`0..1_000`) or as a count (`1_000`).
 
 use std::ops::Range;
 use std::str::FromStr;
@@ -9,7 +9,7 @@ use serde::de::{Deserialize, Deserializer, Error};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Seeds(pub Range<u64>);
 
-/// The forms in which a scenario or the command line gives seeds.
+/// A selection of seeds, as written in a scenario or on the command line.
 pub enum Written {
     /// A number of seeds.
     Count(u64),
@@ -17,7 +17,7 @@ pub enum Written {
     Range(Range<u64>),
 }
 
-/// Why a text is not a number.
+/// An error from parsing an unsigned integer.
 pub enum NoNumber {
     /// The number does not fit in 64 bits.
     TooLarge,
@@ -25,7 +25,7 @@ pub enum NoNumber {
     Other,
 }
 
-/// A whole number: digits, and `_` between them.
+/// Parses an unsigned integer, allowing `_` as a digit separator.
 pub fn number(text: &str) -> Result<u64, NoNumber> {
     let looks_right = text.starts_with(|c: char| c.is_ascii_digit())
         && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_');
@@ -36,7 +36,7 @@ pub fn number(text: &str) -> Result<u64, NoNumber> {
     }
 }
 
-/// Parses a number or a range of seeds. The error contains the remedy, after a semicolon.
+/// Parses a count or range of seeds. Error messages end with a semicolon and a suggested fix.
 pub fn parse(text: &str) -> Result<Written, String> {
     let number = |text: &str| {
         number(text).map_err(|wrong| match wrong {

@@ -1,7 +1,7 @@
-//! The values that a type accepts, found by trying.
+//! Discovers which values a type accepts by probing its `Deserialize` implementation.
 //!
-//! The only list of a type's keys is its implementation of `Deserialize`. So that runs, on a deserializer that offers
-//! each kind of value in turn, and notes the keys and the kinds that are taken.
+//! That implementation is the only record of a type's keys. We run it against a deserializer that offers each kind of
+//! value in turn, and record which keys and kinds it accepts.
 
 use std::fmt;
 
@@ -17,25 +17,25 @@ use super::de::{AT, ONE_OR_MORE};
 pub(super) struct Shape {
     /// The type's own description of its values, if it has one.
     pub(super) about: Option<String>,
-    /// Whether it may be anything.
+    /// Whether any value is accepted.
     pub(super) is_any: bool,
-    /// Whether it may be any scalar, which is read as a text.
+    /// Whether any scalar is accepted and read as a string.
     pub(super) is_scalar: bool,
     pub(super) is_text: bool,
     pub(super) is_whole_number: bool,
     pub(super) is_number: bool,
     pub(super) is_truth: bool,
-    /// The words of which it is one.
+    /// The variant names, if the type is an enum.
     pub(super) words: Vec<&'static str>,
-    /// The entries of a list.
+    /// The shape of the items, if the type accepts a list.
     pub(super) items: Option<Box<Self>>,
-    /// The keys of a map, with their values.
+    /// The known keys of a map, with the shapes of their values.
     pub(super) keys: Vec<(&'static str, Self)>,
-    /// The value of any key.
+    /// The shape of the values, if the type is a map with arbitrary keys.
     pub(super) any_key: Option<Box<Self>>,
 }
 
-/// The shape of a type.
+/// Probes the shape of `T`.
 pub(super) fn shape_of<T: for<'de> Deserialize<'de>>() -> Shape {
     traced(None, |offer| drop(T::deserialize(offer)))
 }
@@ -47,8 +47,8 @@ pub(super) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'
     shape.keys.into_iter().map(|(key, _)| key)
 }
 
-/// The shape of a type that only `read` knows. Unlike those of a scenario's schema, such a type stops at its first
-/// error, so each key is tried by itself.
+/// Probes the erased type that `read` deserializes. Unlike the schema types, it stops at its first error, so each key
+/// is probed separately.
 pub(super) fn shape_read_by(mut read: impl FnMut(Offer<'_>)) -> Shape {
     let mut shape = traced(None, &mut read);
     for place in 0..shape.keys.len() {
@@ -70,7 +70,7 @@ fn traced(only: Option<usize>, mut read: impl FnMut(Offer<'_>)) -> Shape {
                 }
             }
         }
-        // The keys of some maps are known only after a wrong one was refused.
+        // Repeat until nothing changes, because some maps only reveal their keys when they reject an unknown one.
         if shape == before {
             return shape;
         }
@@ -88,15 +88,15 @@ enum Kind {
 
 const KINDS: [Kind; 4] = [Kind::Text, Kind::Number, Kind::List, Kind::Map];
 
-/// An offered value.
+/// A deserializer that offers a sample value and records what the type asks for.
 pub(super) struct Offer<'s> {
-    /// Gets what is learnt.
+    /// Receives the results of the probe.
     shape: &'s mut Shape,
-    /// The kinds to offer where a type accepts several: here, in the values below this one, and so on.
+    /// The kind of value to offer at each nesting level, for types that accept several kinds.
     kinds: &'s [Kind],
     /// The text to offer.
     text: &'static str,
-    /// The only key to offer, by its place, if this is a map.
+    /// If set, only the map key with this index is offered.
     only: Option<usize>,
 }
 
@@ -147,7 +147,7 @@ impl<'de> de::Deserializer<'de> for Offer<'_> {
             }
             Kind::Number => {
                 let read = visitor.visit_u64(1);
-                // A type may read a number only to say which unit is missing.
+                // A type may visit a number only to report that its unit is missing.
                 self.shape.is_whole_number |= read.is_ok();
                 read
             }
@@ -262,7 +262,7 @@ impl Shape {
     }
 }
 
-/// The entries of a list. Of two, the first is offered without brackets.
+/// Offers list items. If `left` starts at 2, the first item probes the form without brackets.
 struct Items<'s> {
     shape: &'s mut Shape,
     kinds: &'s [Kind],
@@ -286,7 +286,7 @@ impl<'de> SeqAccess<'de> for Items<'_> {
     }
 }
 
-/// The known keys of a map, or one that may be unknown.
+/// Offers each known key of a map, or a dummy key if none is known yet.
 struct Keys<'s> {
     shape: &'s mut Shape,
     kinds: &'s [Kind],
@@ -324,7 +324,7 @@ impl<'de> MapAccess<'de> for Keys<'_> {
     }
 }
 
-/// The parts of an `At`: two positions, and the value.
+/// Offers the fields of an `At`: the start and end of its span, then the value.
 struct Placed<'s> {
     offer: Option<Offer<'s>>,
     step: usize,
@@ -345,13 +345,13 @@ impl<'de> SeqAccess<'de> for Placed<'_> {
     }
 }
 
-/// Why a type did not take a value.
+/// The reason why a type rejected a sample value.
 #[derive(Debug, thiserror::Error)]
 #[error("refused")]
 pub(super) enum Refusal {
-    /// It accepts no value of this kind.
+    /// The type does not accept this kind of value.
     Kind,
-    /// It has no such key, but these.
+    /// The key is unknown. Contains the valid keys.
     Key(&'static [&'static str]),
     Other,
 }

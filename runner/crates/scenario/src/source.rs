@@ -1,4 +1,4 @@
-//! The text of a scenario, and its file.
+//! Locates, reads and edits the source text of a scenario.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -13,30 +13,29 @@ use super::splice::follow;
 use super::{BuiltIn, de, overrides, released, warnings, yaml};
 use sim_text::{paths, suggest};
 
-/// The text of a scenario, with all overrides in place.
+/// The source text of a scenario, with all overrides applied.
 #[derive(Clone, Debug)]
 pub struct Source {
-    /// The file.
+    /// The path of the scenario file.
     pub path: PathBuf,
-    /// The path below a folder `scenarios`, without the ending: `raft/swarm`.
+    /// The path relative to the enclosing `scenarios` folder, without the extension: `raft/swarm`.
     pub name: String,
-    /// The content of the file, with the overrides.
+    /// The contents of the file, with the overrides applied.
     pub text: String,
-    /// The overrides in the text, as given.
+    /// The overrides that have been applied, as the user wrote them.
     pub overrides: Vec<String>,
 }
 
 impl Source {
-    /// A scenario without a file.
+    /// Creates a scenario from a string, without reading a file.
     #[must_use]
     pub fn new(path: impl Into<PathBuf>, text: impl Into<String>) -> Self {
         let path = path.into();
         Self { name: name(&path), path, text: text.into(), overrides: Vec::new() }
     }
 
-    /// Reads a file. If it does not exist, takes the file of this name in the folder `scenarios`, `mine` for
-    /// `scenarios/mine.yaml`, or else the built-in scenario: `partition`, `raft/swarm`, or the same as a path,
-    /// `scenarios/raft/swarm.yaml`.
+    /// Reads a scenario file. If the path does not exist, looks in the `scenarios` folder (`mine` finds
+    /// `scenarios/mine.yaml`), and then among the built-in scenarios (`raft/swarm` or `scenarios/raft/swarm.yaml`).
     ///
     /// # Errors
     /// If the file cannot be read; says why, and what to do.
@@ -61,7 +60,7 @@ impl Source {
         Self::from_bytes(path, bytes)
     }
 
-    /// The same scenario with its path below this folder as its name, unless it lies below a folder `scenarios`.
+    /// Names the scenario by its path relative to `folder`, unless it is inside a `scenarios` folder.
     #[doc(hidden)]
     pub fn named_below(self, folder: &Path) -> Self {
         let is_named = paths::absolute(&self.path).iter().any(|part| part == "scenarios");
@@ -88,7 +87,7 @@ impl Source {
         }
     }
 
-    /// The same scenario with some values replaced, each `path=value`.
+    /// Applies overrides of the form `path=value`.
     ///
     /// # Errors
     /// If an override is malformed, or its path leads to no place for a value.
@@ -109,7 +108,7 @@ impl Source {
         Ok(source)
     }
 
-    /// The same with requests that wait for their client, if it has any: `clients: { queue: true }`.
+    /// Sets `clients: { queue: true }` if the scenario has a workload.
     #[doc(hidden)]
     pub fn queued(self) -> Self {
         let has_load = yaml::parse(&self.text).is_ok_and(|tree| {
@@ -117,20 +116,20 @@ impl Source {
         });
         match overrides::apply(&self.text, "clients.queue=true") {
             Ok(text) if has_load => Self { text, ..self },
-            // Errors of the scenario are reported when it is read.
+            // Any errors are reported later, when the scenario is compiled.
             _ => self,
         }
     }
 
-    /// The same with another name for an operation of this protocol, in `clients.mix` and in the script.
+    /// Renames an operation in `clients.mix` and in the script, if the scenario uses `protocol`.
     #[doc(hidden)]
     pub fn with_operation_renamed(self, protocol: &str, from: &str, to: &str) -> Self {
-        // Errors of the scenario are reported when it is read.
+        // Any errors are reported later, when the scenario is compiled.
         let Some(tree) = self.tree_for(protocol) else { return self };
         let mix = follow(&tree, &["clients", "mix"]).into_iter().flat_map(Node::entries);
         let script = tree.get("script").into_iter().flat_map(Node::items);
         let operations = mix.map(|(name, _)| name).chain(script.filter_map(|line| line.get("do")));
-        // A set, because an alias has the position of its anchor.
+        // Deduplicate the positions, because an alias has the same position as its anchor.
         let starts: BTreeSet<usize> = operations
             .filter(|node| node.text().and_then(|it| it.split_whitespace().next()) == Some(from))
             .filter_map(|node| {
@@ -144,7 +143,8 @@ impl Source {
         Self { text, ..self }
     }
 
-    /// The same with this operation as `clients.mix`, if clients of this protocol generate requests without a `mix`.
+    /// Sets `clients.mix` to a single operation, if the scenario uses `protocol` and has a random workload without a
+    /// `mix`.
     #[doc(hidden)]
     pub fn with_default_mix(self, protocol: &str, operation: &str) -> Self {
         let lacks_mix = self.tree_for(protocol).is_some_and(|tree| {
@@ -163,7 +163,7 @@ impl Source {
         (tree.get("protocol")?.text()? == protocol).then_some(tree)
     }
 
-    /// Reads a file that is no scenario, with the same errors; `what` names it in them.
+    /// Deserializes another kind of YAML file with scenario-style errors. `what` names the file in those errors.
     #[doc(hidden)]
     pub fn read_as<T: DeserializeOwned>(&self, what: &str) -> Result<T, ScenarioErrors> {
         let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
@@ -173,13 +173,13 @@ impl Source {
         read.filter(|_| problems.is_empty()).ok_or_else(|| self.errors(problems))
     }
 
-    /// Whether its runs consist of chaos and calm.
+    /// Whether the scenario has a `swarm` section.
     #[doc(hidden)]
     pub fn has_swarm(&self) -> bool {
         self.has(&["swarm"])
     }
 
-    /// Whether the scenario has something under these keys.
+    /// Whether the scenario has a value at this key path.
     #[doc(hidden)]
     pub fn has(&self, keys: &[&str]) -> bool {
         yaml::parse(&self.text).is_ok_and(|tree| follow(&tree, keys).is_some())
@@ -191,7 +191,7 @@ impl Source {
     }
 }
 
-/// The file that a name means in the folder `scenarios`.
+/// The path of the named scenario in the `scenarios` folder.
 fn in_scenarios(name: &Path) -> PathBuf {
     let mut file = Path::new("scenarios").join(name).into_os_string();
     if !is_yaml(name) {
@@ -209,7 +209,7 @@ fn name(path: &Path) -> String {
     parts[below.filter(|&below| below < parts.len()).unwrap_or(last)..].join("/")
 }
 
-/// The content of a file, or of a pipe that a shell made of a command.
+/// Reads a file, or a pipe created by the shell's process substitution.
 fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
     if path.is_dir() {
         return Err(directory(path));
@@ -227,7 +227,7 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
             Err(Problem::new("this file is too large").help(help))
         }
         Ok(_) => Ok(bytes),
-        // A browser has no files at all.
+        // File access is unsupported in a browser.
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Unsupported) => {
             Err(missing(path, built_in))
         }
@@ -242,8 +242,8 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
     }
 }
 
-/// Whether a path leads to a named pipe. The pipe that a shell makes for `<(…)` has no path in the file system: its
-/// command writes to it, so it can be read.
+/// Whether the path is a named pipe. The pipe that a shell creates for `<(…)` does not count: it has no file system
+/// entry and always has a writer, so it is safe to read.
 #[cfg(unix)]
 fn is_named_pipe(path: &Path) -> bool {
     use std::os::unix::fs::FileTypeExt as _;
@@ -268,7 +268,7 @@ fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
         })?,
     };
     let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
-    // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as blanks.
+    // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as whitespace.
     let text = with_plain_lines(text.replace('\u{a0}', " "));
     if text.trim().is_empty() {
         return Err(
@@ -278,7 +278,7 @@ fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
     Ok(text)
 }
 
-/// Decodes a file that begins with the byte order mark of UTF-16, as Windows PowerShell writes it for `>`.
+/// Decodes UTF-16, which Windows PowerShell produces when output is redirected with `>`.
 fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {
     let (pairs, rest) = bytes.as_chunks();
     let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
@@ -289,7 +289,7 @@ fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem>
     })
 }
 
-/// Replaces each lone carriage return by a line feed, because only YAML counts it as a line break.
+/// Replaces lone carriage returns with line feeds, so that our line numbers agree with the YAML parser's.
 fn with_plain_lines(text: String) -> String {
     const ELSEWHERE: &str = "\r\n";
     if !text.contains('\r') {
@@ -308,7 +308,7 @@ fn directory(path: &Path) -> Problem {
     }
 }
 
-/// The error about a path that leads nowhere. A file beside it, a built-in scenario or another folder may be meant.
+/// Builds the error for a missing file, suggesting a similarly named file, built-in scenario or folder.
 fn missing(path: &Path, built_in: BuiltIn) -> Problem {
     let folder = paths::folder_of(path);
     let name = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
@@ -354,7 +354,7 @@ fn stem(name: &str) -> String {
     name.trim_end_matches(".yaml").trim_end_matches(".yml").to_owned()
 }
 
-/// The built-in scenario that a misspelt name probably means, or all in its folder.
+/// Suggests the built-in scenario closest to a misspelt name, or lists those in the same folder.
 fn built_in_beside(typed: &str, built_in: BuiltIn) -> Option<String> {
     let folder = |name: &str| name.rsplit_once('/').map(|(folder, _)| folder.to_owned());
     let wanted = folder(typed);
@@ -371,7 +371,7 @@ fn built_in_beside(typed: &str, built_in: BuiltIn) -> Option<String> {
             "did you mean `{meant}`? `sim list {meant}` shows its built-in scenarios"
         ));
     }
-    // `raft/partition` is `partition`, and `cap` is `dynamo/cap`.
+    // Try the same name in other folders: suggest `partition` for `raft/partition`, and `dynamo/cap` for `cap`.
     let last = |name: &str| name.rsplit('/').next().map(str::to_owned);
     let same = names().filter(|name| last(name) == last(typed));
     if let Some(meant) = same.min_by_key(|name| name.matches('/').count()) {
@@ -386,8 +386,8 @@ fn did_you_mean_built_in(name: &str) -> String {
     format!("did you mean `{name}`, a built-in scenario?")
 }
 
-/// Every YAML file in a folder and below it, in the order of the paths. Hidden folders are left out, and symbolic links
-/// to folders are not followed, because they may form a cycle.
+/// Lists all YAML files under a folder, sorted by path. Hidden folders are skipped, and symbolic links to folders are
+/// not followed because they may form a cycle.
 pub fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder)? {
@@ -403,7 +403,7 @@ pub fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// The wanted names in a folder, sorted.
+/// The sorted names of the folder entries that match `wanted`.
 fn entries(folder: &Path, wanted: impl Fn(&Path) -> bool) -> Vec<String> {
     let Ok(entries) = std::fs::read_dir(folder) else { return Vec::new() };
     let paths = entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| wanted(path));

@@ -1,4 +1,4 @@
-//! Edits of a scenario's text, placed by its tree. All else stays as it stands: comments, blanks and quotes.
+//! Edits a scenario's source text by key path, preserving comments, whitespace and quoting.
 
 use std::ops::Range;
 
@@ -6,7 +6,7 @@ use sim_yaml::{Node, Value};
 
 use super::error::Problem;
 
-/// Some bytes of a text, and what takes their place.
+/// A byte range and its replacement text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Splice {
     pub(super) at: Range<usize>,
@@ -97,7 +97,7 @@ pub(super) fn remove(text: &str, tree: &Node, keys: &[String]) -> Option<Splice>
     let at = match (entries.get(place + 1), before) {
         (Some(next), _) => entry.start..next.start,
         (None, Some(before)) => before..entry.end,
-        // The dash of a list's only entry goes with it.
+        // When removing the only item of a block list, remove its dash too.
         (None, None) if matches!(parent.value, Value::List(_)) && !is_flow(parent) => {
             text[..entry.start].rfind('-')?..entry.end
         }
@@ -150,7 +150,7 @@ fn value_of(text: &str, key: &Node, value: &Node) -> Range<usize> {
     from..end(text, value).max(from)
 }
 
-/// All bytes of a value.
+/// The full byte range of a value.
 fn extent(text: &str, node: &Node) -> Range<usize> {
     node.span.start..end(text, node)
 }
@@ -166,7 +166,7 @@ fn end(text: &str, node: &Node) -> usize {
             return node.span.start + written.trim_end().len();
         }
         Value::List(items) => (items.last().map(|item| end(text, item)), ']'),
-        // Merged entries stand elsewhere; the others stand here in any order.
+        // Skip merged entries, which are defined elsewhere. The rest may not be in source order.
         Value::Map(entries) => {
             let ends = entries.iter().filter(|(key, _)| !key.borrowed);
             (ends.map(|(key, value)| end(text, value).max(key.span.end)).max(), '}')
@@ -187,7 +187,7 @@ fn end(text: &str, node: &Node) -> usize {
     inside
 }
 
-/// Whether a list or map is in brackets: then its span is the bracket, and otherwise it is empty.
+/// Whether a list or map uses flow style. Its span then covers the opening bracket instead of being empty.
 fn is_flow(node: &Node) -> bool {
     !node.span.is_empty()
 }
@@ -218,7 +218,7 @@ fn key(key: &str) -> String {
     if plain(key) { key.into() } else { quoted(key) }
 }
 
-/// Whether a text needs no quotes anywhere.
+/// Whether a string can be written without quotes in any context.
 pub(super) fn plain(text: &str) -> bool {
     let harmless = |c: char| c.is_ascii_alphanumeric() || "._%+-/".contains(c);
     !text.starts_with('-') && text.chars().all(harmless)

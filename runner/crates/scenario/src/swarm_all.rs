@@ -1,4 +1,4 @@
-//! `swarm: all`: the swarm that follows from a protocol's [`FaultModel`].
+//! Implements `swarm: all`, which derives a swarm from the protocol's [`FaultModel`].
 //!
 //! It is expanded into the keys of an ordinary scenario before that is compiled. Whatever the author writes takes
 //! precedence, so every part can be narrowed with the usual syntax, or removed with `~`.
@@ -13,9 +13,9 @@ use sim_core::swarm::{Aim, Shape};
 use sim_core::time::Duration;
 use sim_yaml::{Node, Value, list, map, scalar};
 
-/// The name of the swarm.
+/// The name of the built-in swarm.
 pub(crate) const ALL: &str = "all";
-/// The key with which a swarm that has further keys starts from [`ALL`].
+/// The key that lets a custom swarm inherit from [`ALL`].
 pub(crate) const EXTENDS: &str = "extends";
 
 /// The weight of an operation in the default mix. Administrative ones are rare.
@@ -39,7 +39,8 @@ pub(crate) fn expanded(tree: &Node, facts: &Facts) -> Option<Node> {
     }
     overlay(&mut expanded, &placed(defaults.scenario(), span));
     let swarm = expanded.get_mut("swarm")?;
-    // A trap may crash, pause or isolate any number of nodes, so the default ones go if the swarm rules out any of that.
+    // A trap can crash, pause or isolate any number of nodes, so drop the default traps if the swarm restricts those
+    // faults.
     let is_unbounded =
         |kind| at(swarm, &["faults", kind, "at_most"]).and_then(Node::text) == Some("any");
     let allows_traps = is_unbounded("crash")
@@ -93,7 +94,7 @@ fn words<T: ToString>(words: impl IntoIterator<Item = T>) -> Node {
     list(words.into_iter().map(|word| scalar(word.to_string())).collect())
 }
 
-/// This many hundredths of a length.
+/// Scales a duration by a percentage.
 pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
     Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
 }
@@ -129,7 +130,7 @@ impl Defaults<'_> {
         at(self.written, path).is_none()
     }
 
-    /// A length in hundredths of the model's latency. With the default latency, these are milliseconds.
+    /// A duration given in hundredths of the model's latency. With the default latency, the unit is one millisecond.
     const fn time(&self, hundredths: u64) -> Duration {
         percent(self.model.latency, hundredths)
     }
@@ -138,7 +139,7 @@ impl Defaults<'_> {
         scalar(format!("{}..{}", self.time(from), self.time(to)))
     }
 
-    /// The same for disks, which are no slower for a protocol with a slow network.
+    /// Like `time`, but capped, because a slow network does not imply slow disks.
     fn disk_time(&self, hundredths: u64) -> Duration {
         self.time(hundredths).min(Duration::from_millis(hundredths))
     }
@@ -166,8 +167,8 @@ impl Defaults<'_> {
         }
     }
 
-    /// The calm phase has four quarters. The cluster recovers during the first, so the requests that begin the second
-    /// must be answered. Then the clients stop, and the cluster has time to settle.
+    /// The default workload. The cluster recovers during the first quarter of the calm phase, so requests sent early in
+    /// the second quarter must be answered. The clients then stop, giving the cluster time to settle.
     fn clients(&self, chaos: Duration, calm: Duration) -> Node {
         let length = |length: Duration| Some(scalar(length.to_string()));
         let weighted = |(index, name): (usize, &&'static str)| {
@@ -209,7 +210,7 @@ impl Defaults<'_> {
         map_of([("always", Some(words(always))), ("eventually", eventually)])
     }
 
-    /// A value that is a default only if the protocol tolerates this kind of fault.
+    /// Returns `value` if the protocol tolerates this kind of fault.
     fn under(&self, hazard: Hazard, value: Node) -> Option<Node> {
         self.model.tolerates(hazard).then_some(value)
     }
@@ -253,7 +254,7 @@ impl Defaults<'_> {
         !is_removed(&["swarm", "faults"]) && !is_removed(&["swarm", "faults", kind])
     }
 
-    /// The sizes of the cluster. The scenario may refer to the nodes that it lists, so no run has fewer.
+    /// The possible cluster sizes. None is smaller than the scenario's node list, since it may refer to those nodes.
     fn sizes(&self) -> Vec<u32> {
         let written = self.written.get("nodes").and_then(|nodes| match nodes.text() {
             Some(count) => count.replace('_', "").parse().ok(),
@@ -350,5 +351,5 @@ impl Defaults<'_> {
     }
 }
 
-/// The size of a cluster about which neither the scenario nor the protocol says anything.
+/// The cluster size to use if neither the scenario nor the protocol specifies one.
 const USUAL_NODES: u32 = 3;

@@ -1,8 +1,8 @@
 //! How `swarm: all` differs from seed to seed, beyond the ranges of an ordinary [`Swarm`].
 //!
-//! Uniform ranges give every run about the same density of faults, at times that have nothing to do with the protocol.
-//! Bugs that need several coinciding events are found sooner if some runs are storms, and if faults follow steps of the
-//! protocol. Each seed chooses by itself, so seeds stay independent.
+//! Uniform ranges give every run about the same density of faults, at times unrelated to what the protocol is doing.
+//! Bugs that need several coinciding events are found sooner if some runs have very dense faults, and if faults are
+//! triggered by protocol steps. Each seed makes these choices independently.
 
 use sim_core::chance::{Chance, Delay};
 use sim_core::engine::Facts;
@@ -22,7 +22,7 @@ use sim_yaml::Node;
 use crate::Expect;
 use crate::swarm_all::{at, percent, weight};
 
-/// The length of the chaos in a run that checks only safety, in percent of the scenario's.
+/// The length of the chaos phase in safety-only runs, as a percentage of the configured length.
 const LENGTHS: [u64; 4] = [100, 50, 50, 25];
 /// The intervals between faults, in percent of the swarm's ranges.
 const INTERVALS: [u64; 4] = [100, 100, 30, 10];
@@ -39,19 +39,20 @@ pub(crate) struct Tactics {
     /// The time that a node needs to start.
     startup: Duration,
     deaths: Deaths,
-    /// The number of kinds of messages.
+    /// The number of message types.
     messages: usize,
-    /// The same, including the messages of embedded protocols. A trap can wait for their sending, but not for their step.
+    /// The number of message types, including those of embedded protocols. A trap can trigger when an embedded message
+    /// is sent, but not when it is handled.
     all_messages: usize,
     /// The roles and coverage points: events that are rare, compared with messages.
     milestones: Vec<Trigger>,
-    /// The operations that only runs without liveness checks send, each with its weight.
+    /// The operations that are only sent in runs without liveness checks, with their weights.
     unanswered: Vec<(usize, u32)>,
     /// Whether a run has something to check besides liveness.
     checks_safety: bool,
     /// Whether the scenario plans nothing for a particular time, so that a run may end early.
     may_end_early: bool,
-    /// Whether faults may follow the events of any node.
+    /// Whether triggered faults may hit any node.
     may_trap_nodes: bool,
     /// Whether the clients may stop before the faults do.
     may_silence_clients: bool,
@@ -94,7 +95,7 @@ impl Tactics {
         self.checks_safety && self.unanswered.iter().any(|(index, _)| *index == operation)
     }
 
-    /// The world of one seed.
+    /// Generates the environment and fault schedule for a seed.
     pub(crate) fn draw(&self, swarm: &Swarm, base: &World, seed: u64) -> World {
         let keys = &Keys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
@@ -144,8 +145,8 @@ impl Tactics {
         }
     }
 
-    /// Keeps the drawn faults out of the cluster's first start, and keeps traps from ending every later one. A node
-    /// that never gets to serve a request has nothing to lose.
+    /// Delays random faults until the cluster has started, and spaces out traps so that restarts can finish. A node
+    /// that never serves a request has no data to lose.
     fn leave_time_to_start(&self, written: &World, world: &mut World) {
         if self.startup.is_zero() {
             return;
@@ -170,7 +171,7 @@ impl Tactics {
         }
     }
 
-    /// In two of three runs, sets up to six traps that strike a node right after an event.
+    /// In two thirds of the runs, adds up to six traps that hit a node right after an event.
     fn trap_steps(&self, world: &mut World, draw: &mut Draw) {
         if draw.below(3) == 0 {
             return;
@@ -186,7 +187,7 @@ impl Tactics {
         }
     }
 
-    /// An event, and the probability that a fault follows it.
+    /// Picks a trigger, and the probability that it causes a fault.
     fn trigger(&self, draw: &mut Draw) -> (Trigger, Chance) {
         let (when, percents) = match draw.below(8) {
             0 => (Trigger::Persisted, [1, 5, 20]),
@@ -198,7 +199,7 @@ impl Tactics {
         (when, Chance::from_percent(pick(&percents, draw)))
     }
 
-    /// In half of the runs, up to three kinds of messages are often late, lost or repeated, while the others are not.
+    /// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
     fn tamper(&self, swarm: &Swarm, world: &mut World, draw: &mut Draw) {
         if self.messages == 0 || draw.below(2) == 0 {
             return;
@@ -213,7 +214,7 @@ impl Tactics {
                 1 => (Tampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
                 _ => (Tampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
             };
-            // The last late message arrives before the calm.
+            // Make sure that the last delayed message arrives before the calm phase.
             let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
             let trap = Trap::set(
                 Trigger::Message(kind(self.all_messages, draw)),
@@ -249,12 +250,12 @@ impl Tactics {
     }
 }
 
-/// The shortest length of time.
+/// The smallest non-zero duration.
 const INSTANT: Duration = Duration::from_nanos(1);
 
-/// Every seed that is a multiple of this number checks liveness: every eighth, or down to every 32nd where the calm phase
-/// is very long. That phase takes most of the time of a run, and finds few safety bugs. With a period instead of a draw,
-/// a short sweep cannot miss the liveness checks by chance.
+/// Only seeds that are multiples of this number check liveness. It is normally 8, and up to 32 if the calm phase is
+/// very long, because that phase dominates the cost of a run and finds few safety bugs. A fixed period ensures that a
+/// short sweep cannot miss the liveness checks by chance.
 fn liveness_period(world: &World) -> u64 {
     let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
     times_the_chaos.saturating_mul(2).clamp(8, 32)
@@ -275,7 +276,7 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
             *span = (percent(span.0, by).max(INSTANT), percent(span.1, by).max(INSTANT));
         }
     };
-    // Faults end with the chaos, so a short run needs short faults.
+    // Faults end with the chaos phase, so a short run needs short faults.
     let mut pace = |every: &mut Span<Duration>, lasting: &mut Span<Duration>| {
         let interval = pick(&INTERVALS, draw);
         scale(every, interval);
@@ -292,7 +293,7 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
     swarm.think.iter_mut().for_each(|span| scale(span, think));
 }
 
-/// A fault for the node at which an event occurred.
+/// Picks the fault to inject when a trap fires.
 fn blow(nodes: u32, draw: &mut Draw) -> Blow {
     let ends = |seats: &[Seat]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
     let apart = |seats: &[Seat]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
@@ -316,7 +317,7 @@ fn blow(nodes: u32, draw: &mut Draw) -> Blow {
     })
 }
 
-/// One of this many kinds of messages.
+/// Picks a random message type.
 fn kind(kinds: usize, draw: &mut Draw) -> Kind {
     Kind(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
 }

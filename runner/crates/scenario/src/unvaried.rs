@@ -1,4 +1,4 @@
-//! What is the same in every run of a swarm.
+//! Finds the conditions that are the same in every run of a swarm.
 
 use sim_core::engine::Facts;
 use sim_core::fault::{Family, Fault};
@@ -8,10 +8,11 @@ use sim_yaml::Node;
 use crate::Outline;
 use crate::tactics::Tactics;
 
-/// The most kinds of requests that are listed by name. Programs have dozens, which belong to other workloads.
+/// The maximum number of unused request types to list by name. Programs have dozens, most of which belong to other
+/// workloads.
 const MOST_LISTED: usize = 15;
 
-/// The conditions that a swarm never varies, in words; empty for a scenario without a swarm.
+/// Describes the conditions that a swarm never varies. Returns nothing if the scenario has no swarm.
 pub(crate) fn unvaried(
     tree: &Node,
     facts: &Facts,

@@ -1,10 +1,10 @@
-//! The vocabulary of a protocol: all names that a scenario can use and a table can list.
+//! The names that a protocol makes available to scenarios and reports.
 
 use sim_core::check::builtin;
 use sim_core::engine::{Facts, Tense};
 use sim_core::subject::{Point, Subject};
 
-/// The quantities that can be measured of every protocol, each with its description.
+/// The name and description of each quantity that can be measured for any protocol.
 pub const COMMON: [[&str; 2]; 5] = [
     [LATENCY, "time from a request to its reply"],
     [MESSAGES, "messages between nodes per answered request"],
@@ -28,14 +28,14 @@ pub const ANSWERED: &str = "answered";
 /// The built-in quantity for how long ago a read's value was overwritten.
 pub const STALENESS: &str = "staleness";
 
-/// The names of a protocol, and those that all protocols share.
+/// The names that a protocol defines, together with the built-in ones.
 #[derive(Clone, Default, Debug)]
 pub struct Vocabulary {
     /// The name of the protocol.
     pub protocol: &'static str,
     /// The roles of a node.
     pub roles: &'static [&'static str],
-    /// The kinds of messages, by the protocol's number.
+    /// The message type names, indexed by message kind.
     pub messages: &'static [&'static str],
     /// The names of timers; empty if the protocol does not list them.
     pub timers: &'static [&'static str],
@@ -45,28 +45,28 @@ pub struct Vocabulary {
     pub usual_operations: usize,
     /// The coverage points.
     pub points: Vec<&'static str>,
-    /// The quantities that can be measured, besides how often a run reaches its points.
+    /// The measurable quantities, not including coverage points.
     pub quantities: Vec<&'static str>,
-    /// The sites of `buggify`, where the protocol can do something that is allowed but unlikely.
+    /// The `buggify` sites, where the protocol can take a legal but unlikely path.
     pub sites: Vec<&'static str>,
-    /// The ways to forge its messages.
+    /// The ways in which a Byzantine node can forge messages.
     pub forgeries: Vec<&'static str>,
-    /// The adversarial schedulers, which delay its messages.
+    /// The adversarial message schedulers.
     pub schedulers: Vec<&'static str>,
-    /// The flaws that its config can switch on.
+    /// The flaws that can be enabled in the config.
     pub flaws: Vec<&'static str>,
     /// The invariants.
     pub always: Vec<&'static str>,
-    /// The liveness goals.
+    /// The liveness properties.
     pub eventually: Vec<&'static str>,
 }
 
-/// The properties of every protocol that are judged in each run, without being named.
+/// The built-in properties that are checked in every run, even if the scenario does not list them.
 pub(crate) const ALWAYS_JUDGED: [&str; 3] =
     [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];
 
 impl Vocabulary {
-    /// The vocabulary of a subject.
+    /// Returns the vocabulary of protocol `S`.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
         Self::new(&Facts::of::<S>())

@@ -1,8 +1,7 @@
-//! Warnings about keys of a scenario that have no effect, or another one than written. They are accepted because
-//! released scenarios have them.
+//! Warnings about settings that are ignored or replaced. These are not errors because earlier releases accepted them.
 //!
-//! A warning is printed once for each time that a file is read. One command may compile the same text often, and a
-//! search compiles thousands of generated texts.
+//! Warnings are printed only once each time a file is read, because a command may compile the same scenario repeatedly
+//! and a search compiles thousands of variants.
 
 use std::collections::BTreeSet;
 use std::io::{self, Write as _};
@@ -14,7 +13,7 @@ use sim_yaml::Node;
 use super::Source;
 use super::error::Problem;
 
-/// The files that were read, and not compiled since.
+/// The files that have been read but not yet compiled.
 static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 /// Notes that a file was read, so that its warnings are printed.

@@ -6,7 +6,7 @@ use super::error::Problem;
 use super::quantities;
 use super::remedy::Remedy;
 
-/// Parses one document. Its quantities have the form that their parsers accept.
+/// Parses one document and normalises the quantities in it.
 pub(super) fn parse(text: &str) -> Result<Node, Problem> {
     match sim_yaml::read(text) {
         Ok(mut tree) => {

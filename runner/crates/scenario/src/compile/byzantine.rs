@@ -1,4 +1,4 @@
-//! Byzantine nodes: their behaviours by name, and how many of them a protocol tolerates.
+//! Compiles Byzantine behaviours, and checks that the protocol tolerates the number of Byzantine nodes.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -16,7 +16,7 @@ use crate::schema::{Document, FaultKeys};
 use crate::vocabulary::Vocabulary;
 use sim_text::suggest;
 
-/// The behaviour that a fault names.
+/// Compiles the `how` key of a `corrupt` fault.
 pub(super) fn how(
     check: &mut Checker<'_>,
     forgeries: &[&'static str],
@@ -37,7 +37,7 @@ pub(super) fn how(
     Some(how)
 }
 
-/// The behaviour of this name.
+/// Looks up a Byzantine behaviour by name.
 pub(super) fn named(
     check: &mut Checker<'_>,
     forgeries: &[&'static str],
@@ -67,7 +67,7 @@ pub(super) fn named(
     None
 }
 
-/// The Byzantine nodes that a swarm may draw. `tolerated` has their greatest number for each size of the cluster.
+/// Compiles `swarm.faults.corrupt`. `tolerated` gives the number of Byzantine nodes tolerated at each cluster size.
 pub(super) fn drawn(
     check: &mut Checker<'_>,
     document: &Document,
@@ -104,7 +104,7 @@ pub(super) fn drawn(
     };
     let (at_most, at_least) = match field.value.as_deref()? {
         "f" => (beyond(0), 1),
-        // Fewer are tolerated, and would violate nothing.
+        // Always use the full f+1 nodes, since fewer could not cause a violation.
         "f+1" => (beyond(1), u32::MAX),
         "one" => (tolerated.iter().map(|&(nodes, _)| (nodes, 1)).collect(), 1),
         other => {
@@ -122,8 +122,8 @@ fn known(forgeries: &[&'static str]) -> String {
     suggest::list(all, "or")
 }
 
-/// Checks the number of Byzantine nodes. A protocol keeps its properties up to the number that it tolerates; a scenario
-/// with more must name the properties that they violate.
+/// Checks that a scenario with more Byzantine nodes than the protocol tolerates lists the properties that it expects to
+/// be violated.
 pub(super) fn budget(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -174,7 +174,7 @@ pub(super) fn budget(
     }
 }
 
-/// The scenario shows a violation. Of several invariants, only the author knows which.
+/// Suggests moving an invariant to `violated`. The fix is only automatic if there is exactly one invariant.
 fn violating(expect: &Expect) -> Remedy {
     let [invariant] = expect.always[..] else {
         return "list the properties that you expect to be violated: `expect: { violated: […] }`"

@@ -1,4 +1,4 @@
-//! Shared by all checks: the recorded errors, and words with their positions.
+//! Error collection and source-position helpers shared by all compiler passes.
 
 use std::ops::Range;
 
@@ -10,29 +10,30 @@ use crate::error::Problem;
 use crate::remedy::{Remedy, cut, limit, set_at};
 use crate::schema::Maybe;
 
-/// The text that is checked, and the errors and warnings about it.
+/// Collects the errors and warnings for a scenario.
 pub(super) struct Checker<'a> {
     pub(super) text: &'a str,
     pub(super) problems: Vec<Problem>,
-    /// Settings that are accepted, but have no effect or another one than written.
+    /// Warnings about settings that are accepted but ignored or replaced.
     pub(super) warnings: Vec<Problem>,
-    /// The end of a swarm's chaos.
+    /// The end of the chaos phase, if the scenario has a swarm.
     pub(super) chaos: Option<Time>,
-    /// The names of the messages of embedded protocols, which the released [`Vocabulary`](crate::Vocabulary) has no place for.
+    /// The message names of embedded protocols. They are kept here because the released
+    /// [`Vocabulary`](crate::vocabulary::Vocabulary) cannot gain fields.
     pub(super) embedded_messages: &'a [String],
 }
 
-/// A part of a value, and its position.
+/// A substring of a scalar, with its source position.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Word<'a> {
     pub(super) text: &'a str,
     pub(super) span: Range<usize>,
-    /// Whether the file contains the text literally, so that its parts have positions too.
+    /// Whether the text appears verbatim in the file, so that the positions of its substrings can be computed.
     literal: bool,
 }
 
 impl Checker<'_> {
-    /// Records an error, with what to write instead.
+    /// Records an error and a suggested fix.
     pub(super) fn error(
         &mut self,
         span: &Range<usize>,
@@ -42,7 +43,7 @@ impl Checker<'_> {
         self.problems.push(Problem::at(span.clone(), what).help(remedy));
     }
 
-    /// Records an error in a value, which then has no result.
+    /// Records an error and returns `None`.
     pub(super) fn reject<T>(
         &mut self,
         span: &Range<usize>,
@@ -53,7 +54,7 @@ impl Checker<'_> {
         None
     }
 
-    /// Records that a setting is accepted but not applied as written, with what to write instead.
+    /// Warns that a setting is not applied as written, and suggests a fix.
     pub(super) fn warn(
         &mut self,
         span: &Range<usize>,
@@ -64,7 +65,7 @@ impl Checker<'_> {
         self.warnings.push(Problem::at(span.clone(), what).help(remedy));
     }
 
-    /// Whether an error within these bytes is recorded already.
+    /// Whether an error has already been recorded in this byte range.
     pub(super) fn has_error_in(&self, bytes: &Range<usize>) -> bool {
         let starts = self.problems.iter().filter_map(|problem| problem.span.as_ref());
         starts.into_iter().any(|span| bytes.contains(&span.start))
@@ -75,7 +76,7 @@ impl Checker<'_> {
         self.problems.push(Problem::new(what).help(remedy));
     }
 
-    /// A value of the file as a word.
+    /// Wraps a scalar in a [`Word`], excluding any quotes from its span.
     pub(super) fn word<'v>(&self, span: &Range<usize>, value: &'v str) -> Word<'v> {
         let written = self.text.get(span.clone()).unwrap_or_default();
         let inner = written.strip_prefix(['"', '\'']).unwrap_or(written);
@@ -89,7 +90,7 @@ impl Checker<'_> {
         Word { text: value, span, literal }
     }
 
-    /// The names in a list, each once. `find` looks up a name, and reports an unknown one.
+    /// Resolves a list of names and reports duplicates. `find` looks up a name and reports it if it is unknown.
     pub(super) fn names(
         &mut self,
         list: &Maybe<OneOrMore<At<String>>>,
@@ -107,7 +108,7 @@ impl Checker<'_> {
         found
     }
 
-    /// A length of at most 100 years. `None` if it is missing or invalid.
+    /// Checks that a duration is at most 100 years. Returns `None` if it is missing or invalid.
     pub(super) fn length(&mut self, given: &Maybe<Duration>) -> Option<Duration> {
         let given = given.as_ref()?;
         let length = given.value?;
@@ -119,7 +120,7 @@ impl Checker<'_> {
         Some(length)
     }
 
-    /// Such a length, which must not be 0. `None` if it is missing or invalid.
+    /// Like [`length`](Self::length), but also rejects zero.
     pub(super) fn positive(
         &mut self,
         given: &Maybe<Duration>,
@@ -134,7 +135,7 @@ impl Checker<'_> {
         Some(length)
     }
 
-    /// The run lasts until this time, or a little longer.
+    /// Suggests extending the run to `until`, rounded up to a whole second.
     pub(super) fn longer(&self, until: Time) -> Remedy {
         let from = self.chaos.unwrap_or(Time::ZERO);
         let seconds = until.since(from).as_nanos().div_ceil(1_000_000_000);
@@ -142,14 +143,14 @@ impl Checker<'_> {
         set_at(["run", key], Duration::from_secs(seconds).to_string())
     }
 
-    /// Such a length as a time of the run.
+    /// Like [`length`](Self::length), but interprets the duration as a time since the start of the run.
     pub(super) fn instant(&mut self, given: &Maybe<Duration>) -> Option<Time> {
         self.length(given).map(|length| Time::ZERO + length)
     }
 }
 
 impl<'a> Word<'a> {
-    /// The parts between separators, without the space around them.
+    /// Splits the text at each separator and trims the parts.
     pub(super) fn split(&self, separator: &str) -> Vec<Self> {
         let mut parts = Vec::new();
         let mut start = 0;
@@ -197,15 +198,15 @@ pub(super) fn span<T>(field: &Maybe<T>) -> Option<Range<usize>> {
     field.as_ref().map(|at: &At<T>| at.span.clone())
 }
 
-/// The position of a key's value, if it is given: `~` stands for none.
+/// The position of a key's value, or `None` if the key is absent or set to `~`.
 pub(super) fn span_of(map: &Node, key: &str) -> Option<Range<usize>> {
     let node = map.get(key).filter(|node| node.value != Value::Null || node.span.is_empty())?;
     Some(node.span.clone())
 }
 
-/// 100 years: sums of a few such lengths fit into 64 bits of nanoseconds.
+/// The maximum duration, 100 years. The sum of a few such durations still fits in 64 bits of nanoseconds.
 pub(super) const LONGEST: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
-/// Why a time is not a length.
+/// A hint for users who wrote a duration where a point in time is expected.
 pub(super) const COUNTS_FROM_THE_BEGINNING: &str = "times are measured from the start of the run";
 pub(super) const LONGEST_TEXT: &str = "876_000h";
 

@@ -1,4 +1,4 @@
-//! The clients: their workload, and the script.
+//! Compiles the `clients` and `script` sections.
 
 use std::ops::Range;
 
@@ -98,7 +98,7 @@ fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> O
     }
 }
 
-/// Whether `clients` has no workload, and only says how long the script's requests wait.
+/// Whether `clients` only sets timeouts for scripted requests, without defining a workload.
 fn asks_only_by_script(document: &Document, spec: &ClientsSpec) -> bool {
     let waits = spec.timeout.is_some() || spec.retry.is_some();
     let ClientsSpec { count, rate, think, mix, keys, from, until, .. } = spec;
@@ -110,19 +110,20 @@ fn asks_only_by_script(document: &Document, spec: &ClientsSpec) -> bool {
         && workload.iter().all(Option::is_none)
 }
 
-/// Whether the script contains requests of the workload's clients.
+/// Whether any script line uses `by` to send its request from a workload client.
 fn has_asks(document: &Document) -> bool {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     lines.iter().any(|line| line.value.as_ref().is_some_and(|line| line.by.is_some()))
 }
 
-/// Whether a request that arrives while its client is busy waits for it. A script that names the client means that one.
+/// Whether a request is queued when its client is busy. This is the default if the script assigns requests to specific
+/// clients.
 pub(super) fn queue(document: &Document) -> bool {
     let queue = section(&document.clients).and_then(|clients| given(&clients.queue));
     queue.unwrap_or_else(|| has_asks(document))
 }
 
-/// The pace of scripted clients: open, because they send each request at its time, answered or not.
+/// Scripted clients are open-loop: they send each request at its scheduled time without waiting for earlier replies.
 fn scripted_pace(check: &mut Checker<'_>, spec: &ClientsSpec) -> Option<Pace> {
     let others = [
         ("rate", span(&spec.rate)),
@@ -231,7 +232,7 @@ fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>)
     weights
 }
 
-/// Shares in percent as weights, which need no sum.
+/// Suggests replacing percentages with relative weights, which do not have to add up to 100.
 fn as_weights(
     check: &Checker<'_>,
     at: &Range<usize>,
@@ -253,9 +254,9 @@ fn as_weights(
     }
 }
 
-/// The requests of clients beside nodes, in order of time.
+/// The requests submitted directly to nodes, in chronological order.
 pub(super) type Script = Vec<Scripted<TaskId, ResultId>>;
-/// The requests of each client of the workload, in order of time.
+/// The scripted requests of each workload client, in chronological order.
 pub(super) type Asks = Vec<Vec<Ask<TaskId>>>;
 
 /// Reads the requests of the script, and their expected results.
@@ -299,13 +300,13 @@ pub(super) fn script(
 
 /// The client that sends a scripted request.
 enum Sender {
-    /// The client that sits beside a node.
+    /// The client co-located with this node.
     Beside(NodeId),
     /// A client of the workload.
     Client(ClientId),
 }
 
-/// A line of the script, before the protocol reads its operation and result.
+/// A script line whose operation and result have not yet been parsed by the protocol.
 struct Line<'d> {
     sender: Option<Sender>,
     at: Option<Time>,
@@ -413,10 +414,10 @@ const DEFAULT_KEYS: u32 = 5;
 /// 100% in parts per million.
 const WHOLE: u64 = 1_000_000;
 
-/// An identity that no cluster has. It is not the largest one, because a set of nodes takes a bit for each smaller one.
+/// A node ID that no cluster uses. It is well below `u32::MAX` because node sets are bitmaps indexed by ID.
 const NO_NODE: NodeId = NodeId(1 << 20);
 
-/// The names of the nodes, told which words of the script are data although they look like the identity of a node.
+/// Registers the words in the script that look like node IDs but are data, so that `names` does not rename them.
 pub(super) fn names_beside_data(tree: &Node, names: Names, terms: &dyn Terms) -> Names {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());

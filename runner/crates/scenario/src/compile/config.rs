@@ -1,4 +1,4 @@
-//! The protocol's configs: for the cluster, for single nodes, and after upgrades.
+//! Compiles the protocol's configuration for the whole cluster, for individual nodes and for upgrades.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::knobs::Knobs;
 use crate::remedy::{meant, remove};
 use crate::{Configs, de};
 
-/// Reads configs with the protocol's terms and the names of its flaws.
+/// Parses protocol configs and validates their flaw names.
 pub(super) struct Reader<'a> {
     pub(super) terms: &'a mut dyn Terms,
     pub(super) flaws: &'a [&'static str],
@@ -31,7 +31,7 @@ impl Reader<'_> {
             Some(node) => self.read(check, node)?,
             None => self.terms.usual_config(),
         };
-        // The latest config of each node that has one of its own.
+        // The most recent config of each node that overrides the cluster's.
         let mut latest: BTreeMap<NodeId, Node> = BTreeMap::new();
         let mut own = Vec::new();
         for (node, written) in (0..).map(NodeId).zip(list(tree, "nodes")) {
@@ -64,7 +64,7 @@ impl Reader<'_> {
         if !can_be_turned(check, tree, knobs) {
             return turned;
         }
-        // Each value is read by itself first, so that an error is reported once and not in every combination.
+        // Validate each value separately first, so that an error is not repeated for every combination.
         let mut is_right = true;
         for drawn in knobs.singly() {
             is_right &= self.configs(check, &with(tree, &drawn), upgrades).is_some();
@@ -79,7 +79,7 @@ impl Reader<'_> {
 
     fn read(&mut self, check: &mut Checker<'_>, node: &Node) -> Option<ConfigId> {
         let mut node = known_flaw(check, node, self.flaws, self.terms)?;
-        // Such a flaw is no part of the protocol's own type.
+        // The protocol's config type does not know about mutant flaws, so apply them separately.
         let mutant = node.get("flaw").and_then(Node::text).and_then(|flaw| self.terms.mutant(flaw));
         if mutant.is_some() {
             node.set("flaw", None);
@@ -101,7 +101,7 @@ impl Reader<'_> {
     }
 }
 
-/// Whether a swarm sets config values, and in few enough combinations.
+/// Whether the swarm varies config values. Reports an error and returns `false` if there are too many combinations.
 fn can_be_turned(check: &mut Checker<'_>, tree: &Node, knobs: &Knobs) -> bool {
     let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
     let are_too_many = knobs.ways() > MOST_WAYS;
@@ -121,13 +121,13 @@ fn with(tree: &Node, drawn: &Node) -> Node {
     tree
 }
 
-/// The entries of a list of the scenario.
+/// The items of a top-level list, or an empty slice if it is absent.
 pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
     tree.get(key).map_or(&[], Node::items)
 }
 
-/// The config without `flaw: none`, which means no flaw, however the protocol's type writes that. `None` if its flaw is
-/// unknown. A mutant that is not among `flaws` is a flaw of an embedded protocol.
+/// Validates the config's flaw, returning `None` if it is unknown. `flaw: none` is removed, so it works with any config
+/// type. A mutant that is not in `flaws` belongs to an embedded protocol.
 fn known_flaw(
     check: &mut Checker<'_>,
     node: &Node,
@@ -149,7 +149,7 @@ fn known_flaw(
     Some(config)
 }
 
-/// Reads each key by itself, because a protocol's own type stops at its first error.
+/// Parses each key separately to find all errors, because the protocol's deserializer stops at the first.
 fn read_each_key(
     check: &mut Checker<'_>,
     node: &Node,
@@ -159,13 +159,13 @@ fn read_each_key(
         let alone = Node { value: Value::Map(vec![entry.clone()]), ..node.clone() };
         let mut problems = Vec::new();
         read(&alone, &mut problems);
-        // Errors at the whole map only say that the other keys are missing.
+        // Errors that point at the whole map only complain about the keys that were left out here.
         problems.retain(|problem| problem.span.as_ref() != Some(&node.span));
         check.problems.extend(problems);
     }
 }
 
-/// A config over the one before it: keys that it does not set keep their value.
+/// Merges `own` over `before` recursively. Keys that `own` does not set keep their previous values.
 pub(crate) fn merged(before: Option<&Node>, own: &Node) -> Node {
     let (Some(Value::Map(usual)), Value::Map(special)) = (before.map(|it| &it.value), &own.value)
     else {

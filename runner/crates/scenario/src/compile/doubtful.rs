@@ -1,5 +1,5 @@
-//! Names in a fault that have a second meaning: a node may be called `leader`, `it` or `rest`. The node is meant, and a
-//! warning says so.
+//! Warns about ambiguous names in faults. If a node is called `leader`, `it` or `rest`, the node takes precedence over
+//! the role or placeholder.
 
 use std::ops::Range;
 
@@ -12,7 +12,7 @@ use sim_core::world::World;
 use super::checker::Checker;
 use super::topology::Topology;
 
-/// A name in a fault that has a second meaning.
+/// A node or group name that is also a role or a placeholder.
 pub(super) struct Doubtful {
     name: String,
     span: Range<usize>,
@@ -21,17 +21,17 @@ pub(super) struct Doubtful {
     second: Meaning,
 }
 
-/// The meaning that the name does not have.
+/// The meaning that a node or group name shadows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Meaning {
     /// The node in this role.
     Role(&'static str),
-    /// This.
+    /// A placeholder, with its description.
     Word(&'static str),
 }
 
-/// The words that stand for nodes in a fault, each with its meaning, and whether it has that in a fault that begins at a
-/// time too. Such a fault has no message, and so no receiver.
+/// Each node placeholder, its description, and whether it is also valid in a timed fault. A timed fault has no
+/// triggering message, and therefore no receiver.
 const WORDS: [(&str, &str, bool); 4] = [
     ("it", "the node that triggers the fault", true),
     ("receiver", "the receiver of the message", false),
@@ -39,7 +39,7 @@ const WORDS: [(&str, &str, bool); 4] = [
     ("another", "one other node", true),
 ];
 
-/// The names in the value of a fault that have a second meaning there. A fault `names_roles` if it begins at a time.
+/// Finds the ambiguous names among a fault's targets. `names_roles` is true for timed faults, which can target roles.
 pub(super) fn names(
     check: &Checker<'_>,
     topology: &Topology,
@@ -70,7 +70,7 @@ pub(super) fn names(
     found
 }
 
-/// Warns of each name once. If a node is the only one that starts in the role of its name, both meanings are the same.
+/// Warns once about each ambiguous name, unless the node is the only initial holder of the role with the same name.
 pub(super) fn warn(
     check: &mut Checker<'_>,
     doubtful: &[Doubtful],
@@ -97,7 +97,7 @@ pub(super) fn warn(
     }
 }
 
-/// The only node that starts in a role.
+/// Returns the node that starts in `role`, if there is exactly one.
 fn alone_in(role: &str, terms: &dyn Terms, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
     let nodes = cluster.size();
     let mut start = terms.simulator();

@@ -1,4 +1,4 @@
-//! The expectations: properties and points, each under the key of its kind.
+//! Compiles the `expect` section, which lists properties and coverage points.
 
 use sim_core::chance::Chance;
 use sim_core::check::builtin;
@@ -14,11 +14,12 @@ use crate::vocabulary::{ALWAYS_JUDGED, Vocabulary};
 use crate::{Expect, Least};
 use sim_text::suggest;
 
-/// The calm at the end of a run. A goal that needs longer is never judged.
+/// The fault-free phase at the end of a run. A liveness property can only be checked if its time limit fits in this
+/// phase.
 pub(super) struct Calm {
     pub(super) from: Time,
     pub(super) end: Time,
-    /// The line of a fault that may be triggered until the run ends, if there is one, and its entry.
+    /// The line number and index of a fault that can be triggered up to the end of the run, if any.
     pub(super) waits: Option<(usize, usize)>,
 }
 
@@ -89,7 +90,7 @@ pub(super) fn expect(
     expect
 }
 
-/// The nodes that `eventually` is about; empty for all.
+/// The nodes to which liveness properties apply. An empty list means all nodes.
 pub(super) fn core(
     check: &mut Checker<'_>,
     topology: &Topology,
@@ -119,16 +120,16 @@ fn goals(
     goals
 }
 
-/// A workload, where there is none.
+/// Suggests adding a workload.
 pub(super) fn some_requests() -> Remedy {
     set_at(["clients"], "{ count: 1, rate: 10/s }")
         .because("alternatively, send requests from a `script`")
 }
 
-/// The error about a goal that has too little time at the end of the run, and how to give it more.
+/// Builds the error and suggested fix for a liveness time limit that extends past the end of the run.
 fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Remedy) {
     let Calm { from, end, waits } = calm;
-    // A whole second less, because the goal needs all of its time.
+    // Round down, so that the property gets its full time limit.
     let nanos = end.since(Time::ZERO + within).as_nanos().saturating_sub(1);
     let unit = if nanos < 1_000_000_000 { 1_000_000 } else { 1_000_000_000 };
     let latest = Duration::from_nanos(nanos - nanos % unit);
@@ -158,7 +159,7 @@ fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Reme
     }
 }
 
-/// The points that a given number or share of runs must reach.
+/// Compiles `often`: the coverage points that a minimum number or percentage of runs must reach.
 fn often(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -190,7 +191,7 @@ fn reply(document: &Document) -> Option<&(At<String>, At<Duration>)> {
     entries.0.iter().find(|(name, _)| name.value.as_deref() == Some(builtin::REPLY))
 }
 
-/// The time in which every request is answered, whatever faults there are.
+/// The deadline for answering every request, regardless of faults.
 pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> Option<Duration> {
     let within = &section(&document.expect)?.answered_within;
     let length = check.length(within)?;
@@ -204,7 +205,7 @@ pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> O
     Some(length)
 }
 
-/// Whether a sweep may pass although it never applies a decision of its schedule.
+/// Whether a sweep can pass even if one of the schedule's decisions is never applied.
 pub(super) fn is_schedule_optional(check: &mut Checker<'_>, document: &Document) -> bool {
     const CHOICES: [&str; 2] = ["required", "optional"];
     let schedule = section(&document.expect).and_then(|expect| expect.schedule.as_ref());
@@ -242,8 +243,8 @@ fn violated(
     violated
 }
 
-/// The invariants under `always`: the named ones, or `all` of the protocol but those after a `not`.
-/// `all` does not include the early warnings, which can be named beside it.
+/// Compiles `always`: either a list of invariants, or `all` except those prefixed with `not`. `all` excludes the
+/// early-warning properties, which can be listed alongside it.
 fn invariants(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -277,7 +278,7 @@ fn invariants(
     all
 }
 
-/// The properties that the scenario does not name, because they come from `all`.
+/// The properties that are included through `all` rather than listed by name.
 pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str> {
     let listed = section(&document.expect).and_then(|spec| section(&spec.always));
     let has_all =
@@ -327,9 +328,9 @@ fn find(
     check.reject(&name.span, format!("unknown property or coverage point `{text}`"), help)
 }
 
-/// The kind of a misplaced name, and its place.
+/// Describes a name that is listed under the wrong key, and suggests where to move it.
 fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Remedy)> {
-    // A list that is there already gets the name behind its others.
+    // If the list already exists, append the name to it.
     let listed =
         |key| set_at(["expect", key, APPENDED], name).in_words(format!("list it under `{key}`"));
     if words.always.contains(&name) {

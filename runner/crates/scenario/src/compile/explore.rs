@@ -1,4 +1,4 @@
-//! The limits of an exhaustive search. It has no times, so it supports no plan that needs them.
+//! Compiles the `explore` section, which bounds an exhaustive search.
 
 use sim_core::explore::Budget;
 
@@ -30,7 +30,7 @@ pub(super) fn explore(
     Some(Explore { budget: Budget { crashes, copies, timers }, depth: given(&spec.depth) })
 }
 
-/// Rejects plans with times or chances: a search over all runs has neither.
+/// Rejects sections that rely on times or probabilities, since an exhaustive search models neither.
 fn no_plans(check: &mut Checker<'_>, document: &Document) {
     let plans = [
         (

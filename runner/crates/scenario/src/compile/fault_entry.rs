@@ -1,4 +1,4 @@
-//! An entry of `faults` as faults of the engine: the parts that the rows of the table of kinds build with.
+//! Converts an entry of `faults` into engine faults. The table in `kinds` is built from these methods.
 
 use sim_core::adversary::{How, Lie};
 use sim_core::chance::Delay;
@@ -17,7 +17,7 @@ use crate::remedy::{Remedy, cut, cut_entry, limit, remove, set, write};
 use crate::schema::{Arrow, FaultKeys, LinkSpec, Maybe, NodeList};
 use crate::vocabulary::Vocabulary;
 
-/// An entry, and the parts of the scenario that it may refer to.
+/// A fault entry, together with the parts of the scenario that it can refer to.
 pub(super) struct Entry<'a, 't> {
     pub(super) check: &'a mut Checker<'t>,
     pub(super) topology: &'a Topology,
@@ -30,7 +30,7 @@ pub(super) struct Entry<'a, 't> {
 const OPERAND: &str = "a row reads the operand that it declares";
 
 impl Entry<'_, '_> {
-    /// The faults of an entry with a time.
+    /// Builds the faults for a timed entry.
     pub(super) fn faults(&mut self) -> Vec<FaultKind> {
         match self.named.kind.build {
             Build::One(build) => build(self).into_iter().collect(),
@@ -39,7 +39,7 @@ impl Entry<'_, '_> {
         }
     }
 
-    /// The effects of an entry with a trigger.
+    /// Builds the actions for a triggered entry.
     pub(super) fn blows(&mut self) -> Vec<Blow> {
         match self.named.kind.build {
             Build::Tamper(build) => build(self).map(Blow::Tamper).into_iter().collect(),
@@ -47,7 +47,7 @@ impl Entry<'_, '_> {
         }
     }
 
-    /// A triggered crash with `mid_step` falls in the step that triggers it.
+    /// Converts a fault into a triggered action. A crash with `mid_step` interrupts the step that triggers it.
     fn blow(&mut self, fault: FaultKind) -> Blow {
         let FaultKind::Crash { seats, mid_step: true } = &fault else { return Blow::Fault(fault) };
         if seats[..] != [trap::IT] {
@@ -61,12 +61,12 @@ impl Entry<'_, '_> {
         Blow::CutStep
     }
 
-    /// Records an error at the value of the kind.
+    /// Records an error at the entry's operand, such as the `A` in `crash: A`.
     pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<Remedy>) {
         self.check.error(&self.named.span, what, help);
     }
 
-    /// Records an error if a further key is missing.
+    /// Records an error if a required key is missing.
     fn needs<T>(&mut self, key: &str, field: &Maybe<T>, help: impl Into<Remedy>) {
         if field.is_none() {
             self.error(
@@ -100,7 +100,7 @@ impl Entry<'_, '_> {
         self.topology.arrow(self.check, &word)
     }
 
-    /// One fault for each site.
+    /// Builds one fault for each buggify site.
     pub(super) fn sites(&mut self) -> Vec<FaultKind> {
         let Given::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
         let named = sites::named(self.check, &self.words.sites, names, cut_entry());
@@ -167,7 +167,7 @@ impl Entry<'_, '_> {
         Some(FaultKind::Partition { groups })
     }
 
-    /// One fault for all links, and further ones for links whose settings differ.
+    /// Builds one fault covering all selected links, plus extra faults for links that have their own settings.
     pub(super) fn changed_links(&mut self) -> Vec<FaultKind> {
         let Self { topology, network, named, keys, .. } = *self;
         let change = LinkSpec {
@@ -198,8 +198,8 @@ impl Entry<'_, '_> {
             let help = "set `latency` here, because the link is only chosen during the run";
             self.check.warn(&named.span, what, help);
         }
-        // Regions and single links keep their own settings, except for what the fault changes. Their faults follow the
-        // general one, because the last fault about a link counts.
+        // Regions and individual links keep any settings that the fault does not change. Their faults must come after
+        // the general one, because the last fault on a link wins.
         let of_region = |ends: &[Endpoint], wanted: u16| -> Vec<Endpoint> {
             ends.iter().copied().filter(|&end| region(network, end) == Some(wanted)).collect()
         };
@@ -227,7 +227,8 @@ impl Entry<'_, '_> {
         Some(FaultKind::Crash { seats: self.seats()?, mid_step })
     }
 
-    /// One fault for each node. Each would be triggered independently, so a trigger takes only one.
+    /// Builds one fault per node. A triggered entry may only name one node, because each fault would be triggered
+    /// independently.
     pub(super) fn kills(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();
         if seats.contains(&trap::REST) || (self.keys.when.is_some() && seats.len() > 1) {
@@ -237,7 +238,7 @@ impl Entry<'_, '_> {
         seats.into_iter().map(FaultKind::kill).collect()
     }
 
-    /// One fault for each node: its new config depends on its old one.
+    /// Builds one fault per node, because each node's new config depends on its old one.
     pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();
         self.needs(
@@ -245,7 +246,7 @@ impl Entry<'_, '_> {
             &self.keys.config,
             "list the settings that the upgrade changes under `config`",
         );
-        // The plan replaces the 0 by the upgrade's number.
+        // The caller replaces the 0 with the index of the upgrade.
         seats.into_iter().map(|seat| FaultKind::Upgrade { seat, to: 0 }).collect()
     }
 
@@ -283,7 +284,7 @@ impl Entry<'_, '_> {
         given(&self.keys.place).map(|place| Ailment::Rots { place })
     }
 
-    /// The Byzantine nodes, their behaviour, and the nodes that they deceive.
+    /// Builds a `corrupt` fault from the Byzantine nodes, their behaviour and their victims.
     pub(super) fn corruption(&mut self) -> Option<FaultKind> {
         let (seats, keys) = (self.seats(), self.keys);
         let how = byzantine::how(self.check, &self.words.forgeries, &self.named.span, keys);
@@ -301,7 +302,7 @@ impl Entry<'_, '_> {
     }
 }
 
-/// Every node, and every client with a place of its own in the network.
+/// Every node, and every client that has its own network endpoint.
 fn all_endpoints(topology: &Topology) -> Vec<Endpoint> {
     let nodes = (0..topology.count).map(|node| Endpoint::Seat(Seat(node)));
     let clients = (0..topology.workload).map(|client| Endpoint::Client(ClientId(client)));

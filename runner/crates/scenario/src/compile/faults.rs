@@ -1,4 +1,4 @@
-//! The plan of faults: when each begins and ends, and which keys its kind allows.
+//! Compiles the `faults` section, validating the times and keys of each entry.
 
 use std::ops::Range;
 
@@ -23,32 +23,32 @@ use crate::schema::{Document, FaultKeys};
 use crate::vocabulary::Vocabulary;
 use sim_text::suggest;
 
-/// The faults of a scenario, and the upgrades among them.
+/// The compiled `faults` section.
 #[derive(Default)]
 pub(super) struct Plan {
     pub(super) faults: Vec<Placed>,
     pub(super) traps: Vec<Trap>,
-    /// The fault of each trap, as written.
+    /// The source entry for each element of `traps`.
     pub(super) entries: Vec<Triggered>,
-    /// By the number that the fault gives.
+    /// The upgrades, indexed by the `to` field of their faults.
     pub(super) upgrades: Vec<Upgrade>,
-    /// Names of nodes with a second meaning.
+    /// Node names that shadow a role or a placeholder.
     pub(super) doubtful: Vec<Doubtful>,
 }
 
-/// A triggered fault, as written.
+/// The location and display name of a triggered fault.
 pub(super) struct Triggered {
     pub(super) line: usize,
-    /// Its place in the list of faults.
+    /// The entry's index in `faults`.
     pub(super) number: usize,
     pub(super) name: String,
 }
 
-/// A fault and its position.
+/// A fault and its position in the source.
 pub(super) struct Placed {
     pub(super) fault: Fault,
     pub(super) span: Range<usize>,
-    /// Whether it may overlap other outages of the node.
+    /// Whether the fault may overlap other outages of the same node.
     pub(super) regardless: bool,
 }
 
@@ -56,7 +56,7 @@ pub(super) struct Placed {
 pub(super) struct Upgrade {
     pub(super) node: NodeId,
     pub(super) at: Time,
-    /// Its entry in the list of faults.
+    /// The entry's index in `faults`.
     pub(super) entry: usize,
 }
 
@@ -127,7 +127,7 @@ pub(super) fn faults(
     plan
 }
 
-/// The position of the names in the value of a fault: in a list, from the first to the last.
+/// The source range that covers all of a fault's target names.
 fn names_at(named: &Named) -> Range<usize> {
     let Given::Nodes(list) = &named.value else { return named.span.clone() };
     match section(list).map_or(&[][..], |list| &list.0) {
@@ -137,14 +137,14 @@ fn names_at(named: &Named) -> Range<usize> {
     }
 }
 
-/// The kind of an entry; any further one is an error.
+/// Returns an entry's fault type, and reports an error unless it has exactly one.
 fn only_kind<'k>(
     check: &mut Checker<'_>,
     topology: &Topology,
     (at, kinds): (&At<FaultSpec>, &'k [Named]),
     extent: &Range<usize>,
 ) -> Option<&'k Named> {
-    // A misspelt kind is reported already, as an unknown key.
+    // A misspelt fault type has already been reported as an unknown key.
     if kinds.is_empty() && !check.has_error_in(extent) {
         let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
         let help = set("crash", topology.first()).because(format!("the fault types are {known}"));
@@ -179,13 +179,13 @@ fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
     if kind.family.outage().is_none() {
         reject("regardless", "it only applies to faults that stop or start a process");
     }
-    // Tampering needs `when`, which rejects `until` itself.
+    // Message faults require `when`, and the check for `when` already rejects `until`.
     if !kind.family.has_an_end() && !kind.tampers() {
         reject("until", "this fault is instantaneous");
     }
 }
 
-/// Rejects kinds and keys that need `when`.
+/// Rejects fault types and keys that are only valid with `when`.
 fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, keys: &FaultKeys) {
     if named.kind.tampers() {
         let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
@@ -231,7 +231,7 @@ fn times(
     Some((at, until))
 }
 
-/// A time instead of a trigger.
+/// Suggests replacing a trigger with a fixed time.
 pub(super) fn at_a_time(at: &str) -> Remedy {
     set("at", at).and(remove("when"))
 }

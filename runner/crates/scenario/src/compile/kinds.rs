@@ -1,7 +1,8 @@
-//! The kinds of fault that a scenario can name, a row each.
+//! The table of fault types that a scenario can use.
 //!
-//! The parser, the JSON schema, error messages, triggers, stories and `shrink` read this table. A row builds its faults
-//! from those of the engine. Their [`Family`] says whether it lasts, may wait for a trigger, and is an outage.
+//! The parser, JSON schema, error messages, triggers, traces and `shrink` all read this table. Each row builds one or
+//! more engine faults. Their [`Family`] determines whether the fault has a duration, can be triggered, and counts as an
+//! outage.
 
 use sim_core::fault::{Ailment, Family, FaultKind};
 use sim_core::id::{Endpoint, Seat};
@@ -12,7 +13,7 @@ use self::Operand::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::Entry;
 use crate::remedy::{cut_entry, write};
 
-/// All kinds, in the order in which messages list them.
+/// All fault types, in the order in which error messages list them.
 pub(crate) static KINDS: &[Kind] = &[
     Kind::new(Family::Partition, Sides, One(|it| it.partition())).ends("heal {targets}"),
     Kind { key: "isolate", ..Kind::new(Family::Partition, Nodes, One(isolate)) },
@@ -83,7 +84,7 @@ pub(crate) static KINDS: &[Kind] = &[
     Kind::new(Family::Copy, Length, Tamper(|it| it.length().map(Tampering::Copy))),
 ];
 
-/// A partition with a side for each of the nodes, and one for all others.
+/// Builds a partition that puts each selected node on its own side, and all remaining nodes on another.
 fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
     let (seats, topology) = (entry.seats()?, entry.topology);
     let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
@@ -91,7 +92,7 @@ fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
         _ if seats.contains(&REST) => Err(("`rest` cannot be used with `isolate`", write("it"))),
         // `rest` leaves out the node that triggers the fault.
         _ if named == 0 => Ok(vec![IT, REST]),
-        // The named node may be the one that the word stands for.
+        // The role or placeholder could resolve to one of the named nodes.
         _ if named < seats.len() => Err((
             "`isolate` cannot combine node names with a role or a placeholder such as `it`",
             "write a separate entry for each".into(),
@@ -113,24 +114,24 @@ fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
     Some(FaultKind::Partition { groups })
 }
 
-/// A kind of fault.
+/// A type of fault that a scenario can use.
 pub struct Kind {
-    /// Its key in an entry of `faults`.
+    /// The key that selects this type in an entry of `faults`.
     pub(crate) key: &'static str,
-    /// The family of the faults that it builds.
+    /// The family of the resulting engine faults.
     pub(crate) family: Family,
-    /// The type of the value under its key.
+    /// The type of the value under `key`.
     pub operand: Operand,
-    /// The keys that it has besides those of all kinds.
+    /// The additional keys that only this fault type accepts.
     pub(super) further: &'static [&'static str],
     pub(super) build: Build,
-    /// Its beginning in a story, with places for `{key}`, `{targets}` and `{settings}`.
+    /// The trace message for the start of the fault, with placeholders `{key}`, `{targets}` and `{settings}`.
     pub beginning: &'static str,
-    /// Its end in a story, likewise.
+    /// The trace message for the end of the fault, with the same placeholders.
     pub end: Option<&'static str>,
 }
 
-/// The type of the value of a kind's key.
+/// The type of a fault's main value, such as the `A` in `crash: A`.
 #[derive(Clone, Copy)]
 pub enum Operand {
     /// The sides of a partition: `A,B | C`.
@@ -149,11 +150,11 @@ pub enum Operand {
     Length,
 }
 
-/// How an entry becomes faults of the engine. It gives none where it has recorded an error.
+/// A function that converts an entry into engine faults. It may return nothing after recording an error.
 pub(super) enum Build {
     One(fn(&mut Entry<'_, '_>) -> Option<FaultKind>),
     Many(fn(&mut Entry<'_, '_>) -> Vec<FaultKind>),
-    /// It concerns the message that triggers it.
+    /// Acts on the message that triggers the fault.
     Tamper(fn(&mut Entry<'_, '_>) -> Option<Tampering>),
 }
 
@@ -175,12 +176,12 @@ impl Kind {
         Self { end: Some(end), ..self }
     }
 
-    /// The kind of this key.
+    /// Looks up a fault type by its key.
     pub fn called(key: &str) -> Option<&'static Self> {
         KINDS.iter().find(|kind| kind.key == key)
     }
 
-    /// The kind that a fault of the engine is told as, whichever row built it.
+    /// The fault type used to describe an engine fault, regardless of which row built it.
     pub fn of(fault: &FaultKind) -> &'static Self {
         Self::called(fault.name()).expect("each family has a row")
     }
@@ -189,7 +190,7 @@ impl Kind {
         matches!(self.build, Tamper(_))
     }
 
-    /// "a `crash` fault", "an `upgrade` fault".
+    /// A noun phrase for error messages, such as "a `crash` fault" or "an `upgrade` fault".
     pub(super) fn one(&self) -> String {
         let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
         format!("{article} `{}` fault", self.key)

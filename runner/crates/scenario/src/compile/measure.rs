@@ -1,4 +1,4 @@
-//! The measurements of a scenario, the values that it expects of them, and the points that end its runs.
+//! Compiles `measure`, `expect.measured` and `run.until`.
 
 use sim_core::engine::Facts;
 
@@ -11,7 +11,7 @@ use crate::remedy::{cut, meant};
 use crate::schema::{Document, Maybe};
 use crate::vocabulary::{COMMON, Vocabulary};
 
-/// The points and quantities that are measured, each once.
+/// The coverage points and quantities to measure, without duplicates.
 pub(super) fn measure(
     check: &mut Checker<'_>,
     document: &Document,
@@ -40,7 +40,7 @@ pub(super) fn expected(
     expected
 }
 
-/// The points that end a run.
+/// The coverage points that end a run early.
 pub(super) fn until(
     check: &mut Checker<'_>,
     document: &Document,
@@ -51,7 +51,7 @@ pub(super) fn until(
     check.names(until, |check, name| find(check, words, name, "coverage point", &words.points))
 }
 
-/// A point or a quantity, which may need requests.
+/// Resolves a coverage point or quantity, and checks that the scenario sends requests if the quantity needs them.
 fn quantity(
     check: &mut Checker<'_>,
     document: &Document,

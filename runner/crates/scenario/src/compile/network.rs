@@ -1,4 +1,4 @@
-//! Links, regions, disks and clocks.
+//! Compiles the settings for links, regions, disks and clocks.
 
 use std::ops::Range;
 
@@ -95,7 +95,7 @@ fn scheduler(
     Some((known, late_by))
 }
 
-/// A link without settings of its own: only its latency may depend on the regions of its ends.
+/// The settings of a link that has no override. Only the latency depends on the regions of its endpoints.
 pub(super) fn usual(network: &NetworkSettings, from: Endpoint, to: Endpoint) -> LinkSettings {
     let between = region(network, from).zip(region(network, to));
     let latency = between.and_then(|ends| network.regions.latency.get(&ends));
@@ -168,7 +168,7 @@ fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> 
             regions.latency.insert((from, to), latency);
         }
     }
-    // A distance counts both ways, unless the way back has its own.
+    // A latency applies in both directions, unless the reverse direction has its own entry.
     for ((from, to), latency) in regions.latency.clone() {
         regions.latency.entry((to, from)).or_insert(latency);
     }
@@ -208,7 +208,7 @@ pub(super) fn clocks(topology: &Topology, document: &Document) -> ClockSettings 
 
 const MOST_LINKS: usize = 1_000_000;
 
-/// A setting for a link that has none.
+/// Suggests a setting for an empty link entry.
 pub(super) fn link_setting() -> Remedy {
     set("loss", "10%").because("a link accepts `latency`, `loss`, `duplicate` and `reorder`")
 }

@@ -1,8 +1,8 @@
-//! Checks that enough nodes are up and connected for the expected answers.
+//! Checks that a quorum is up and connected whenever the scenario expects a reply.
 //!
-//! The check rejects only what cannot happen. Nodes that reach each other only through others count as connected, and a
-//! bad link as a good one. It is skipped where the members may change, and where a swarm or a triggered fault decides
-//! which nodes are down.
+//! The check is conservative and only rejects impossible expectations. Indirect connections and degraded links both
+//! count as working. It is skipped if the membership can change, or if a swarm or triggered fault decides which nodes
+//! are down.
 
 use std::ops::Range;
 
@@ -22,7 +22,7 @@ use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 
-/// Checks that `needed` nodes can answer, for the goal `reply` and for the script's expected results.
+/// Checks that `needed` nodes are available for the `reply` property and for the script's expected results.
 pub(super) fn quorum(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -84,7 +84,7 @@ pub(super) fn remains(world: &World, needed: usize) -> bool {
     Plan { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
 }
 
-/// Whether the members of the cluster may change: nodes come or go, or the scenario uses an administrator's operation.
+/// Whether the membership can change, because nodes join or leave or the scenario uses an administrative operation.
 fn may_change_members(words: &Vocabulary, document: &Document, world: &World) -> bool {
     let orders = words.operations.get(words.usual_operations..).unwrap_or_default();
     let is_order = |text: &str| orders.contains(&text.split(' ').next().unwrap_or_default());
@@ -97,14 +97,14 @@ fn may_change_members(words: &Vocabulary, document: &Document, world: &World) ->
     !world.late.is_empty() || world.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
 }
 
-/// The position of the goal `reply`.
+/// The source position of the `reply` property.
 fn reply(document: &Document) -> Option<Range<usize>> {
     let entries = section(&section(&document.expect)?.eventually)?;
     let mut names = entries.0.iter().map(|(name, _)| name);
     names.find(|name| name.value.as_deref() == Some(builtin::REPLY)).map(|name| name.span.clone())
 }
 
-/// The position of an expected result that needs an answer, and the time of its request.
+/// If a script line expects a successful reply, returns the position of that expectation and the time of the request.
 fn wants_an_answer(line: &At<ScriptLine>) -> Option<(Range<usize>, Time)> {
     let spec = line.value.as_ref()?;
     let expect = spec.expect.as_ref()?;
@@ -119,8 +119,8 @@ struct Plan<'a> {
 }
 
 impl Plan<'_> {
-    /// The largest group of connected nodes at any time in this range, if it is always too small; or the largest one of
-    /// this node, whose client reaches no other group.
+    /// Returns `None` if a quorum exists at any time in this range. Otherwise returns the largest connected group,
+    /// preferring one that contains `of`, because a client at that node cannot reach other groups.
     fn shortfall(&self, from: Time, until: Time, of: Option<NodeId>) -> Option<Vec<NodeId>> {
         let changes = self.world.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]);
         let changes = changes.flatten().filter(|&change| from < change && change < until);
@@ -135,7 +135,7 @@ impl Plan<'_> {
         own.or_else(|| largest(&mut groups.iter())).or_else(|| Some(Vec::new()))
     }
 
-    /// The groups of nodes that are up and connected, after all faults of this instant.
+    /// The groups of connected live nodes, after applying all faults up to and including `time`.
     fn groups(&self, time: Time) -> Vec<Vec<NodeId>> {
         let mut state = State { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
         for change in changes(&self.world.faults).iter().take_while(|change| change.time <= time) {
@@ -145,7 +145,7 @@ impl Plan<'_> {
     }
 }
 
-/// The nodes that are up, and the links that faults close, each with the number of its fault.
+/// Which nodes are up, and which links are blocked (with the index of the fault that blocks them).
 struct State<'a> {
     up: Vec<bool>,
     apart: Vec<(usize, Targets<'a>)>,
@@ -156,7 +156,7 @@ impl<'a> State<'a> {
         let Change { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
         match (kind.family(), kind.targets()) {
             (Family::Heal, _) => self.apart.clear(),
-            // A bad link still connects.
+            // A degraded link still counts as connected.
             (Family::Link, _) => {}
             (_, links @ (Targets::Sides(_) | Targets::Link { .. })) => {
                 self.apart.retain(|(known, _)| *known != number);

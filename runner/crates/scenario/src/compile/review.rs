@@ -1,5 +1,5 @@
-//! The protocol's own [review](sim_core::subject::Subject::review) of its config, as warnings and errors at the lines
-//! that it concerns.
+//! Reports the protocol's own [review](sim_core::subject::Subject::review) of its config as warnings and errors on the
+//! relevant lines.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use super::topology::Topology;
 use crate::Configs;
 use crate::remedy::{remove, set, set_at, write};
 
-/// The clusters that the runs of a scenario can have.
+/// All cluster configurations that can occur in a scenario's runs.
 pub(super) struct Clusters<'a> {
     pub(super) topology: &'a Topology,
     pub(super) regions: &'a [Option<u16>],
@@ -55,17 +55,17 @@ pub(super) fn review(check: &mut Checker<'_>, tree: &Node, terms: &dyn Terms, al
     }
 }
 
-/// Reports at most one remark for each value of the scenario, although many nodes may share that value.
+/// Reports at most one remark per scenario value, even if many nodes share that value.
 struct Reporter<'a, 'text> {
     check: &'a mut Checker<'text>,
     tree: &'a Node,
     topology: &'a Topology,
-    /// The positions that have a remark.
+    /// The source positions that have already been reported.
     seen: BTreeSet<usize>,
 }
 
 impl<'a> Reporter<'a, '_> {
-    /// `inherited` are the configs that apply to a node which does not set a key itself, the strongest first.
+    /// `inherited` holds the configs that apply if a node does not set a key itself, highest precedence first.
     fn report(
         &mut self,
         remark: &Remark,
@@ -84,7 +84,7 @@ impl<'a> Reporter<'a, '_> {
                 }
             }
             Finding::Ignored { key } => {
-                // A value for all nodes is not in vain if any of them uses it.
+                // Only warn about a cluster-wide value if every node ignores it.
                 let by_all =
                     || all.iter().filter(|it| it.finding == *finding).count() == size as usize;
                 let inherited =
@@ -124,7 +124,7 @@ impl<'a> Reporter<'a, '_> {
                     self.check.error(&value.span, reason, fix.as_str());
                 }
             }
-            // A kind of finding that a later sim-core adds.
+            // A kind of finding added in a later version of sim-core.
             _ => self.check.warn(&self.tree.span, reason, "check the values under `config`"),
         }
     }

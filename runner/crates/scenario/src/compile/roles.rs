@@ -1,5 +1,5 @@
-//! The roles in which nodes start. Many protocols give them by position: the first node of `cache` is its database. A node
-//! that names its `role` is moved to such a position.
+//! Initial node roles. Many protocols assign roles by position: for example, the first node in `cache` is the database.
+//! A node that specifies a `role` is moved to a matching position.
 
 use sim_core::engine::{ConfigId, Plan, Terms};
 use sim_core::id::{NodeId, Seat};
@@ -19,7 +19,7 @@ use sim_text::words::{grouped, listed};
 pub struct Roles(Vec<Option<&'static str>>);
 
 impl Roles {
-    /// Starts the nodes of a cluster, and asks them.
+    /// Starts the cluster's nodes and queries their roles.
     pub fn of(terms: &dyn Terms, cluster: &Cluster<ConfigId>) -> Self {
         let mut world = World::calm(cluster.size(), Time::from_nanos(1));
         world.network.link.latency = Duration::from_secs(1).into();
@@ -34,7 +34,7 @@ impl Roles {
         nodes.filter(|(_, own)| **own == Some(role)).map(|(node, _)| node).collect()
     }
 
-    /// Each role once, in the order of the nodes.
+    /// The distinct roles, in node order.
     fn distinct(&self) -> Vec<&'static str> {
         let mut distinct = Vec::new();
         for role in self.0.iter().flatten() {
@@ -45,7 +45,7 @@ impl Roles {
         distinct
     }
 
-    /// `A as database, B and C as cache`; `None` if all nodes start alike.
+    /// Describes the roles, as in `A as database; B and C as cache`. Returns `None` if all nodes have the same role.
     pub fn told(&self, names: &Names) -> Option<String> {
         let told = |role: &&str| {
             let holders = self.holders(role);
@@ -61,16 +61,16 @@ impl Roles {
     }
 }
 
-/// More nodes with one role are counted.
+/// If more nodes than this share a role, they are counted rather than listed.
 const NAMED: usize = 4;
 
-/// The role that each node of the list names.
+/// The `role` value of each listed node.
 fn named(tree: &Node) -> Vec<Option<&Node>> {
     list(tree, "nodes").iter().map(|node| node.get("role")).collect()
 }
 
-/// The scenario with each node at a position that has the role which it names. The other nodes keep their order. `None` if no
-/// node names a role, or the configs are wrong.
+/// Reorders the nodes so that each gets the role that it requests. Other nodes keep their relative order. Returns
+/// `None` if no node requests a role or a config is invalid.
 pub(super) fn arranged(
     text: &str,
     tree: &Node,
@@ -96,7 +96,8 @@ pub(super) fn arranged(
     Some(arranged)
 }
 
-/// The node for each position, if nodes want these roles and positions give those. A node that has its role stays.
+/// Returns the node for each position, given the role that each node wants and the role that each position provides. A
+/// node that already has its role is not moved.
 fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
     let stays = |node: usize| wanted[node].is_some() && wanted[node] == given[node];
     let mut order: Vec<Option<usize>> =
@@ -114,7 +115,7 @@ fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
     order.into_iter().filter_map(|node| node.or_else(|| others.next())).collect()
 }
 
-/// Checks that each node starts in the role that it names.
+/// Checks that each node starts in the role that it requests.
 pub(super) fn check(
     check: &mut Checker<'_>,
     tree: &Node,

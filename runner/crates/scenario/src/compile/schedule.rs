@@ -1,4 +1,4 @@
-//! Fixed decisions: what each is about, and whether it can happen.
+//! Compiles the `schedule` section, which fixes the outcomes of individual random decisions.
 
 use std::ops::Range;
 
@@ -48,17 +48,17 @@ pub(super) fn schedule(
     decisions
 }
 
-/// An entry of the schedule, and the names that it can use.
+/// A schedule entry, together with the names that it can refer to.
 struct Entry<'a> {
     topology: &'a Topology,
     words: &'a Vocabulary,
     spec: &'a DecisionSpec,
-    /// The position and the text of the value that names what it decides.
+    /// The source position of `word`, which identifies the decision.
     at: &'a Range<usize>,
     word: Word<'a>,
 }
 
-/// The key that names what an entry decides, and its value.
+/// Returns the key and value that identify an entry's decision.
 fn key<'s>(
     check: &mut Checker<'_>,
     at: &At<DecisionSpec>,
@@ -238,7 +238,7 @@ fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     }
 }
 
-/// The unsynced writes that survive a crash.
+/// Compiles a `left` entry, which sets how many unsynced writes survive a crash.
 fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Entry { topology, spec, at, word, .. } = entry;
     let Some(kept) = &spec.kept else {
@@ -289,8 +289,8 @@ fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Optio
     Some((step_name(check, words, &name, &[])?, nth))
 }
 
-/// The step of this name. An unknown name is compared with `others` too. If a message and a timer share a name, it means the
-/// message, and `timer NAME` means the timer.
+/// Looks up a step by name. `others` are extra candidates for spelling suggestions. If a message and a timer share a
+/// name, the bare name refers to the message and `timer NAME` to the timer.
 pub(super) fn step_name(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -318,7 +318,7 @@ pub(super) fn step_name(
     }
 }
 
-/// The name and the number of `AppendEntries#3`.
+/// Splits a reference such as `AppendEntries#3` into its name and number.
 fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u64)> {
     // The name may contain a number too: `Doubt(c1#1)#2`.
     let Some((name, number)) = word.rsplit_once("#") else {
@@ -377,7 +377,8 @@ pub(super) fn message_kind(
     u8::try_from(kind).ok().map(Kind)
 }
 
-/// Rejects an unknown timer. A protocol that lists no timers accepts any name: the run shows whether it exists.
+/// Rejects an unknown timer. If the protocol does not list its timers, any name is accepted here and checked during the
+/// run.
 fn check_timer(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> Option<()> {
     if words.timers.is_empty() || words.timers.contains(&head(word.text)) {
         return Some(());
@@ -386,7 +387,7 @@ fn check_timer(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> 
     check.reject(&word.span, format!("unknown timer `{}`", word.text), help)
 }
 
-/// `Retry` of `Retry(3)`.
+/// Strips the arguments from a timer: `Retry(3)` becomes `Retry`.
 fn head(timer: &str) -> &str {
     timer.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next().unwrap_or(timer)
 }
@@ -427,7 +428,7 @@ fn written(key: &str, value: &str, spec: &DecisionSpec) -> String {
     format!("{key}: {value}{step}")
 }
 
-/// The first message between two nodes.
+/// Suggests an example of a valid message reference.
 fn a_message(topology: &Topology, words: &Vocabulary) -> Remedy {
     let mut names = topology.names.iter();
     let (from, to) = (names.next().unwrap_or("A"), names.next().unwrap_or("B"));
@@ -436,7 +437,7 @@ fn a_message(topology: &Topology, words: &Vocabulary) -> Remedy {
     write(format!("{from} -> {to} {kind}#1")).because(others)
 }
 
-/// A length without its unit.
+/// Suggests appending `ms` to a bare number.
 fn in_milliseconds(check: &Checker<'_>, at: &At<Is>) -> Remedy {
     write(format!("{}ms", &check.text[at.span.clone()]))
 }

@@ -1,11 +1,11 @@
-//! The sites of `buggify`, where a protocol can do something that is allowed but unlikely.
+//! Resolves `buggify` sites, where a protocol can take a legal but unlikely path.
 
 use super::checker::Checker;
 use crate::de::{At, OneOrMore};
 use crate::remedy::{Remedy, meant, remove, write};
 use crate::schema::{Maybe, SwarmFaults};
 
-/// The sites that a swarm may arm: those that are named, or `all`.
+/// The sites that a swarm may enable, given as a list of names or as `all`.
 pub(super) fn drawn(
     check: &mut Checker<'_>,
     sites: &[&'static str],
@@ -19,7 +19,7 @@ pub(super) fn drawn(
     if all { sites.to_vec() } else { named(check, sites, &faults.buggify, remove("buggify")) }
 }
 
-/// The sites that are named. `without` is the remedy where the protocol has none.
+/// Resolves a list of site names. `without` is the fix to suggest if the protocol has no sites.
 pub(super) fn named(
     check: &mut Checker<'_>,
     sites: &[&'static str],

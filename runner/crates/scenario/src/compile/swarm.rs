@@ -1,4 +1,4 @@
-//! The ranges that a swarm draws from.
+//! Compiles the `swarm` section, which defines the ranges that each seed samples from.
 
 use sim_core::chance::Chance;
 use sim_core::swarm::{
@@ -75,7 +75,7 @@ pub(super) fn swarm(
     Some(swarm)
 }
 
-/// The error in a swarm that is given by a name, or extends one, other than `all`.
+/// Returns an error if the scenario uses or extends a named swarm other than `all`.
 pub(super) fn unknown_name(tree: &Node) -> Option<Problem> {
     let swarm = tree.get("swarm")?;
     let word = swarm.get(EXTENDS).unwrap_or(swarm);
@@ -133,7 +133,7 @@ fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Opt
     Some(Partitions { every, lasting, shapes })
 }
 
-/// The values of a list of names, which must not be empty.
+/// Resolves a list of names, which must not be empty.
 fn choices<T: Copy>(
     check: &mut Checker<'_>,
     (key, list): (&str, &Maybe<OneOrMore<At<String>>>),
@@ -148,12 +148,12 @@ fn choices<T: Copy>(
     names.iter().filter_map(|name| named(check, name, all, they_are, &unknown)).collect()
 }
 
-/// All names of a table, as a scenario lists them.
+/// Formats all names in a lookup table as a YAML list.
 fn listed<T>(all: &[(&str, T)]) -> String {
     format!("[{}]", all.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", "))
 }
 
-/// The value of a name, from a table of all names.
+/// Looks up a name in a table, and reports an error if it is unknown.
 fn named<T: Copy>(
     check: &mut Checker<'_>,
     name: &At<String>,
@@ -274,7 +274,7 @@ fn think(
     span(&spec.think)
 }
 
-/// The numbers of keys that clients may use.
+/// The possible sizes of the clients' key space.
 fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
     let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
     for zero in list.iter().filter(|count| count.value == Some(0)) {
@@ -283,7 +283,7 @@ fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
     list.iter().filter_map(|count| count.value).filter(|count| *count > 0).collect()
 }
 
-/// Whether a seed's clients use only some of their operations.
+/// Whether each seed uses a random subset of the operations.
 fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
     let unknown = |text: &str| format!("`{text}` is not a valid value for `mix` in a swarm");
     let mix = spec.mix.as_ref();
@@ -291,7 +291,7 @@ fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
         .unwrap_or(false)
 }
 
-/// Outages without further settings: pauses, stopped clocks, and disks that fail for a while.
+/// Compiles outages that have no extra settings: pauses, stopped clocks and temporary disk failures.
 fn pauses(
     check: &mut Checker<'_>,
     what: &str,
@@ -332,7 +332,7 @@ fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Opt
 
 type Rhythm<'a> = (&'a Maybe<Between<Duration>>, &'a Maybe<Between<Duration>>);
 
-/// The time between two faults, and how long one lasts.
+/// Compiles the interval between faults and the duration of each.
 fn rhythm<T>(
     check: &mut Checker<'_>,
     what: &str,
@@ -351,7 +351,8 @@ fn rhythm<T>(
     Some((every?, span(lasting)?))
 }
 
-/// The time between two faults. One every nanosecond would fill the memory before the run begins.
+/// Compiles the interval between faults. Tiny intervals are rejected, because generating that many faults would exhaust
+/// memory.
 fn how_often<T>(
     check: &mut Checker<'_>,
     what: &str,

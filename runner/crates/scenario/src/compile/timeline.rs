@@ -1,5 +1,5 @@
-//! Checks that each fault finds its node in the right state: only a node that is up can crash, and only one that is
-//! down can restart.
+//! Checks that each fault is valid for the state of its node: only a running node can crash, and only a crashed node
+//! can restart.
 
 use sim_core::fault::{Family, Fault, FaultKind};
 use sim_core::id::{NodeId, Seat};
@@ -10,7 +10,7 @@ use super::faults::Placed;
 use super::topology::Topology;
 use crate::remedy::{APPENDED, Remedy, cut_entry, set, set_at};
 
-/// The state of a node, as planned.
+/// The state of a node according to the fault schedule.
 #[derive(Clone, Copy)]
 enum State {
     NotStarted,
@@ -24,12 +24,12 @@ enum State {
 pub(super) struct Change<'a> {
     pub(super) time: Time,
     pub(super) begins: bool,
-    /// The place of the fault in its list.
+    /// The index of the fault.
     pub(super) number: usize,
     pub(super) fault: &'a Fault,
 }
 
-/// The beginnings and ends of faults in order; at one instant, the ends come first.
+/// The start and end of each fault in chronological order. At equal times, ends come first.
 pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Change<'a>> {
     let mut changes = Vec::new();
     for (number, fault) in faults.into_iter().enumerate() {
@@ -40,8 +40,8 @@ pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Ch
     changes
 }
 
-/// Checks a plan. Where a swarm or a failing disk takes nodes down as well (`unplanned`), a restart or a resume may
-/// find one that the plan knows nothing of.
+/// Checks the fault schedule. If a swarm or a failing disk can also stop nodes (`unplanned`), a restart or resume does
+/// not need a matching earlier fault.
 pub(super) fn timeline(
     check: &mut Checker<'_>,
     topology: &Topology,
@@ -89,7 +89,7 @@ pub(super) fn timeline(
     }
 }
 
-/// What a fault does to a node, to complete "cannot ... `A`".
+/// The verb for a fault in the message "cannot ... `A`".
 const fn verb(family: Family) -> &'static str {
     match family {
         Family::Start => "start",
@@ -119,7 +119,7 @@ fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String,
         (_, Family::Start) => {
             wrong("is already up", "only a node with `start: later` in `nodes` can be started")
         }
-        // A node that is down has its new config when it restarts.
+        // A node that is down picks up its new config when it restarts.
         (State::Down(_), Family::Upgrade) if fault.until.is_none() => Ok(state),
         (_, Family::Upgrade) if fault.until.is_none() => Ok(State::Up),
         (State::Down(until), Family::Crash | Family::Upgrade | Family::Pause) => {

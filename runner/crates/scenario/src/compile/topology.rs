@@ -1,4 +1,4 @@
-//! The nodes, groups and clients of a scenario, and the lists that name them.
+//! Defines a scenario's nodes, groups and clients, and resolves references to them.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,36 +20,36 @@ use sim_text::suggest;
 #[derive(Clone)]
 pub(super) struct Topology {
     pub(super) names: Names,
-    /// The number of nodes that the scenario itself names or counts.
+    /// The number of nodes declared under `nodes`.
     pub(super) count: u32,
     /// The possible sizes of the cluster: those that a swarm draws from, or the scenario's own.
     pub(super) sizes: Vec<u32>,
     /// The smallest possible size.
     fewest: u32,
     groups: BTreeMap<String, Vec<NodeId>>,
-    /// Clients of the workload, and one for each node that a script goes through.
+    /// The number of workload clients, plus one for each node that the script submits requests to.
     clients: u32,
-    /// Clients of the workload.
+    /// The number of workload clients.
     pub(super) workload: u32,
     pub(super) late: Vec<NodeId>,
-    /// The nodes that no drawn fault strikes.
+    /// The nodes that are exempt from random faults.
     pub(super) spared: Vec<Seat>,
     /// The region of each node that has one.
     pub(super) regions: Vec<(NodeId, String, Range<usize>)>,
     pub(super) clocks: BTreeMap<Seat, ClockError>,
-    /// The words that stand for nodes, in a fault that has some.
+    /// The node placeholders that are valid in the current fault, if any.
     placeholders: Option<Placeholders>,
-    /// The roles that nodes of this protocol take.
+    /// The roles that the protocol defines.
     pub(super) roles: &'static [&'static str],
 }
 
-/// The words that stand for nodes in a triggered fault.
+/// The node placeholders available in a triggered fault.
 #[derive(Clone)]
 struct Placeholders {
     has_receiver: bool,
-    /// The number of nodes that `another` stands for already.
+    /// How many times `another` has been used so far.
     others: Cell<u32>,
-    /// The role that stands for its current holder.
+    /// The role name that refers to whichever node currently holds the role.
     role: Option<&'static str>,
 }
 
@@ -111,7 +111,7 @@ impl Topology {
     fn add_named(&mut self, check: &mut Checker<'_>, list: &[At<NodeSpec>]) {
         let mut names: Vec<String> = Vec::new();
         for (node, index) in list.iter().zip(0..) {
-            // An empty name keeps the numbers of the nodes behind it.
+            // An invalid node gets an empty name, so that later nodes keep their indices.
             let name = self.add_node(check, NodeId(index), node, &names);
             names.push(name.unwrap_or_default().to_owned());
         }
@@ -119,7 +119,7 @@ impl Topology {
         self.names = Names::new(names);
     }
 
-    /// Adds the details of a node; returns its name, if it has one that none of the nodes before it has.
+    /// Records a node's settings. Returns its name, unless that is missing or a duplicate.
     fn add_node<'n>(
         &mut self,
         check: &mut Checker<'_>,
@@ -193,14 +193,14 @@ impl Topology {
         }
     }
 
-    /// The same names for a triggered fault, with placeholders: `it` is the node that triggers it, `receiver` the
-    /// receiver of that message, `another` one further node, and `rest` all others.
+    /// Returns a copy that also resolves the placeholders of a triggered fault: `it` (the triggering node), `receiver`
+    /// (the receiver of the message), `another` (one other node) and `rest` (all other nodes).
     pub(super) fn with_placeholders(&self, has_receiver: bool) -> Self {
         let placeholders = Placeholders { has_receiver, others: Cell::new(0), role: None };
         Self { placeholders: Some(placeholders), ..self.clone() }
     }
 
-    /// The same names for a fault that names a node by its role, such as `leader | rest`; and that role.
+    /// If a fault targets a role, as in `leader | rest`, returns a copy that resolves the role, along with its name.
     pub(super) fn with_role(&self, named: &str) -> Option<(Self, &'static str)> {
         let mut words =
             named.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
@@ -217,7 +217,7 @@ impl Topology {
         self.names.find(name).is_some() || self.groups.contains_key(name)
     }
 
-    /// The placeholder that a word stands for. A node of that name takes precedence.
+    /// Resolves a placeholder. A node with the same name takes precedence.
     fn placeholder(&self, word: &str) -> Option<Seat> {
         let placeholders =
             self.placeholders.as_ref().filter(|_| self.names.find(word).is_none())?;
@@ -235,7 +235,7 @@ impl Topology {
         }
     }
 
-    /// The nodes of a list, each once.
+    /// Resolves a list of nodes and reports duplicates.
     pub(super) fn nodes(&self, check: &mut Checker<'_>, list: &NodeList) -> Vec<NodeId> {
         let mut nodes = Vec::new();
         for item in &list.0 {
@@ -261,7 +261,7 @@ impl Topology {
         nodes
     }
 
-    /// The one node that a word names.
+    /// Resolves a name that must refer to exactly one node.
     pub(super) fn node(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<NodeId> {
         let ends = if word.text.contains(',') { Vec::new() } else { self.ends(check, word)? };
         match ends[..] {
@@ -273,7 +273,7 @@ impl Topology {
         }
     }
 
-    /// The client of the workload that a word names.
+    /// Resolves the name of a workload client.
     pub(super) fn client(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<ClientId> {
         let number = client_number(word.text).filter(|number| (1..=self.workload).contains(number));
         if number.is_none() {
@@ -286,13 +286,13 @@ impl Topology {
         number.map(|number| ClientId(number - 1))
     }
 
-    /// The node of this name, if it exists in every seed.
+    /// Looks up a node by name, provided that it exists at every cluster size.
     pub(super) fn find(&self, name: &str) -> Option<NodeId> {
         let nodes = (0..self.fewest).map(NodeId);
         nodes.zip(self.names.iter()).find(|(_, known)| *known == name).map(|(node, _)| node)
     }
 
-    /// The nodes and clients of a list with commas, each once.
+    /// Resolves a comma-separated list of nodes and clients, and reports duplicates.
     pub(super) fn endpoints(&self, check: &mut Checker<'_>, list: &Word<'_>) -> Vec<Endpoint> {
         let mut all = Vec::new();
         for word in list.split(",") {
@@ -308,7 +308,7 @@ impl Topology {
         all
     }
 
-    /// The two ends of a link: `A,B -> C`.
+    /// Resolves both ends of a link such as `A,B -> C`.
     pub(super) fn arrow(
         &self,
         check: &mut Checker<'_>,
@@ -379,7 +379,7 @@ impl Topology {
             };
             return check.reject(&word.span, what, help);
         }
-        // A scenario without nodes is reported already.
+        // If the scenario has no nodes, that has already been reported.
         if self.count > 0 {
             let what = format!("unknown node `{}`", word.text);
             check.error(&word.span, what, self.meant(word.text));
@@ -417,12 +417,12 @@ impl Topology {
         self.names.iter().filter(|name| !name.is_empty())
     }
 
-    /// The first node, as an example.
+    /// The name of the first node, for use in suggested fixes.
     pub(super) fn first(&self) -> &str {
         self.named().next().unwrap_or("A")
     }
 
-    /// All nodes but these, as a list.
+    /// A comma-separated list of all nodes except those in `named`.
     pub(super) fn others(&self, named: &[Word<'_>]) -> String {
         let is_named = |name: &&str| named.iter().any(|word| word.text == *name);
         let others: Vec<&str> =
@@ -534,7 +534,7 @@ fn check_name(check: &mut Checker<'_>, name: &str, span: &Range<usize>) {
     }
 }
 
-/// A letter that no node has as its name.
+/// Returns a node name that is not taken yet.
 fn unused(names: &[String]) -> String {
     let letter = ('A'..='Z').map(String::from).find(|letter| !names.contains(letter));
     letter.unwrap_or_else(|| format!("node{}", names.len()))

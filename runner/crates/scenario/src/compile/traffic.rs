@@ -1,4 +1,4 @@
-//! The limits of links and nodes.
+//! Compiles the traffic settings: bandwidth, ordering, loss bursts, resets and processing time.
 
 use sim_core::chance::Chance;
 use sim_core::fault::FaultKind;
@@ -36,7 +36,7 @@ pub(super) fn traffic(check: &mut Checker<'_>, document: &Document, world: &Worl
     traffic
 }
 
-/// Whether a message may be lost by chance.
+/// Whether any link can drop messages at random.
 fn may_lose(document: &Document, world: &World) -> bool {
     let network = &world.network;
     let loses = |loss: Chance| loss > Chance::NEVER;

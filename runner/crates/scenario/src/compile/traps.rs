@@ -1,4 +1,4 @@
-//! Triggered faults, which wait for the protocol to do something: their triggers, times and effects.
+//! Compiles triggered faults (traps), which fire in response to a protocol event rather than at a fixed time.
 
 use sim_core::chance::{Chance, Delay};
 use sim_core::fault::FaultKind;
@@ -19,7 +19,7 @@ use crate::remedy::{Remedy, limit, meant, remove, set, write};
 use crate::schema::{FaultKeys, Maybe, SwarmFaults, SwarmTraps, TriggerSpec};
 use crate::vocabulary::Vocabulary;
 
-/// The trap of a fault with `when`; the caller adds its effect.
+/// Builds the trap for a fault with `when`. The caller fills in its action.
 pub(super) fn trap(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -62,15 +62,15 @@ pub(super) fn trap(
     let (after, lasting) = (within_reach(check, &when.after), within_reach(check, &keys.lasting));
     let after = after.unwrap_or(Delay::NONE);
     warn_if_cut_short(check, when, (from, until), after, (&keys.lasting, lasting));
-    // The caller replaces the effect.
+    // A placeholder that the caller replaces.
     let blow = Blow::CutStep;
     Some(Trap { when: trigger?, nth, from, until, chance, times, rest, after, lasting, blow })
 }
 
-/// The most traps of a run: each is checked at every step of a node.
+/// The maximum number of traps per run. Every trap is checked at every step.
 const MOST: u32 = 100;
 
-/// The traps that a swarm may set.
+/// Compiles `swarm.faults.traps`.
 pub(super) fn drawn(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -116,7 +116,7 @@ pub(super) fn drawn(
     let names = section(moments).map_or(&[][..], |names| &names.0);
     let moments: Vec<Vec<Trigger>> =
         names.iter().map(|name| moments_of(check, words, name)).collect();
-    // Each name is equally likely, whatever the number of triggers that it stands for.
+    // Make each name equally likely, regardless of how many triggers it expands to.
     let most = moments.iter().map(Vec::len).max().unwrap_or_default();
     let at: Vec<Trigger> =
         moments.iter().flat_map(|moments| moments.iter().cycle().take(most).cloned()).collect();
@@ -125,7 +125,7 @@ pub(super) fn drawn(
     (!at.is_empty()).then_some(Traps { at, count, after, lasting })
 }
 
-/// The triggers that a name stands for: a role, a point, or the sending of each kind of message.
+/// Expands a name into triggers: a role, a coverage point, or one trigger per message type.
 fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) -> Vec<Trigger> {
     let Some(text) = name.value.as_deref() else { return Vec::new() };
     if text == MESSAGES {
@@ -149,14 +149,14 @@ fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) ->
 /// The name that stands for every kind of message.
 const MESSAGES: &str = "messages";
 
-/// The trap of a fault that names a role. It strikes the node that has the role at that time, or else the next to take
-/// it while the fault would last; within a second if the fault has no end.
+/// Builds the trap for a fault that targets a role. It hits the node that holds the role at `at`, or else the next node
+/// to take the role before `until` (or within a second, if the fault has no end).
 pub(super) fn of_who_has(
     role: &'static str,
     kind: FaultKind,
     (at, until): (Time, Option<Time>),
 ) -> Trap {
-    // A triggered fault begins a nanosecond after its trigger, and ends as long before its trap does.
+    // A triggered fault starts one nanosecond after its trigger, and ends one nanosecond before its trap expires.
     const MOMENT: Duration = Duration::from_nanos(1);
     let end = until.unwrap_or(at + Duration::from_secs(1)) + MOMENT;
     let lasting = until.map(|until| until.since(at + MOMENT).into());
@@ -164,7 +164,7 @@ pub(super) fn of_who_has(
     Trap { nth: Some(0), from: at, times: 1, lasting, ..trap }
 }
 
-/// The third message of a kind.
+/// Suggests an example of a message trigger.
 pub(super) fn a_message(words: &Vocabulary) -> Remedy {
     let message = words.messages.first().copied().unwrap_or("…");
     set("when", format!("{{ message: {message}, nth: 3 }}"))
@@ -229,7 +229,7 @@ fn trigger(
     }
 }
 
-/// The kind of a message, which may be that of an embedded protocol.
+/// Resolves a message type, which may belong to an embedded protocol.
 fn message_kind(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> Option<Kind> {
     let embedded = check.embedded_messages.iter().map(String::as_str);
     let names = words.messages.iter().copied().chain(embedded);
@@ -240,7 +240,7 @@ fn message_kind(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) ->
     u8::try_from(kind).ok().map(Kind)
 }
 
-/// The name of a list that equals a text.
+/// Finds `text` in `known`, and reports an error if it is not there.
 fn named(
     check: &mut Checker<'_>,
     field: &At<String>,
@@ -288,7 +288,7 @@ fn times(check: &mut Checker<'_>, when: &TriggerSpec) -> u32 {
     at.value.unwrap_or(MOST_TIMES)
 }
 
-/// The time in which a trap is set; by default from the beginning of the run to the calm.
+/// The interval during which a trap is armed. By default it lasts from the start of the run until the calm phase.
 fn window(
     check: &mut Checker<'_>,
     fault: &At<FaultSpec>,
@@ -315,7 +315,7 @@ fn window(
     Some((from, until))
 }
 
-/// Warns where the end of a trap, which ends its faults too, always comes before `lasting` is over.
+/// Warns if `until`, which also ends a trap's active faults, always comes before `lasting` has elapsed.
 fn warn_if_cut_short(
     check: &mut Checker<'_>,
     when: &TriggerSpec,

@@ -1,5 +1,4 @@
-//! Types of the schema besides serde's own. The reader recognises each by its newtype name; another deserializer would
-//! not.
+//! Wrapper types for the schema. They rely on special newtype names that only this crate's deserializers recognise.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -8,7 +7,7 @@ use std::ops::Range;
 use serde::de::value::SeqAccessDeserializer;
 use serde::de::{self, Deserialize, MapAccess, SeqAccess, Visitor};
 
-/// A value and its position. `None` if it could not be read; that error is recorded already.
+/// A value and its source position. The value is `None` if it is invalid, in which case an error has been recorded.
 #[derive(Clone, Debug)]
 pub(crate) struct At<T> {
     pub(crate) span: Range<usize>,
@@ -19,7 +18,7 @@ pub(crate) struct At<T> {
 #[derive(Clone, Debug)]
 pub(crate) struct OneOrMore<T>(pub(crate) Vec<T>);
 
-/// The entries of a map with free names as keys, in order.
+/// The entries of a map with arbitrary keys, in source order.
 #[derive(Clone, Debug)]
 pub(crate) struct Entries<T>(pub(crate) Vec<(At<String>, At<T>)>);
 

@@ -7,8 +7,8 @@ use serde::de::{self, Expected, Unexpected};
 use crate::error::Problem;
 use crate::remedy::{Remedy, meant};
 
-/// An error on its way up to the next [`At`](super::At), which records it.
-/// Its text has the form that [`Problem::from_text`] reads.
+/// An error that propagates to the enclosing [`At`](super::At), where it is recorded. Its `Display` output can be
+/// parsed by [`Problem::from_text`].
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.text())]
 pub(super) struct ReadError(pub(super) Box<Problem>);
@@ -58,7 +58,7 @@ impl de::Error for ReadError {
     }
 }
 
-/// The expected type in plain words instead of Rust's.
+/// Describes the expected type in plain English rather than by its Rust name.
 fn in_words(expected: &dyn Expected) -> String {
     let text = expected.to_string();
     match text.as_str() {

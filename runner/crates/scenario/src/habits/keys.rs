@@ -1,4 +1,4 @@
-//! Keys that belong elsewhere, and names that other tools have for ours.
+//! Recognises keys that belong in another section, or that use another tool's name for a setting.
 
 use std::ops::Range;
 use std::sync::OnceLock;
@@ -10,7 +10,7 @@ use crate::remedy::{Remedy, cut, replace, set, set_at, write};
 use crate::schema::Document;
 use crate::shape::{Shape, shape_of};
 
-/// The error in a key that a map does not have, and its remedy.
+/// Returns a more specific message and fix for an unknown key, if the mistake is a common one.
 pub(super) fn misplaced(
     text: &str,
     (map, key): (&Node, &str),
@@ -53,7 +53,7 @@ pub(super) fn misplaced(
     }
 }
 
-/// The names of other tools for keys, each with its section and our name.
+/// Synonyms for our keys, as (section, synonym, our key).
 const NAMES: [(&[&str], &str, &str); 6] = [
     (&["run"], "duration", "for"),
     (&["run"], "length", "for"),
@@ -63,7 +63,7 @@ const NAMES: [(&[&str], &str, &str); 6] = [
     (&[], "invariants", "expect"),
 ];
 
-/// The same for faults.
+/// Synonyms for the keys of a fault, as (synonym, our key).
 const FAULTS: [(&str, &str); 4] =
     [("stop", "crash"), ("split", "partition"), ("begin", "at"), ("end", "until")];
 
@@ -89,7 +89,7 @@ fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)>
     Some((what, until.and(cut()).in_words(words)))
 }
 
-/// A key of another section.
+/// Recognises a key that belongs in a different section.
 fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String, Remedy)> {
     static SHAPE: OnceLock<Shape> = OnceLock::new();
     let document = SHAPE.get_or_init(shape_of::<Document>);

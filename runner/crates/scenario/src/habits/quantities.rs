@@ -1,4 +1,4 @@
-//! Numbers and ranges as other tools and languages write them.
+//! Recognises number and range syntax from other tools and locales.
 
 use sim_yaml::Node;
 
@@ -8,17 +8,17 @@ fn begins_with_digit(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// `1ms-10ms` as a range, with any dash.
+/// Converts a range written with any kind of dash, such as `1ms-10ms`, to `..` syntax.
 pub(super) fn dashed(text: &str) -> Option<String> {
     let (from, to) = text.split_once(['-', '–', '—']).or_else(|| text.split_once(" to "))?;
     let (from, to) = (from.trim(), to.trim());
     let is_number = |c: char| c.is_ascii_digit() || "._".contains(c);
-    // Both ends carry their unit: `1-10ms` is `1ms..10ms`.
+    // Both bounds need a unit, so `1-10ms` becomes `1ms..10ms`.
     let unit = if from.chars().all(is_number) { to.trim_start_matches(is_number) } else { "" };
     (begins_with_digit(from) && begins_with_digit(to)).then(|| format!("{from}{unit}..{to}"))
 }
 
-/// `{ min: 1ms, max: 10ms }` as a range.
+/// Converts `{ min: 1ms, max: 10ms }` to `..` syntax.
 pub(super) fn ends(map: &Node) -> Option<String> {
     let [(first, from), (second, to)] = map.entries() else { return None };
     let are_ends = matches!((first.text()?, second.text()?), ("min", "max") | ("from", "to"));
@@ -27,7 +27,7 @@ pub(super) fn ends(map: &Node) -> Option<String> {
     (are_ends && are_quantities).then(|| format!("{from}..{to}"))
 }
 
-/// Single seeds. A sweep runs a range, and a command a seed of it.
+/// Suggests a range or `--seed` in place of a list of individual seeds.
 pub(super) fn seeds(items: &[Node]) -> Option<Remedy> {
     let seeds = items.iter().map(|item| item.text()?.replace('_', "").parse::<u64>().ok());
     let seeds = seeds.collect::<Option<Vec<u64>>>()?;
@@ -36,7 +36,7 @@ pub(super) fn seeds(items: &[Node]) -> Option<Remedy> {
     Some(write(format!("{first}..{last}")).or(one))
 }
 
-/// A number with commas: `1,000/s`, `1,500ms`, `2,5s`. `None` for other texts.
+/// Suggests a fix for a number that contains commas, such as `1,000/s` or `2,5s`. Returns `None` for anything else.
 pub(crate) fn of_commas(text: &str) -> Option<Remedy> {
     let text = text.replace(", ", ",");
     let is_number = |c: char| c.is_ascii_digit() || ",._".contains(c);
@@ -51,7 +51,7 @@ pub(crate) fn of_commas(text: &str) -> Option<Remedy> {
     let fraction = format!("{}{unit}", fraction.trim_end_matches('0').trim_end_matches('.'));
     let are_thousands =
         first.len() <= 3 && !first.starts_with('0') && groups.iter().all(|group| group.len() == 3);
-    // A rate and a count are whole numbers.
+    // Rates and counts are integers.
     let has_no_fraction = unit.is_empty() || unit.starts_with('/');
     let grouped = || write(format!("{}{unit}", parts.join("_")));
     match groups {
