@@ -1,8 +1,8 @@
-//! The anomaly of a violated history, by its usual name: `stale read`, `lost update`, `one reply twice`.
+//! Classifies a history violation by its anomaly, such as `stale read` or `lost update`.
 //!
-//! No single step violates a history, so the last steps of its run say nothing about the bug. The judgement does. It is
-//! read from the message, which is all that a [`Judge`](sim_core::check::Judge) returns and all that a result file
-//! keeps. The names are those of Adya 1999, and of Kingsbury and Alvaro 2020, where they have one.
+//! No single step causes a history violation, so the last steps of the run say nothing about the bug. Instead, the
+//! anomaly is parsed from the violation message, which is all that a [`Judge`](sim_core::check::Judge) returns and all
+//! that a result file stores. Where possible, the names follow Adya 1999, and Kingsbury and Alvaro 2020.
 //!
 //! Result files from earlier releases word these messages differently, so both wordings are accepted.
 
@@ -11,11 +11,11 @@ use std::collections::BTreeSet;
 
 use sim_core::check::{Violation, builtin};
 
-/// The anomaly of a judgement that names none.
+/// The fallback for a message that does not identify an anomaly.
 const UNNAMED: &str = "wrong reply";
 
-/// The anomaly of a violation; `None` if a step caused it, or the engine itself judged it. A goal that is missed has no
-/// step either, and counts as "wrong reply".
+/// Returns the anomaly of a violation, or `None` if it was caused by a step or concerns a built-in property. A liveness
+/// violation has no step either, and is classified as "wrong reply".
 pub fn of(violation: &Violation) -> Option<&str> {
     use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
     let is_builtin =
@@ -23,7 +23,7 @@ pub fn of(violation: &Violation) -> Option<&str> {
     (violation.seat.is_none() && !is_builtin).then(|| named(&violation.message).unwrap_or(UNNAMED))
 }
 
-/// The same, if the judgement names one.
+/// Like [`of`], but returns `None` instead of the generic "wrong reply".
 pub fn named_by(violation: &Violation) -> Option<&str> {
     of(violation).filter(|anomaly| *anomaly != UNNAMED)
 }
@@ -36,17 +36,18 @@ fn named(message: &str) -> Option<&str> {
     if first.contains(" the isolation level") || first.contains(" cannot be isolated") {
         return Some(not_isolated(message.split_once("\nbecause\n")?.1));
     }
-    // Other judges begin with the name: `lost element: c1#1 added 1, and …`.
+    // Other checkers start their message with the anomaly: `lost element: c1#1 added 1, and …`.
     let (name, _) = first.split_once(": ")?;
-    // Without Adya's label, as in `intermediate read (G1b)`.
+    // Strip Adya's label, as in `intermediate read (G1b)`.
     let name = name.split_once(" (G").map_or(name, |(name, _)| name);
     name.chars().all(|letter| letter.is_ascii_lowercase() || " -".contains(letter)).then_some(name)
 }
 
-/// An operation among those that fit in no order: `c2#1  323.000..325.000  get z  returned absent`.
+/// One of the conflicting operations in a linearizability report, such as
+/// `c2#1  323.000..325.000  get z  returned absent`.
 struct Row<'a> {
     id: &'a str,
-    /// In microseconds.
+    /// The invocation time, in microseconds.
     invoked: u64,
     ended: u64,
     verb: &'a str,
@@ -72,7 +73,7 @@ impl<'a> Row<'a> {
     }
 }
 
-/// The anomaly follows from the operation that no order explains, and from the result that it should have had.
+/// Classifies a linearizability violation by comparing the actual and expected results of the offending operation.
 fn not_linearizable(message: &str) -> Option<&'static str> {
     let window = message.lines().skip(1).take_while(|line| line.starts_with(' '));
     let window: Vec<Row<'_>> = window.filter_map(Row::read).collect();
@@ -83,13 +84,13 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
     let (state, due) = state_and_result(end.lines().nth(1)?)?;
     let is_read = ["get", "read"].iter().any(|verb| stuck.verb.eq_ignore_ascii_case(verb));
     if is_read || state == due {
-        // The window has only the operations that rule out each order. If the read does so alone, no write explains it.
+        // The report lists only the conflicting operations. If the read is the only one, no write explains its result.
         return Some(if window.len() == 1 { "garbage read" } else { "stale read" });
     }
     if window.iter().any(|one| window.iter().any(|other| one.is_twin_of(other))) {
         return Some("one reply twice");
     }
-    // The result of an update of a counter tells whether the counter was behind or ahead.
+    // The result of a counter update shows whether the counter was behind or ahead.
     let number = |text: &str| text.parse::<i128>().ok();
     let (state, due, result) = (number(state)?, number(due)?, number(stuck.result)?);
     Some(match result.cmp(&due) {
@@ -99,7 +100,7 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
     })
 }
 
-/// A state and the result that it requires, from a line such as ``with 1 stored, the result would be `2` ``.
+/// Parses the state and the expected result from a line such as ``with 1 stored, the result would be `2` ``.
 fn state_and_result(line: &str) -> Option<(&str, &str)> {
     if let Some(line) = line.strip_prefix("  in state ") {
         return line
@@ -109,7 +110,7 @@ fn state_and_result(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("  with ")?.strip_suffix('`')?.split_once(" stored, the result would be `")
 }
 
-/// The words of a reason that is an anomaly by itself.
+/// Phrases in a checker's explanation that directly identify an anomaly.
 const REASONS: [(&str, &str); 15] = [
     (" what it appended", "own write missed"),
     (" twice and got different results", "non-repeatable read"),
@@ -128,7 +129,7 @@ const REASONS: [(&str, &str); 15] = [
     (" so they did not overlap", "lost update"),
 ];
 
-/// A cycle of dependencies is named by its anti-dependencies: the reads that miss a write.
+/// Classifies a dependency cycle by its anti-dependencies, which are the reads that miss a write.
 fn not_isolated(reasons: &str) -> &'static str {
     if let Some((_, name)) = REASONS.iter().find(|(words, _)| reasons.contains(words)) {
         return name;
@@ -172,7 +173,7 @@ mod tests {
         Total,
     }
 
-    /// Each operation returns the total after it.
+    /// A counter whose operations return the updated total.
     struct Counter;
 
     impl Model for Counter {
@@ -193,7 +194,7 @@ mod tests {
         }
     }
 
-    /// The anomaly of two operations with their results, by two clients.
+    /// Classifies a history in which two clients each perform one operation.
     fn of_two(operations: [(Operation, i64); 2], are_concurrent: bool) -> String {
         let mut history = History::default();
         let (results, mut asked) = (operations.each_ref().map(|it| it.1), operations.into_iter());
@@ -235,7 +236,7 @@ mod tests {
         assert_eq!(named(lists), Some("write skew"));
     }
 
-    /// This fails if a judge changes the words that the anomaly is read from.
+    /// This test fails if a checker changes the wording from which anomalies are parsed.
     #[test]
     fn known_flaws_have_their_anomalies() {
         for (flaw, anomaly) in [

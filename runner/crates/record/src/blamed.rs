@@ -1,11 +1,11 @@
-//! The operations that a verdict is about.
+//! Extracts the offending operations from a violation message.
 
 use std::collections::BTreeSet;
 
 use sim_core::RequestId;
 
-/// The operations that a verdict is about: those in its first sentence, and the one that each indented line below it
-/// begins with. The rest of such a line has its result, and later sentences name others for comparison.
+/// Returns the operations named in the message's first line, and the one at the start of each indented line that
+/// follows. Operations mentioned elsewhere are only results or context.
 pub(crate) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
     let (sentence, below) = verdict.split_once('\n').unwrap_or((verdict, ""));
     let below = below.lines().take_while(|line| line.starts_with(' '));
@@ -13,7 +13,7 @@ pub(crate) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
     operations_in(sentence).into_iter().chain(first).collect()
 }
 
-/// The operations that a text names, as in `c3#17`.
+/// Finds all operation IDs, such as `c3#17`, in `text`.
 pub fn operations_in(text: &str) -> BTreeSet<RequestId> {
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '#');
     words.filter_map(operation).collect()

@@ -1,55 +1,55 @@
-//! The basis of every verdict: a list of everything that was asked for, with the result of each item.
+//! The checklist behind every verdict, which tracks each requested check and its result.
 //!
-//! A [`Checklist`] starts from the request, not from the results, and an item counts as not checked until a result is
-//! recorded for it. A [`Pass`] can only come from a checklist in which every item held or has an [`Exemption`], and it
-//! carries those exemptions. So a command that forgets a property is inconclusive, and cannot pass by accident.
+//! A [`Checklist`] is created from the requested checks, and each item counts as unchecked until a result is recorded.
+//! A [`Pass`] can only be obtained if every item held or has an [`Exemption`], which the pass then reports. A command
+//! that forgets to check a property is therefore inconclusive, and cannot pass by accident.
 
 use sim_text::words::{grouped, listed};
 
 use crate::property_results::Tense;
 
-/// Something that was asked for. A coverage point may have the name of a property, so the tense is part of it.
+/// A requested check. It includes the kind of expectation, because a coverage point and a property can share a name.
 pub type Item = (Tense, &'static str);
 
-/// The result of an item.
+/// The result of a checklist item.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Status {
-    /// It was evaluated, and is as expected.
+    /// The item was checked and met its expectation.
     Held,
     /// There is evidence that a correct system could not have produced.
     Violated,
-    /// Something that was expected did not happen, which this sentence describes.
+    /// An expected event did not happen. Contains a description.
     Unmet(String),
-    /// There is no result, for the reason in this sentence.
+    /// The item could not be checked. Contains the reason.
     NotChecked(String),
-    /// There is no result, and a pass does not need one.
+    /// The item was not checked, but that does not prevent a pass.
     Exempt(Exemption),
 }
 
-/// The only reasons for which an item without a result does not prevent a pass.
+/// The reasons why an unchecked item may be exempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Exemption {
-    /// It came from `always: all`, and is about requests, of which the scenario has none.
+    /// The property comes from `always: all` and concerns requests, but the scenario sends none.
     NoRequests,
-    /// It is about time or probability, which an exhaustive search does not model.
+    /// The item depends on time or probability, which an exhaustive search does not model.
     OutsideSearch,
-    /// It is a coverage point, which the scenario only requires of a sweep with this many seeds.
+    /// The coverage point is only required in sweeps of at least this many seeds.
     FewerSeedsThan(u64),
-    /// It is the script, and every run ended earlier with a violation that the scenario expects.
+    /// The script never finished, because an expected violation ended every run first.
     CutShort,
 }
 
-/// Everything that was asked for, with the results so far.
+/// All requested checks, with their results so far.
 #[derive(Clone, Debug)]
 pub struct Checklist {
     items: Vec<(Item, Option<Status>)>,
     /// Reasons why the evidence as a whole is too weak.
     doubts: Vec<String>,
-    /// Gaps in the evidence that do not prevent a pass, but that it must mention.
+    /// Limitations that do not prevent a pass but must be reported with it.
     gaps: Vec<String>,
 }
 
-/// What a checklist comes to.
+/// The overall verdict of a checklist.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Conclusion {
     /// Every item held or is exempt.
@@ -58,11 +58,11 @@ pub enum Conclusion {
     Violated,
     /// No item is violated, but these expectations are not met.
     Unmet(Vec<String>),
-    /// Nothing failed, but for these reasons that proves too little.
+    /// Nothing failed, but the evidence is insufficient for the given reasons.
     Inconclusive(Vec<String>),
 }
 
-/// Evidence that nothing was left out. Only [`Checklist::conclusion`] creates one.
+/// Proof that every requested check is accounted for. Only [`Checklist::conclusion`] can create one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Pass {
     exceptions: Vec<String>,
@@ -113,7 +113,8 @@ impl Checklist {
         self.items.iter().filter(|(_, status)| status.is_none()).map(|(item, _)| *item).collect()
     }
 
-    /// Records a result. An item that nobody asked for is added, because a panic is a violation in any scenario.
+    /// Records a result. Unrequested items are added to the list, because some violations, such as panics, count in any
+    /// scenario.
     pub fn record(&mut self, item: Item, status: Status) {
         match self.items.iter_mut().find(|(known, _)| *known == item) {
             Some((_, known)) => *known = Some(status),
@@ -140,7 +141,7 @@ impl Checklist {
             .map(|((_, name), why)| (name, why))
     }
 
-    /// The verdict.
+    /// Computes the overall verdict.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         let statuses = || self.items.iter().filter_map(|(_, status)| status.as_ref());

@@ -1,10 +1,10 @@
-//! A chronicle: everything that happened in one run, each event with its cause.
+//! A structured trace of one run, in which each event is linked to its cause.
 //!
-//! This is the run as data, to be drawn, exported or explained. An event depends on its [cause](Event::cause) (a
-//! message arrives because it was sent, a timer fires because it was set) and on the event [before](Event::before) it
-//! at the same place. Together, these two relations are Lamport's happens-before.
+//! Timelines, exports and explanations are all built from this data. An event depends on its [cause](Event::cause) (the
+//! send for a delivery, or the step that set a timer) and on the event [before](Event::before) it at the same node or
+//! client. Together, these form Lamport's happens-before relation.
 //!
-//! A chronicle does not judge the run, and recording it does not change the run.
+//! Recording a trace does not check or change the run.
 
 mod causality;
 mod chain;
@@ -39,43 +39,43 @@ pub use lines::Lines;
 pub(crate) use recorder::Recorder;
 pub use state_changes::Part;
 
-/// Everything that happened in one run.
+/// The events, messages and client operations of one run, with their causal links.
 #[derive(Clone, Debug)]
 pub struct Chronicle {
     /// The names of the nodes.
     pub names: Names,
-    /// The world that the seed drew.
+    /// The environment and fault schedule of the run.
     pub world: World,
-    /// The protocol's names for its kinds of messages.
+    /// The names of the protocol's message types.
     pub kinds: &'static [&'static str],
-    /// Every seat, then every client.
+    /// All endpoints: first the processes, then the clients.
     pub places: Vec<Endpoint>,
-    /// In the order in which they happened.
+    /// The events, in chronological order.
     pub events: Vec<Event>,
-    /// In the order of sending; a duplicate is an entry of its own.
+    /// The messages, in the order sent. Duplicates have their own entries.
     pub messages: Vec<Message>,
-    /// In the order in which they began.
+    /// The client operations, in order of invocation.
     pub operations: Vec<Operation>,
-    /// The violation, if there is one: the last event.
+    /// The violation, if any. It is always the last event.
     pub violation: Option<EventId>,
     /// The outcome of the run.
     pub outcome: Outcome,
 }
 
-/// The part of a run that a chronicle has. Faults, crashes, restarts and the violation are there in any case.
+/// Selects which part of a run to record. Faults, crashes, restarts and the violation are always included.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Excerpt {
-    /// The time at which it begins.
+    /// The start of the time range.
     pub from: Time,
-    /// The time at which it ends.
+    /// The end of the time range, inclusive.
     pub until: Time,
-    /// Whether it has the states of processes, which take far longer to print than all the rest.
+    /// Whether to record process states, which is far slower than recording everything else.
     pub has_states: bool,
-    /// Whether those states include the fields and the log that the protocol highlights. They are further
-    /// [parts](Part), whose paths begin with `@`.
+    /// Whether the states include the fields and log that the protocol highlights. These are recorded as extra
+    /// [entries](Part) whose paths start with `@`.
     pub has_highlights: bool,
-    /// The most events that it may have.
+    /// The maximum number of events to record.
     pub most_events: usize,
 }
 
@@ -92,34 +92,34 @@ impl Default for Excerpt {
     }
 }
 
-/// The number of an event in its chronicle, from zero. A cause has a smaller number than its effects.
+/// The index of an event in its trace. A cause always has a lower index than its effects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct EventId(pub usize);
 
-/// The number of a message in its chronicle, from zero.
+/// The index of a message in its trace.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct MessageId(pub usize);
 
-/// Something that happened: a handler was called, a client acted, a fault began or ended.
+/// An event in a run, such as a handler call, a client action, or the start or end of a fault.
 #[derive(Clone, Debug)]
 pub struct Event {
-    /// The number of the event of the queue that it belongs to, from one.
+    /// The 1-based number of the engine event during which this happened.
     pub number: u64,
-    /// When it happened.
+    /// The simulated time of the event.
     pub time: Time,
-    /// The node or client where it happened; `None` if it concerns the whole world, as a fault does.
+    /// The node or client where the event happened, or `None` for a global event such as a fault.
     pub place: Option<Endpoint>,
     /// The kind of the event, with its data.
     pub what: What,
-    /// The event that caused it, at any place: the sending of a message, the setting of a timer, a fault.
+    /// The direct cause, such as the step that sent the message or set the timer. It may be on another node.
     pub cause: Option<EventId>,
-    /// The event before it at the same place; `None` if it concerns the whole world.
+    /// The previous event at the same node or client. Always `None` for a global event.
     pub before: Option<EventId>,
     /// The role of the node after the event: empty if the protocol has no name for it, `down` after a crash.
     pub role: &'static str,
     /// The effects of the event, in order.
     pub effects: Vec<Effect>,
-    /// The changes of the node's state; after a start, the whole state.
+    /// The changes to the node's state. For a start event, this is the entire state.
     pub changed: Vec<Part>,
 }
 
@@ -128,48 +128,48 @@ pub struct Event {
 pub enum What {
     /// A process starts.
     Start {
-        /// The records on its disk, in words, if it restarts.
+        /// For a restart, a description of the records recovered from disk.
         found: Option<String>,
     },
     /// A message, a request or a reply arrives and is handled.
     Received(MessageId),
     /// A timer fires.
     Timer(Rc<str>),
-    /// A sync ends, with or without success, or a disk loses writes.
+    /// A sync succeeds or fails, or a disk loses writes.
     Disk {
-        /// The result, in words.
+        /// A description of the result.
         text: String,
     },
-    /// A barrier is over: the step that caused this event continues.
+    /// A flush completes, and the step that was waiting for it resumes.
     Durable,
     /// A process crashes.
     Crash {
-        /// For a crash within a step: how many of its effects took place, and how many it has.
+        /// For a mid-step crash, the number of effects that were applied and the total number.
         cut: Option<(usize, usize)>,
     },
     /// A fault begins.
     FaultBegins {
         /// The fault.
         fault: Rc<Fault>,
-        /// The fault in words.
+        /// A description of the fault.
         text: String,
     },
     /// A fault ends.
     FaultEnds {
         /// The fault.
         fault: Rc<Fault>,
-        /// The fault in words.
+        /// A description of how the fault ends.
         text: String,
     },
     /// A client begins an operation.
     Invoked(RequestId),
-    /// A timeout of a client: it retries its request or gives up.
+    /// A client times out, and either retries its request or gives up.
     Waited,
     /// A property is violated.
     Violation {
-        /// The property.
+        /// The name of the violated property.
         property: &'static str,
-        /// The reason.
+        /// The checker's explanation.
         message: String,
     },
 }
@@ -181,127 +181,127 @@ pub enum Effect {
     Sent(MessageId),
     /// A timer is set.
     SetTimer {
-        /// The timer.
+        /// The formatted timer.
         timer: Rc<str>,
-        /// The time until it fires: a duration, or the distribution that it is drawn from.
+        /// The delay until the timer fires, as a duration or a distribution.
         delay: String,
     },
     /// A timer is cancelled.
     CancelTimer {
-        /// The timer.
+        /// The formatted timer.
         timer: Rc<str>,
     },
-    /// A record is written. It is durable after the next barrier or sync.
+    /// A record is written. It becomes durable after the next flush or sync.
     Write {
-        /// The record.
+        /// The formatted record.
         record: String,
     },
-    /// Records replace all that were written before.
+    /// A checkpoint replaces all earlier records.
     Checkpoint {
-        /// The last of the new records, in words.
+        /// A description of the last few records in the checkpoint.
         text: String,
     },
     /// A sync begins.
     Sync {
-        /// The sync, in words.
+        /// A description of the sync.
         text: String,
     },
     /// The disk loses writes.
     Loses {
-        /// The lost writes, in words.
+        /// A description of the lost writes.
         text: String,
     },
-    /// A barrier: the effects after it wait until all writes are durable.
+    /// A write barrier. Later effects wait until all earlier writes are durable.
     Flush,
     /// A coverage point is reached.
     Reached(&'static str),
     /// The role of the node changes.
     Becomes(&'static str),
-    /// An operation of the client ends.
+    /// A client operation completes.
     Completed(RequestId),
-    /// A Byzantine node deviates from its protocol: how, in words.
+    /// A Byzantine node deviates from the protocol. Contains a description of the deviation.
     Lies(String),
-    /// A `tracing` event of a handler.
+    /// A log message that a handler emitted through `tracing`.
     Note(String),
 }
 
 /// A message to one receiver.
 #[derive(Clone, Debug)]
 pub struct Message {
-    /// Its kind: the protocol's name for it, or `request`, `reply`, `redirect`.
+    /// The protocol's name for the message type, or `request`, `reply` or `redirect`.
     pub kind: &'static str,
-    /// Its content, as the protocol prints it.
+    /// The formatted contents.
     pub text: Rc<str>,
-    /// The request that it is or answers; `None` between nodes.
+    /// The client request that this message belongs to, or `None` for a message between nodes.
     pub request: Option<RequestId>,
-    /// Its sender.
+    /// The sender.
     pub from: Endpoint,
-    /// Its receiver.
+    /// The receiver.
     pub to: Endpoint,
-    /// The event that sent it. The message left at the time of that event.
+    /// The event that sent the message, which also gives the send time.
     pub sent: EventId,
-    /// How long it travels; `None` if the network dropped it when it was sent.
+    /// The network delay, or `None` if the message was dropped when it was sent.
     pub latency: Option<Duration>,
-    /// Whether it is a duplicate that the network made.
+    /// Whether this is a duplicate created by the network.
     pub is_copy: bool,
-    /// Of a forged message: the honest message that it replaces, empty if there is none.
+    /// For a forged message, the honest message that it replaces, or an empty string if it replaces none.
     pub lie: Option<Rc<str>>,
-    /// Its fate.
+    /// Whether the message was delivered, and if not, why.
     pub end: End,
 }
 
-/// The fate of a message.
+/// The delivery status of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum End {
-    /// It was received and handled.
+    /// The message was received and handled.
     Received(EventId),
-    /// The network lost it.
+    /// The network dropped the message.
     Lost,
-    /// Its link was cut: when it was sent, or at this time, when it was due.
+    /// The link was cut, either when the message was sent (`None`) or at the given delivery time.
     Cut(Option<Time>),
-    /// Its receiver was down when it was due.
+    /// The receiver was down at the delivery time.
     Down(Time),
-    /// It waited for its busy receiver, which crashed before handling it.
+    /// The message was queued at a busy receiver, which crashed before handling it.
     Forgotten(Time),
-    /// A clogged link holds it, since this time.
+    /// The message has been held by a clogged link since the given time.
     Held(Time),
-    /// It was in flight when the run ended.
+    /// The message was still in flight when the run ended.
     UnderWay,
 }
 
-/// An operation of a client, and its result.
+/// A client operation and its result.
 #[derive(Clone, Debug)]
 pub struct Operation {
-    /// Its name.
+    /// The request ID.
     pub id: RequestId,
-    /// The operation, as it is printed.
+    /// The formatted operation.
     pub asked: String,
-    /// The event in which it began.
+    /// The event that invoked the operation.
     pub invoked: EventId,
-    /// The event in which it ended; `None` if it was open at the end of the run.
+    /// The event that completed the operation, or `None` if it was still pending when the run ended.
     pub completed: Option<EventId>,
-    /// Its result: the reply as it is printed, `refused` or `unknown`.
+    /// The formatted reply, or `refused` or `unknown`.
     pub told: Option<String>,
     /// Whether the client got a reply.
     pub is_ok: bool,
-    /// Whether the violation is about it.
+    /// Whether the violation names this operation.
     pub is_blamed: bool,
 }
 
 impl Chronicle {
-    /// The event with this number.
+    /// Looks up an event by ID.
     #[must_use]
     pub fn event(&self, id: EventId) -> &Event {
         &self.events[id.0]
     }
 
-    /// The message with this number.
+    /// Looks up a message by ID.
     #[must_use]
     pub fn message(&self, id: MessageId) -> &Message {
         &self.messages[id.0]
     }
 
-    /// The index of a place; `None` if nothing ever happened there.
+    /// The index of an endpoint in `places`, or `None` if it took no part in the run.
     #[must_use]
     pub fn index(&self, place: Endpoint) -> Option<usize> {
         let index = match place {
@@ -311,7 +311,7 @@ impl Chronicle {
         (self.places.get(index) == Some(&place)).then_some(index)
     }
 
-    /// The name of a place.
+    /// The name of a node or client.
     #[must_use]
     pub fn name(&self, place: Endpoint) -> String {
         self.names.endpoint(place, &self.world)

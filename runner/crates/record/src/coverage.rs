@@ -1,5 +1,4 @@
-//! Coverage of a protocol: which role handled which message or timer, and which role changed into which. A run is
-//! followed for this only on request.
+//! Protocol coverage: which inputs each role handled, and which role transitions occurred. Recording it is optional.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,17 +10,17 @@ use sim_core::id::Seat;
 use crate::signature::handled;
 use sim_scenario::vocabulary::Vocabulary;
 
-/// How often a point was reached.
+/// How often a coverage point was reached.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Reached {
-    /// In total.
+    /// The total number of hits.
     pub times: u64,
-    /// The number of seeds.
+    /// The number of seeds with at least one hit.
     pub seeds: u64,
 }
 
 impl Reached {
-    /// Adds the count of other runs.
+    /// Adds the counts from other runs.
     pub(crate) const fn add(&mut self, other: Self) {
         self.times += other.times;
         self.seeds += other.seeds;
@@ -44,7 +43,8 @@ impl Coverage {
         add(&mut self.turns, &other.turns);
     }
 
-    /// The words of the protocol that no run covered, by sort. Points are counted elsewhere: `reached` has them.
+    /// The roles, messages, timers and coverage points that no run exercised, by category. `reached` supplies the
+    /// counts for coverage points.
     #[must_use]
     pub fn never(
         &self,
@@ -83,7 +83,7 @@ fn unseen(words: &[&'static str], is_seen: impl Fn(&&str) -> bool) -> Vec<&'stat
 pub(crate) struct CoverageRecorder {
     messages: &'static [&'static str],
     coverage: Coverage,
-    /// The input that each seat handles, and the role in which it began.
+    /// For each process, the role at the start of its current step and the input being handled.
     under_way: BTreeMap<Seat, (&'static str, String)>,
 }
 
@@ -112,7 +112,7 @@ impl Follower for CoverageRecorder {
                 self.coverage.handled.entry(began.clone()).or_default().times += 1;
                 self.under_way.insert(*seat, began);
             }
-            // A step that a crash cuts short changes no role: its process is gone.
+            // A step that is interrupted by a crash never gets here, and so is not a role transition.
             Event::Stepped { seat, process } => {
                 let Some((role, what)) = self.under_way.remove(seat) else { return };
                 if role != process.role {

@@ -1,8 +1,8 @@
-//! The estimate of a quantity over a sweep: its value, its error, and the distribution of durations.
+//! Estimates a quantity's value, error and distribution over a sweep.
 //!
-//! Runs are independent, but events within a run are not. So a share or a mean is a ratio of two sums over the runs,
-//! and its error is that of such a ratio (Cochran 1977, §2.11 and §6.4). Runs are added in the order of their seeds, so
-//! that the sums are rounded in the same way for any number of threads.
+//! Runs are independent, but events within a run are not. A fraction or mean is therefore treated as a ratio of two
+//! sums over the runs, with the error of a ratio estimator (Cochran 1977, §2.11 and §6.4). Runs are added in seed
+//! order, so that rounding does not depend on the number of threads.
 
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
@@ -16,7 +16,7 @@ use crate::measure::{Measure, Reading, Sort};
 /// The estimate of a quantity from the runs of a sweep.
 #[derive(Clone, Debug)]
 pub struct Estimate {
-    /// The quantity.
+    /// The quantity being estimated.
     pub measure: Measure,
     /// The durations, or the times at which a point was first reached.
     pub lengths: Histogram,
@@ -62,7 +62,7 @@ impl Estimate {
         self.add_terms(reading.terms());
     }
 
-    /// Adds the terms of one run to the sums, and no durations.
+    /// Adds one run's numerator and denominator, without updating the histogram.
     pub(crate) fn add_terms(&mut self, [part, whole]: [f64; 2]) {
         self.runs += 1.0;
         self.part += part;
@@ -72,14 +72,14 @@ impl Estimate {
         self.product += part * whole;
     }
 
-    /// The share, the number, or the mean duration in seconds; `None` without data.
+    /// The fraction, number or mean duration in seconds, or `None` if there is no data.
     #[must_use]
     pub fn value(&self) -> Option<f64> {
         (self.whole > 0.0).then(|| self.part / self.whole)
     }
 
-    /// The 95 % confidence interval. For the share of runs that reach a point, it is known even if none or all did
-    /// (Wilson 1927).
+    /// The 95% confidence interval. Coverage points use the Wilson score interval (Wilson 1927), which is valid even if
+    /// no run or every run reached the point.
     #[must_use]
     pub fn interval(&self) -> Option<[f64; 2]> {
         let value = self.value()?;
@@ -94,7 +94,7 @@ impl Estimate {
         Some([(middle - reach).max(0.0), (middle + reach).min(1.0)])
     }
 
-    /// By how many standard deviations the value exceeds the law.
+    /// How many standard deviations the value is above its theoretical prediction.
     #[must_use]
     pub fn deviation(&self) -> Option<f64> {
         let (law, _) = self.measure.law?;
@@ -105,22 +105,22 @@ impl Estimate {
         (error > 0.0).then_some((self.value()? - law) / error)
     }
 
-    /// The deviation from the law, if chance alone causes such a deviation less than once in 100,000 times. With few
-    /// runs, the standard deviation is too uncertain to say so.
+    /// Returns the deviation from the prediction if it would occur by chance less than once in 100,000 sweeps. Returns
+    /// `None` if there are too few runs for a reliable standard deviation.
     pub(crate) fn contradiction(&self) -> Option<f64> {
         const FAR: f64 = 5.0;
         const ENOUGH: f64 = 50.0;
         self.deviation().filter(|it| it.abs() > FAR && self.runs >= ENOUGH)
     }
 
-    /// The cumulative distribution: durations in seconds, each with the share of all durations that are no longer; for
-    /// a point, with the share of runs that had reached it by then.
+    /// The cumulative distribution, as pairs of a duration in seconds and a fraction. For a coverage point, this is the
+    /// fraction of runs that reached it within that time.
     pub fn within(&self) -> impl Iterator<Item = (f64, f64)> + '_ {
         let steps = self.lengths.steps();
         steps.map(|(length, upto)| (seconds(length), upto as f64 / self.whole))
     }
 
-    /// The standard deviation of the value; `None` for a single run.
+    /// The standard error of the value, or `None` if there is only one run.
     fn error(&self) -> Option<f64> {
         let value = self.value()?;
         let squares =
@@ -130,7 +130,7 @@ impl Estimate {
     }
 }
 
-/// The value, with as many digits as are certain; empty without data.
+/// Formats the value with a precision that matches its error. Prints nothing if there is no data.
 impl fmt::Display for Estimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(value) = self.value() else { return Ok(()) };
@@ -144,7 +144,7 @@ impl fmt::Display for Estimate {
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[doc(hidden)]
 pub struct Scale {
-    /// The number of units in a whole, or in a second.
+    /// The factor that converts a fraction, or a duration in seconds, to this unit.
     pub factor: f64,
     pub unit: &'static str,
 }
@@ -162,7 +162,7 @@ impl Scale {
         Self { factor, unit }
     }
 
-    /// The number of decimals that show two digits of an error.
+    /// The number of decimal places needed to show two significant digits of `error`.
     pub fn decimals(self, error: f64) -> usize {
         let shown = |least: &f64| error * self.factor >= *least;
         [10.0, 1.0, 0.1, 0.01].iter().position(shown).unwrap_or(4)
@@ -221,7 +221,7 @@ mod tests {
         let reached = |run| Reading::Reached((run < 10).then_some(Time::from_nanos(run)));
         let found = estimate(Sort::Point, 0.2, (0..100).map(reached));
         assert_close(found.value(), 0.1);
-        // As computed by others: 0.0552, 0.1744.
+        // Reference values for the Wilson interval: 0.0552 and 0.1744.
         assert_close(found.interval().map(|it| it[0]), 0.05523);
         assert_close(found.interval().map(|it| it[1]), 0.17437);
         assert_close(found.deviation(), -2.5);

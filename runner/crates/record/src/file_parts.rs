@@ -1,4 +1,4 @@
-//! Parts that the files of a sweep have in common: the build, the scenario, a violation.
+//! Records that are shared by all result file formats.
 
 use std::fmt;
 
@@ -16,7 +16,7 @@ pub struct Build {
     pub(crate) version: String,
 }
 
-/// The scenario of a sweep.
+/// Identifies the scenario of a sweep.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct ScenarioOf {
     /// The scenario's name, which is also the name of its results folder.

@@ -1,4 +1,4 @@
-//! The fingerprint of a run after each of its events, by which two runs of one seed are compared.
+//! Records the fingerprint after each event, to find where two runs of the same seed diverge.
 
 use sim_core::Time;
 use sim_core::events::{Event, Follower};

@@ -1,9 +1,10 @@
-//! A histogram of durations, exact enough for percentiles and exact when merged.
+//! A mergeable histogram of durations, for computing percentiles.
 
 use serde::{Deserialize, Serialize};
 use sim_core::Duration;
 
-/// Buckets of a relative width below 1/32 (as in HdrHistogram). Merging gives the same percentiles in any order.
+/// A histogram whose buckets have a relative width below 1/32, as in HdrHistogram. The merge order does not affect the
+/// percentiles.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Histogram {
     buckets: Vec<u64>,
@@ -48,7 +49,7 @@ impl Histogram {
         self.longest
     }
 
-    /// The number of durations up to each length, in ascending order, to the precision of the buckets.
+    /// The cumulative count at the upper bound of each non-empty bucket, in ascending order.
     pub fn steps(&self) -> impl Iterator<Item = (Duration, u64)> + '_ {
         let mut upto = 0;
         let filled = self.buckets.iter().enumerate().filter(|(_, count)| **count > 0);
@@ -58,8 +59,8 @@ impl Histogram {
         })
     }
 
-    /// The duration that this many of a thousand do not exceed, to the precision of the buckets; `None` if there are
-    /// none.
+    /// Returns a quantile, given in thousandths (990 for p99), to bucket precision. Returns `None` if the histogram is
+    /// empty.
     #[must_use]
     pub fn permille(&self, permille: u64) -> Option<Duration> {
         let rank = (self.count * permille).div_ceil(1_000).max(1);
@@ -72,7 +73,7 @@ impl Histogram {
     }
 }
 
-/// A duration in a file: its nanoseconds.
+/// Serializes a duration as a number of nanoseconds.
 mod nanos {
     use serde::{Deserialize as _, Deserializer, Serializer};
     use sim_core::Duration;
@@ -86,7 +87,7 @@ mod nanos {
     }
 }
 
-/// The bucket of a value: its highest bit, and the five below it.
+/// The bucket index for a value, determined by its highest set bit and the next five bits.
 pub(crate) const fn bucket(value: u64) -> usize {
     let exponent = u64::BITS - 1 - SUB_BITS - (value | 1 << SUB_BITS).leading_zeros();
     (exponent << SUB_BITS) as usize + (value >> exponent) as usize

@@ -1,4 +1,4 @@
-//! The history of a run: each operation of a client with its result, without the protocol's types.
+//! The type-erased history of a run's client operations and their results.
 
 use sim_core::engine::Simulator;
 use sim_core::history::{Moment, Outcome as Ending, Reading};
@@ -6,38 +6,38 @@ use sim_core::id::{ClientId, RequestId};
 
 use sim_text::names::Names;
 
-/// One operation of one client.
+/// A client operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Operation {
-    /// Its name.
+    /// The request ID.
     pub id: RequestId,
-    /// The operation, as it is printed.
+    /// The formatted operation.
     pub asked: String,
-    /// When it was invoked.
+    /// When the operation was invoked.
     pub invoked: Moment,
-    /// When its client got the result or gave up; `None` if it still waited at the end of the run.
+    /// When the client got a result or gave up, or `None` if it was still waiting at the end of the run.
     pub ended: Option<Moment>,
-    /// How it ended.
+    /// How the operation ended.
     pub how: How,
-    /// The reply, as it is printed, if there was one.
+    /// The formatted reply, if there was one.
     pub told: Option<String>,
-    /// The operation in terms that do not depend on the protocol, if the protocol provides them.
+    /// A protocol-independent representation of the operation, if the protocol provides one.
     pub reading: Option<Reading>,
 }
 
 /// How an operation ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum How {
-    /// It was answered.
+    /// The client received a reply.
     Ok,
-    /// It certainly had no effect.
+    /// The operation definitely had no effect.
     Refused,
-    /// It may have taken effect or not.
+    /// The operation may or may not have taken effect.
     Unknown,
 }
 
 impl How {
-    /// `ok`, `refused` or `unknown`.
+    /// Returns `ok`, `refused` or `unknown`.
     #[must_use]
     pub const fn word(self) -> &'static str {
         match self {
@@ -49,14 +49,14 @@ impl How {
 }
 
 impl Operation {
-    /// The client that invoked it.
+    /// The client that invoked the operation.
     #[must_use]
     pub const fn client(&self) -> ClientId {
         self.id.client
     }
 }
 
-/// The operations of a run that is over, in order of invocation.
+/// The operations of a finished run, in order of invocation.
 pub(crate) fn told(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
     let mut told = Vec::new();
     run.operations(&mut |operation| {

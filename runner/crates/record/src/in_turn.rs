@@ -1,4 +1,4 @@
-//! Two deciders of one run: a schedule, and a recorder before or after it.
+//! Chains two deciders, typically a schedule and a recorder.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -9,7 +9,7 @@ use sim_core::id::{ClientId, Seat};
 use sim_core::rng::Key;
 use sim_core::{Duration, Fate};
 
-/// Both deciders as one: the decision of the first is the draw of the second.
+/// Combines two deciders, passing each decision of the first to the second as its proposed value.
 pub(crate) fn in_turn(
     first: Option<SharedDecider>,
     second: Option<SharedDecider>,
@@ -29,7 +29,7 @@ impl InTurn {
     }
 }
 
-// A new kind of decision must reach both.
+// Every trait method must be forwarded, including any that are added later.
 #[deny(clippy::missing_trait_methods)]
 impl Decider for InTurn {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {

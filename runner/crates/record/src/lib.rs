@@ -1,7 +1,7 @@
-//! The record of a run, and the sums over many runs.
+//! Runs and records individual seeds, and aggregates the results of many runs.
 //!
-//! Each `…Recorder` follows a run and records one aspect of it as data: text and numbers, without the protocol's types,
-//! and independent of how they are shown.
+//! Each `…Recorder` observes a run and captures one aspect of it as plain data, independent of both the protocol's
+//! types and the presentation.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 

@@ -1,35 +1,35 @@
-//! Lines of a story: events in words, before their layout and colours are decided.
+//! The lines of a text trace, before layout and colouring.
 
 use sim_core::RequestId;
 use sim_core::protocol::Kind;
 use sim_core::world::Endpoint;
 
-/// One line.
+/// One line of a text trace.
 #[derive(Clone)]
 pub(crate) struct Line {
-    /// The word or arrow before the text: the kind of line.
+    /// The keyword or arrow in the action column.
     pub(crate) op: String,
     pub(crate) text: String,
     pub(crate) sort: Sort,
     pub(crate) tone: Tone,
     pub(crate) request: Option<RequestId>,
-    /// The number of receivers, and the faults that the network imposes on the way to some of them.
+    /// The number of receivers. `fates` lists those affected by a network fault.
     pub(crate) receivers: usize,
     pub(crate) fates: Vec<(Endpoint, NetworkFault)>,
-    /// Only a detailed view shows it.
+    /// Whether the line is omitted from summaries.
     pub(crate) is_detail: bool,
 }
 
-/// The meaning of a line to its reader; a view has a colour for each tone.
+/// The semantic style of a line, which determines its colour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Tone {
-    /// Nothing in particular.
+    /// Ordinary text.
     Plain,
     /// A detail that can be skipped.
     Dim,
-    /// The name of a node or client that acts.
+    /// The name of the acting node or client.
     Strong,
-    /// A milestone: a role change, a coverage point, a note by the protocol's author.
+    /// A role change, coverage point or log message.
     Milestone,
     /// A fault or its consequence.
     Fault,
@@ -41,7 +41,7 @@ pub(crate) enum Tone {
     Violation,
 }
 
-/// The subject of a line.
+/// The category of a line, used for filtering.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sort {
     Message(Kind),
@@ -97,13 +97,13 @@ impl Line {
         }
     }
 
-    /// Marks the line as one about this request.
+    /// Associates the line with a request.
     pub(crate) const fn about(mut self, request: RequestId) -> Self {
         self.request = Some(request);
         self
     }
 
-    /// Whether the line is of the kind with this name.
+    /// Whether the line matches a `--kind` filter.
     pub(crate) fn is_of_kind(&self, word: &str, messages: &[&str]) -> bool {
         let name = match self.sort {
             Sort::Message(Kind(kind)) => match messages.get(usize::from(kind)) {
@@ -124,16 +124,16 @@ impl Line {
         name.eq_ignore_ascii_case(word)
     }
 
-    /// Whether the line is shown whichever kinds are selected.
+    /// Whether the line is shown regardless of the `--kind` filter.
     pub(crate) const fn always_stays(&self) -> bool {
         matches!(self.sort, Sort::Fault | Sort::Violation)
     }
 }
 
-/// The text without control characters, which would break the line or control the terminal.
+/// Replaces control characters, which could break the layout or be interpreted by the terminal.
 fn printable(text: String) -> String {
-    // Each event has lines, and control characters are rare: in UTF-8 each has one of these bytes.
-    // This crate is built without optimisation, where a pattern is far cheaper than an iterator.
+    // This is a hot path and control characters are rare, so first scan for their leading UTF-8 bytes. A slice pattern
+    // is far cheaper than an iterator in unoptimised builds.
     let mut rest = text.as_bytes();
     while let [byte, later @ ..] = rest {
         if matches!(byte, 0..0x20 | 0x7f | 0xc2) {
@@ -144,7 +144,7 @@ fn printable(text: String) -> String {
     text
 }
 
-/// The name that a printed value begins with.
+/// The leading identifier of a formatted value.
 fn first_word(text: &str) -> &str {
     let end = text.find(|letter: char| !letter.is_alphanumeric() && letter != '_');
     &text[..end.unwrap_or(text.len())]

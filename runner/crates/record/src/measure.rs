@@ -1,4 +1,4 @@
-//! Quantities that a scenario measures, and their readings from one run. A sweep combines the readings to an
+//! The quantities that a scenario measures, and their readings from one run. A sweep combines the readings into an
 //! [estimate](crate::estimate).
 
 use sim_core::{Duration, Time};
@@ -8,11 +8,11 @@ pub use sim_scenario::quantity::Sort;
 /// A quantity that a scenario measures.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measure {
-    /// The name of a point or a quantity.
+    /// The name of the coverage point or quantity.
     pub name: &'static str,
-    /// The sort of quantity.
+    /// The kind of quantity.
     pub sort: Sort,
-    /// The expected value and its source, if the scenario names a law.
+    /// The theoretical prediction and its source, if the protocol provides one.
     pub law: Option<(f64, &'static str)>,
 }
 

@@ -1,4 +1,4 @@
-//! The world of a run, with the names of its nodes and clients.
+//! Formats values and endpoints using a run's node names.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -10,11 +10,11 @@ use sim_core::{Seat, Time};
 
 use sim_text::names::Names;
 
-/// The names and the world of a run.
+/// A run's environment, together with its node names.
 pub(crate) struct NamedWorld {
     pub(crate) names: Names,
     pub(crate) world: World,
-    /// Whether values print in full, also those that are long.
+    /// Whether long values are printed in full rather than abbreviated.
     in_full: bool,
 }
 
@@ -23,17 +23,17 @@ impl NamedWorld {
         Self { names, world, in_full: false }
     }
 
-    /// The world of a seed, given the names of its scenario. Further nodes continue these.
+    /// Pairs a seed's environment with the scenario's names, generating names for any extra nodes.
     pub(crate) fn drawn(names: &Names, world: World) -> Self {
         Self::new(names.clone().continued(world.nodes), world)
     }
 
-    /// A world without names: nodes print as their identities.
+    /// Creates an environment without names, in which nodes print as their IDs.
     pub(crate) fn anonymous() -> Self {
         Self::new(Names::new(Vec::new()), World::calm(u32::MAX, Time::ZERO))
     }
 
-    /// The same, with values in full.
+    /// Disables the abbreviation of long values.
     pub(crate) fn in_full(self) -> Self {
         Self { in_full: true, ..self }
     }
@@ -50,39 +50,39 @@ impl NamedWorld {
         self.names.endpoint(end, &self.world)
     }
 
-    /// A value as the protocol prints it, with the names of this world.
+    /// Formats a protocol value using the node names.
     pub(crate) fn print(&self, value: &dyn fmt::Debug) -> String {
         let text = self.names.format(format_args!("{value:?}"));
         let whole = self.in_full.then(|| self.names.format(format_args!("{value:#?}")));
-        // Most values print the same either way, but for line breaks and the commas before them.
+        // Prefer the compact form if the two only differ in whitespace and commas, as most do.
         let says = |text: &str| -> String {
             text.chars().filter(|letter| !letter.is_whitespace() && *letter != ',').collect()
         };
         whole.filter(|whole| says(whole) != says(&text)).unwrap_or(text)
     }
 
-    /// The state of a process, as a tree of lines.
+    /// Pretty-prints the state of a process.
     pub(crate) fn state(&self, process: &Process<'_>) -> String {
         self.names.format(format_args!("{:#?}", process.state))
     }
 
-    /// `A,B,c1`, in the order of the nodes: a swarm shuffles them.
+    /// Formats endpoints as `A,B,c1`. They are sorted because a swarm shuffles them.
     pub(crate) fn group(&self, ends: &[Endpoint]) -> String {
         let ends: BTreeSet<Endpoint> = ends.iter().copied().collect();
         joined(ends.into_iter().map(|end| self.endpoint(end)))
     }
 
-    /// `A,B`.
+    /// Formats processes as `A,B`.
     pub(crate) fn seats(&self, seats: &[Seat]) -> String {
         joined(seats.iter().map(|&seat| self.seat(seat)))
     }
 
-    /// `A,B`.
+    /// Formats nodes as `A,B`.
     pub(crate) fn set(&self, nodes: &NodeSet) -> String {
         joined(nodes.iter().map(|node| self.node(node)))
     }
 
-    /// Whether every node is among them.
+    /// Whether `ends` includes every node.
     pub(crate) fn has_all_nodes(&self, ends: &[Endpoint]) -> bool {
         (0..self.world.seats()).all(|seat| ends.contains(&Endpoint::Seat(Seat(seat))))
     }
@@ -93,7 +93,7 @@ impl NamedWorld {
         nodes.collect::<Vec<_>>().join(", ")
     }
 
-    /// The ends of links with this name. A node with a twin has several.
+    /// The endpoints with this name. A node with a Byzantine twin has more than one.
     pub(crate) fn ends_called(&self, name: &str) -> Vec<Endpoint> {
         if let Some(client) = client(name) {
             return vec![Endpoint::Client(client)];
@@ -106,7 +106,7 @@ impl NamedWorld {
     }
 }
 
-/// The node of a name or of a printed identity.
+/// Looks up a node by its name, or by an ID such as `n0`.
 pub(crate) fn find_node(names: &Names, name: &str) -> Option<NodeId> {
     let name = name.strip_suffix('\'').unwrap_or(name);
     let identity = || {

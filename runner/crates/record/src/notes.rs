@@ -1,4 +1,4 @@
-//! Notes that a protocol's author writes with `tracing` inside a handler. They appear in the story at their place.
+//! Captures the log messages that handlers emit through `tracing`, so that they can appear in the trace.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -15,35 +15,35 @@ thread_local! {
     static NOTES: RefCell<Vec<Note>> = const { RefCell::new(Vec::new()) };
 }
 
-/// A `tracing` event of a handler.
+/// A log message from a handler.
 pub(crate) struct Note {
     pub(crate) level: Level,
-    /// The message, then the fields, as `tracing` prints them elsewhere.
+    /// The message followed by its fields, in `tracing`'s usual format.
     parts: Vec<MarkedText>,
 }
 
 impl Note {
-    /// Its text, with these names for the nodes.
+    /// Formats the message using the given node names.
     pub(crate) fn text(&self, names: &Names) -> String {
         self.parts.iter().map(|part| names.resolve(part.clone())).collect()
     }
 }
 
-/// Notes of this thread are collected as long as this lives.
+/// Captures this thread's log messages until dropped.
 #[must_use = "notes are collected only as long as this lives"]
 pub(crate) struct Guard {
     _subscriber: DefaultGuard,
 }
 
-/// Collects the notes of this level and graver ones that handlers write on this thread, until the guard is dropped.
+/// Captures log messages of at least this severity on the current thread, until the guard is dropped.
 pub(crate) fn listen(level: Level) -> Guard {
     clear();
     let subscriber = tracing_subscriber::registry().with(NoteLayer { level });
     Guard { _subscriber: tracing::subscriber::set_default(subscriber) }
 }
 
-/// Whether notes belong to the next event, and not to the one before: a new process or client writes notes before its
-/// start is reported.
+/// Whether pending log messages belong to this event rather than the previous one. A new process or client logs before
+/// the engine reports that it has started.
 pub(crate) const fn come_before(what: &Happening<'_>) -> bool {
     matches!(what, Happening::Input { input: Input::Start { .. }, .. } | Happening::Invoked { .. })
 }
@@ -54,13 +54,13 @@ impl Drop for Guard {
     }
 }
 
-/// Takes the notes since the last call.
+/// Takes the messages captured since the last call.
 pub(crate) fn take() -> Vec<Note> {
     NOTES.take()
 }
 
-/// A function that adds a note without going through `tracing`, if notes are being collected. A service's own subscriber
-/// would print such a note, and so produce another.
+/// If capturing is active, returns a function that adds a message without going through `tracing`. Otherwise a
+/// service's own subscriber would print the message, and that output would be captured again.
 pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
     let is_listening = tracing::dispatcher::get_default(|current| current.is::<NoteLayer>());
     is_listening.then_some(|text| {
@@ -69,7 +69,7 @@ pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
     })
 }
 
-/// Discards the notes.
+/// Discards the captured messages.
 pub(crate) fn clear() {
     NOTES.with_borrow_mut(Vec::clear);
 }
@@ -94,7 +94,7 @@ impl Visit for Note {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         match field.name() {
             "message" => self.parts.insert(0, MarkedText::new(format_args!("{value:?}"))),
-            // The place of the note in the trace already shows the node.
+            // The trace already shows which node logged the message.
             "node" => {}
             name => self.parts.push(MarkedText::new(format_args!(" {name}={value:?}"))),
         }

@@ -1,4 +1,4 @@
-//! The outcome of one seed, without the protocol's types.
+//! The type-erased outcome of running one seed.
 
 use serde::{Deserialize, Serialize};
 use sim_core::check::Violation;
@@ -16,7 +16,7 @@ pub struct Outcome {
     pub seed: u64,
     /// The hash over all events.
     pub fingerprint: u64,
-    /// How it ended.
+    /// Whether the run passed, failed or was inconclusive.
     pub verdict: Verdict,
     /// The node whose step violated a property, if a step did.
     pub culprit: Option<String>,
@@ -24,7 +24,7 @@ pub struct Outcome {
     pub signature: Option<Signature>,
     /// The coverage of the run, if it was requested.
     pub coverage: Option<Coverage>,
-    /// When it ended: the end of the run, or the time of a violation.
+    /// The time at which the run ended, either normally or with a violation.
     pub ended: Time,
     /// The counters of the run.
     pub counters: Counters,
@@ -32,24 +32,24 @@ pub struct Outcome {
     pub operations: Operations,
     /// The readings of the quantities that the scenario measures.
     pub readings: Vec<Reading>,
-    /// For each decision of the scenario's schedule, whether the run took it.
+    /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
-    /// The properties that were judged until the end of the run, and hold.
+    /// The properties that were fully checked and held.
     pub judged: Vec<&'static str>,
 }
 
 /// How a run ended.
 #[derive(Clone, Debug)]
 pub enum Verdict {
-    /// All judged properties hold.
+    /// All checked properties held.
     Passed,
     /// A property is violated.
     Violated(Violation),
-    /// A checker ran out of its budget.
+    /// A property could not be decided, for example because its checker ran out of budget.
     Inconclusive {
-        /// The property that it checks.
+        /// The undecided property.
         property: &'static str,
-        /// The reason.
+        /// Why the property could not be decided.
         why: String,
     },
 }
@@ -59,9 +59,9 @@ pub enum Verdict {
 pub struct Operations {
     /// The latency of each answered operation.
     pub latencies: Vec<Duration>,
-    /// Operations that certainly had no effect.
+    /// The number of operations that definitely had no effect.
     pub refused: u64,
-    /// Operations that may have taken effect or not, including those that were open at the end.
+    /// The number of operations that may or may not have taken effect, including those still pending at the end.
     pub unknown: u64,
     /// The availability of the service.
     pub served: Served,
@@ -75,11 +75,11 @@ impl Operations {
     }
 }
 
-/// Availability: tenths of a second from the first request to the last.
+/// Availability, measured in 100 ms intervals from the first request to the last.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Served {
-    /// The number of tenths.
+    /// The total number of intervals.
     pub of: u64,
-    /// The number of tenths in which a request was answered.
+    /// The number of intervals in which at least one request was answered.
     pub tenths: u64,
 }

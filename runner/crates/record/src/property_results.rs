@@ -1,5 +1,4 @@
-//! The result of each property over a sweep. The rows of a summary and the verdict of the sweep follow from these
-//! alone.
+//! The result of each property over a sweep. Both the report's rows and the verdict are derived from these.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -14,41 +13,41 @@ use sim_scenario::quantity::Expected;
 pub struct PropertyResult {
     /// The name of the property, coverage point or quantity.
     pub property: &'static str,
-    /// What the scenario expects of it.
+    /// The kind of expectation.
     pub tense: Tense,
     /// Whether that expectation was met.
     pub how: Standing,
-    /// The time within which it must come about: `eventually` only.
+    /// The time limit, for liveness properties.
     pub within: Option<Duration>,
-    /// The number of runs in which it was judged and held; for `sometimes`, of seeds in which it happened.
+    /// The number of runs in which the property was checked and held, or in which the coverage point was reached.
     pub runs: u64,
-    /// The number of runs that broke it.
+    /// The number of runs that violated the property.
     pub broken: u64,
-    /// The number of runs in which its checker gave up.
+    /// The number of runs in which the checker gave up.
     pub undecided: u64,
-    /// How often it happened: `sometimes` only.
+    /// The total number of hits, for coverage points.
     pub times: u64,
 }
 
-/// When a property must hold.
+/// The kind of expectation that a scenario has for a property, coverage point or quantity.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Tense {
-    /// It must hold in every run.
+    /// The property must hold in every run.
     Always,
-    /// It must come true within a time limit after the last fault.
+    /// The property must become true within a time limit after the last fault.
     Eventually,
     /// At least one run must reach this coverage point.
     Sometimes,
     /// A minimum number or share of runs must reach this coverage point.
     Often,
-    /// At least one run must violate it.
+    /// At least one run must violate the property.
     Violated,
     /// The measured value must lie in a range.
     Measured,
 }
 
 impl Tense {
-    /// The key in a scenario.
+    /// The corresponding key under `expect`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Always => "always",
@@ -61,16 +60,16 @@ impl Tense {
     }
 }
 
-/// The result of a property in a word.
+/// Whether an expectation was met.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Standing {
-    /// It is as expected.
+    /// The expectation was met.
     Held,
-    /// A run broke it.
+    /// A run violated the property.
     Broken,
-    /// It was expected to happen, and never did.
+    /// An expected event never happened.
     Unmet,
-    /// Too few runs to judge it.
+    /// Too few runs checked the property.
     NotJudged,
     /// The checker gave up in some runs, and found no violation in the others.
     Undecided,
@@ -95,8 +94,7 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
     let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
     let mut rows: Vec<PropertyResult> = Vec::new();
     rows.extend(expectations.always.iter().map(|property| always(summary, property)));
-    // Some properties are judged although the scenario does not list them: the script, and those that hold for every
-    // run.
+    // The script and the built-in properties are checked even if the scenario does not list them.
     let listed = |property: &str| {
         expectations.always.contains(&property)
             || summary.is_lesson(property)
@@ -121,7 +119,7 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
 
 /// The failures, in the order in which the scenario lists their properties.
 pub fn groups(summary: &Summary) -> Vec<(&'static str, &Failures)> {
-    // A point may have the name of a property.
+    // A coverage point can have the same name as a property.
     let is_point = |row: &PropertyResult| {
         matches!(row.tense, Tense::Sometimes | Tense::Often | Tense::Measured)
     };
@@ -162,7 +160,7 @@ fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
     PropertyResult { tense: Tense::Sometimes, how, runs, times, ..always(summary, point) }
 }
 
-/// As with `sometimes`, too few seeds say nothing, unless enough of them reached the point already.
+/// As with `sometimes`, a shortfall only counts as unmet once enough seeds have run.
 fn often(summary: &Summary, point: &'static str, least: Least) -> PropertyResult {
     let row = sometimes(summary, point);
     let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
@@ -173,7 +171,7 @@ fn often(summary: &Summary, point: &'static str, least: Least) -> PropertyResult
     PropertyResult { tense: Tense::Often, how, ..row }
 }
 
-/// Few seeds give a rough value, so a wrong one counts only after as many as for `sometimes`.
+/// An estimate from few seeds is imprecise, so an out-of-range value only counts as unmet once enough seeds have run.
 fn measured(summary: &Summary, expected: &Expected, found: &Estimate) -> PropertyResult {
     let how = match found.value() {
         Some(value) if expected.includes(value) => Standing::Held,

@@ -1,4 +1,4 @@
-//! The recording of a run: its decisions and its events, and how a later run differs from them.
+//! Records a run's decisions and events, and detects where a replay diverges from them.
 
 mod tape;
 mod token;
@@ -17,7 +17,7 @@ pub use self::trail::{Event, Trail};
 /// A recorded run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Recording {
-    /// Whether the run was recorded to its end: a very long one is not.
+    /// Whether the whole run was recorded. Very long runs are truncated.
     pub is_complete: bool,
     /// The decisions of the run.
     pub decisions: Decisions,
@@ -28,24 +28,24 @@ pub struct Recording {
 /// Where a run diverges from the recorded one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Departure {
-    /// The number of the first event that differs, from one.
+    /// The 1-based number of the first event that differs.
     pub event: usize,
-    /// The recorded event; `None` if that run was over.
+    /// The recorded event, or `None` if the recording had ended.
     pub then: Option<Event>,
-    /// The event of this run; `None` if it is over.
+    /// The replayed event, or `None` if the replay had ended.
     pub now: Option<Event>,
 }
 
-/// The replay of a recorded run.
+/// The result of replaying a recording.
 #[derive(Debug)]
 pub struct Retraced {
     /// The outcome of the run.
     pub outcome: Outcome,
-    /// Where it diverges from the recording, if it does.
+    /// The first divergence from the recording, if any.
     pub departure: Option<Departure>,
-    /// The number of replayed decisions that this build would have drawn otherwise.
+    /// The number of replayed decisions that this build would have made differently.
     pub changed: u64,
-    /// Those of them that a schedule can express, as its entries: `message` and its name, `delay` and its length.
+    /// The differing decisions that a schedule can express, each as the keys and values of a schedule entry.
     pub entries: Vec<Vec<(&'static str, String)>>,
 }
 

@@ -1,4 +1,4 @@
-//! Round trips between a request and its reply: two messages, each of which had to wait for the one before, make one.
+//! Counts the round trips between a request and its reply. Every two sequential message hops count as one round trip.
 
 use std::collections::BTreeMap;
 
@@ -10,15 +10,15 @@ use sim_core::id::{NodeId, RequestId, Seat};
 /// Counts the round trips of a run.
 #[derive(Default)]
 pub(crate) struct RoundTripRecorder {
-    /// For each step that handled a message: the step that sent it.
+    /// For each step that handled a message, the index of the step that sent it.
     led_by: Vec<Option<usize>>,
-    /// The last step of each seat.
+    /// The most recent step of each process.
     last: BTreeMap<Seat, usize>,
-    /// The step in which a seat sent a message, by the hash of its content.
+    /// The step that sent each message, keyed by sender and content hash.
     sent: BTreeMap<(Seat, u64), usize>,
-    /// The number of steps when the client first sent a request.
+    /// The step count at the time each request was first sent.
     asked: BTreeMap<RequestId, usize>,
-    /// The number of messages in sequence up to a node's last reply to a request.
+    /// The number of sequential hops up to each node's latest reply to a request.
     answers: BTreeMap<(RequestId, NodeId), u64>,
     heard: BTreeMap<RequestId, u64>,
     hops: u64,
@@ -26,14 +26,14 @@ pub(crate) struct RoundTripRecorder {
 }
 
 impl RoundTripRecorder {
-    /// The number of messages in sequence, and twice the number of replies.
+    /// The mean number of round trips as a ratio: the total hops over twice the number of replies.
     pub(crate) const fn round_trips(&self) -> (u64, u64) {
         (self.hops, self.answered * 2)
     }
 
-    /// The number of messages in sequence from a request to this seat's reply, including both.
+    /// The number of sequential hops from a request to this process's reply, including both.
     fn until_answer(&self, id: RequestId, seat: Seat) -> u64 {
-        // Messages from before the request did not wait for it.
+        // Messages sent before the request are not on its critical path.
         let since = self.asked.get(&id).copied().unwrap_or(0);
         let back = std::iter::successors(self.last.get(&seat).copied(), |step| self.led_by[*step]);
         1 + back.take_while(|step| *step >= since).count() as u64
@@ -51,7 +51,7 @@ impl Follower for RoundTripRecorder {
                     Input::Message { from, message } => {
                         self.sent.get(&(*from, message.payload.content())).copied()
                     }
-                    // A sync continues the step before.
+                    // A sync completion continues the previous step.
                     Input::Disk { .. } => return,
                     _ => None,
                 };

@@ -1,10 +1,8 @@
-//! The signature of a failure: the shape of the last steps before a violation. The failures of one bug have it in
-//! common.
+//! Failure signatures, which group failures that probably come from the same bug.
 //!
-//! Most of the last steps of a run have nothing to do with the violation. The signature has those that caused one
-//! another: the step that broke the property, the step that sent the message which that one handled, and so on. It
-//! consists of the kind of input of each step, and of the role of the last one. Times, names and unrelated events do
-//! not count, since they would give one bug many signatures.
+//! Most of a run's last steps are unrelated to its violation, so a signature only follows the causal chain: the
+//! violating step, the step that sent the message it handled, and so on. It records each step's input type and the role
+//! in the final step. Times, names and unrelated events are ignored, since they would give one bug many signatures.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -16,14 +14,14 @@ use sim_core::{Status, Time};
 use sim_text::names;
 use sim_text::words::listed;
 
-/// The common features of the failures of one bug, besides the property that they break.
+/// The features that failures from the same bug share, apart from the violated property.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Signature {
-    /// A step broke the property: the inputs of the steps that led to it, then the role and the input of that step.
+    /// A step violated the property. Lists the inputs of the preceding steps, then that step's role and input.
     Steps(Vec<String>),
-    /// No single step did: the roles at the end of the run, each once.
+    /// No single step caused the violation. Lists the distinct roles at the end of the run.
     Roles(Vec<&'static str>),
-    /// A panic, at this place: `runner/examples/lock.rs:80`.
+    /// A panic at this source location, such as `runner/examples/lock.rs:80`.
     Panic(String),
 }
 
@@ -39,7 +37,8 @@ impl fmt::Display for Signature {
 }
 
 impl Signature {
-    /// The same as part of a sentence: `triggered by the sequence: Election, then RequestVote, then Vote at the candidate`.
+    /// Describes the signature as a phrase: `triggered by the sequence: Election, then RequestVote, then Vote at the
+    /// candidate`.
     #[doc(hidden)]
     pub fn in_words(&self) -> String {
         match self {
@@ -53,7 +52,7 @@ impl Signature {
                 format!("triggered by the sequence: {}", steps.join(", then "))
             }
             Self::Steps(_) => self.to_string(),
-            // A protocol without roles calls every running node this.
+            // `node` is the default role for protocols that do not define any.
             Self::Roles(roles) if *roles == ["node"] => String::from("at the end of the run"),
             Self::Roles(roles) => format!("final node states: {}", roles.join(", ")),
             Self::Panic(place) => format!("panic at {place}"),
@@ -67,7 +66,7 @@ impl Signature {
         steps.last()?.rsplit_once(' ')
     }
 
-    /// The roles at the end of a run, in the order of their names.
+    /// Creates a signature from the sorted, distinct roles at the end of a run.
     pub(crate) fn of_the_end(seats: impl Iterator<Item = (Status, Option<&'static str>)>) -> Self {
         let role = |(status, role): (Status, Option<&'static str>)| match status {
             Status::Paused => "paused",
@@ -80,18 +79,18 @@ impl Signature {
     }
 }
 
-/// The greatest number of steps in a signature. More steps would tell more runs apart, but not more bugs.
+/// The maximum number of steps in a signature. More would distinguish more runs, but not more bugs.
 const STEPS: usize = 3;
 
-/// Records which step led to which.
+/// Records the causal links between steps.
 pub(crate) struct SignatureRecorder {
     messages: &'static [&'static str],
     steps: Vec<Step>,
-    /// The last step of each seat.
+    /// The most recent step of each process.
     last: BTreeMap<Seat, usize>,
-    /// The step in which a seat sent a message, by the hash of its content.
+    /// The step that sent each message, keyed by sender and content hash.
     sent: BTreeMap<(Seat, u64), usize>,
-    /// The seat whose step broke a property.
+    /// The process whose step violated a property.
     culprit: Option<Seat>,
 }
 
@@ -112,7 +111,7 @@ impl SignatureRecorder {
         }
     }
 
-    /// The last steps before the violation; none if the run that was followed had no violation.
+    /// Builds the signature from the steps that led to the violation. It is empty if there was no violation.
     pub(crate) fn signature(&self) -> Signature {
         let last = self.culprit.and_then(|seat| self.last.get(&seat).copied());
         let back = std::iter::successors(last, |step| self.steps[*step].led_by);
@@ -154,7 +153,7 @@ impl Follower for SignatureRecorder {
     }
 }
 
-/// The input of a handler, in a word: a kind of message, a timer, `start`, `restart`, `request` or `sync`.
+/// A short name for a handler's input: a message type, a timer, `start`, `restart`, `request` or `sync`.
 pub(crate) fn handled(messages: &'static [&'static str], input: &Input<'_>) -> String {
     match input {
         Input::Start { found: None } => "start".into(),

@@ -1,4 +1,4 @@
-//! The age of the answers to reads.
+//! Measures how stale the results of reads are.
 
 use std::collections::BTreeMap;
 
@@ -6,9 +6,9 @@ use sim_core::engine::Simulator;
 use sim_core::history::{Moment, Outcome, Value};
 use sim_core::{Duration, Time};
 
-/// A moment after all others: the end of a write that was not acknowledged.
+/// The completion time of a write that was never acknowledged.
 const NEVER: Moment = Moment { time: Time::MAX, order: u64::MAX };
-/// The end of the write that left all objects empty.
+/// The completion time of the implicit initial write, which leaves every object empty.
 const BEFORE_ALL: Moment = Moment { time: Time::ZERO, order: 0 };
 
 /// The writes and reads of an object, in order of invocation.
@@ -25,7 +25,7 @@ struct Write {
 }
 
 struct Read {
-    /// Several, if the store returned the values of concurrent writes.
+    /// The returned values. There may be several if the store exposes concurrent writes.
     found: Vec<Value>,
     invoked: Moment,
 }
@@ -65,10 +65,10 @@ pub(crate) fn staleness(run: &dyn Simulator) -> Vec<Duration> {
 }
 
 impl Register {
-    /// A value is overwritten when a write ends that was invoked after the value's own write had ended. So no read of a
-    /// linearizable object is stale.
+    /// A value counts as overwritten when a strictly later write completes, meaning one that was invoked after the
+    /// value's own write completed. Reads of a linearizable object are therefore never stale.
     fn staleness(&self) -> Vec<Duration> {
-        // When the first of all writes from each one on ended.
+        // `first_ends[i]` is the earliest completion time among `writes[i..]`.
         let mut first_ends = vec![NEVER; self.writes.len() + 1];
         for (at, write) in self.writes.iter().enumerate().rev() {
             first_ends[at] = first_ends[at + 1].min(write.ended);
@@ -81,7 +81,7 @@ impl Register {
             *last = overwritten(write.ended).max(*last);
         }
         let reads = self.reads.iter().filter_map(|read| {
-            // The latest value counts.
+            // If several values were returned, use the freshest.
             let last = read.found.iter().filter_map(|value| values.get(value)).max()?;
             Some(read.invoked.time.since(last.time))
         });
@@ -101,7 +101,7 @@ mod tests {
             invoked: at(invoked),
             ended: if ended == 0 { NEVER } else { at(ended) },
         };
-        // The second and the third write are concurrent, and the client of the fourth was not answered.
+        // The second and third writes are concurrent, and the fourth is never acknowledged.
         let writes = vec![write(1, 1, 2), write(2, 3, 6), write(3, 4, 5), write(4, 7, 0)];
         let found = [vec![], vec![1], vec![2], vec![3], vec![1, 3], vec![4], vec![9]];
         let read = |values: Vec<u64>| Read {
@@ -112,7 +112,7 @@ mod tests {
         reads[0].found.push(Value::Nil);
         let ages: Vec<u64> =
             Register { writes, reads }.staleness().into_iter().map(Duration::as_nanos).collect();
-        // Nothing was overwritten at 20, and 1 at 50. Value 9 was never written.
+        // The initial value is overwritten at time 20, and value 1 at time 50. Value 9 is never written.
         assert_eq!(ages, [180, 150, 0, 0, 0, 0]);
     }
 }

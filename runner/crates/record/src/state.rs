@@ -1,7 +1,7 @@
-//! The state of a process before and after a step, compared field by field.
+//! Computes a field-by-field diff of a process's state before and after a step.
 //!
-//! A state is the output of `{:#?}`, which is a tree for every type: a line that opens a bracket contains the lines
-//! that are indented below it.
+//! States are parsed from their `{:#?}` output, which forms a tree for any type: a line that opens a bracket is the
+//! parent of the indented lines below it.
 
 use std::borrow::Cow;
 use std::rc::Rc;
@@ -16,13 +16,13 @@ pub(crate) struct Change {
 }
 
 impl Change {
-    /// The whole state before the step: a field a line.
+    /// The whole state before the step, one field per line.
     pub(crate) fn all_before(&self) -> Vec<String> {
         let line = |(path, is): (String, String)| format!("{path} {is}").trim_start().into();
         parts(&self.before).into_iter().map(line).collect()
     }
 
-    /// The changes of the step: `commit 3 -> 4`, `votes + n2`.
+    /// Describes each change, as in `commit 3 -> 4` or `votes + n2`.
     pub(crate) fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.before != self.after {
@@ -32,22 +32,22 @@ impl Change {
     }
 }
 
-/// The parts of a printed state, each with its path and its value. A long value is split into its own parts, so that a
-/// log of a thousand entries with one more differs in one.
+/// Flattens a formatted state into (path, value) pairs. Long values are split recursively, so that appending to a large
+/// log only adds one pair.
 pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
     let mut parts = Vec::new();
     Item::parse(printed).part("", &mut parts);
     parts
 }
 
-/// A printed value on one line, as a part of a state would show it.
+/// Collapses a pretty-printed value onto one line, in the same way as [`parts`].
 pub(crate) fn on_one_line(printed: &str) -> String {
     clipped(&Item::parse(printed).short(), MOST)
 }
 
-/// A value, with its name if it has one, and the values in it.
+/// A node in the tree parsed from `Debug` output.
 struct Item<'a> {
-    /// The name of its field, or its key in a map.
+    /// The field name or map key, if any.
     name: Cow<'a, str>,
     /// The text of the value, up to the bracket if it has one.
     text: &'a str,
@@ -63,7 +63,7 @@ impl<'a> Item<'a> {
         item
     }
 
-    /// The value that begins in the first of these lines, and the number of its lines.
+    /// Parses the value that starts on the first line, and returns it with the number of lines consumed.
     fn at(lines: &[Line<'a>], is_in_map: bool) -> (Self, usize) {
         let Some(first) = lines.first() else { return (Self::of("", false), 1) };
         let mut item = Self::of(first.text, is_in_map);
@@ -84,7 +84,7 @@ impl<'a> Item<'a> {
             let Some(closing) = closing else { return (item, taken) };
             taken += 1;
             let closing = closing.text.trim_end_matches(',');
-            // A key of several lines ends in the line in which its value begins: `): Vote {`.
+            // A multi-line key ends on the line where its value starts: `): Vote {`.
             let Some((close, value)) = closing.split_once(": ") else {
                 return (Self { close: closing, ..item }, taken);
             };
@@ -93,7 +93,7 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// The value in a line, without the blanks around it.
+    /// Parses a single trimmed line.
     fn of(line: &'a str, is_in_map: bool) -> Self {
         let line = line.strip_suffix(',').unwrap_or(line);
         let named = match is_in_map {
@@ -121,7 +121,8 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// The same if it has at most this many letters. A longer value is not written out to find that.
+    /// Like `short`, but returns `None` if the result would exceed `room` characters, without formatting a huge value
+    /// first.
     fn short_within(&self, room: usize) -> Option<String> {
         fn is_within(item: &Item<'_>, room: &mut usize) -> bool {
             // `Some(` and `None` may be shorter in the result.
@@ -136,12 +137,12 @@ impl<'a> Item<'a> {
         is_within.then(|| self.short()).filter(|short| short.chars().count() <= room)
     }
 
-    /// Whether every value in it has a name.
+    /// Whether every child has a name.
     fn is_named(&self) -> bool {
         self.inside.iter().all(|item| !item.name.is_empty())
     }
 
-    /// Adds a part for each field. A field that is too long is split into its own fields.
+    /// Adds a (path, value) pair for each field, recursing into fields that are too long.
     fn part(&self, path: &str, parts: &mut Vec<(String, String)>) {
         if self.inside.is_empty() {
             return parts.push((path.into(), clipped(&self.short(), MOST)));
@@ -185,7 +186,7 @@ fn by_name(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<Stri
     lines.extend(before.inside.iter().filter(gone).map(|item| more(path, '-', item)));
 }
 
-/// Lists of equal length are compared item by item. In others, the common beginning and the common end are skipped.
+/// Compares lists of equal length item by item. Otherwise, reports the items between the common prefix and suffix.
 fn by_place(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<String>) {
     let (was, is) = (&before.inside[..], &after.inside[..]);
     if was.len() == is.len() {
@@ -203,7 +204,7 @@ fn by_place(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<Str
     lines.extend(is.iter().map(|item| more(path, '+', item)));
 }
 
-/// An item that was added or removed.
+/// Describes an added or removed item.
 fn more(path: &str, sign: char, item: &Item<'_>) -> String {
     let name = if item.name.is_empty() { String::new() } else { format!("{}: ", item.name) };
     let text = clipped(&item.short(), MOST);
@@ -218,7 +219,7 @@ fn below(path: &str, item: &Item<'_>, number: usize) -> String {
     }
 }
 
-/// The key and the value of an entry of a map: the text around the first colon that is outside brackets and quotes.
+/// Splits a map entry at the first colon that is outside brackets and quotes.
 fn split_at_key(line: &str) -> Option<(&str, &str)> {
     let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
     for (at, letter) in line.char_indices() {
@@ -236,13 +237,12 @@ fn split_at_key(line: &str) -> Option<(&str, &str)> {
     None
 }
 
-/// Whether the text before a colon is the name of the value after it, and not part of a text.
+/// Whether the text before a colon is a field name rather than part of a value.
 fn is_name(text: &str) -> bool {
     !text.is_empty() && !text.contains(['"', '\'', ' ', '(', '{', '['])
 }
 
-/// A line without the blanks around it. Each is trimmed once: a state has thousands of lines, and is parsed after each
-/// step.
+/// A line with its indentation precomputed, because a state can have thousands of lines and is parsed after every step.
 struct Line<'a> {
     indentation: usize,
     text: &'a str,
@@ -255,9 +255,9 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Longer values are split into parts.
+/// Values longer than this are split into their fields.
 const LONGEST: usize = 60;
-/// A value without parts is cut to this length.
+/// Values that cannot be split are truncated to this length.
 const MOST: usize = 240;
 
 #[cfg(test)]

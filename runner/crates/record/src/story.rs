@@ -1,7 +1,7 @@
-//! The story of one run: the output of `sim replay`.
+//! Renders the text trace that `sim replay` prints.
 //!
-//! A story is a list of causes, each with its effects below it: a selection of the run's transcript, between an opening
-//! and the verdict. It is written after the run, because the selection depends on the end of the run.
+//! The output consists of a header, a selection of events with their effects, and the verdict. It is written after the
+//! run has finished, because the selection depends on how the run ended.
 
 mod ending;
 mod labels;
@@ -26,23 +26,23 @@ use crate::transcript::Transcript;
 pub(crate) use opening::{Opening, opening};
 use paint::{Columns, Printer};
 
-/// The story of one run.
+/// Everything needed to render the text trace of a run.
 pub(crate) struct Story<'a> {
     pub(crate) transcript: &'a Transcript,
     pub(crate) named: &'a NamedWorld,
     pub(crate) options: &'a StoryOptions,
     pub(crate) opening: Opening,
-    /// The protocol's names for its kinds of messages, in the order of their numbers. Without them, a message is of the
-    /// kind that its printed form begins with.
+    /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
+    /// output.
     pub(crate) messages: &'static [&'static str],
     /// The properties that the scenario expects to be violated.
     pub(crate) lessons: &'a [&'static str],
-    /// The clients whose operations stand in the script, by their numbers. The plot shows these.
+    /// The IDs of the scripted clients, whose operations are included in summaries.
     pub(crate) scripted: Range<u32>,
 }
 
 impl Story<'_> {
-    /// Writes the story: its opening, the selected lines, and its ending.
+    /// Writes the header, the selected events and the verdict.
     pub(crate) fn tell(&self, outcome: &Outcome, out: &mut dyn io::Write) -> io::Result<()> {
         let printer = Printer { color: self.options.color, width: self.options.width.max(40) };
         let violation = match &outcome.verdict {

@@ -1,4 +1,4 @@
-//! The part of a run that a story tells.
+//! Options for text traces.
 
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Seat, Time};
@@ -7,35 +7,34 @@ use super::named_world::{self, NamedWorld};
 use sim_text::names::Names;
 use sim_text::suggest;
 
-/// The part of a run that a story tells, and the form of the story.
+/// The filters and formatting options for a text trace.
 #[derive(Clone, Debug)]
 pub struct StoryOptions {
-    /// Nothing before this time.
+    /// Omit events before this time.
     pub from: Option<Time>,
-    /// Nothing after this time.
+    /// Omit events after this time.
     pub until: Option<Time>,
-    /// Only events that involve one of these nodes or clients, by name. Empty for all.
+    /// Show only events that involve these nodes or clients. An empty list shows all.
     pub nodes: Vec<String>,
-    /// Only lines of these kinds: kinds of messages, or one of [`WORDS`]. Empty for all. Faults and violations are
-    /// always told.
+    /// Show only these message types or [`WORDS`]. An empty list shows all. Faults and violations are always shown.
     pub kinds: Vec<String>,
-    /// Only this much time before a violation. If nothing is selected, the story of a run with a violation has the last
-    /// events before it.
+    /// Show only this much time before the violation. Without any filter, a failing run shows the last events before
+    /// it.
     pub around_violation: Option<Duration>,
-    /// The whole run, even if it has a violation.
+    /// Show the whole run, even if it has a violation.
     pub everything: bool,
-    /// Only the milestones of what is selected: faults, crashes, role changes, points, operations of scripted clients
-    /// with their results, and violations. If nothing is selected, the story of a run without a violation has these.
+    /// Show only milestones: faults, crashes, role changes, coverage points, scripted operations and violations. This
+    /// is the default for a passing run without filters.
     pub plot: bool,
-    /// The nodes whose states are told, before and after each step that is told.
+    /// The nodes whose state changes are shown.
     pub states: States,
-    /// With colours.
+    /// Whether to use ANSI colours.
     pub color: bool,
     /// The width in columns.
     pub width: usize,
 }
 
-/// The nodes whose states a story tells.
+/// Selects the nodes whose states appear in a trace.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub enum States {
     /// No node.
@@ -47,7 +46,7 @@ pub enum States {
     Of(Vec<String>),
 }
 
-/// The kinds of lines besides messages, for [`StoryOptions::kinds`].
+/// The event kinds other than message types that [`StoryOptions::kinds`] accepts.
 pub const WORDS: [&str; 9] =
     ["start", "timer", "disk", "client", "fault", "reached", "note", "role", "violation"];
 
@@ -69,8 +68,7 @@ impl Default for StoryOptions {
 }
 
 impl StoryOptions {
-    /// Checks that all selected nodes, clients and kinds exist: the nodes of a scenario, this many clients, and the
-    /// protocol's kinds of messages.
+    /// Validates the filters against a scenario's node names, number of clients and message types.
     ///
     /// # Errors
     /// Names the selected part that does not exist, and those that do.
@@ -111,7 +109,7 @@ impl StoryOptions {
         }
     }
 
-    /// Whether no part of the run is selected.
+    /// Whether no filter is set.
     #[doc(hidden)]
     pub const fn is_default(&self) -> bool {
         self.from.is_none()
@@ -123,7 +121,7 @@ impl StoryOptions {
             && !self.plot
     }
 
-    /// Whether the state of this seat is told.
+    /// Whether to show this process's state.
     pub(crate) fn tells_state_of(&self, named: &NamedWorld, seat: Seat) -> bool {
         let end = Endpoint::Seat(seat);
         match &self.states {

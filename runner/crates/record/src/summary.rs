@@ -1,4 +1,4 @@
-//! The sums of a sweep.
+//! The aggregated results of a sweep.
 
 pub mod over_time;
 pub mod part;
@@ -27,45 +27,46 @@ use sim_scenario::Least;
 use sim_scenario::quantity::Expected;
 use sim_scenario::vocabulary::Vocabulary;
 
-/// The expectations of a scenario, by name, and the words of its protocol.
+/// A scenario's expectations, together with its protocol's vocabulary.
 #[derive(Clone, Default, Debug)]
 pub struct Expectations {
     /// Properties that must hold in every run.
     pub always: Vec<&'static str>,
-    /// Goals that must be reached within this time after the last fault.
+    /// Liveness properties, each with its time limit after the last fault.
     pub eventually: Vec<(&'static str, Duration)>,
-    /// Points that the sweep must reach.
+    /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
-    /// Points that a minimum of runs must reach.
+    /// Coverage points that a minimum number or percentage of runs must reach.
     pub often: Vec<(&'static str, Least)>,
-    /// Properties that the sweep must violate: the scenario is a lesson.
+    /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
     pub violated: Vec<&'static str>,
-    /// The number of seeds from which on `sometimes` is judged.
+    /// The minimum number of seeds for which `sometimes` is enforced.
     pub enough_seeds: u64,
     /// Whether the scenario has clients.
     pub has_clients: bool,
-    /// The number of scripted operations, each of which must end as the script says.
+    /// The number of scripted operations that have an expected result.
     pub scripted: u64,
-    /// The families of fault that the scenario plans or may draw.
+    /// The fault families that the scenario schedules or can generate.
     pub planned: Vec<Family>,
     /// The quantities to measure.
     pub measures: Vec<Measure>,
-    /// The words of the protocol.
+    /// The names that the protocol defines.
     pub words: Vocabulary,
-    /// The decisions of the schedule: the line in the scenario, and the subject.
+    /// The line number and description of each scheduled decision.
     pub schedule: Vec<(usize, String)>,
-    /// The traps: the line in the scenario, and the trap in words.
+    /// The line number and description of each triggered fault.
     pub traps: Vec<(usize, String)>,
 }
 
-/// The facts about a scenario that its verdict depends on. [`Expectations`] is released, and so cannot hold them.
+/// Scenario details that affect the verdict. They are separate because the released [`Expectations`] cannot gain
+/// fields.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Conditions {
-    /// The properties that only `always: all` asks for, and that do not apply.
+    /// The properties that come from `always: all` but do not apply.
     pub(crate) inapplicable: Vec<&'static str>,
     /// The settings that are not applied as written, followed by the warnings of the runs so far.
     pub(crate) warnings: Vec<String>,
-    /// The warnings of runs that are not counted yet.
+    /// The warnings of runs that have not been added to the summary yet.
     pub(crate) run_warnings: Warnings,
     /// The family of each fault that has a fixed time.
     pub(crate) scheduled: Vec<Family>,
@@ -75,14 +76,14 @@ pub(crate) struct Conditions {
     pub(crate) is_schedule_optional: bool,
 }
 
-/// The result of a sweep: its runs, added up.
+/// The aggregated results of a sweep's runs.
 #[derive(Clone, Debug)]
 pub struct Summary {
     /// The expectations of the scenario.
     pub expectations: Expectations,
     /// The seeds of the sweep.
     pub seeds: Range<u64>,
-    /// The number of seeds that ran, from the first on.
+    /// The number of seeds that have run, counting from the start of `seeds`.
     pub ran: u64,
     /// The simulated time of all runs, in nanoseconds. 64 bits hold 584 years, which a large sweep exceeds.
     pub simulated_ns: u128,
@@ -90,21 +91,21 @@ pub struct Summary {
     pub fingerprint: u64,
     /// The counters of all runs, added up.
     pub totals: Counters,
-    /// By point: how often it was reached, and in how many seeds.
+    /// The hit counts of each coverage point.
     pub reached: BTreeMap<&'static str, Reached>,
-    /// The number of runs in which each property was judged until the end, and held.
+    /// The number of runs in which each property was fully checked and held.
     pub judged: BTreeMap<&'static str, u64>,
     /// The coverage of the runs, if it was requested.
     pub coverage: Option<Coverage>,
-    /// The number of runs that took each decision of the schedule.
+    /// The number of runs that applied each scheduled decision.
     pub taken: Vec<u64>,
     /// The estimates of the measured quantities.
     pub estimates: Vec<Estimate>,
     /// The latencies of answered operations.
     pub latencies: Histogram,
-    /// Operations that certainly had no effect.
+    /// The number of operations that definitely had no effect.
     pub refused: u64,
-    /// Operations that may have taken effect or not.
+    /// The number of operations that may or may not have taken effect.
     pub unknown: u64,
     /// The availability of the service.
     pub served: Served,
@@ -112,48 +113,46 @@ pub struct Summary {
     pub failures: BTreeMap<&'static str, Failures>,
     /// The seeds that a checker could not decide, by property.
     pub undecided: BTreeMap<&'static str, Undecided>,
-    /// The number of seeds of each property that are kept one by one.
+    /// The maximum number of individual seeds to remember per property.
     remembered: usize,
     /// The expected values of measured quantities.
     expected: Vec<Expected>,
-    /// Further facts about the scenario.
     pub(crate) conditions: Conditions,
-    /// By property, the seeds of each anomaly of a violated history.
+    /// For each property, the history violations grouped by anomaly.
     anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
-    /// The requests and faults by simulated time, of those runs that recorded them.
+    /// Time series of requests and faults, for the runs that recorded them.
     over_time: OverTime,
 }
 
-/// The seeds that broke one property.
+/// The seeds that violated one property.
 #[derive(Clone, Default, Debug)]
 pub struct Failures {
-    /// Their number.
+    /// The number of failing seeds.
     pub count: u64,
-    /// The lowest of them.
+    /// The failures with the lowest seeds.
     pub lowest: Vec<Failure>,
-    /// Their signatures, with the seeds of each.
+    /// The failures grouped by signature.
     pub ways: BTreeMap<Signature, Way>,
 }
 
-/// The seeds that broke one property with the same signature: most likely one bug.
+/// The failures that share a property and signature, and so probably come from the same bug.
 #[derive(Clone, Debug)]
 pub struct Way {
-    /// Their number.
+    /// The number of failing seeds in the group.
     pub count: u64,
-    /// The run with the fewest events; of several, the one with the lowest seed.
+    /// The run with the fewest events. Ties go to the lowest seed.
     pub cheapest: Failure,
 }
 
 impl Failures {
-    /// The signatures of the failures: the most common first, then by the cost of the cheapest run, then by the lowest
-    /// seed.
+    /// The failure groups, largest first. Ties are ordered by shortest run and then by lowest seed.
     #[must_use]
     pub fn ways(&self) -> Vec<(&Signature, &Way)> {
         commonest_first(&self.ways)
     }
 
-    /// At most this many failures: the cheapest one of each signature, the most common signature first, then the lowest
-    /// other seeds.
+    /// Chooses up to `most` failures to save: the shortest run for each signature, most common first, followed by the
+    /// lowest remaining seeds.
     #[must_use]
     pub fn to_keep(&self, most: usize) -> Vec<&Failure> {
         self.cheapest_then_lowest(self.ways().into_iter().map(|(_, way)| way), most)
@@ -173,7 +172,7 @@ impl Failures {
         kept
     }
 
-    /// The best example of a failure: the cheapest run of the most common signature.
+    /// The most representative failure, which is the shortest run with the most common signature.
     #[must_use]
     pub fn shown(&self) -> Option<&Failure> {
         self.to_keep(1).pop()
@@ -186,7 +185,7 @@ fn commonest_first<K>(ways: &BTreeMap<K, Way>) -> Vec<(&K, &Way)> {
     ways
 }
 
-/// Adds further failures with one signature or anomaly.
+/// Merges failures into the group for a signature or anomaly.
 fn add_way<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
     match ways.entry(key) {
         Entry::Occupied(mut known) => {
@@ -201,7 +200,7 @@ fn add_way<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
 }
 
 impl Failure {
-    /// The cost of following the run: fewer events are cheaper.
+    /// A sort key that prefers shorter runs, which are easier to debug.
     const fn cost(&self) -> (u64, u64) {
         (self.violation.event, self.seed)
     }
@@ -210,7 +209,7 @@ impl Failure {
 /// One run with a violation.
 #[derive(Clone, Debug)]
 pub struct Failure {
-    /// Its seed.
+    /// The failing seed.
     pub seed: u64,
     /// The fingerprint of the run, to recognise it in a replay.
     pub fingerprint: u64,
@@ -223,14 +222,14 @@ pub struct Failure {
 /// The seeds in which one property could not be decided.
 #[derive(Clone, Default, Debug)]
 pub struct Undecided {
-    /// Their number.
+    /// The number of undecided seeds.
     pub count: u64,
-    /// The lowest of them, each with the reason.
+    /// The lowest undecided seeds, each with its reason.
     pub lowest: Vec<(u64, String)>,
 }
 
 impl Summary {
-    /// The summary before the first run. It will keep this many failing seeds of each property one by one.
+    /// Creates an empty summary that keeps up to `remembered` individual failures per property.
     #[must_use]
     pub fn new(expectations: Expectations, seeds: Range<u64>, remembered: usize) -> Self {
         let taken = vec![0; expectations.schedule.len()];
@@ -261,24 +260,23 @@ impl Summary {
         }
     }
 
-    /// The same, with the expected values of measured quantities.
+    /// Sets the expected ranges of the measured quantities.
     pub(crate) fn expecting(self, expected: Vec<Expected>) -> Self {
         Self { expected, ..self }
     }
 
-    /// The same, with further facts about the scenario.
+    /// Sets the scenario details that affect the verdict.
     pub(crate) fn under(self, conditions: Conditions) -> Self {
         Self { conditions, ..self }
     }
 
-    /// The settings of the scenario that are not applied as written, and the calls of a service that left the
-    /// simulation, each as a sentence.
+    /// Warnings about settings that were not applied as written, and about unsimulated calls made by a service.
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.conditions.warnings
     }
 
-    /// The measured quantities of which the scenario expects values.
+    /// The quantities that have an expected range, with their estimates.
     pub(crate) fn expected(&self) -> impl Iterator<Item = (&Expected, &Estimate)> {
         let estimate = |name| self.estimates.iter().find(|it| it.measure.name == name);
         self.expected.iter().filter_map(move |it| Some((it, estimate(it.name)?)))
@@ -326,20 +324,20 @@ impl Summary {
         }
     }
 
-    /// Adds the requests and faults of one run by simulated time.
+    /// Adds one run to the time series.
     #[doc(hidden)]
     pub fn add_over_time(&mut self, run: &RunOverTime) {
         self.over_time.add(run);
     }
 
-    /// The requests and faults by simulated time; `None` unless every run recorded them, which the shards of earlier
-    /// releases did not.
+    /// The time series of requests and faults, or `None` unless every run contributed. Shards from earlier releases do
+    /// not.
     #[doc(hidden)]
     pub fn over_time(&self) -> Option<&OverTime> {
         Some(&self.over_time).filter(|it| it.runs() == self.ran && self.ran > 0)
     }
 
-    /// Adds the warnings whose subjects are new.
+    /// Adds warnings, skipping those that are similar to an existing one.
     fn warn(&mut self, warnings: Vec<String>) {
         for warning in warnings {
             if self.warnings().iter().all(|known| subject(known) != subject(&warning)) {
@@ -377,8 +375,8 @@ impl Summary {
         }
     }
 
-    /// The anomalies of the histories that violated a property, the most common first. Empty if steps violated it, or if
-    /// the anomalies of some runs are unknown: shards of earlier releases have none.
+    /// A property's history violations grouped by anomaly, most common first. Empty for step violations, and if any run
+    /// lacks an anomaly, as in shards from earlier releases.
     #[doc(hidden)]
     pub fn anomalies(&self, property: &str) -> Vec<(&String, &Way)> {
         let runs = self.failures.get(property).map_or(0, |failures| failures.count);
@@ -387,7 +385,7 @@ impl Summary {
         known.map(commonest_first).unwrap_or_default()
     }
 
-    /// At most this many failures of a property, as [`Failures::to_keep`] chooses them, but by anomaly where there is one.
+    /// Like [`Failures::to_keep`], but groups by anomaly where possible.
     #[doc(hidden)]
     pub fn to_keep(&self, property: &str, most: usize) -> Vec<&Failure> {
         let Some(failures) = self.failures.get(property) else { return Vec::new() };
@@ -433,14 +431,14 @@ impl Summary {
         self.seeds.end == u64::MAX
     }
 
-    /// The minimum of runs that must reach a point, in words: `5% of the runs`.
+    /// Describes how many runs must reach a coverage point, as in `5% of the runs`.
     #[doc(hidden)]
     pub fn least(&self, point: &str) -> String {
         let asked = self.expectations.often.iter().find(|(name, _)| *name == point);
         asked.map_or_else(String::new, |(_, least)| least.to_string())
     }
 
-    /// The values that the scenario expects of a quantity, and the measured one.
+    /// The expected range and the measured value of a quantity, formatted for display.
     #[doc(hidden)]
     pub fn compared(&self, quantity: &str) -> (&str, String) {
         let row = self.expected().find(|(expected, _)| expected.name == quantity);

@@ -18,9 +18,9 @@ pub enum SweepVerdict {
     Held,
     /// A seed violated a property that must hold.
     Failed,
-    /// No seed reached a point, or violated a property, as the scenario expects.
+    /// An expected coverage point, violation or measurement did not occur.
     Unmet(Vec<String>),
-    /// No violation, but the runs prove too little.
+    /// There was no violation, but the evidence is insufficient for a pass.
     Inconclusive(Vec<String>),
 }
 
@@ -36,7 +36,7 @@ impl Summary {
         }
     }
 
-    /// The same, with the exceptions of a pass.
+    /// Like [`verdict`](Self::verdict), but a pass also lists its exemptions.
     #[doc(hidden)]
     pub fn conclusion(&self) -> Conclusion {
         match self.ran {
@@ -45,7 +45,7 @@ impl Summary {
         }
     }
 
-    /// Everything that the scenario asks for, without any result.
+    /// A checklist of everything that the scenario requests, with no results yet.
     #[doc(hidden)]
     pub fn requested(&self) -> Checklist {
         let expect = &self.expectations;
@@ -67,7 +67,7 @@ impl Summary {
         checklist
     }
 
-    /// The same, with the results of the runs.
+    /// The scenario's checklist, filled in with the results of the runs.
     pub(crate) fn checklist(&self) -> Checklist {
         let mut checklist = self.requested();
         if let Some(why) = self.escape() {
@@ -99,7 +99,7 @@ impl Summary {
         checklist
     }
 
-    /// The expectations that were not met, each with a sentence about it.
+    /// The name and explanation of each unmet expectation.
     #[doc(hidden)]
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
         let unmet = rows.iter().filter(|row| row.how == Standing::Unmet);
@@ -124,7 +124,7 @@ impl Summary {
         }
     }
 
-    /// The decisions of the schedule that no run took, each with its line in the scenario.
+    /// Describes each scheduled decision that was never applied, including its line number.
     pub fn idle(&self) -> impl Iterator<Item = String> + '_ {
         let decisions = self.expectations.schedule.iter().zip(&self.taken);
         let idle = decisions.filter(|(_, runs)| **runs == 0);
@@ -144,7 +144,7 @@ impl Summary {
         })
     }
 
-    /// Why a service could not be simulated, if that is so in every run. Everything else that is missing follows from it.
+    /// If every run made an unsimulated call, returns the reason. That single cause explains all missing results.
     fn escape(&self) -> Option<String> {
         let undecided = self.undecided.get(builtin::NO_PANIC).filter(|it| it.count == self.ran)?;
         undecided.lowest.first().map(|(_, why)| why.clone()).filter(|why| why.starts_with(ESCAPED))
@@ -206,7 +206,7 @@ impl Summary {
                 0 => format!("{property} was never checked, because no request was answered"),
                 _ => format!("{property} was never checked"),
             },
-            // The script is checked without being listed, and an expected violation may end a run before it does.
+            // The script is checked implicitly, and an expected violation may end a run before the script finishes.
             Tense::Always if !self.expectations.always.contains(&property) => {
                 return Status::Exempt(Exemption::CutShort);
             }
@@ -250,7 +250,7 @@ impl Summary {
     }
 }
 
-/// Why a measured value contradicts its law.
+/// Returns a message if a measured value contradicts its theoretical prediction.
 fn far_from_its_law(estimate: &Estimate) -> Option<String> {
     let deviation = estimate.contradiction()?;
     let (_, source) = estimate.measure.law?;
@@ -274,7 +274,7 @@ mod tests {
     use sim_core::counters::Counters;
     use sim_scenario::quantity::Expected;
 
-    /// The outcome of a run with one step, in which these properties were judged.
+    /// The outcome of a one-step run that checked the given properties.
     fn outcome(judged: &[&'static str], verdict: Verdict) -> Outcome {
         Outcome {
             seed: 0,

@@ -1,4 +1,4 @@
-//! A run as a trace: what a node of another implementation would have logged.
+//! Records a run in the log format that `sim check` accepts from other implementations.
 
 use std::collections::BTreeSet;
 

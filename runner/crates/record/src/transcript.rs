@@ -1,7 +1,6 @@
-//! The transcript of a run: its causes, each with its effects, as lines of text. A story is a selection of it.
+//! A buffer of text lines that describe a run's events and effects. `sim replay` prints a selection of them.
 //!
-//! The recorder of the run writes it. Unlike a chronicle, no part of it refers to an earlier one, so the transcript of a
-//! long run can drop its beginning.
+//! Unlike the structured trace, the buffer has no back-references, so its oldest entries can be dropped in a long run.
 
 mod block;
 
@@ -20,7 +19,7 @@ use super::story_options::StoryOptions;
 
 pub(crate) use block::Block;
 
-/// The transcript of one run. The default one stays empty.
+/// The text lines for one run. The default value is disabled and records nothing.
 #[derive(Default)]
 pub(crate) struct Transcript {
     pub(crate) blocks: VecDeque<Block>,
@@ -30,29 +29,29 @@ pub(crate) struct Transcript {
     pub(crate) ended: Time,
     /// The number of clients, up to the last one that took part. The HTML timeline has a lane for each.
     pub(crate) clients: u32,
-    /// The times whose events it keeps.
+    /// The time range to record, or `None` if recording is disabled.
     times: Option<RangeInclusive<Time>>,
     /// The number of lines that are kept.
     lines: usize,
-    /// The number of the last event of the queue that is over.
+    /// The number of the last completed engine event.
     event: u64,
-    /// The seats whose states it keeps, each with its state before its last step.
+    /// For each process whose state is shown, the state before its most recent step.
     states: BTreeMap<Seat, Rc<str>>,
-    /// Whether the last block belongs to the current event of the queue.
+    /// Whether the last block belongs to the current engine event.
     is_open: bool,
-    /// The place in that block of the line that sends a message.
+    /// The index, within the last block, of the most recent line that sends a message.
     sending: usize,
-    /// The request of that line, if a client sends one, and the number of nodes that it was sent to.
+    /// If that line is a client request, its ID and the number of nodes that it has been sent to.
     asking: Option<(RequestId, u32)>,
-    /// The seat whose last line says that it waits for its disk.
+    /// The process that is waiting for a flush, according to the last line.
     flushing: Option<Seat>,
 }
 
-/// A longer transcript loses its beginning. This many lines take about half a gigabyte.
+/// The maximum number of lines to keep (about half a gigabyte). Older lines are dropped.
 const MOST_LINES: usize = 2_000_000;
 
 impl Transcript {
-    /// A transcript with the times and the states that these options select.
+    /// Creates a buffer that records the time range and states selected by `options`.
     pub(crate) fn new(named: &NamedWorld, options: &StoryOptions) -> Self {
         let seats = (0..named.world.seats()).map(Seat);
         let seats = seats.filter(|seat| options.tells_state_of(named, *seat));
@@ -63,12 +62,12 @@ impl Transcript {
         }
     }
 
-    /// The block of the current event of the queue, once it has one.
+    /// The block for the current engine event, if one has been started.
     pub(super) fn open(&mut self) -> Option<&mut Block> {
         self.blocks.back_mut().filter(|_| self.is_open)
     }
 
-    /// Begins a block with a cause.
+    /// Starts a new block with the line that describes its cause.
     pub(super) fn begin(
         &mut self,
         time: Time,
@@ -86,33 +85,34 @@ impl Transcript {
         self.blocks.push_back(Block { time, event, actor, role, involved, lines, state });
     }
 
-    /// Adds an effect of the last cause.
+    /// Adds an effect to the current block.
     pub(super) fn add(&mut self, line: Line) {
         let Some(block) = self.open() else { return };
         block.lines.push(line);
         self.lines += 1;
     }
 
-    /// The last cause comes from this sender.
+    /// Records the sender of the message that started the current block.
     pub(super) fn involve(&mut self, sender: Endpoint) {
         if let Some(block) = self.open() {
             block.involved.insert(sender);
         }
     }
 
-    /// The last line sends a message, whose fates follow: this request, if a client sends it.
+    /// Marks the last line as a send, so that delivery outcomes are attached to it. `request` is set for client
+    /// requests.
     pub(super) fn sends(&mut self, request: Option<RequestId>) {
         let Some(block) = self.open() else { return };
         self.sending = block.lines.len() - 1;
         self.asking = request.map(|request| (request, 0));
     }
 
-    /// Whether the line that sends is one of this request.
+    /// Whether the current send line belongs to this request.
     pub(super) fn is_asking(&self, request: RequestId) -> bool {
         self.asking.is_some_and(|(id, _)| self.is_open && id == request)
     }
 
-    /// The request of that line goes to one more of so many nodes.
+    /// Adds a receiver to the current request's line. `nodes` is the size of the cluster.
     pub(super) fn asks(&mut self, name: &str, nodes: u32) {
         let (Some((_, asked)), Some(block)) = (&mut self.asking, self.blocks.back_mut()) else {
             return;
@@ -126,7 +126,7 @@ impl Transcript {
         };
     }
 
-    /// The fate of that line's message on its way to one receiver.
+    /// Records the delivery outcome of the current message for one receiver.
     pub(super) fn fate(&mut self, to: Endpoint, fate: Fate) {
         let sending = self.sending;
         let Some(block) = self.open() else { return };
@@ -141,12 +141,12 @@ impl Transcript {
         line.fates.extend(fault.map(|fault| (to, fault)));
     }
 
-    /// The last line says that this seat waits for its disk.
+    /// Records that the last line shows this process waiting for a flush.
     pub(super) const fn flushes(&mut self, seat: Seat) {
         self.flushing = Some(seat);
     }
 
-    /// A step continues. If its last line says that it waits, and no time has passed, that line is corrected.
+    /// If the process's flush finished without any delay, replaces the text of its "waiting" line with `instead`.
     pub(super) fn did_not_wait(&mut self, seat: Seat, instead: &str) {
         if self.flushing.take() == Some(seat)
             && let Some(line) = self.open().and_then(|block| block.lines.last_mut())
@@ -155,25 +155,25 @@ impl Transcript {
         }
     }
 
-    /// A step begins.
+    /// Saves a process's state at the start of a step.
     pub(super) fn state_before(&mut self, seat: Seat, process: &Process<'_>, named: &NamedWorld) {
         if let Some(before) = self.states.get_mut(&seat) {
             *before = named.state(process).into();
         }
     }
 
-    /// A step is complete.
+    /// Records a process's state at the end of a step.
     pub(super) fn state_after(&mut self, seat: Seat, process: &Process<'_>, named: &NamedWorld) {
         let Some(before) = self.states.get(&seat).cloned() else { return };
         let Some(block) = self.open() else { return };
         let after = named.state(process);
-        // Thousands of steps without a change share one text.
+        // Share the string if nothing changed, as is the case for many steps.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
         block.state = Some(Change { before, after });
         self.lines += Block::STATE_LINES;
     }
 
-    /// An event of the queue is over: drops it if it is outside the selected time.
+    /// Finishes an engine event, dropping its blocks if they are outside the time range.
     pub(super) fn close(&mut self, number: u64, time: Time) {
         (self.event, self.ended) = (number, time);
         (self.is_open, self.flushing) = (false, None);

@@ -1,4 +1,4 @@
-//! A run with changed decisions, and the decisions of a run, any of which can be changed.
+//! Lists the decisions of a run, and describes variations of the run that override some of them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,11 +13,11 @@ use sim_core::{Duration, Fate, Time};
 /// The changes to a run.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Variation {
-    /// Decisions with these outcomes, even if the scenario's schedule says otherwise.
+    /// Forced decisions, which take precedence over the scenario's schedule.
     pub chosen: Vec<Chosen>,
-    /// Times from which on random values come from other seeds.
+    /// The times at which the run switches to a different random seed.
     pub reseeds: Vec<Reseed>,
-    /// The end of the run, if it would not end before.
+    /// If set, the run ends no later than this time.
     pub until: Option<Time>,
 }
 
@@ -32,17 +32,17 @@ impl Variation {
 /// A decision that was made in a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Decision {
-    /// Its subject and its outcome.
+    /// The decision and its outcome.
     pub chosen: Chosen,
-    /// Of a choice: the number of alternatives. Otherwise zero.
+    /// The number of alternatives for a choice, or zero for other kinds of decisions.
     pub of: u64,
-    /// The number of the event of the queue in which it was made, from one.
+    /// The 1-based number of the engine event in which the decision was made.
     pub event: u64,
-    /// When it was made.
+    /// The simulated time of the decision.
     pub time: Time,
 }
 
-/// Records the decisions of a run, after its schedule has made them.
+/// Records the decisions of a run, after the schedule has been applied.
 #[derive(Default)]
 pub(crate) struct DecisionRecorder {
     messages: BTreeMap<Sent, u64>,
@@ -61,7 +61,7 @@ impl DecisionRecorder {
     }
 }
 
-/// The decision that gives a message this fate. A cut follows from the faults, and is no decision.
+/// Converts a delivery outcome into a decision. Returns `None` for a cut link, which is determined by the faults.
 pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<Chosen> {
     let fate = match fate {
         Fate::Cut => return None,
@@ -71,7 +71,7 @@ pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<Cho
     Some(Chosen::Message { sent: *sent, nth, fate })
 }
 
-/// Counts one more of this key; returns its number, from one.
+/// Increments the count for `key` and returns the new value.
 pub(crate) fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
     let count = counts.entry(key).or_default();
     *count += 1;

@@ -1,4 +1,4 @@
-//! Events in words.
+//! Human-readable descriptions of events.
 
 use std::fmt;
 
@@ -19,7 +19,7 @@ use sim_scenario::Kind;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;
 
-/// The cause of a step.
+/// Describes the input that caused a step.
 pub(crate) fn cause(named: &NamedWorld, input: &Input<'_>) -> Line {
     match input {
         Input::Start { found: None } => Line::new("start", "", Sort::Start, Tone::Plain),
@@ -48,7 +48,7 @@ pub(crate) fn cause(named: &NamedWorld, input: &Input<'_>) -> Line {
     }
 }
 
-/// An effect that a handler recorded.
+/// Describes an effect of a handler.
 pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
     let disk = |text: String| Line::new("disk", text, Sort::Disk, Tone::Plain);
     let timer = |text: String| Line::new("timer", text, Sort::Timer, Tone::Dim);
@@ -89,13 +89,13 @@ pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
     }
 }
 
-/// The effects of the honest process that a Byzantine node omits. The forged effects that replace them follow.
+/// Describes the honest effects that a Byzantine node omits. Its forged effects are recorded separately.
 pub(crate) fn deviation(
     named: &NamedWorld,
     honest: &[Effect<'_>],
     forged: &[Effect<'_>],
 ) -> Vec<Line> {
-    // Messages need not be comparable, but all can be printed.
+    // Compare the `Debug` output, because messages need not implement `PartialEq`.
     let forged: Vec<String> = forged.iter().map(|effect| format!("{effect:?}")).collect();
     let missing = honest.iter().filter(|effect| !forged.contains(&format!("{effect:?}")));
     let instead = missing.map(|missing| {
@@ -110,7 +110,7 @@ pub(crate) fn deviation(
     lines
 }
 
-/// The answer to a client.
+/// Describes a reply or redirect.
 pub(crate) fn answer<R: fmt::Debug>(named: &NamedWorld, answer: &Answer<R>) -> (String, Tone) {
     match answer {
         Answer::Reply(reply) => (named.print(reply), Tone::Plain),
@@ -129,12 +129,12 @@ pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
     }
 }
 
-/// The beginning of a fault.
+/// Describes the start of a fault.
 pub(crate) fn fault_begins(named: &NamedWorld, kind: &FaultKind) -> String {
     filled(named, kind, Kind::of(kind).beginning)
 }
 
-/// The end of a fault.
+/// Describes the end of a fault.
 pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
     match Kind::of(&fault.kind).end {
         Some(end) => filled(named, &fault.kind, end),
@@ -142,7 +142,7 @@ pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
     }
 }
 
-/// Words from the table of kinds, with the targets and settings of this fault.
+/// Fills in a message template from the table of fault types.
 fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
     let targets = match kind.targets() {
         Targets::Sides(sides) => {
@@ -180,12 +180,12 @@ fn settings(named: &NamedWorld, kind: &FaultKind) -> String {
     }
 }
 
-/// A fault that a trap causes.
+/// Describes a fault caused by a trap.
 pub(crate) fn sprung(named: &NamedWorld, fault: &Fault) -> String {
     format!("{} at {}", fault_begins(named, &fault.kind), fault.at)
 }
 
-/// The behaviour of a Byzantine node, and the nodes towards which it deviates.
+/// Describes a Byzantine node's behaviour and its victims.
 fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
     let to = |preposition: &str| match &lie.towards {
         Some(nodes) => format!(" {preposition} {}", named.set(nodes)),
@@ -203,7 +203,7 @@ fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
     }
 }
 
-/// The settings of a link, without the probabilities that are zero.
+/// Describes a link's settings, omitting probabilities of zero.
 pub(crate) fn travel(link: &LinkSettings) -> String {
     let chance = |name: &str, chance: Chance| {
         (!chance.is_never()).then(|| format!("{name} {}", share(chance)))
@@ -217,7 +217,7 @@ pub(crate) fn travel(link: &LinkSettings) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-/// The records that a process finds on its disk.
+/// Describes the records that a restarting process recovers from disk.
 fn finds(named: &NamedWorld, found: &dyn Records) -> String {
     match found.count() {
         0 => "finds nothing on its disk".into(),
@@ -225,7 +225,7 @@ fn finds(named: &NamedWorld, found: &dyn Records) -> String {
     }
 }
 
-/// The writes that a disk lost, as they print themselves: the oldest ones.
+/// Describes the first few writes that a disk lost.
 pub(crate) fn lost(named: &NamedWorld, writes: &[String]) -> String {
     const SHOWN: usize = 5;
     let shown = writes.iter().take(SHOWN).map(|write| named.names.rename(write));
@@ -234,7 +234,7 @@ pub(crate) fn lost(named: &NamedWorld, writes: &[String]) -> String {
     format!("loses {}", shown.chain(more).collect::<Vec<_>>().join("; "))
 }
 
-/// The last of several records, and the number of all.
+/// Describes the last few records, and the total count if there are more.
 fn last_few(named: &NamedWorld, records: &dyn Records) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);
@@ -251,7 +251,7 @@ fn last_few(named: &NamedWorld, records: &dyn Records) -> String {
     }
 }
 
-/// An event in a line, with nodes as protocols print them, and values in full.
+/// Describes an event in one line, using node IDs and unabbreviated values.
 pub(crate) fn headline(event: &Event<'_>) -> String {
     let named = NamedWorld::anonymous().in_full();
     let line = |who: String, line: &Line| format!("{who} {} {}", line.op, line.text);

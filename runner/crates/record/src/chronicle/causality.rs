@@ -1,11 +1,11 @@
-//! The causal past of an event: everything that it may depend on.
+//! Computes the causal history of an event.
 
 use std::collections::BTreeSet;
 
 use super::{Chronicle, EventId};
 
 impl Chronicle {
-    /// The event, and everything before it that it depends on, directly or not.
+    /// Returns the event and all events that it transitively depends on.
     #[must_use]
     pub fn past(&self, id: EventId) -> BTreeSet<EventId> {
         let mut past = BTreeSet::from([id]);
@@ -16,8 +16,8 @@ impl Chronicle {
         past
     }
 
-    /// Everything that the violation may depend on: the past of each of its [suspects](Self::suspects), and of what kept
-    /// an operation without an answer.
+    /// The causal history of the violation, which covers each of its [suspects](Self::suspects) and the events that
+    /// left an offending operation unanswered.
     #[must_use]
     pub fn past_of_violation(&self) -> BTreeSet<EventId> {
         let blamed = self.operations.iter().filter(|operation| operation.is_blamed);

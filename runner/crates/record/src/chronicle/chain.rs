@@ -1,19 +1,19 @@
-//! The causal chain that led to a violation, as short as possible: each link caused the next one.
+//! Finds the short causal chains that led to a violation.
 
 use super::{Chronicle, EventId, What};
 
 /// A chain of causes that led to an event.
 #[derive(Clone, Debug)]
 pub struct Chain {
-    /// The subject of the violation: a node, an operation or the end of the run.
+    /// The node or operation that the chain leads to, or the end of the run.
     pub to: String,
-    /// The events, the oldest first; the last one is what the chain led to.
+    /// The events, oldest first, ending with the one that the chain explains.
     pub links: Vec<EventId>,
 }
 
-/// Longer chains are cut: the last links explain the most.
+/// The maximum length of a chain. The most recent events are kept, because they explain the most.
 const MOST_LINKS: usize = 16;
-/// The most role changes, crashes and restarts of a node.
+/// The maximum number of role changes, crashes and restarts to list for a node.
 const MOST_STATES: usize = 6;
 
 impl Chronicle {
@@ -34,8 +34,8 @@ impl Chronicle {
         chains
     }
 
-    /// The last role changes, crashes and restarts of the node at which the violation was detected, if it crashed: the
-    /// chain of messages to that event does not show what the node forgot.
+    /// If the node where the violation was detected has crashed, returns its recent role changes, crashes and restarts.
+    /// The chain of messages alone would not show that it lost state.
     fn restarts(&self) -> Option<Chain> {
         let violation = self.violation?;
         let place = self.event(violation).place?;
@@ -59,7 +59,7 @@ impl Chronicle {
         let mut at = Some(last);
         while let Some(id) = at.filter(|_| links.len() < MOST_LINKS) {
             let event = self.event(id);
-            // The continuation of a step is a link only if the node changes its role in it.
+            // Only include a step's resumption after a flush if it changes the node's role.
             let goes_on = matches!(event.what, What::Durable);
             if !goes_on || id == last || self.becomes(id).is_some() {
                 links.push(id);

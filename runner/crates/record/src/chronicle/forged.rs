@@ -1,11 +1,11 @@
-//! Forged messages, compared with the honest ones of the same step.
+//! Matches forged messages with the honest messages that they replace.
 
 use std::rc::Rc;
 
 use sim_core::context::Destination;
 use sim_core::id::NodeId;
 
-/// The messages that the honest process of a Byzantine node would have sent in a step: receivers, kind and text.
+/// The messages that a Byzantine node would have sent in this step if it were honest, as (receivers, type, text).
 #[derive(Default)]
 pub(super) struct Honest(Vec<(Destination, &'static str, Rc<str>)>);
 
@@ -14,8 +14,8 @@ impl Honest {
         self.0.push((to, kind, text));
     }
 
-    /// Of a forged message: the honest message of its kind for this receiver, empty if there is none. `None` for an
-    /// honest message.
+    /// Returns `None` if the message is honest. Otherwise returns the honest message with the same type and receiver,
+    /// or an empty string if there is none.
     pub(super) fn instead_of(&self, to: NodeId, kind: &str, text: &str) -> Option<Rc<str>> {
         let is_for = |whom: &Destination| match whom {
             Destination::One(node) => *node == to,

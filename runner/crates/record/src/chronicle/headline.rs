@@ -1,11 +1,11 @@
-//! An event in a few words, for exports and explanations.
+//! One-line descriptions of events, for exports and explanations.
 
 use sim_core::world::Endpoint;
 
 use super::{Chronicle, Effect, End, EventId, Message, What};
 
 impl Chronicle {
-    /// An event in a line, without its place: `<- A Vote(term 1, granted)`.
+    /// Describes an event in one line, without naming its node: `<- A Vote(term 1, granted)`.
     #[must_use]
     pub fn headline(&self, id: EventId) -> String {
         match &self.event(id).what {
@@ -29,7 +29,7 @@ impl Chronicle {
         }
     }
 
-    /// An effect in a line: `-> B Vote(term 1, granted)`.
+    /// Describes an effect in one line: `-> B Vote(term 1, granted)`.
     #[must_use]
     pub fn in_words(&self, effect: &Effect) -> String {
         match effect {
@@ -54,20 +54,20 @@ impl Chronicle {
         }
     }
 
-    /// The place of an event: a node, a client, or the world.
+    /// The name of the node or client where an event happened, or `(world)` for a global event.
     #[must_use]
     pub fn whose(&self, id: EventId) -> String {
         self.event(id).place.map_or_else(|| String::from(WORLD), |place| self.name(place))
     }
 
-    /// The place of an event as it is shown to people, given the result of [`Self::whose`].
+    /// Converts the result of [`Self::whose`] into a display label.
     #[doc(hidden)]
     #[must_use]
     pub fn place_label(whose: &str) -> &str {
         if whose == WORLD { "global" } else { whose }
     }
 
-    /// The content of a message, with the request that it belongs to, and whether it is forged.
+    /// Formats a message, including its request ID and whether it was forged.
     #[must_use]
     pub fn said(&self, message: &Message) -> String {
         let text = &message.text;
@@ -84,7 +84,7 @@ impl Chronicle {
     }
 }
 
-/// The place of faults. No node has this name.
+/// The location of global events such as faults. This is not a valid node name.
 pub const WORLD: &str = "(world)";
 
 const fn arrow(message: &Message) -> &'static str {

@@ -1,4 +1,4 @@
-//! The fields and the log that a protocol highlights, as parts of a state.
+//! Records the fields and log that a protocol highlights as extra entries in a node's state.
 //!
 //! | path | value |
 //! |---|---|
@@ -51,7 +51,7 @@ impl Highlighted {
 struct Update<'a> {
     known: &'a mut Highlighted,
     named: &'a NamedWorld,
-    /// The earlier values that have not been named again.
+    /// The previous values that this update has not reported yet. Any that remain at the end have been removed.
     unnamed: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<Part>,
 }
@@ -124,14 +124,14 @@ impl Highlights for Update<'_> {
     }
 }
 
-/// The most entries that are compared after one step. A Byzantine node can make a log end at any index.
+/// The maximum number of log entries to compare per step. A Byzantine node can make a log end at an arbitrary index.
 const MOST_COMPARED: usize = 10_000;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// The parts that change when a log consists of entries with these terms.
+    /// Sets the log to entries with these terms, and returns the resulting changes.
     fn step(known: &mut Highlighted, terms: &[u64], committed: u64) -> Vec<String> {
         let named = NamedWorld::anonymous();
         let mut update = Update::of(known, &named);

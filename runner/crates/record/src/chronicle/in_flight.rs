@@ -1,7 +1,7 @@
-//! Messages in flight, and which of them arrives.
+//! Tracks messages in flight, to match each delivery with its send.
 //!
-//! A run does not number its messages, and need not: between two ends, messages are handled in the order in which they
-//! are due, and of several that are due at one instant, those with equal content are interchangeable.
+//! The engine does not assign message IDs, and none are needed. Messages between two endpoints are handled in order of
+//! delivery time, and messages with the same delivery time and contents are interchangeable.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -12,7 +12,7 @@ use sim_core::{RequestId, Time};
 use super::{EventId, MessageId};
 use crate::line::{Line, Sort};
 
-/// A message as its sender gave it to the network, for all its receivers.
+/// A message as passed to the network, before it is copied for each receiver.
 #[derive(Clone)]
 pub(super) struct Sent {
     pub(super) from: Endpoint,
@@ -20,12 +20,12 @@ pub(super) struct Sent {
     pub(super) sort: Sort,
     pub(super) text: Rc<str>,
     pub(super) request: Option<RequestId>,
-    /// Whether it is a request that its client has sent before.
+    /// Whether this is a client's retry of an earlier request.
     pub(super) is_retry: bool,
 }
 
 impl Sent {
-    /// The message that this line sends or receives.
+    /// Creates a message from the trace line that sends or receives it.
     pub(super) fn of(from: Endpoint, kind: &'static str, line: &Line) -> Self {
         let (sort, text, request) = (line.sort, line.text.as_str().into(), line.request);
         Self { from, kind, sort, text, request, is_retry: false }
@@ -36,10 +36,10 @@ impl Sent {
 #[derive(Clone)]
 pub(super) struct Flight {
     pub(super) id: MessageId,
-    /// The event that sent it.
+    /// The event that sent the message.
     pub(super) by: EventId,
     pub(super) sent: Sent,
-    /// Whether a clogged link has ever held it.
+    /// Whether the message has ever been held by a clogged link.
     pub(super) was_held: bool,
 }
 
@@ -49,14 +49,14 @@ pub(super) struct InFlight {
     links: BTreeMap<(Endpoint, Endpoint), Link>,
 }
 
-/// The messages in flight from one end to another.
+/// The messages in flight from one endpoint to another.
 #[derive(Default)]
 struct Link {
-    /// By the time at which they are due, then in the order in which they entered.
+    /// The messages, keyed by delivery time and then by insertion order.
     flying: BTreeMap<(Time, u64), Flight>,
-    /// The number of messages that have entered.
+    /// The number of messages inserted so far.
     entered: u64,
-    /// Messages that a clogged link holds, in the order in which they reached it.
+    /// The messages held by a clog, oldest first.
     held: Vec<Flight>,
 }
 
@@ -72,8 +72,8 @@ impl InFlight {
         self.links.entry((to, flight.sent.from)).or_default().enter(due, flight);
     }
 
-    /// A message arrives: of those that are due, the first with this content, or else the first. If some messages were
-    /// sent before the recording began, there is no such else.
+    /// Removes and returns the first due message with the given contents. If none matches, falls back to the first due
+    /// message, unless some sends predate the recording.
     pub(super) fn arrives(
         &mut self,
         (from, to): (Endpoint, Endpoint),
@@ -89,29 +89,30 @@ impl InFlight {
         flying.remove(&place)
     }
 
-    /// A message that is due now does not arrive.
+    /// Removes and returns a message that was due now but could not be delivered.
     pub(super) fn fails(&mut self, from: Endpoint, to: Endpoint, now: Time) -> Option<Flight> {
         let flying = &mut self.links.get_mut(&(to, from))?.flying;
         let place = *flying.range((now, 0)..=(now, u64::MAX)).next()?.0;
         flying.remove(&place)
     }
 
-    /// A clogged link holds a message.
+    /// Records that a clogged link is holding a message.
     pub(super) fn holds(&mut self, to: Endpoint, flight: Flight) {
         let link = self.links.entry((to, flight.sent.from)).or_default();
         link.held.push(Flight { was_held: true, ..flight });
     }
 
-    /// All held messages may arrive from now on. A link that is still clogged keeps them, and no event says so.
+    /// Makes all held messages eligible for delivery. This includes links that are still clogged, because the engine
+    /// does not report which messages remain held.
     pub(super) fn releases(&mut self, now: Time) {
         for link in self.links.values_mut() {
             std::mem::take(&mut link.held).into_iter().for_each(|flight| link.enter(now, flight));
         }
     }
 
-    /// A process crashed: removes and returns the messages that waited for it, which were due before this time.
+    /// Removes and returns the messages that were queued at a crashed process, which are those due before `before`.
     ///
-    /// A message that was held may be in its clog still, where it outlasts the crash. So it stays known.
+    /// A message that was once held may still be in the clog and survive the crash, so it continues to be tracked.
     pub(super) fn forgets(&mut self, to: Endpoint, before: Time) -> Vec<(Time, MessageId)> {
         let to_it = (to, Endpoint::Seat(sim_core::Seat(0)))..;
         let links = self.links.range_mut(to_it).take_while(|((end, _), _)| *end == to);

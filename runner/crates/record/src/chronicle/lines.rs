@@ -1,4 +1,4 @@
-//! The lines of code that caused the effects of a run.
+//! Records the source location that caused each effect in a run.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::Location;
@@ -8,28 +8,28 @@ use sim_core::world::Endpoint;
 
 use super::EventId;
 
-/// A line of code.
+/// A location in the source code.
 pub type Line = &'static Location<'static>;
 
-/// The line of code of each effect in a chronicle, where it is known.
+/// The source location of each effect in a trace, where known.
 #[derive(Clone, Default, Debug)]
 pub struct Lines(BTreeMap<(EventId, usize), Line>);
 
 impl Lines {
-    /// The line that caused an effect, by its place in [`Event::effects`](super::Event::effects).
+    /// The location that caused an effect, given the effect's index in [`Event::effects`](super::Event::effects).
     #[must_use]
     pub fn of(&self, event: EventId, effect: usize) -> Option<&'static Location<'static>> {
         self.0.get(&(event, effect)).copied()
     }
 
-    /// All lines, each with an effect that it caused.
+    /// Iterates over all locations, with the events that they belong to.
     #[doc(hidden)]
     pub fn iter(&self) -> impl Iterator<Item = (EventId, Line)> + '_ {
         self.0.iter().map(|((event, _), line)| (*event, *line))
     }
 }
 
-/// A line as a reader of the code knows it: `election.rs:211`, and `raft/mod.rs:80` where many files have that name.
+/// Formats a location briefly, as in `election.rs:211`. Common file names include their folder: `raft/mod.rs:80`.
 pub fn short(line: Line) -> String {
     let parts: Vec<&str> = line.file().split(['/', '\\']).collect();
     let name = parts.last().copied().unwrap_or_default();
@@ -43,20 +43,20 @@ pub fn short(line: Line) -> String {
     format!("{file}:{}", line.line())
 }
 
-/// Whether a line belongs to the code under test. The build knows the packages of its own workspace by a relative path,
-/// and libraries by an absolute one; the engine and the host of programs are libraries also in their own workspace.
+/// Whether a location is in the code under test. Cargo uses relative paths for workspace members and absolute paths for
+/// dependencies. The engine and the program host are excluded even within their own workspace.
 pub fn is_own(line: Line) -> bool {
     let is_library =
         ["sim-core", "runner/crates/programs"].iter().any(|it| line.file().starts_with(it));
     !std::path::Path::new(line.file()).is_absolute() && !is_library
 }
 
-/// Finds the line of each effect.
+/// Matches effects with their source locations.
 #[derive(Default)]
 pub(super) struct LineRecorder {
-    /// By place: the lines of what has not happened yet.
+    /// The locations of each endpoint's pending effects.
     due: BTreeMap<Endpoint, VecDeque<Line>>,
-    /// The line of what happens now.
+    /// The location of the current effect.
     now: Option<Line>,
     known: Lines,
 }
@@ -74,7 +74,7 @@ impl LineRecorder {
             Happening::Invoked { id, .. }
             | Happening::Asked { id, .. }
             | Happening::Completed { id, .. } => Endpoint::Client(id.client),
-            // They belong to the message that was just sent.
+            // These events belong to the message that was just sent.
             Happening::Fate { .. } | Happening::Sprung { .. } | Happening::Tampered => return,
             Happening::Lied { seat, .. } => {
                 self.due.remove(&Endpoint::Seat(*seat));
@@ -89,7 +89,7 @@ impl LineRecorder {
         self.now = self.due.get_mut(&place).and_then(VecDeque::pop_front);
     }
 
-    /// An effect is recorded.
+    /// Associates the current location with an effect.
     pub(super) fn causes(&mut self, event: EventId, effect: usize) {
         self.known.0.extend(self.now.map(|line| ((event, effect), line)));
     }

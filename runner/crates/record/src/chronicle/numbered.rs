@@ -1,6 +1,6 @@
-//! Lists of a chronicle that is not always kept.
+//! A list that can assign indices without storing its items.
 
-/// Items that are numbered from zero. A list that does not keep them takes no memory.
+/// Assigns consecutive indices to items, and optionally stores them.
 pub(super) struct Numbered<T> {
     count: usize,
     kept: Option<Vec<T>>,
@@ -11,7 +11,7 @@ impl<T> Numbered<T> {
         Self { count: 0, kept: are_kept.then(Vec::new) }
     }
 
-    /// The number that the next item gets.
+    /// The index that the next item will get.
     pub(super) const fn next(&self) -> usize {
         self.count
     }
@@ -23,12 +23,11 @@ impl<T> Numbered<T> {
         }
     }
 
-    /// The item of this number, if items are kept.
+    /// Returns the item at an index, or `None` if items are not stored.
     pub(super) fn get(&mut self, number: usize) -> Option<&mut T> {
         self.kept.as_mut()?.get_mut(number)
     }
 
-    /// The items that are kept.
     pub(super) fn into_vec(self) -> Vec<T> {
         self.kept.unwrap_or_default()
     }

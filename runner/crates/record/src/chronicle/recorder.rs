@@ -1,8 +1,8 @@
-//! The recorder of a run: events in order, each with its cause.
+//! Records the events of a run and links each to its cause.
 //!
-//! It is the only follower that knows which message arrives, which operation ends, and which role a node has. It records
-//! a run as a chronicle, or as a transcript: then it keeps of the chronicle only what later events refer to, so that the
-//! length of a run does not matter.
+//! This is the only observer that tracks message deliveries, operations and roles. It produces either a structured
+//! trace or a text trace. For a text trace, it keeps only the data that later events refer to, so memory use stays
+//! bounded in long runs.
 
 mod clients;
 mod faults;
@@ -38,7 +38,7 @@ use crate::outcome::{Outcome, Verdict};
 use crate::story_options::StoryOptions;
 use crate::transcript::Transcript;
 
-/// Records a run while it goes on.
+/// Builds a trace from the engine's events.
 pub(crate) struct Recorder {
     named: NamedWorld,
     kinds: &'static [&'static str],
@@ -49,54 +49,54 @@ pub(crate) struct Recorder {
     transcript: Transcript,
     in_flight: InFlight,
     seats: Vec<SeatState>,
-    /// By client: its last event.
+    /// The most recent event of each client.
     clients: Vec<Option<EventId>>,
-    /// The number of the last event of the queue that is over.
+    /// The number of the last completed engine event.
     number: u64,
-    /// The last event within the current event of the queue: the effects that follow belong to it.
+    /// The latest trace event within the current engine event. Subsequent effects are attached to it.
     now: Option<EventId>,
-    /// The message that was just sent, until its fate is known.
+    /// The message that was just sent, kept until the network decides whether to deliver it.
     sent: Option<Sent>,
     open: BTreeMap<RequestId, OpenOperation>,
     lines: LineRecorder,
     excerpt: Excerpt,
     /// The protocol's function that highlights a state, if the excerpt has highlights.
     highlight: Option<Highlight>,
-    /// Set when there are more events than the excerpt may have.
+    /// Set when the number of events exceeds the excerpt's limit.
     is_full: Rc<Cell<bool>>,
-    /// The length of all states that were printed, in bytes.
+    /// The total size of the states formatted so far, in bytes.
     printed: usize,
 }
 
-/// The state of a seat.
+/// The recorder's state for one process.
 #[derive(Default)]
 struct SeatState {
     last: Option<EventId>,
     role: &'static str,
-    /// Whether its disk makes nothing durable.
+    /// Whether the disk is currently rejecting writes.
     refuses: bool,
-    /// When its last step began.
+    /// The start time of the most recent step.
     since: Time,
     state: State,
     highlighted: Highlighted,
-    /// By name of a timer: the event that set it.
+    /// The event that set each timer, keyed by timer name.
     timers: BTreeMap<Rc<str>, EventId>,
     /// The event that began each sync.
     syncs: BTreeMap<Tag, EventId>,
-    /// The step that waits at a barrier.
+    /// The step that is waiting for a flush.
     waiting: Option<EventId>,
-    /// Of a Byzantine node that deviates in this step: the messages of its honest process.
+    /// If the node is Byzantine and deviates in this step, the messages that an honest node would have sent.
     honest: Option<Honest>,
 }
 
 impl Recorder {
-    /// A recorder of a chronicle.
+    /// Creates a recorder for a structured trace.
     pub(crate) fn of_chronicle(named: NamedWorld, facts: &Facts, excerpt: &Excerpt) -> Self {
         let highlight = excerpt.has_highlights.then_some(facts.highlight);
         Self { highlight, ..Self::new(named, facts.messages, excerpt.clone(), None) }
     }
 
-    /// A recorder of the transcript that these options select.
+    /// Creates a recorder for a text trace.
     pub(crate) fn of_transcript(named: NamedWorld, options: &StoryOptions) -> Self {
         let transcript = Transcript::new(&named, options);
         Self::new(named, &[], Excerpt { has_states: false, ..Excerpt::default() }, Some(transcript))
@@ -131,17 +131,17 @@ impl Recorder {
         }
     }
 
-    /// Tells from then on whether there are more events than the excerpt may have.
+    /// Returns a shared flag that is set once the number of events exceeds the limit.
     pub(crate) fn is_full(&self) -> Rc<Cell<bool>> {
         Rc::clone(&self.is_full)
     }
 
-    /// The transcript of the run, and its world.
+    /// The text trace, and the environment needed to format it.
     pub(crate) fn transcript(&self) -> (&Transcript, &NamedWorld) {
         (&self.transcript, &self.named)
     }
 
-    /// The chronicle of a run that ended with this outcome, and the lines of code that caused its effects.
+    /// Finishes the structured trace, and returns it with the source locations of its effects.
     pub(crate) fn chronicle(mut self, outcome: Outcome) -> (Chronicle, Lines) {
         let mut operations =
             std::mem::replace(&mut self.operations, Numbered::new(false)).into_vec();
@@ -151,8 +151,8 @@ impl Recorder {
                 operation.is_blamed = blamed.contains(&operation.id);
             }
             if self.violation.is_none() {
-                // A history is judged after the run. It is wrong from the moment when the last operation that the
-                // violation names ended.
+                // Histories are checked after the run, so attribute the violation to the completion of the last
+                // operation that it names.
                 let blamed = operations.iter().filter(|it| it.is_blamed);
                 self.now = blamed.filter_map(|operation| operation.completed).max();
                 self.number = violation.event.saturating_sub(1);
@@ -175,7 +175,7 @@ impl Recorder {
         (chronicle, self.lines.finish())
     }
 
-    /// Whether something that happened is a part of the excerpt.
+    /// Whether an event should be recorded.
     fn is_wanted(&self, time: Time, what: &Happening<'_>) -> bool {
         let Excerpt { from, until, .. } = self.excerpt;
         let always = matches!(
@@ -210,7 +210,7 @@ impl Recorder {
                 self.completed(time, *id, *asked, outcome);
             }
             Happening::Violated { violation } => self.violated(time, violation),
-            // Where a trap tampers with a message, its fate follows.
+            // Tampering needs no entry, because the `Fate` event that follows shows its result.
             _ => {}
         }
     }
@@ -225,7 +225,7 @@ impl Recorder {
     ) -> EventId {
         let id = EventId(self.events.next());
         self.is_full.set(id.0 >= self.excerpt.most_events);
-        // Faults do not cause one another: they have no event before them.
+        // Global events are independent of each other, so they have no predecessor.
         let before = place.and_then(|place| self.last(place).replace(id));
         self.events.push(Event {
             number: self.number + 1,
@@ -247,19 +247,19 @@ impl Recorder {
     fn add(&mut self, effect: Effect) {
         let Some(now) = self.now else { return };
         let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
-        // A note is written before the next effect, whose line is known already.
+        // The current source location belongs to the effect after a log message, not to the message itself.
         if !matches!(effect, Effect::Note(_)) {
             self.lines.causes(now, effects.len());
         }
         effects.push(effect);
     }
 
-    /// Writes the line of a cause.
+    /// Starts a new block in the text trace.
     fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
         self.transcript.begin(time, place, own_name(self.role(place)), line);
     }
 
-    /// Writes a line as an effect of the last cause, if that belongs to this event of the queue; otherwise as a cause.
+    /// Adds a line to the current engine event's block, starting a new block if there is none.
     fn write(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
         match self.transcript.open() {
             Some(_) => self.transcript.add(line),
@@ -274,7 +274,7 @@ impl Recorder {
         }
     }
 
-    /// The last event at a place.
+    /// The most recent event at a node or client.
     fn last(&mut self, place: Endpoint) -> &mut Option<EventId> {
         match place {
             Endpoint::Seat(seat) => &mut self.seats[seat.index()].last,
@@ -296,7 +296,7 @@ impl Recorder {
         self.violation = Some(self.happens(time, place, what, self.now));
     }
 
-    /// Notes that handlers wrote since the last call belong to the last event; without one, they wait for the next.
+    /// Attaches pending log messages to the current event. If there is none, they are left for the next one.
     fn take_notes(&mut self) {
         if self.now.is_none() {
             return;
@@ -315,7 +315,7 @@ impl Recorder {
     }
 }
 
-/// The name of a role; empty if the protocol has no name for it.
+/// Maps the default role, `node`, to an empty string.
 fn own_name(role: &'static str) -> &'static str {
     if role == "node" { "" } else { role }
 }

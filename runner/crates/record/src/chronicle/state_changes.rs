@@ -1,16 +1,16 @@
-//! The states of processes, as the changes of each step.
+//! Records process states as a diff per step.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use crate::state;
 
-/// A part of a state that is new, changed or gone.
+/// A field of a node's state that was added, changed or removed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Part {
-    /// Its path in the state: `commit`, `log[3].term`.
+    /// The path of the field, such as `commit` or `log[3].term`.
     pub path: Rc<str>,
-    /// Its value now; `None` if it is gone.
+    /// The new value, or `None` if the field was removed.
     pub is: Option<Rc<str>>,
 }
 
@@ -22,7 +22,7 @@ pub(super) struct State {
 }
 
 impl State {
-    /// Takes the printed state, and returns the parts that differ from the last one, in the order of the print.
+    /// Updates the state from its `Debug` output, and returns the changed fields in output order.
     pub(super) fn becomes(&mut self, printed: String) -> Vec<Part> {
         if printed == self.printed {
             return Vec::new();

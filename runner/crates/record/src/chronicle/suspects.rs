@@ -8,8 +8,9 @@ use sim_core::world::Endpoint;
 use super::{Chronicle, Effect, EventId, What};
 
 impl Chronicle {
-    /// The events that the violation is about, each with a name: the ends of the operations that it names or, if it names
-    /// none, the last role change of each node that it names; and the event at which it was detected.
+    /// The events that are directly involved in the violation, with labels. These are the completions of the operations
+    /// that it names (or otherwise the last role change of each node that it names), and the event where it was
+    /// detected.
     #[must_use]
     pub fn suspects(&self) -> Vec<(String, EventId)> {
         let Some(violation) = self.violation else { return Vec::new() };
@@ -22,7 +23,7 @@ impl Chronicle {
         ends.sort_by_key(|(_, id)| *id);
         let seen = self.event(violation);
         if !ends.is_empty() {
-            // A history is judged after the run, and any other property at a node.
+            // History violations are found after the run and have no location. All others are found at a node.
             ends.extend(seen.place.map(|place| (self.name(place), violation)));
             return ends;
         }
@@ -45,8 +46,7 @@ impl Chronicle {
         })
     }
 
-    /// The nodes that a message names, each with its last role change; without the node at which the violation was
-    /// detected.
+    /// The nodes named in a violation message, with their last role changes. Excludes the node where it was detected.
     fn nodes_named(&self, message: &str, violation: EventId) -> Vec<(String, EventId)> {
         // `D/1` is an item that belongs to D, and not D itself.
         let is_word = |letter: char| letter.is_alphanumeric() || letter == '_' || letter == '/';
@@ -64,7 +64,7 @@ impl Chronicle {
         named.collect()
     }
 
-    /// The last role change of a node until a time, or else its last event.
+    /// A node's last role change up to `until`, or its last event if its role never changed.
     fn last_turn(&self, place: Endpoint, until: Time) -> Option<EventId> {
         let ids = (0..self.events.len()).map(EventId);
         let here =

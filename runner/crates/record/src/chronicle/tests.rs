@@ -1,4 +1,4 @@
-//! A chronicle agrees with the counters of its run.
+//! Checks that a trace is consistent with its run's counters.
 
 use std::path::{Path, PathBuf};
 
@@ -19,7 +19,7 @@ fn prepared(source: &Source) -> Box<dyn Prepared> {
         .unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 
-/// The swarm with every kind of fault, and three seconds of chaos.
+/// A three-second swarm with every kind of fault.
 fn short_swarm() -> Box<dyn Prepared> {
     let source = source("../runner/tests/every_fault.yaml");
     let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
@@ -108,7 +108,7 @@ fn messages_arrive_at_their_receivers_after_their_latency() {
     }
 }
 
-/// The end of another fault releases no message from the clog.
+/// Messages must stay in a clog even when an unrelated fault ends.
 #[test]
 fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
     let scenario = "\

@@ -1,15 +1,15 @@
-//! Why an operation got no answer. A timeout has no cause but time, so this looks for what did not arrive.
+//! Explains why an operation timed out. A timeout has no causal predecessor, so this looks for undelivered messages.
 
 use sim_core::world::Endpoint;
 
 use super::{Chronicle, Effect, End, EventId, Operation, What};
 
-/// The most deliveries of a request that is sent again and again.
+/// The maximum number of delivery attempts to show for a retried request.
 const MOST_DELIVERIES: usize = 3;
 
 impl Chronicle {
-    /// The events that explain why an operation got no answer until its client gave up: where its request arrived last,
-    /// and what then did not arrive. Empty if it was answered or refused.
+    /// Returns the events that explain a timeout: the last deliveries of the request, and the step whose messages were
+    /// then lost. Empty if the operation was answered or refused.
     pub(super) fn unanswered(&self, operation: &Operation) -> Vec<EventId> {
         let Some(end) = operation.completed else { return Vec::new() };
         if operation.is_ok || !matches!(self.event(end).what, What::Waited) {
@@ -40,12 +40,12 @@ impl Chronicle {
         links
     }
 
-    /// Whether a message that an event sent did not arrive.
+    /// Whether any message sent by this event went undelivered.
     fn lacks(&self, id: EventId) -> bool {
         !self.undelivered(id).is_empty()
     }
 
-    /// The messages of an event that did not arrive, each with its receivers: `-> B, C RequestVote(term 2) (cut)`.
+    /// Describes an event's undelivered messages and their receivers: `-> B, C RequestVote(term 2) (cut)`.
     #[doc(hidden)]
     pub fn undelivered(&self, id: EventId) -> Vec<String> {
         let mut found: Vec<(String, Vec<String>)> = Vec::new();

@@ -1,8 +1,7 @@
-//! The decisions of a run: recorded as they are made, or replayed.
+//! Records and replays the random decisions of a run.
 //!
-//! A tape has a lane for each independent sequence of decisions: the messages of one kind on one link, one timer of one
-//! node, the syncs of one disk. The decisions of a lane are in order. So a replay does not depend on how a build draws
-//! random values.
+//! Decisions are stored in independent, ordered lanes: one for each message type on each link, for each timer on each
+//! node, for each disk's syncs, and so on. A replay therefore does not depend on how a build generates random values.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -21,35 +20,35 @@ use crate::variation::chosen_fate;
 use sim_scenario::schedule_entry::{Entry, entry_of};
 use sim_text::names::{self, Names};
 
-/// Decisions by sort and lane: `messages`, `A -> B AppendEntries`, and the decisions with a blank between them.
-/// Durations are in nanoseconds; `x*3` is three times `x`.
+/// Recorded decisions, keyed by category (`messages`) and then by lane (`A -> B AppendEntries`). Each lane is a
+/// space-separated list. Durations are in nanoseconds, and `x*3` means `x` repeated three times.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Decisions(BTreeMap<String, BTreeMap<String, String>>);
 
-/// The decisions of a run, while it runs. The scenario's schedule decides before the tape does. Its crashes are part of
-/// the scenario, and need no recording.
+/// Records or replays decisions during a run. It is consulted after the scenario's schedule. Scheduled crashes are part
+/// of the scenario, so they are not recorded.
 pub(crate) struct Tape {
     names: Names,
     messages: &'static [&'static str],
     imposes: bool,
-    /// The run is too long to be kept: no more decisions are recorded.
+    /// Whether recording has stopped because the run is too long.
     is_full: bool,
     lanes: BTreeMap<Lane, Strip>,
     /// The recorded decisions of lanes that this run has not used yet.
     wanted: BTreeMap<String, BTreeMap<String, Vec<String>>>,
-    /// The number of replayed decisions that this build would have drawn otherwise.
+    /// The number of replayed decisions that this build would have made differently.
     changed: u64,
-    /// Those of them that a schedule can express.
+    /// The differing decisions that a schedule can express.
     entries: Vec<Entry>,
-    /// The replayed delays of tasks that this build draws too.
+    /// The replayed task delays that match what this build would have chosen.
     task_delays: Vec<Entry>,
 }
 
-/// A decision that was made.
+/// The outcome of a decision.
 struct Made<T> {
     is: T,
-    /// Its number in its lane, from one, if it was replayed and this build would have drawn it otherwise.
+    /// The decision's 1-based index in its lane, if the replayed value differs from this build's own choice.
     instead: Option<usize>,
 }
 
@@ -82,7 +81,7 @@ struct Strip {
 }
 
 impl Tape {
-    /// A tape that records decisions, drawn ones and those of a schedule.
+    /// Creates an empty tape that records both random and scheduled decisions.
     pub(crate) fn blank(names: &Names, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
@@ -97,7 +96,7 @@ impl Tape {
         }
     }
 
-    /// The same tape, to replay these decisions. After their end, decisions are drawn again.
+    /// Switches to replaying `decisions`. When a lane runs out, its decisions become random again.
     pub(crate) fn imposing(self, decisions: &Decisions) -> Self {
         let strips = |lanes: &BTreeMap<String, String>| {
             lanes.iter().map(|(lane, text)| (lane.clone(), token::spread(text))).collect()
@@ -111,12 +110,12 @@ impl Tape {
         self.is_full = true;
     }
 
-    /// The number of replayed decisions that this build would have drawn otherwise.
+    /// The number of replayed decisions that this build would have made differently.
     pub(crate) const fn changed(&self) -> u64 {
         self.changed
     }
 
-    /// Those of them that a schedule can express, as its entries.
+    /// The differing decisions that can be expressed as schedule entries.
     pub(crate) fn entries(&self) -> &[Entry] {
         &self.entries
     }
@@ -162,7 +161,8 @@ impl Tape {
         Made { is, instead: (is != drawn).then_some(strip.next) }
     }
 
-    /// A decision that a schedule can express in this way, given its number in its lane.
+    /// Like `decide`, but also saves a differing decision as a schedule entry, which `chosen` builds from its index and
+    /// value.
     fn decide_as<T: Token + PartialEq + Copy>(
         &mut self,
         lane: &Lane,
@@ -175,7 +175,7 @@ impl Tape {
         is
     }
 
-    /// The sort of a lane, and its name as a schedule writes it.
+    /// The category of a lane, and its name in schedule syntax.
     fn name(&self, lane: &Lane) -> (&'static str, String) {
         let node = |seat: &Seat| self.names.node(NodeId(seat.0));
         let end = |end: Endpoint| match end {
@@ -212,7 +212,7 @@ impl Decider for Tape {
             | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
             _ => chosen_fate(sent, nth, is),
         });
-        // A cut follows from the faults, and is not drawn.
+        // A cut is determined by the faults rather than by chance, so it is never replayed.
         if is == Fate::Cut || drawn == Fate::Cut { drawn } else { is }
     }
 

@@ -1,10 +1,10 @@
-//! Single decisions as words without blanks.
+//! Encodes individual decisions as tokens without whitespace.
 
 use sim_core::decide::Left;
 use sim_core::rng::Key;
 use sim_core::{Duration, Fate};
 
-/// A decision that can be written as a word.
+/// A decision that can be encoded as a single token.
 pub(super) trait Token: Sized {
     fn print(&self) -> String;
     fn parse(text: &str) -> Option<Self>;
@@ -30,7 +30,7 @@ impl Token for usize {
     }
 }
 
-/// Nanoseconds.
+/// Encoded as a number of nanoseconds.
 impl Token for Duration {
     fn print(&self) -> String {
         self.as_nanos().to_string()
@@ -41,7 +41,7 @@ impl Token for Duration {
     }
 }
 
-/// `cut`, `lost`, `2341234`, or with a copy `2341234+4545454`.
+/// Encoded as `cut`, `lost`, a delay (`2341234`), or two delays for a duplicated message (`2341234+4545454`).
 impl Token for Fate {
     fn print(&self) -> String {
         match self {
@@ -69,7 +69,7 @@ impl Token for Fate {
     }
 }
 
-/// How many writes are kept, and `torn` if a torn one follows: `2`, `0torn`.
+/// Encoded as the number of surviving writes, followed by `torn` if the next one is torn: `2`, `0torn`.
 impl Token for Left {
     fn print(&self) -> String {
         format!("{}{}", self.kept, if self.torn { "torn" } else { "" })
@@ -82,7 +82,7 @@ impl Token for Left {
     }
 }
 
-/// In hexadecimal.
+/// Encoded in hexadecimal.
 impl Token for Key {
     fn print(&self) -> String {
         format!("{:x}", self.word())
@@ -93,7 +93,7 @@ impl Token for Key {
     }
 }
 
-/// Words with blanks between them. A repeated word stands once, with its count: `5 7*3`.
+/// Joins tokens with spaces, run-length encoding any repeats: `5 7*3`.
 pub(super) fn gather(tokens: &[String]) -> String {
     let mut text = String::new();
     let mut rest = tokens;
@@ -111,7 +111,8 @@ pub(super) fn gather(tokens: &[String]) -> String {
     text
 }
 
-/// The words again. Their number is limited: a damaged file may claim any count.
+/// Decodes the output of [`gather`]. The result's length is capped, because a corrupt file could claim any repeat
+/// count.
 pub(super) fn spread(text: &str) -> Vec<String> {
     let mut tokens = Vec::new();
     for word in text.split_ascii_whitespace() {
@@ -125,7 +126,7 @@ pub(super) fn spread(text: &str) -> Vec<String> {
     tokens
 }
 
-/// More than any recorded run has.
+/// An upper bound that no real recording reaches.
 const MOST_TOKENS: usize = 10_000_000;
 
 #[cfg(test)]

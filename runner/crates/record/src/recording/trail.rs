@@ -1,7 +1,7 @@
-//! The trail of a run: its events, recorded once and compared with those of a later run.
+//! A compact event log that is saved with a failure and compared with later replays.
 //!
-//! An event is its time, its participants, and the kinds of its effects. None of this depends on how a build draws or
-//! hashes. The contents of messages are not recorded, but their consequences are.
+//! Each entry holds an event's time, participants and effect types, none of which depend on a build's random number
+//! generator or hashing. Message contents are not recorded, but their consequences are.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -20,28 +20,27 @@ use sim_core::{Duration, Time};
 use super::tape::Tape;
 use sim_text::names::{self, Names};
 
-/// The events of a run.
+/// A compact log of a run's events.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Trail {
-    /// Every distinct label, once.
+    /// The table of distinct labels.
     labels: Vec<String>,
-    /// The events in order, each as the nanoseconds since the one before and the number of its label:
-    /// `1500000:3`. A line has a hundred.
+    /// The events, a hundred per line. Each is encoded as the nanoseconds since the previous event and a label index:
+    /// `1500000:3`.
     events: Vec<String>,
 }
 
-/// One event.
+/// An entry in the event log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Event {
-    /// When it happened.
+    /// The simulated time of the event.
     pub time: Time,
-    /// The participants, the input and its effects. Kept failures of released builds have such labels, so their wording
-    /// must not change.
+    /// The participants, input and effects. Saved failures contain these labels, so their wording must not change.
     pub label: String,
 }
 
 impl Trail {
-    /// A trail of these events.
+    /// Encodes a list of events.
     pub(crate) fn of(events: &[Event]) -> Self {
         let mut trail = Self::default();
         let mut numbers = BTreeMap::new();
@@ -64,7 +63,7 @@ impl Trail {
         trail
     }
 
-    /// The events.
+    /// Decodes the events.
     ///
     /// # Errors
     /// If an entry is not an event.
@@ -91,11 +90,11 @@ pub(crate) struct TrailRecorder {
     /// The number of events, recorded or not.
     seen: usize,
     label: String,
-    /// The tape that records the decisions. It stops recording when the trail does.
+    /// The decision tape, which must stop recording at the same time as the event log.
     tape: Option<Rc<RefCell<Tape>>>,
 }
 
-/// Longer runs are recorded up to here: a file of about two megabytes.
+/// The maximum number of events to record, which gives a file of about two megabytes.
 const MOST_EVENTS: usize = 100_000;
 
 impl TrailRecorder {
@@ -104,7 +103,7 @@ impl TrailRecorder {
         Self { names: names.clone(), messages, events, seen: 0, label, tape: None }
     }
 
-    /// The same recorder, with the tape that records the decisions.
+    /// Links the recorder to the run's decision tape.
     pub(crate) fn with(self, tape: Rc<RefCell<Tape>>) -> Self {
         Self { tape: Some(tape), ..self }
     }
@@ -119,7 +118,7 @@ impl TrailRecorder {
         self.seen == self.events.len()
     }
 
-    /// Adds a cause to the label, after those that the event has already.
+    /// Appends a cause to the current event's label.
     fn cause(&mut self, text: &str) {
         if !self.label.is_empty() {
             self.label.push_str("; ");
@@ -163,7 +162,7 @@ impl TrailRecorder {
         }
     }
 
-    /// An effect as a label has it. Coverage points are left out: a newer build may have more of them.
+    /// Describes an effect for a label. Coverage points are omitted, because a newer build may add more.
     fn done(&self, effect: &Effect<'_>) -> Option<String> {
         Some(match effect {
             Effect::Send { to, message } => {
@@ -185,7 +184,7 @@ impl TrailRecorder {
             Effect::Reply { request, .. } => format!("=> {} reply", request.client),
             Effect::Redirect { request, .. } => format!("=> {} redirect", request.client),
             Effect::Halt => "halt".into(),
-            // A newer build may know more effects.
+            // Ignore effect types that older recordings could not contain.
             _ => return None,
         })
     }
@@ -270,7 +269,7 @@ impl Follower for TrailRecorder {
     }
 }
 
-/// The number of events in a line of a trail.
+/// The number of events per line in the encoded log.
 const A_LINE: usize = 100;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Judges whether requests were answered in time, whatever faults there were.
+//! Checks `answered_within`: every request must be answered in time, regardless of faults.
 
 use sim_core::check::Judgement;
 use sim_core::engine::{Operation, Simulator};
@@ -8,8 +8,8 @@ use sim_core::time::{Duration, Time};
 use super::runs::Runs;
 use sim_text::durations::length;
 
-/// Judges the operations of a run that is over. One that began too late to be overdue may be open. A scripted one whose
-/// result the script expects is exempt. `None` if that leaves no operation to check.
+/// Checks the operations of a finished run. An operation may still be pending if its deadline has not passed, and
+/// scripted operations with an expected result are exempt. Returns `None` if there is nothing to check.
 pub(super) fn judge(
     runs: &Runs,
     simulation: &dyn Simulator,

@@ -11,7 +11,7 @@ use crate::run::prepared::Prepared;
 use crate::run::runs::Runs;
 use sim_scenario::{BuiltIn, Parsed, ScenarioErrors, Source};
 
-/// The protocols that can be run by name, and models of your own for `sim check`.
+/// The protocols that can be run by name, and any custom models for `sim check`.
 pub struct Catalogue {
     entries: Vec<Listed>,
     models: Vec<Model>,
@@ -25,20 +25,20 @@ impl Catalogue {
         Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltIn::NONE }
     }
 
-    /// Adds a protocol, and builds the engine for it in the crate that calls this.
+    /// Adds a protocol. The engine is instantiated for it in the calling crate.
     #[must_use]
     pub fn with<S: Runnable>(self) -> Self {
         self.with_engine(engine::of::<S>())
     }
 
-    /// Adds a protocol whose engine another crate has built.
+    /// Adds a protocol whose engine was instantiated in another crate.
     #[must_use]
     pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
         self.entries.push(Listed { facts: engine.facts(), engine });
         self
     }
 
-    /// Adds objects of your own, by which `sim check` can judge histories.
+    /// Adds a custom model against which `sim check` can check histories.
     #[must_use]
     pub fn with_model<S: Specification>(mut self) -> Self {
         self.models.push(Model::specified::<S>());
@@ -81,7 +81,7 @@ impl Catalogue {
         self.entries().find(|entry| entry.name() == scenario.protocol())
     }
 
-    /// The flaw that a scenario switches on, given its text.
+    /// The flaw that is enabled in the scenario's source text, if any.
     #[doc(hidden)]
     pub fn flaw_of(&self, scenario: &dyn Prepared, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
@@ -118,35 +118,35 @@ impl FromIterator<Box<dyn Engine>> for Catalogue {
 
 /// One protocol of the catalogue.
 pub trait Entry: Send + Sync {
-    /// Its name in scenarios.
+    /// The name that scenarios use for the protocol.
     fn name(&self) -> &'static str;
-    /// Its guarantee, in a line.
+    /// A one-line summary of the protocol's guarantee.
     fn promise(&self) -> &'static str;
-    /// Its properties: name, `always` or `eventually`, and description.
+    /// The name, kind (`always` or `eventually`) and description of each property.
     fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)>;
-    /// Its coverage points.
+    /// The protocol's coverage points.
     fn points(&self) -> &'static [Point];
-    /// Its quantities: name and description.
+    /// The name and description of each measurable quantity.
     fn quantities(&self) -> Vec<[&'static str; 2]>;
-    /// Its sites of `buggify`, where it can do something that is allowed but unlikely.
+    /// The `buggify` sites, where the protocol can take a legal but unlikely path.
     fn sites(&self) -> &'static [Point];
-    /// The ways to forge its messages: name and description.
+    /// The name and description of each way to forge a message.
     fn forgeries(&self) -> Vec<[&'static str; 2]>;
-    /// Its adversarial schedulers: name and description.
+    /// The name and description of each adversarial scheduler.
     fn schedulers(&self) -> Vec<[&'static str; 2]>;
-    /// The flaws that its config can switch on.
+    /// The flaws that can be enabled in the config.
     fn flaws(&self) -> &'static [Flaw];
-    /// The kinds of requests whose replies no property can judge, each with the reason.
+    /// The request types whose replies no property can check, each with the reason.
     fn unjudged(&self) -> &'static [Point] {
         &[]
     }
-    /// The operations of its clients.
+    /// The names of the client operations.
     fn operations(&self) -> &'static [&'static str];
-    /// Judges the traces of other implementations, if it can.
+    /// A checker for traces from other implementations, if the protocol has one.
     fn tracer(&self) -> Option<Box<dyn Tracer>> {
         None
     }
-    /// The JSON schema of the parts of a scenario that differ between protocols: `config`, and names.
+    /// The JSON schema for the protocol-specific parts of a scenario, such as `config` and property names.
     fn json_schema(&self) -> Value {
         Value::Bool(true)
     }

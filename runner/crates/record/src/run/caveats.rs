@@ -8,7 +8,7 @@ use sim_core::process::host::Caveat;
 
 use crate::outcome::Verdict;
 
-/// How the reason starts if a run of a service is inconclusive because of a caveat.
+/// The message prefix for runs that are inconclusive because a service made an unsimulated call.
 pub(crate) const ESCAPED: &str = "sim cannot simulate this service, because ";
 
 /// The part of a caveat's text that is the same for similar calls.
@@ -16,7 +16,7 @@ pub(crate) fn subject(text: &str) -> &str {
     text.split_once(": ").map_or(text, |(subject, _)| subject)
 }
 
-/// The verdict that replaces this one, if a caveat could have falsified it.
+/// Returns an inconclusive verdict if an unsimulated call could have invalidated `verdict`.
 pub(super) fn overrule(verdict: &Verdict, caveats: &[Caveat]) -> Option<Verdict> {
     let caveat = caveats.iter().find(|caveat| match verdict {
         Verdict::Passed => caveat.can_hide_violation,
@@ -32,7 +32,8 @@ pub(super) fn overrule(verdict: &Verdict, caveats: &[Caveat]) -> Option<Verdict>
     Some(Verdict::Inconclusive { property: builtin::NO_PANIC, why })
 }
 
-/// The warnings of each seed, until a summary counts its outcome. An outcome is released, and so cannot hold them.
+/// Holds each seed's warnings until they are added to the summary, because the released `Outcome` type cannot gain a
+/// field.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Warnings(Arc<Mutex<BTreeMap<u64, Vec<String>>>>);
 

@@ -5,7 +5,7 @@ use sim_core::explore::Exploration;
 
 use sim_scenario::Compiled;
 
-/// The search for a violation of these properties in all runs of a scenario, and the most steps of a run.
+/// Sets up an exhaustive search for violations of `properties`, and returns it with its depth limit.
 pub(crate) fn exploration(
     scenario: &Compiled,
     facts: &Facts,

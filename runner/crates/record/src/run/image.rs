@@ -1,4 +1,4 @@
-//! The files of the host that a saved run has read, and how they differ at a replay.
+//! Detects whether the host files that a saved run read have changed by the time it is replayed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use sim_text::inputs;
 use sim_text::words::many;
 
-/// The most files that a message names.
+/// The maximum number of files to list in a message.
 const MOST_NAMED: usize = 5;
 
 /// The hash of each file, by path.
@@ -29,15 +29,15 @@ impl Image {
         self.0.is_empty()
     }
 
-    /// A sentence that names the files that differ from the recorded ones, given those that the
-    /// replay has read.
+    /// Describes the files that differ from the recording, if any. `read` lists the files that the replay read.
     pub fn changes(&self, read: &BTreeSet<PathBuf>) -> Option<String> {
         let change = |(path, saved): (&String, &String)| match inputs::hash(Path::new(path)) {
             Ok(hash) => (hash != *saved).then(|| format!("{path} has changed")),
             Err(_) => Some(format!("{path} is missing")),
         };
         let mut changes: Vec<String> = self.0.iter().filter_map(change).collect();
-        // After a change, further reads are its consequence and would only distract from it.
+        // Only report new reads if no file has changed, since they would otherwise just be a side effect of that
+        // change.
         if changes.is_empty() && !self.is_empty() {
             let paths = read.iter().map(|file| file.to_string_lossy());
             let new = paths.filter(|path| !self.0.contains_key(path.as_ref()));

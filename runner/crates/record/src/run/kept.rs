@@ -1,10 +1,9 @@
-//! A failure that a sweep kept in a file, with all that a replay needs in this build or a later one.
-//! `docs/reference/file-formats.md` describes the file.
+//! Saved failures, which contain everything needed to replay a run in this build or a later one. The format is
+//! described in `docs/reference/file-formats.md`.
 //!
-//! Schema 1 had a seed and a fingerprint, and worked with one build only. Schema 2 adds the run itself: the world that
-//! the seed drew as a scenario, every decision, and every event. Since schema 3, requests of an open load do not wait
-//! for their client. Since schema 4, two operations of Maelstrom's workloads behave differently. The runs of earlier
-//! files are repeated as they were.
+//! Schema 1 stored a seed and a fingerprint, and only worked with the same build. Schema 2 added the generated scenario
+//! and every decision and event. Since schema 3, open-loop requests no longer queue for their client. Schema 4 changed
+//! the behaviour of two Maelstrom operations. Older files are migrated so that they replay as recorded.
 
 use std::fs;
 use std::path::Path;
@@ -22,7 +21,7 @@ use sim_text::paths::shown;
 /// The version of the file format.
 pub const SCHEMA: u32 = 4;
 
-/// The content of the file.
+/// The on-disk format of a saved failure.
 #[derive(Serialize, Deserialize)]
 pub struct File {
     /// The version of the file format.
@@ -39,18 +38,18 @@ pub struct File {
     pub scenario: ScenarioOf,
     /// The command that replays the run.
     pub replay: String,
-    /// The scenario with every override in place, line by line.
+    /// The lines of the scenario, with all overrides applied.
     pub text: Vec<String>,
-    /// The same with the world that the seed drew, as a scenario of its own.
+    /// The lines of a standalone scenario that makes this seed's faults and settings explicit.
     pub plan: Vec<String>,
-    /// The files of the host that the run has read. The first files of schema 4 lack this.
+    /// The hashes of the host files that the run read. Absent in early schema 4 files.
     #[serde(default, skip_serializing_if = "Image::is_empty")]
     pub image: Image,
     /// The decisions and events of the run.
     pub recording: Recording,
 }
 
-/// The content of a file of schema 1.
+/// The on-disk format of schema 1.
 #[derive(Deserialize)]
 struct FirstFile {
     build: Build,
@@ -58,10 +57,10 @@ struct FirstFile {
     text: String,
 }
 
-/// A kept failure.
+/// A saved failure, loaded and migrated to the current schema.
 #[derive(Debug)]
 pub struct Kept {
-    /// The scenario, with every override of the sweep in place.
+    /// The scenario, with the sweep's overrides applied.
     pub source: Source,
     /// The failing seed.
     pub seed: u64,
@@ -69,22 +68,22 @@ pub struct Kept {
     pub property: Option<String>,
     /// The message of the violation.
     pub message: String,
-    /// The fingerprint of its run, in hexadecimal.
+    /// The run's fingerprint, in hexadecimal.
     pub fingerprint: String,
-    /// The build that ran it: name and version.
+    /// The name and version of the build that saved the failure.
     pub build: String,
-    /// The scenario of the run alone, and the recording; schema 1 has neither.
+    /// The standalone scenario and the recording. Schema 1 has neither.
     pub run: Option<(Source, Recording)>,
-    /// The files of the host that the run has read, if they were recorded.
+    /// The hashes of the host files that the run read, if recorded.
     pub image: Image,
 }
 
-/// Whether a file is a kept failure, judged by its ending.
+/// Whether the path has the file extension of a saved failure.
 pub fn is_one(path: &Path) -> bool {
     path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json"))
 }
 
-/// Reads a kept failure.
+/// Reads a saved failure.
 pub fn read(path: &Path) -> anyhow::Result<Kept> {
     let shown = shown(path);
     let text = fs::read_to_string(path).with_context(|| format!("cannot read {shown}"))?;
@@ -139,7 +138,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
     }
 }
 
-/// The scenario of an earlier schema, with the defaults that it was recorded with written out.
+/// Migrates a scenario from an earlier schema by making the old defaults explicit.
 fn migrated(mut source: Source, schema: u64) -> Source {
     if schema < 3 {
         source = source.queued();

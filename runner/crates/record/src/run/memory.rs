@@ -1,6 +1,6 @@
-//! The memory of this process. It bounds searches, and never reaches a results file.
+//! Measures this process's memory use. It is used to limit searches and is never written to result files.
 
-/// The memory that the process has, in bytes, as far as the system tells.
+/// The resident memory of the process in bytes, or 0 if the system does not report it.
 pub fn used() -> usize {
     memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem)
 }

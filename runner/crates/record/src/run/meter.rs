@@ -1,4 +1,4 @@
-//! Meters: each reads a measured quantity from a finished run.
+//! Reads measured quantities from a finished run.
 
 use sim_core::engine::{Amount, Facts, QuantityFacts, Simulator};
 
@@ -11,11 +11,11 @@ use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENE
 pub(crate) struct Known<'a> {
     /// The results of the clients' operations.
     pub(crate) asked: &'a Operations,
-    /// The number of messages that waited for one another, and twice the number of replies, if they were counted.
+    /// The numerator and denominator of the mean number of round trips, if measured.
     pub(crate) round_trips: (u64, u64),
 }
 
-/// The source of a quantity.
+/// Specifies how a quantity is measured.
 pub(crate) enum Meter {
     Point(&'static str),
     Latency,
@@ -27,7 +27,7 @@ pub(crate) enum Meter {
 }
 
 impl Meter {
-    /// The meter of a point or a quantity.
+    /// Returns the meter for a coverage point or quantity.
     pub(crate) fn of(name: &'static str, facts: &Facts) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
             (Some(quantity), _) => Self::Own(*quantity),

@@ -1,6 +1,6 @@
-//! Runs: the catalogue of protocols, prepared scenarios, and kept failures.
+//! Executes runs. Contains the protocol catalogue, prepared scenarios and saved failures.
 //!
-//! Only this folder starts runs.
+//! All runs are started from this module.
 
 mod answers;
 pub mod catalogue;

@@ -1,8 +1,9 @@
-//! Panics, in runs and elsewhere.
+//! The panic hook, which distinguishes panics inside a run from bugs in the simulator.
 //!
-//! A panic in a run is that seed's violation of `no_panic`: nothing is printed, and the message gets the place. It also
-//! names the source: a handler, the run around it (an invariant, a workload, the engine itself), or the judge of a
-//! history. Any other panic is a bug in the tool, and is printed as usual, with the command that replays the seed.
+//! A panic inside a run is not printed. It becomes a violation of `no_panic`, whose message gives the source location
+//! and says whether it came from a handler, the surrounding run (an invariant, a workload or the engine) or a history
+//! checker. Any other panic is a bug in the simulator, and is printed as usual, along with a command to replay the
+//! seed.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
@@ -12,13 +13,13 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 thread_local! {
     /// Whether the caller reports panics itself.
     static QUIET: Cell<bool> = const { Cell::new(false) };
-    /// Where the last quiet panic was: `protocols/crates/raft/src/log.rs:112`.
+    /// The location of the last suppressed panic, such as `protocols/crates/raft/src/log.rs:112`.
     static PLACE: RefCell<Option<String>> = const { RefCell::new(None) };
-    /// The seed that this thread runs.
+    /// The seed that this thread is running.
     static SEED: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// The command that replays a seed.
+/// Builds the command that replays a seed.
 static HINT: Mutex<Option<Hint>> = Mutex::new(None);
 
 /// Called before a panic is printed, because the debugger may own the screen.
@@ -43,18 +44,19 @@ pub fn install() {
     }));
 }
 
-/// Sets the command that is printed with a bug in the tool.
+/// Sets the function that builds the replay command printed after an internal panic.
 pub fn hint_with(hint: impl Fn(u64) -> String + Send + Sync + 'static) {
     *HINT.lock().unwrap_or_else(PoisonError::into_inner) = Some(Box::new(hint));
 }
 
-/// Calls this before a bug in the tool is printed.
+/// Registers a function to call before an internal panic is printed.
 pub fn first(what: fn()) {
-    // There is one screen, and one way to restore it.
+    // Repeated calls register the same function to restore the terminal, so they can be ignored.
     let _ = FIRST.set(what);
 }
 
-/// Runs a closure that catches its own panics; returns its result, and the place of the last panic.
+/// Suppresses panic output while running a closure that catches its own panics. Returns the result and the location of
+/// the last panic.
 pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
     PLACE.set(None);
     QUIET.set(true);
@@ -63,17 +65,17 @@ pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
     (result, PLACE.take())
 }
 
-/// Marks that this thread runs a seed, until the result is dropped.
+/// Records that this thread is running `seed`, until the guard is dropped.
 pub(crate) fn about(seed: u64) -> About {
     About(SEED.replace(Some(seed)))
 }
 
-/// The seed that this thread runs.
+/// The seed that this thread is running.
 pub(crate) fn seed() -> Option<u64> {
     SEED.get()
 }
 
-/// While this lives, the thread runs a seed.
+/// Restores the thread's previous seed when dropped.
 pub(crate) struct About(Option<u64>);
 
 impl Drop for About {

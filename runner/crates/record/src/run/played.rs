@@ -1,4 +1,4 @@
-//! A run that a user changes while it is open: each change is an entry of its scenario, and the run begins anew.
+//! Interactive runs. Each change by the user adds an entry to the scenario, which is then rerun from the start.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -17,7 +17,7 @@ pub const FAULT_DURATION: Duration = Duration::from_secs(2);
 /// A run that can be changed.
 pub struct Playable<'a> {
     catalogue: &'a Catalogue,
-    /// The scenario, with the world that the seed drew written out.
+    /// The scenario, with the seed's faults and settings made explicit.
     written: Source,
     /// The longest time limit of the scenario's liveness properties, if it has any.
     recovery: Option<Duration>,
@@ -31,12 +31,12 @@ pub struct Played {
     pub source: Source,
     /// The changed scenario, ready to run.
     pub scenario: Box<dyn Prepared>,
-    /// Whether the scenario had goals that cannot be judged after these changes: no quorum remains.
+    /// Whether the liveness properties had to be dropped because the changes leave no quorum.
     pub has_lost_goals: bool,
 }
 
 impl<'a> Playable<'a> {
-    /// Makes one run of a scenario ready to be changed.
+    /// Prepares one seed of a scenario for editing.
     pub fn new(
         catalogue: &'a Catalogue,
         (source, scenario): (&Source, &dyn Prepared),
@@ -47,7 +47,7 @@ impl<'a> Playable<'a> {
         Self { catalogue, written: Source { text, ..source.clone() }, recovery, seed }
     }
 
-    /// The run with these changes.
+    /// Applies `changes` to the original run.
     ///
     /// # Errors
     /// If they cannot be made.
@@ -67,7 +67,7 @@ impl<'a> Playable<'a> {
         }
     }
 
-    /// The faults among the changes that keep a liveness property from being met, given the run that they led to.
+    /// Finds the user-added faults that prevent a liveness property from holding in the modified run.
     ///
     /// A fault is blamed only if the property is met once that fault ends. A protocol that does not recover even then
     /// has a bug of its own. `answered_within` must hold during faults too, so for it the fault is left out instead.
@@ -145,7 +145,7 @@ impl<'a> Playable<'a> {
     }
 }
 
-/// The entry of a change, if it can be read.
+/// Parses a change as a YAML map, if it is valid.
 fn entry_of(change: &Added) -> Option<Node> {
     sim_yaml::read(&format!("{{ {change} }}")).ok()
 }
@@ -155,7 +155,7 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
     entry.get(key)?.text()?.parse().ok()
 }
 
-/// The same fault with an end; `None` unless the change is a fault that could end but does not.
+/// Adds an end time to a permanent fault. Returns `None` for any other change.
 fn ending(change: &Added) -> Option<Added> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
     let is_instant = |family: &Family| !family.has_an_end() && entry.get(family.name()).is_some();
@@ -168,7 +168,7 @@ fn ending(change: &Added) -> Option<Added> {
 }
 
 impl Played {
-    /// Runs it and records all events with their causes.
+    /// Runs the modified scenario and records a structured trace.
     pub fn chronicle(&self, seed: u64) -> Chronicle {
         self.scenario.chronicle(seed, None)
     }

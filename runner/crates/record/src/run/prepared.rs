@@ -23,7 +23,7 @@ pub trait Prepared: Send + Sync {
     fn about(&self) -> &str;
     /// The protocol's name.
     fn protocol(&self) -> &'static str;
-    /// The roles in which its nodes start, if these differ: `A as database; B and C as cache`.
+    /// Describes the nodes' initial roles if they differ: `A as database; B and C as cache`.
     fn roles(&self) -> Option<String> {
         None
     }
@@ -32,7 +32,7 @@ pub trait Prepared: Send + Sync {
     fn invariants(&self) -> Vec<&'static str> {
         Vec::new()
     }
-    /// The conditions that the scenario's swarm never varies, in words.
+    /// Descriptions of the conditions that the scenario's swarm never varies.
     #[doc(hidden)]
     fn unvaried(&self) -> &[String] {
         &[]
@@ -41,12 +41,12 @@ pub trait Prepared: Send + Sync {
     fn seeds(&self) -> Range<u64>;
     /// The scenario's expectations.
     fn expectations(&self) -> Expectations;
-    /// The sums of a sweep of these seeds before its first run: see [`Summary::new`].
+    /// Creates an empty summary for a sweep over `seeds`. See [`Summary::new`].
     fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
         Summary::new(self.expectations(), seeds, remembered)
     }
-    /// The outcome of a run that is reported by itself. Within a sweep, other runs may check a property that this one
-    /// could not. On its own, such a run is inconclusive.
+    /// Adjusts an outcome for reporting outside a sweep. A run that could not check a property becomes inconclusive,
+    /// because there are no other runs to check it.
     #[doc(hidden)]
     fn on_its_own(&self, mut outcome: Outcome) -> Outcome {
         if matches!(outcome.verdict, Verdict::Passed) {
@@ -58,7 +58,7 @@ pub trait Prepared: Send + Sync {
         }
         outcome
     }
-    /// Why a sweep of only this run would be inconclusive, if it would.
+    /// The reasons, if any, why a sweep consisting of only this run would be inconclusive.
     #[doc(hidden)]
     fn doubts(&self, outcome: &Outcome) -> Vec<String> {
         let mut summary = self.summary(0..1, 1);
@@ -70,36 +70,37 @@ pub trait Prepared: Send + Sync {
     }
     /// Whether a quorum is up and connected at some time after the last planned fault.
     fn quorum_remains(&self) -> bool;
-    /// A worker that also records this data about each run.
+    /// Creates a worker that also collects the optional data selected by `notes`.
     fn worker_noting(&self, notes: Notes) -> Box<dyn Worker + '_>;
     /// A worker that runs seeds one after another.
     fn worker(&self) -> Box<dyn Worker + '_> {
         self.worker_noting(Notes::default())
     }
-    /// Checks that the names in the options of a story exist.
+    /// Checks that the nodes, clients and event kinds in the trace options exist.
     ///
     /// # Errors
     /// The name that does not exist, with those that do.
     fn check_story(&self, options: &StoryOptions) -> Result<(), String>;
-    /// Runs a seed and records it: as a scenario with the world of the seed written out, and event by event. `text` is
-    /// the text of this scenario.
+    /// Runs a seed and returns a standalone scenario for it, along with a recording of its events. `text` is this
+    /// scenario's source.
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
-    /// This scenario, given its text, with the world of a seed written out; for a retraced run, also with the decisions
-    /// that this build would draw differently.
+    /// Rewrites this scenario's source to make a seed's faults and settings explicit. If a replay result is given, also
+    /// pins the decisions that this build would make differently.
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&Retraced>) -> String;
-    /// The same without a retraced run, such that adding a decision to its schedule leaves the earlier events as they are.
+    /// Like [`as_scenario`](Self::as_scenario), but ensures that adding a decision to the schedule does not change
+    /// earlier events.
     #[doc(hidden)]
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
         self.as_scenario(text, seed, None)
     }
-    /// Runs a seed; returns its random choices, as far as a script or a schedule can express them.
+    /// Runs a seed and returns those of its random choices that a script or schedule can express.
     fn spell_out(&self, seed: u64) -> SpeltOut;
-    /// Runs a seed with the recorded decisions; returns where the run still differs from the recording.
+    /// Runs a seed with the recorded decisions, and reports any divergence from the recording.
     ///
     /// # Errors
     /// If the recording cannot be read.
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<Retraced, String>;
-    /// Runs a seed and writes its story; with a recording, uses its decisions.
+    /// Runs a seed and writes its text trace. Decisions come from `recording`, if given.
     ///
     /// # Errors
     /// If the story cannot be written.
@@ -110,14 +111,14 @@ pub trait Prepared: Send + Sync {
         options: &StoryOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome>;
-    /// Runs a seed and records all events with their causes; with a recording, uses its decisions.
+    /// Runs a seed and returns its structured trace. Decisions come from `recording`, if given.
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle;
-    /// The same without the states of processes, which take far longer to print than all the rest.
+    /// Like [`chronicle`](Self::chronicle), but much faster because it omits process states.
     fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
         let excerpt = Excerpt { has_states: false, ..Excerpt::default() };
         self.excerpt(seed, recording, &excerpt).expect("it has no limit")
     }
-    /// The same for a part of a run; `None` if that has more events than it may have.
+    /// Records a structured trace of part of a run. Returns `None` if the event limit is exceeded.
     fn excerpt(
         &self,
         seed: u64,
@@ -129,8 +130,8 @@ pub trait Prepared: Send + Sync {
     }
     /// Runs a seed with a variation, and records all events with their causes.
     fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle;
-    /// The same with the lines of code that caused the effects. The states of processes take far longer to record than
-    /// all the rest, and may be left out.
+    /// Like [`chronicle_otherwise`](Self::chronicle_otherwise), but also returns the source location of each effect.
+    /// Process states are optional, because they are slow to record.
     fn chronicle_with_lines(
         &self,
         seed: u64,
@@ -140,25 +141,25 @@ pub trait Prepared: Send + Sync {
         let _ = has_states;
         (self.chronicle_otherwise(seed, variation), Lines::default())
     }
-    /// Runs a seed and returns the clients' operations with their results; with a recording, uses its decisions.
+    /// Runs a seed and returns its client operations. Decisions come from `recording`, if given.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
-    /// Runs a seed and returns the operations of the scenario's script, each with the node that it was sent through, or
-    /// else its client. Without a script, nothing runs.
+    /// Runs a seed and returns the scripted operations, each labelled with its target node or its client. Does not run
+    /// anything if there is no script.
     #[doc(hidden)]
     fn script_history(&self, _seed: u64) -> Vec<(String, Operation)> {
         Vec::new()
     }
-    /// Runs a seed and returns what each node would have logged, if the protocol says it; with a recording, uses its
-    /// decisions.
+    /// Runs a seed and returns the log that a real implementation would have written, if the protocol defines a log
+    /// format. Decisions come from `recording`, if given.
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
         let _ = (seed, recording);
         None
     }
     /// Runs a seed with a variation, and returns its decisions in order.
     fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision>;
-    /// A decision as an entry of a schedule: keys and values.
+    /// Converts a decision into the keys and values of a schedule entry.
     fn entry(&self, chosen: &Chosen) -> Vec<(&'static str, String)>;
-    /// The exhaustive search through all runs, and the most steps of a run.
+    /// Sets up an exhaustive search, and returns it with its depth limit.
     ///
     /// # Errors
     /// Why the scenario cannot be searched.
@@ -168,23 +169,23 @@ pub trait Prepared: Send + Sync {
     fn explorable(&self) -> Vec<&'static str> {
         self.invariants()
     }
-    /// The exhaustive search for some of these properties.
+    /// Sets up an exhaustive search for a subset of the explorable properties.
     #[doc(hidden)]
     fn exploration_of(&self, _: &[&'static str]) -> Result<(Exploration, u32), String> {
         self.exploration()
     }
-    /// The scenario of a counterexample, given the text of this one.
+    /// Builds a scenario that reproduces a counterexample. `text` is this scenario's source.
     fn retell(&self, text: &str, found: &Counterexample) -> String;
     /// Runs a seed and returns the fingerprint after each event, with a line for the event and for each of its effects.
     fn fingerprints(&self, seed: u64) -> Vec<(u64, String)>;
 }
 
-/// Further data to record about a run.
+/// Optional data for a worker to collect about each run.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Notes {
-    /// The signature of a failure. Only failing seeds take longer: they run once more.
+    /// Whether to compute failure signatures, which requires running each failing seed twice.
     pub signatures: bool,
-    /// The coverage of the run. Every run takes longer, because a recorder follows it.
+    /// Whether to record coverage, which slows down every run.
     pub coverage: bool,
 }
 
@@ -192,8 +193,8 @@ pub struct Notes {
 pub trait Worker {
     /// Runs a seed.
     fn run(&mut self, seed: u64) -> Outcome;
-    /// Runs a seed in which one reply is swapped for another one that the same kind of request got earlier. Returns the kind
-    /// too, if there was another reply.
+    /// Runs a seed with one reply replaced by a different, earlier reply to the same type of request. Also returns the
+    /// request type, if a replacement was made.
     fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
         (self.run(seed), None)
     }

@@ -1,4 +1,4 @@
-//! The runs of a scenario, which connect the compiled scenario with the engine.
+//! Connects a compiled scenario to the engine.
 
 mod outline;
 mod prepared;
@@ -31,7 +31,7 @@ use crate::variation::Variation;
 use sim_scenario::{Compiled, Outline};
 use sim_text::names::Names;
 
-/// A scenario, and the terms that hold its protocol's own values.
+/// A compiled scenario, together with the protocol-specific values that it refers to.
 pub(crate) struct Runs {
     pub(crate) scenario: Compiled,
     pub(crate) terms: Box<dyn Terms + Send + Sync>,
@@ -61,12 +61,13 @@ impl Runs {
         &self.outline().names
     }
 
-    /// The least grave notes that a story tells. Those of the libraries in a service would hide its own.
+    /// The most verbose log level to include in a trace. For services this defaults to `INFO`, because debug output
+    /// from libraries would drown out their own messages.
     pub(crate) fn loudest(&self, everything: bool) -> Level {
         if self.terms.is_service() && !everything { Level::INFO } else { Level::TRACE }
     }
 
-    /// The world of a seed.
+    /// Generates the environment and fault schedule for a seed.
     pub(crate) fn world_of(&self, seed: u64) -> World {
         let mut world = self.scenario.world_of(seed);
         if !self.scenario.spared.is_empty() {
@@ -75,19 +76,19 @@ impl Runs {
         world
     }
 
-    /// The same with the names of its nodes.
+    /// Like `world_of`, but includes the node names.
     pub(crate) fn named_world(&self, seed: u64) -> NamedWorld {
         NamedWorld::drawn(self.names(), self.world_of(seed))
     }
 
-    /// A simulator for its plans.
+    /// Creates a simulator for this scenario's protocol.
     pub(crate) fn simulator(&self) -> Box<dyn Simulator + '_> {
         self.warm_up();
         self.terms.simulator()
     }
 
-    /// Runs seed 0 before any other seed of a service. Crates fill their statics at the first use, with random bytes and
-    /// the time, and statics outlive a run: so these are the same in every process, whatever seed it runs.
+    /// Runs seed 0 before any other seed of a service. Crates initialise their statics lazily from random bytes and the
+    /// time, and statics outlive a run. Warming up gives them the same values in every process, whichever seed it runs.
     ///
     /// Returns the caveats of that initialisation, such as a global timer thread. They apply to every later run.
     pub(super) fn warm_up(&self) -> Vec<Caveat> {
@@ -144,7 +145,7 @@ impl Runs {
         plan
     }
 
-    /// The same with a variation.
+    /// Like `plan`, but applies a variation.
     pub(crate) fn plan_otherwise(&self, seed: u64, variation: &Variation) -> Plan {
         let mut plan = self.plan(seed);
         plan.reseeds.clone_from(&variation.reseeds);
@@ -152,12 +153,12 @@ impl Runs {
         plan
     }
 
-    /// The fixed decisions of one run: those of the scenario, and the times of scripted requests.
+    /// The fixed decisions of a run: the scenario's schedule and the times of scripted requests.
     pub(crate) fn schedule(&self) -> Option<Rc<RefCell<Schedule>>> {
         self.schedule_and(&[])
     }
 
-    /// The same with further decisions, which take precedence.
+    /// Like `schedule`, with extra decisions that take precedence.
     pub(crate) fn schedule_and(&self, more: &[Chosen]) -> Option<Rc<RefCell<Schedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
@@ -168,30 +169,30 @@ impl Runs {
         Some(schedule)
     }
 
-    /// Whether the seed delays tasks. A scenario with a schedule describes one interleaving, and has only the delays that it
-    /// lists. So the shrinker removes a delay by removing its entry, and schedules of earlier releases keep their meaning.
+    /// Whether tasks get random delays. A scenario with a schedule describes one specific interleaving, so it only has
+    /// the delays that it lists. This lets the shrinker remove a delay by removing its entry, and preserves the meaning
+    /// of schedules from earlier releases.
     fn draws_task_delays(&self) -> bool {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
-    /// A recorder of the trail of one run.
     pub(crate) fn trail_recorder(&self) -> TrailRecorder {
         TrailRecorder::new(self.names(), self.facts.messages)
     }
 
-    /// A tape that records the decisions of one run.
+    /// Creates an empty decision tape.
     pub(crate) fn tape(&self) -> Tape {
         Tape::blank(self.names(), self.facts.messages)
     }
 
-    /// The properties of this tense that the scenario expects.
+    /// The properties of the given kind that the scenario checks.
     pub(crate) fn judged(&self, tense: Tense) -> impl Iterator<Item = &'static str> + '_ {
         let properties = self.facts.properties.iter().filter(move |it| it.tense == tense);
         let expect = &self.outline().expect;
         properties.map(|property| property.name).filter(|property| expect.judges(property))
     }
 
-    /// What a verdict must know about the scenario, besides its [`Expectations`](crate::summary::Expectations).
+    /// The scenario details that affect the verdict, other than its [`Expectations`](crate::summary::Expectations).
     pub(crate) fn conditions(&self) -> Conditions {
         let world = &self.outline().world;
         Conditions {
@@ -204,15 +205,15 @@ impl Runs {
         }
     }
 
-    /// The properties that only `always: all` asks for, and that cannot apply because there are no requests.
+    /// The properties that come from `always: all` but do not apply because there are no requests.
     pub(crate) fn inapplicable(&self) -> Vec<&'static str> {
         let is_inapplicable =
             |name: &&str| self.clients() == 0 && self.scenario.implied.contains(name);
         self.judged(Tense::History).filter(is_inapplicable).collect()
     }
 
-    /// The properties that are judged by the history of a run. Those that the scenario expects to be violated come last,
-    /// so that they hide no other violation.
+    /// The properties that are checked against a run's history. Those expected to be violated come last, so that they
+    /// cannot mask other violations.
     pub(crate) fn judged_at_the_end(&self) -> Vec<&'static str> {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
         let mut properties: Vec<&str> = self.judged(Tense::History).chain(answers).collect();
@@ -250,9 +251,9 @@ impl Runs {
         completed < self.scripted()
     }
 
-    /// Whether the script expects a result of this operation.
+    /// Whether the script specifies an expected result for this operation.
     pub(crate) fn expects_result_of(&self, id: RequestId) -> bool {
-        // The clients beside nodes follow the others, in the order of the nodes.
+        // Co-located clients are numbered after the workload clients, in node order.
         let Some(place) = id.client.0.checked_sub(self.outline().world.clients.count) else {
             return false;
         };
@@ -261,30 +262,30 @@ impl Runs {
         lines.nth(id.number as usize - 1).is_some_and(|line| line.expect.is_some())
     }
 
-    /// The number of clients, including one beside each node that the script names.
+    /// The number of clients, including one for each node that the script submits requests to.
     pub(crate) fn clients(&self) -> u32 {
         let beside = u32::try_from(self.beside().len()).unwrap_or(u32::MAX);
         self.outline().world.clients.count.saturating_add(beside)
     }
 
-    /// The clients whose requests stand in the script, by their numbers.
+    /// The IDs of the clients whose requests come from the script.
     pub(crate) fn scripted_clients(&self) -> Range<u32> {
         let first = self.outline().world.clients.count;
         if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
     }
 
-    /// The largest number of clients that a run can have: an open load gets further ones where all are busy.
+    /// The maximum number of clients in a run. An open-loop workload adds clients whenever all are busy.
     pub(crate) fn most_clients(&self) -> u32 {
         let is_open = matches!(self.outline().world.clients.pace, Pace::Open { .. });
         if is_open && !self.scenario.queue { u32::MAX } else { self.clients() }
     }
 
-    /// The nodes that have a client beside them, because the script names them.
+    /// The nodes that have a co-located client for scripted requests.
     fn beside(&self) -> BTreeSet<NodeId> {
         self.scenario.script.iter().map(|line| line.through).collect()
     }
 
-    /// The measured quantities, each with its law unless a swarm draws the world.
+    /// The measured quantities. Theoretical predictions are omitted if a swarm randomises the environment.
     pub(crate) fn measures(&self) -> Vec<Measure> {
         let world = &self.outline().world;
         let cluster = self.scenario.configs.cluster(world.nodes);
@@ -296,12 +297,12 @@ impl Runs {
         self.outline().measure.iter().map(measure).collect()
     }
 
-    /// Whether a line of a script is read as the task that prints like this, without the names of the nodes.
+    /// Whether `line` parses to an operation whose `Debug` output, with node IDs instead of names, is `printed`.
     pub(crate) fn is_read_as(&self, line: &str, printed: &str) -> bool {
         self.terms.reprint(line, &|name| self.names().find(name)).is_some_and(|it| it == printed)
     }
 
-    /// Runs and judges a seed with a follower; returns the outcome and the follower.
+    /// Runs and checks a seed with an observer attached, and returns the outcome and the observer.
     pub(crate) fn followed<F: Follower + 'static>(
         &self,
         seed: u64,
@@ -318,7 +319,7 @@ impl Runs {
         (outcome, follower.into_inner())
     }
 
-    /// Runs a plan with a follower, and judges only its steps.
+    /// Runs a plan with an observer attached, skipping the history checks.
     pub(crate) fn unjudged(
         &self,
         plan: Plan,

@@ -1,4 +1,4 @@
-//! Runs and judges seeds, one after another in the same buffers.
+//! Runs and checks seeds sequentially.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -27,15 +27,15 @@ use crate::signature::{Signature, SignatureRecorder};
 use crate::summary::over_time::RunOverTime;
 use crate::variation::Variation;
 
-/// Runs seeds one after another in the same buffers.
+/// Runs seeds one after another, reusing its buffers.
 pub(crate) struct SeedRunner<'a> {
     runs: &'a Runs,
     simulation: Box<dyn Simulator + 'a>,
     /// The schedule of the current run.
     schedule: Option<Rc<RefCell<Schedule>>>,
-    /// The place of the run's panic, if it panicked.
+    /// The source location of the run's panic, if any.
     place: Option<String>,
-    /// The properties that are judged by the history.
+    /// The properties that are checked against the history.
     judged: Vec<&'static str>,
     /// The measured quantities.
     meters: Vec<Meter>,
@@ -43,7 +43,7 @@ pub(crate) struct SeedRunner<'a> {
     round_trips: Rc<RefCell<RoundTripRecorder>>,
     /// The properties that hold in a run that reaches its end.
     kept: Vec<&'static str>,
-    /// Further data to record about each run.
+    /// The optional data to collect about each run.
     notes: Notes,
     /// The caveats that apply to every run.
     caveats: Vec<Caveat>,
@@ -117,17 +117,17 @@ impl<'a> SeedRunner<'a> {
         }
     }
 
-    /// The same runner with further data to record.
+    /// Sets the optional data to collect.
     pub(crate) fn noting(self, notes: Notes) -> Self {
         Self { notes, ..self }
     }
 
-    /// Prepares a run; returns it before its first event.
+    /// Sets up a run without executing any events.
     pub(crate) fn begin(&mut self, seed: u64) -> &mut dyn Simulator {
         self.begin_with(seed, None)
     }
 
-    /// The same with the decisions of a recording, if there is one.
+    /// Like `begin`, but replays the decisions in `recording`, if given.
     pub(crate) fn begin_as(
         &mut self,
         seed: u64,
@@ -137,7 +137,7 @@ impl<'a> SeedRunner<'a> {
         self.begin_with(seed, tape.map(|tape| Rc::new(RefCell::new(tape))))
     }
 
-    /// The same with a tape that records or imposes decisions.
+    /// Like `begin`, but with a tape that records or replays decisions.
     pub(crate) fn begin_with(
         &mut self,
         seed: u64,
@@ -157,7 +157,7 @@ impl<'a> SeedRunner<'a> {
         self.begin_plan(self.runs.plan_otherwise(seed, variation), schedule, None)
     }
 
-    /// Prepares the run of a plan. The schedule decides first, then the decider.
+    /// Sets up a run from a plan. Each decision goes through `schedule` first and then `decider`.
     fn begin_plan(
         &mut self,
         mut plan: Plan,
@@ -174,8 +174,8 @@ impl<'a> SeedRunner<'a> {
         let simulation = &mut *self.simulation;
         let watch::Observed { place, mut caveats } = watch::run(simulation);
         caveats.extend_from_slice(&self.caveats);
-        // A run that ended early does not show what would have followed. A run that misses a goal did not end early:
-        // that is known only at its end.
+        // Invariants only count as checked if the run reached its end. That includes runs with a liveness violation,
+        // which is only detected at the end.
         let goals = &self.runs.outline().expect.eventually;
         let mut judged = Vec::new();
         match simulation.violation() {
@@ -282,11 +282,11 @@ impl<'a> SeedRunner<'a> {
     }
 }
 
-/// How the message starts with which a node ends a run because its program needs something that is
-/// not simulated. That is no evidence against the program.
+/// The prefix of the panic message that a node uses when its program needs an unsimulated feature. Such a panic does
+/// not indicate a bug in the program.
 const NOT_SIMULATED: &str = "sim cannot simulate ";
 
-/// Judges the history of a run whose steps violated nothing; adds the properties that hold to `judged`.
+/// Checks a run's history, and adds the properties that hold to `judged`.
 fn judge(
     runs: &Runs,
     simulation: &mut dyn Simulator,
@@ -331,7 +331,8 @@ fn operations(simulation: &dyn Simulator) -> Operations {
     const TENTH: u64 = 100_000_000;
     let mut operations = Operations::default();
     let (mut first, mut last) = (None, 0);
-    // The tenths of a second with an answer, counted from the first request. Most are that of the answer before.
+    // The 100 ms intervals that contain a reply, counted from the first request. Consecutive replies usually share an
+    // interval, so repeats are skipped.
     let (mut served, mut before) = (Vec::new(), u64::MAX);
     simulation.operations(&mut |operation| {
         let invoked = operation.invoked.time.as_nanos() / TENTH;
@@ -384,7 +385,7 @@ mod tests {
         Runs::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
     }
 
-    /// Raft, with a judge that panics on its first history.
+    /// Raft with a checker that panics on its first history.
     struct Judged;
 
     impl Subject for Judged {

@@ -1,5 +1,5 @@
-//! A shard: a part of a sweep that runs on a machine of its own, and its file, of which `sim merge` makes the result of
-//! the whole sweep. `docs/reference/file-formats.md` describes the file.
+//! Shard files. A shard is a slice of a sweep that can run on a separate machine, and `sim merge` combines the files
+//! into one result. The format is described in `docs/reference/file-formats.md`.
 
 use std::fmt;
 use std::fs::{self, File};
@@ -23,13 +23,13 @@ use sim_text::words::hex;
 /// The version of the file format. Schema 1 had no checksum.
 const SCHEMA: u32 = 2;
 
-/// The size of a number in the file, of which the checksum is the last.
+/// The size in bytes of each binary value in the file, including the trailing checksum.
 const WORD: u64 = size_of::<u64>() as u64;
 
-/// A longer first line is not that of a shard.
+/// The maximum length of the header line.
 const LONGEST: u64 = 1 << 30;
 
-/// The ending of a shard's file.
+/// The file extension for shards.
 const ENDING: &str = "shard";
 
 /// A shard of a sweep: `3/100` is the third of a hundred.
@@ -42,10 +42,10 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// The largest number of shards: each has a file.
+    /// The maximum number of shards, each of which needs its own file.
     const MOST: u64 = 1_000_000;
 
-    /// The seeds of this shard. Shards differ by at most one seed.
+    /// The seeds in this shard. Shard sizes differ by at most one.
     pub fn seeds(self, all: &Range<u64>) -> Range<u64> {
         let length = u128::from(all.end - all.start);
         let cut = |shards: u64| {
@@ -55,7 +55,7 @@ impl Shard {
         cut(self.number - 1)..cut(self.number)
     }
 
-    /// The name of its file.
+    /// The shard's file name.
     pub(crate) fn file(self) -> String {
         format!("{}-of-{}.{ENDING}", self.number, self.of)
     }
@@ -85,16 +85,16 @@ impl FromStr for Shard {
     }
 }
 
-/// The sweep of which a shard is a part. It is the same in all of its shards.
+/// The parameters of a sweep, which must be identical in all of its shards.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Whole {
     /// The build that ran the shard.
     pub build: Build,
-    /// A hash of the program's file, because builds of one version can differ.
+    /// A hash of the executable, because two builds of the same version can differ.
     pub program: String,
     /// The scenario that was run.
     pub scenario: ScenarioOf,
-    /// The scenario with every override in place.
+    /// The scenario's source, with all overrides applied.
     pub text: String,
     /// The seeds of all shards together.
     pub seeds: Range<u64>,
@@ -109,7 +109,7 @@ pub struct Whole {
 }
 
 impl Whole {
-    /// Why a shard of another sweep cannot be added to those of this one.
+    /// Explains why shards of the two sweeps cannot be merged, or returns `None` if they can.
     pub fn difference(&self, other: &Self, any_build: bool) -> Option<String> {
         let (one, two) = (&self.scenario, &other.scenario);
         let set = |overrides: &[String]| match overrides {
@@ -149,7 +149,7 @@ impl Whole {
     }
 }
 
-/// A hash of the file of this program; empty if it cannot be read.
+/// A hash of the current executable, or an empty string if it cannot be read.
 pub fn program() -> String {
     let file = std::env::current_exe().and_then(fs::read);
     file.map_or_else(|_| String::new(), |file| hex(content(&file)))
@@ -163,7 +163,7 @@ pub struct Header {
     pub shard: u64,
     /// The sweep that the shard belongs to.
     pub sweep: Whole,
-    /// The real time that it took, in milliseconds.
+    /// The elapsed wall-clock time, in milliseconds.
     pub elapsed_ms: u64,
     /// The number of threads.
     pub jobs: usize,
@@ -171,7 +171,7 @@ pub struct Header {
     pub sums: Part,
 }
 
-/// Writes the file of a shard. The data of its runs goes to a temporary file first, so that it takes no memory.
+/// Writes a shard file. Per-run data is spooled to a temporary file to keep memory use constant.
 pub struct Writer {
     path: PathBuf,
     runs: BufWriter<File>,
@@ -190,7 +190,7 @@ impl Writer {
         Ok(Self { path: folder.join(shard.file()), runs, failed: Ok(()) })
     }
 
-    /// Adds a run; returns whether that worked. An error is returned at the end.
+    /// Adds a run and returns whether it was written. Any error is reported by [`finish`](Self::finish).
     pub fn add(&mut self, outcome: &Outcome) -> bool {
         let run = InOrder::of(outcome);
         let terms = run.terms.iter().flatten().map(|term| term.to_bits());
@@ -231,7 +231,7 @@ impl Writer {
     }
 }
 
-/// Writes to a file, and adds up its checksum.
+/// A writer that computes a running checksum.
 struct Summed<'a> {
     file: &'a mut dyn io::Write,
     sum: crc32fast::Hasher,
@@ -249,7 +249,7 @@ impl io::Write for Summed<'_> {
     }
 }
 
-/// All files of shards in a folder and below, in order; a file is taken as it is.
+/// Finds all shard files under a folder, in sorted order. If `path` is a file, returns just that.
 pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
     if !path.is_dir() {
         return fs::metadata(path).map(|_| vec![path.into()]);
@@ -257,7 +257,7 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(path)? {
         let path = entry?.path();
-        // A link to a folder above would never end.
+        // Don't follow symbolic links, which could form a cycle.
         if path.is_dir() && !path.is_symlink() {
             found.extend(find(&path)?);
         } else if path.extension().is_some_and(|ending| ending == ENDING) {
@@ -278,7 +278,7 @@ pub fn open(path: &Path) -> anyhow::Result<(Header, Runs)> {
     open().with_context(|| format!("{} is not a complete shard file", shown(path)))
 }
 
-/// Whether the last number of a file is the checksum of all that is before it.
+/// Whether the file ends with a valid checksum of its preceding contents.
 fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     let Some(length) = length.checked_sub(WORD) else { return Ok(false) };
     let mut sum = Summed { file: &mut io::sink(), sum: crc32fast::Hasher::new() };
@@ -324,8 +324,8 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
     Ok((header, Runs { file, quantities, left: ran }))
 }
 
-/// The data of each run, in the order of the seeds: its fingerprint, and two terms for each measured quantity, each a
-/// word of eight bytes, the lowest first.
+/// Reads the per-run data in seed order: a fingerprint, then a numerator and denominator for each measured quantity.
+/// Each value is eight bytes, little-endian.
 pub struct Runs {
     file: BufReader<File>,
     quantities: usize,

@@ -1,8 +1,8 @@
-//! Signals that end this process.
+//! Handles termination signals.
 //!
-//! The first one (Ctrl-C, SIGTERM, or SIGHUP when the terminal is closed) ends a sweep or a search with the results so
-//! far; the second one ends the process at once. Both name the running seeds, if these take long. Work without partial
-//! results, such as a replay, ends with the first signal. In any case the process ends within `LAST`.
+//! The first signal (Ctrl-C, SIGTERM or SIGHUP) stops a sweep or search and reports the partial results. A second
+//! signal exits immediately. Both list any long-running seeds. Work that has no partial results, such as a replay,
+//! exits on the first signal. Unless it is writing results, the process always exits within `LAST`.
 
 use std::io::{self, Write as _};
 use std::panic::resume_unwind;
@@ -19,26 +19,26 @@ use sim_text::files;
 /// Set when a signal asks the sweep to end.
 static STOP: AtomicBool = AtomicBool::new(false);
 
-/// The exit code that names the signal: 128 plus its number.
+/// The exit code for the received signal: 128 plus its number.
 static CODE: AtomicU8 = AtomicU8::new(INTERRUPTED);
 
-/// The seeds that take long, in words.
+/// A description of the long-running seeds.
 static UNDER_WAY: Mutex<String> = Mutex::new(String::new());
 
-/// The work that the first signal ends at once, and its beginning.
+/// The description and start time of work that should exit on the first signal.
 static WITHOUT_RESULT: Mutex<Option<(String, Stopwatch)>> = Mutex::new(None);
 
-/// Set when the command writes its results down.
+/// Set while the command is writing its results.
 static CONCLUDES: AtomicBool = AtomicBool::new(false);
 
-/// How long an interrupted command waits for running seeds. Then it writes its results.
+/// How long an interrupted command waits for running seeds before writing its results.
 pub const GRACE: Duration = Duration::from_secs(3);
 
-/// When the process has ended after a signal: before CI runners and containers kill it. Only the writing of results may
-/// last longer.
+/// The deadline for exiting after a signal, chosen to be before CI runners and containers kill the process. Only
+/// writing results may take longer.
 const LAST: Duration = Duration::from_millis(4_500);
 
-/// A shorter wait after a signal needs no explanation.
+/// How long to wait after a signal before explaining the delay.
 const SOON: Duration = Duration::from_secs(2);
 
 /// The exit code after Ctrl-C.
@@ -50,13 +50,13 @@ const HUNG_UP: u8 = 129;
 /// Makes signals set the returned flag instead of ending the process.
 pub fn heed() -> &'static AtomicBool {
     static LISTENS: Once = Once::new();
-    // If another handler is installed already, it stays.
+    // If a handler is already installed, leave it in place.
     LISTENS.call_once(|| drop(system::listen()));
     &STOP
 }
 
-/// Makes the first signal end the process at once, with a line that names this work: `replay of seed 3`. It has no
-/// partial result. This lasts until the returned value is dropped.
+/// Makes the first signal exit immediately, until the guard is dropped. Use this for work without partial results.
+/// `work` describes it in the exit message, as in `replay of seed 3`.
 pub fn without_result(work: String) -> WithoutResult {
     *WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) =
         Some((work, Stopwatch::start()));
@@ -64,7 +64,7 @@ pub fn without_result(work: String) -> WithoutResult {
     WithoutResult
 }
 
-/// While this lives, the first signal ends the process.
+/// While this guard exists, the first signal exits the process.
 #[must_use = "the work lasts until it is dropped"]
 pub struct WithoutResult;
 
@@ -74,8 +74,8 @@ impl Drop for WithoutResult {
     }
 }
 
-/// Does a search, which heeds signals between two runs, in a thread of its own. If a run holds it up for [`GRACE`] after
-/// a signal, `leave` prints the result so far, if there is one, and the process ends.
+/// Runs a search, which checks for signals between runs, on a separate thread. If it is still busy [`GRACE`] after a
+/// signal, calls `leave` to print any partial result and then exits.
 pub fn patiently<T: Send>(
     search: &str,
     work: impl FnOnce() -> T + Send,
@@ -121,23 +121,22 @@ fn say_what_runs(work: &str, since: Stopwatch) {
     let _ = writeln!(io::stderr(), "INTERRUPTED: no result; still running: {work}, for {since}");
 }
 
-/// How often a search is looked after.
+/// How often to poll for a signal during a search.
 const TICK: Duration = Duration::from_millis(100);
 
-/// Ends the process, and removes the file that another thread may be writing.
+/// Removes any partially written files and exits the process.
 pub fn exit(code: u8) -> ! {
     files::remove_unfinished();
     std::process::exit(i32::from(code))
 }
 
-/// Says that the command writes its results down, which only a second signal ends. This lasts until the returned value
-/// is dropped.
+/// Marks the command as writing its results, until the guard is dropped. Only a second signal can interrupt this.
 pub fn concludes() -> Concludes {
     CONCLUDES.store(true, Ordering::Relaxed);
     Concludes
 }
 
-/// While this lives, the command writes its results down.
+/// Suspends the exit deadline while results are being written.
 #[must_use = "the results are written until it is dropped"]
 pub struct Concludes;
 
@@ -147,32 +146,33 @@ impl Drop for Concludes {
     }
 }
 
-/// Whether a signal came so long ago that no run can be waited for.
+/// Whether the grace period after a signal has expired.
 pub(crate) fn is_late() -> bool {
     STOP.load(Ordering::Relaxed) && FIRST.get().is_some_and(|first| first.elapsed() >= GRACE)
 }
 
-/// The exit code of a sweep that a signal ended.
+/// The exit code for an interrupted sweep.
 pub fn exit_code() -> u8 {
     CODE.load(Ordering::Relaxed)
 }
 
-/// Sets the seeds that the process waits for, in words: `seed 3, 24s elapsed`. Empty if none takes long.
+/// Sets the description of the long-running seeds, such as `seed 3, 24s elapsed`. An empty string means that there are
+/// none.
 pub fn waits_for(seeds: String) {
     *UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner) = seeds;
 }
 
-/// When the first signal came.
+/// When the first signal was received.
 static FIRST: OnceLock<Stopwatch> = OnceLock::new();
 
-/// Signals that follow each other faster are one request: `timeout` sends its signal to the process and to its group.
+/// Signals within this interval count as one, because `timeout` signals both the process and its group.
 const AT_ONCE: Duration = Duration::from_millis(200);
 
 /// Handles a signal that asks this process to end.
 fn asked_to_end(code: u8) {
     let first = *FIRST.get_or_init(Stopwatch::start);
     if STOP.swap(true, Ordering::Relaxed) {
-        // The shell and the system both say that a terminal is closed, and neither is impatient.
+        // Both the shell and the kernel send SIGHUP when a terminal closes, so a repeat is not a request to hurry.
         if code == HUNG_UP || first.elapsed() < AT_ONCE {
             return;
         }
@@ -192,7 +192,7 @@ fn asked_to_end(code: u8) {
     let _ = thread::Builder::new().name("explain-wait".into()).spawn(see_it_end);
 }
 
-/// Prints what the process waits for, if it still runs after a while. If it does not end then, ends it.
+/// Explains the delay if the process is slow to exit, and forces an exit at the deadline.
 #[expect(clippy::disallowed_methods, reason = "it is about the real time that a user waits")]
 fn see_it_end() {
     thread::sleep(real(SOON));
@@ -210,7 +210,7 @@ fn see_it_end() {
     }
 }
 
-/// A text about the seeds that take long; empty if there are none.
+/// Formats the long-running seeds with `said`, or returns an empty string if there are none.
 fn under_way(said: impl FnOnce(&str) -> String) -> String {
     let seeds = UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner);
     if seeds.is_empty() { String::new() } else { said(&seeds) }
@@ -240,24 +240,23 @@ mod system {
         thread::Builder::new().name("signals".into()).spawn(wait).map(drop)
     }
 
-    /// Whether the process was started to go on when its terminal is closed, with `nohup`: it ignores SIGHUP.
+    /// Whether SIGHUP is ignored, as it is under `nohup`.
     #[cfg(target_os = "linux")]
     fn outlives_its_terminal() -> bool {
-        // proc_pid_status(5): a mask in hexadecimal, with a bit for each signal from 1 on.
+        // `SigIgn` is a hexadecimal mask in which bit 0 is signal 1. See proc_pid_status(5).
         let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
         let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
         let ignored = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
         ignored.is_some_and(|mask| mask >> (SIGHUP - 1) & 1 == 1)
     }
 
-    /// The same where the process cannot see what it ignores: `nohup` leads standard error away from the terminal.
+    /// Guesses whether the process runs under `nohup`, which redirects standard error away from the terminal.
     #[cfg(not(target_os = "linux"))]
     fn outlives_its_terminal() -> bool {
         !io::IsTerminal::is_terminal(&io::stderr())
     }
 
-    /// Turns the signal for a file that is too large (`ulimit -f`) into an error of the write, which can be reported.
-    /// The signal would end the process in the middle of a file.
+    /// Makes a write that exceeds `ulimit -f` return an error, instead of killing the process in the middle of a file.
     pub fn a_file_too_large_is_an_error() {
         // `SIGXFSZ` on every Unix that Rust supports. If this fails, the signal keeps its effect.
         const FILE_TOO_LARGE: i32 = 25;

@@ -1,10 +1,10 @@
-//! Nodes that no drawn fault strikes, such as the services that programs use.
+//! Exempts nodes from random faults, for example the built-in services that programs rely on.
 
 use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::id::Seat;
 use sim_core::world::World;
 
-/// Takes these nodes out of the faults that a seed drew. A fault that is left with no node does not happen.
+/// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
 pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
     let mut planned = planned.iter().peekable();
     world.faults.retain_mut(|fault| {
@@ -13,9 +13,9 @@ pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
     });
 }
 
-/// Takes the nodes out of a fault; returns whether it still does something.
+/// Removes the spared nodes from a fault, and returns whether it still has an effect.
 fn strikes_others(kind: &mut FaultKind, spared: &[Seat]) -> bool {
-    // The network that a seed draws is that of all.
+    // Generated link settings apply to the whole network, including spared nodes.
     if matches!(kind, FaultKind::Link { .. }) {
         return true;
     }

@@ -1,4 +1,5 @@
-//! Real time. Only this file reads a clock. It measures progress and speed, and never reaches a results file.
+//! Wall-clock time, for reporting progress and speed. Only this file reads a real clock, and the results of a run never
+//! depend on it.
 
 use std::time::{Instant, SystemTime};
 
@@ -23,7 +24,7 @@ impl Stopwatch {
         Duration::from_nanos(u64::try_from(self.0.elapsed().as_nanos()).unwrap_or(u64::MAX))
     }
 
-    /// The date and time of its creation, in UTC: `2026-01-31T23:59:59`.
+    /// The start time in UTC, formatted as `2026-01-31T23:59:59`.
     #[expect(clippy::disallowed_methods, reason = "a report says when it was made")]
     pub fn date(self) -> String {
         let began =
@@ -32,7 +33,7 @@ impl Stopwatch {
     }
 }
 
-/// The simulated time per real time.
+/// The ratio of simulated time to real time.
 pub fn speed_up(simulated_ns: u128, real: Duration) -> u64 {
     u64::try_from(simulated_ns / u128::from(real.as_nanos().max(1))).unwrap_or(u64::MAX)
 }
@@ -44,7 +45,7 @@ pub fn per_second(count: u64, in_all: Duration) -> u64 {
     u64::try_from(rate).unwrap_or(u64::MAX)
 }
 
-/// A speed for people: `120 seeds/s`, or `7 seeds/min` where a second is not enough for one.
+/// Formats a rate as `120 seeds/s`, or as `7 seeds/min` if it is below one per second.
 pub fn pace(count: u64, of: &str, in_all: Duration) -> String {
     match per_second(count, in_all) {
         0 => format!("{}{of}/min", grouped(per_second(count.saturating_mul(60), in_all))),
@@ -52,7 +53,7 @@ pub fn pace(count: u64, of: &str, in_all: Duration) -> String {
     }
 }
 
-/// A length of real time in whole seconds, because a digit that changes with every update cannot be read.
+/// Formats elapsed time in whole seconds, since fractions change too quickly to read in a progress display.
 pub fn in_seconds(length: Duration) -> String {
     match length.as_nanos().div_ceil(1_000_000_000) {
         seconds @ 0..60 => format!("{seconds}s"),
@@ -60,7 +61,7 @@ pub fn in_seconds(length: Duration) -> String {
     }
 }
 
-/// The same length as a type of the standard library.
+/// Converts a duration to the standard library's type.
 pub const fn real(length: Duration) -> std::time::Duration {
     std::time::Duration::from_nanos(length.as_nanos())
 }

@@ -1,8 +1,7 @@
-//! Runs that are watched: the one place where a run can be told to stop.
+//! Progress callbacks and cancellation for runs.
 //!
-//! Every run goes through `run`, which shows its position to the watch of its thread after every thousand events, or
-//! sooner if it is watched [`closely`]. A run that is told to stop has no result, and neither has the code that asked for
-//! it: it unwinds up to [`watched`].
+//! Every run goes through `run`, which calls the thread's watcher every thousand events, or more often under
+//! [`closely`]. If the watcher cancels the run, the stack unwinds to [`watched`] without producing a result.
 
 use std::cell::{Cell, RefCell};
 use std::ops::ControlFlow;
@@ -18,51 +17,51 @@ use tracing::dispatcher;
 use crate::run::stopwatch::Stopwatch;
 use crate::run::{panics, signals};
 
-/// The position of a run.
+/// The progress of a run.
 #[derive(Clone, Copy, Debug)]
 pub struct Position {
-    /// The simulated time that it has reached.
+    /// The current simulated time.
     pub now: Time,
-    /// The simulated time at which it ends.
+    /// The simulated time at which the run will end.
     pub end: Time,
-    /// The number of its events so far.
+    /// The number of events so far.
     pub events: u64,
 }
 
 type Watch = Rc<dyn Fn(Position) -> ControlFlow<()>>;
 
 thread_local! {
-    /// Sees the runs of this thread.
+    /// The watcher for runs on this thread.
     static WATCH: RefCell<Option<Watch>> = const { RefCell::new(None) };
-    /// The pace of the runs of this thread, while they are watched closely.
+    /// The adaptive batch size, set only during a call to [`closely`].
     static PACE: Cell<Option<Pace>> = const { Cell::new(None) };
 }
 
-/// The number of events after which a run shows its position.
+/// The maximum number of events between calls to the watcher.
 const A_PART: u64 = 1_000;
 
-/// The number of events between two looks at a run that is watched [`closely`]. An event of a state machine takes
-/// nanoseconds and one of an interpreted program can take a second, so the number adapts to the real time they take.
+/// The number of events between watcher calls under [`closely`]. It adapts to the run's speed, because an event takes
+/// nanoseconds in a state machine but up to a second in an interpreted program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Pace(u64);
 
 impl Pace {
-    /// The pace of runs whose speed is not yet known.
+    /// The initial batch size, used until the run's speed is known.
     pub const SLOWEST: Self = Self(1);
 
-    /// The pace after a part of a run that took this long.
+    /// The next batch size, given how long the last batch took.
     fn after(self, took: Duration) -> Self {
         const LONG: Duration = Duration::from_millis(10);
         if took < LONG { Self((2 * self.0).min(A_PART)) } else { Self::SLOWEST }
     }
 }
 
-/// Unwinds from a run that was told to stop.
+/// The panic payload used to unwind from a cancelled run.
 struct Stopped;
 
-/// What a run has shown besides the state of its simulation.
+/// The results of a run that are not stored in the simulation.
 pub(crate) struct Observed {
-    /// The place of its panic, if there was one.
+    /// The source location of the panic, if there was one.
     pub(crate) place: Option<String>,
     pub(crate) caveats: Vec<Caveat>,
 }
@@ -72,12 +71,12 @@ pub(crate) fn run(simulation: &mut dyn Simulator) -> Observed {
     run_until(simulation, || false)
 }
 
-/// The same, but only until the caller has seen enough of the run.
+/// Like [`run`], but stops early once `is_enough` returns true.
 pub(crate) fn run_until(simulation: &mut dyn Simulator, is_enough: impl Fn() -> bool) -> Observed {
     let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
     let (mut place, mut caveats) = (None, Vec::new());
     if simulation.is_service() {
-        // The other thread hears of the run what this one would: notes of the service, and places of panics.
+        // Services run on their own thread, so pass this thread's log capture and seed along to it.
         let notes = dispatcher::get_default(Clone::clone);
         let (seed, note) = (panics::seed(), crate::notes::writer());
         on_own_thread(&mut || {
@@ -116,8 +115,8 @@ fn go(
     }
 }
 
-/// Does some work, and shows the runs in it to `watch`, which may stop them. Then the work has no result. A watch around
-/// this one sees the runs too.
+/// Calls `work`, reporting the progress of its runs to `watch`. Returns `None` if `watch` cancels a run. Any enclosing
+/// watcher is called too.
 pub fn watched<T>(
     watch: impl Fn(Position) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
@@ -141,13 +140,13 @@ pub fn watched<T>(
     }
 }
 
-/// Like [`watched`], for a watch that must be prompt even if events are slow. `pace` carries over to the next call.
+/// Like [`watched`], but stays responsive even if events are slow. `pace` carries over to the next call.
 pub fn closely<T>(
     pace: &mut Pace,
     watch: impl Fn(Position) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
 ) -> Option<T> {
-    /// Restores the pace around this call, also when an outer watch stops the work.
+    /// Restores the previous batch size, even if an enclosing watcher cancels the work.
     struct Outer(Option<Pace>);
     impl Drop for Outer {
         fn drop(&mut self) {
@@ -160,7 +159,7 @@ pub fn closely<T>(
     done
 }
 
-/// Does some work whose result can be missed; `None` if a signal asked the process to end, and its runs take too long.
+/// Runs optional work. Returns `None` if it is still running when the grace period after a signal expires.
 pub fn in_time<T>(work: impl FnOnce() -> T) -> Option<T> {
     let watch = |_| match signals::is_late() {
         true => ControlFlow::Break(()),

@@ -1,4 +1,4 @@
-//! The ending of a story: the verdict.
+//! Writes the verdict at the end of a text trace.
 
 use std::io;
 
@@ -46,7 +46,7 @@ pub(super) fn write(
     }
 }
 
-/// A violation stands between heavy lines as wide as the page.
+/// Writes a violation between two full-width rules.
 fn violated(
     story: &Story<'_>,
     violation: &Violation,

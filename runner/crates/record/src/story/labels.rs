@@ -1,15 +1,14 @@
-//! Names in narrow columns, cut so that all remain distinct.
+//! Abbreviates names to fit narrow columns while keeping them distinct.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The names that are cut, each with its label.
+/// Maps names to their abbreviations.
 #[derive(Default)]
 pub(super) struct Labels(BTreeMap<String, String>);
 
 impl Labels {
-    /// Labels of at most this many letters, or of as many more as it takes to tell the names apart. All names are cut
-    /// in the same way.
+    /// Abbreviates all names in the same way to `room` characters, or to the shortest length that keeps them distinct.
     pub(super) fn of(names: BTreeSet<String>, room: usize) -> Self {
         let longest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
         for width in room.max(SHORTEST)..longest {
@@ -25,12 +24,12 @@ impl Labels {
         Self::default()
     }
 
-    /// The label of a name.
+    /// Returns the abbreviation for a name, or the name itself if there is none.
     pub(super) fn get<'a>(&'a self, name: &'a str) -> &'a str {
         self.0.get(name).map_or(name, String::as_str)
     }
 
-    /// The same for the names behind an arrow: `-> server1,server2`.
+    /// Abbreviates the names after an arrow, as in `-> server1,server2`.
     pub(super) fn in_op<'a>(&self, op: &'a str) -> Cow<'a, str> {
         match op.rsplit_once(' ') {
             Some((sign, names)) if !self.0.is_empty() => {
@@ -41,8 +40,8 @@ impl Labels {
         }
     }
 
-    /// The same for a column of this width. If the names of several receivers have no room there, it has their number,
-    /// and the names are returned as well: they belong in the text.
+    /// Fits an action into a column. A list of receivers that is too wide is replaced with a count, and returned
+    /// separately for the details column.
     pub(super) fn in_column(&self, op: &str, width: usize) -> (String, Option<String>) {
         let whole = self.in_op(op);
         match op.rsplit_once(' ') {
@@ -54,13 +53,13 @@ impl Labels {
         }
     }
 
-    /// The length of the longest label, if names are cut.
+    /// The length of the longest abbreviation, if there are any.
     pub(super) fn longest(&self) -> Option<usize> {
         self.0.values().map(|label| label.chars().count()).max()
     }
 }
 
-/// A shorter label says nothing.
+/// The minimum length of a useful abbreviation.
 const SHORTEST: usize = 3;
 
 fn without_end(name: &str, width: usize) -> String {
@@ -75,7 +74,7 @@ fn without_middle(name: &str, width: usize) -> String {
     cut(name, (width - 1) / 2, width / 2, width)
 }
 
-/// This many letters of the beginning and of the end, if the name is too long.
+/// If the name is longer than `width`, keeps only `first` leading and `last` trailing characters.
 fn cut(name: &str, first: usize, last: usize, width: usize) -> String {
     let letters: Vec<char> = name.chars().collect();
     if letters.len() <= width {

@@ -1,4 +1,4 @@
-//! The opening of a story: the nodes and clients, and the world that the seed drew.
+//! The header of a text trace, which lists the nodes, clients and randomly chosen settings.
 
 use sim_core::chance::Chance;
 use sim_core::fault::{Fault, FaultKind};
@@ -12,22 +12,22 @@ use crate::words;
 use sim_text::words::{many, share};
 use sim_text::{durations, suggest};
 
-/// The beginning of a story, with the facts that are known before the first event.
+/// The parts of the header that are known before the run starts.
 pub(crate) struct Opening {
     /// The start of the first line: the seed and the nodes.
     title: String,
     /// The planned duration of the run.
     duration: String,
     lines: Vec<String>,
-    /// The faults that the seed planned, in order of time.
+    /// The seed's scheduled faults, in chronological order.
     faults: Vec<(Time, String)>,
 }
 
-/// More faults are only counted: the story tells each when it begins.
+/// The maximum number of faults to list in the header. The rest still appear in the trace when they start.
 const SHOWN: usize = 12;
 
 impl Opening {
-    /// The opening of a finished run. A fault that was planned after its end never began.
+    /// Renders the header for a finished run. Faults scheduled after the run ended are only counted.
     pub(super) fn told(&self, run: &Transcript, is_violated: bool) -> Vec<String> {
         let ended = run.ended;
         let begun = self.faults.iter().take_while(|(at, _)| *at <= ended).count();
@@ -51,7 +51,7 @@ impl Opening {
     }
 }
 
-/// The seed, the nodes and the clients; and the world, if the seed drew its own.
+/// Builds the header. The environment is only described if the seed changed it.
 pub(crate) fn opening(
     seed: u64,
     named: &NamedWorld,
@@ -86,7 +86,7 @@ fn differs(world: &World, base: &World) -> bool {
         || world.clients.mix != base.clients.mix
 }
 
-/// The world that the seed drew. `asked` has the operations of the clients, unless they have all of them.
+/// Describes the settings that the seed chose. `asked` lists the client operations, if only a subset is used.
 fn drawn(named: &NamedWorld, constants: &str, asked: Option<&str>) -> Vec<String> {
     let world = &named.world;
     let mut lines = vec![
@@ -135,7 +135,7 @@ fn clients(world: &World, asked: Option<&str>) -> Option<String> {
     })
 }
 
-/// The traps that wait for a role or a point.
+/// Describes the traps that are triggered by a role or coverage point.
 fn traps(named: &NamedWorld) -> impl Iterator<Item = String> + '_ {
     named.world.traps.iter().filter_map(|trap| {
         let moment = match &trap.when {

@@ -1,4 +1,4 @@
-//! The look of a story: fixed columns, wrapped lines, and a meaning for each colour.
+//! Lays out a text trace: columns, line wrapping and colours.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::io;
@@ -12,7 +12,7 @@ use crate::line::{Line, NetworkFault, Sort, Tone};
 use crate::named_world::NamedWorld;
 use crate::transcript::Block;
 
-/// The colour of a tone.
+/// The terminal colour for a line style.
 const fn style(tone: Tone) -> Style {
     match tone {
         Tone::Plain => Style::new(),
@@ -26,7 +26,7 @@ const fn style(tone: Tone) -> Style {
     }
 }
 
-/// Where the columns are: time, who, what, and the text.
+/// The widths of the time, actor and action columns.
 pub(super) struct Columns {
     time: usize,
     who: usize,
@@ -35,10 +35,10 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    /// Columns that are wide enough for the whole story, whichever part of it is told.
+    /// Computes widths from the whole trace, so that they do not depend on which events are shown.
     pub(super) fn of(blocks: &VecDeque<Block>, named: &NamedWorld, width: usize) -> Self {
         let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
-        // The name of each, and the width of its role.
+        // Pair each actor's name with the width of its role.
         let actors = actors
             .into_iter()
             .map(|(actor, role)| (name(named, actor), usize::from(!role.is_empty()) + chars(role)));
@@ -59,7 +59,7 @@ impl Columns {
         let who = who.max().unwrap_or(0).max(NARROWEST).min(widest_who);
         let lines = blocks.iter().filter(|block| !block.is_banner()).flat_map(|block| &block.lines);
         let op = lines.map(|line| chars(&labels.in_op(&line.op))).max().unwrap_or(0);
-        // A list of receivers may be cut, but a single name is shown as a whole.
+        // A list of receivers may be shortened, but a single name must always fit.
         let one = if longest > 0 { labels.longest().unwrap_or(longest) + SIGN } else { 0 };
         Self {
             time: chars(&named.world.end.to_string()).max("time".len()),
@@ -78,9 +78,9 @@ impl Columns {
 const GAP: usize = 2;
 /// The length of an arrow before a name.
 const SIGN: usize = 3;
-/// The smallest width of a column, so that short stories look alike.
+/// The minimum column width, which gives short traces a consistent layout.
 const NARROWEST: usize = 8;
-/// The beginning of a line across the page.
+/// The start of a horizontal rule.
 const RULE: &str = "─────";
 
 /// The legend of the notation.
@@ -99,17 +99,17 @@ const MEANINGS: [(Tone, &str); 6] = [
     (Tone::Dim, "detail"),
 ];
 
-/// Writes the lines of a story.
+/// Writes the lines of a text trace.
 pub(super) struct Printer {
     pub(super) color: bool,
     pub(super) width: usize,
 }
 
-/// Pieces of a line, each in its tone.
+/// The styled segments of a line.
 type Pieces = Vec<(String, Tone)>;
 
 impl Printer {
-    /// The titles of the columns, and the meaning of the colours.
+    /// Writes the legend and the column headings.
     pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &Columns) -> io::Result<()> {
         let Columns { time, who, op, .. } = *columns;
         for line in SIGNS {
@@ -128,7 +128,7 @@ impl Printer {
         writeln!(out)
     }
 
-    /// A cause, with those of its effects that are selected.
+    /// Writes the selected lines of a block.
     pub(super) fn block(
         &self,
         out: &mut dyn io::Write,
@@ -152,7 +152,7 @@ impl Printer {
         Ok(())
     }
 
-    /// The state of a process, and its changes.
+    /// Writes a process's state and its changes.
     pub(super) fn state(
         &self,
         out: &mut dyn io::Write,
@@ -171,7 +171,7 @@ impl Printer {
         Ok(())
     }
 
-    /// A line that stands for omitted events.
+    /// Writes a placeholder for omitted events.
     pub(super) fn gap(
         &self,
         out: &mut dyn io::Write,
@@ -182,7 +182,7 @@ impl Printer {
         self.pieces(out, vec![(text, Tone::Dim)])
     }
 
-    /// A paragraph as wide as the page.
+    /// Writes a paragraph, wrapped to the output width.
     pub(super) fn paragraph(
         &self,
         out: &mut dyn io::Write,
@@ -200,7 +200,7 @@ impl Printer {
         Ok(())
     }
 
-    /// A heavy line across the page, with a title if there is one.
+    /// Writes a bold horizontal rule with an optional title.
     pub(super) fn heavy(&self, out: &mut dyn io::Write, title: &str) -> io::Result<()> {
         let text = if title.is_empty() { String::new() } else { format!("━━ {title} ") };
         let fill = "━".repeat(self.width.saturating_sub(chars(&text)));
@@ -227,7 +227,7 @@ impl Printer {
         Ok(())
     }
 
-    /// The time, and the node or client with its role.
+    /// Formats the time and actor columns.
     fn head(&self, named: &NamedWorld, columns: &Columns, block: &Block, line: &Line) -> Pieces {
         let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
         let role = match block.role {
@@ -277,7 +277,7 @@ impl Printer {
         self.pieces(out, row)
     }
 
-    /// One line, without blanks at its end.
+    /// Writes one line, without trailing whitespace.
     fn pieces(&self, out: &mut dyn io::Write, mut row: Pieces) -> io::Result<()> {
         while let Some((last, _)) = row.last_mut() {
             last.truncate(last.trim_end().len());
@@ -303,7 +303,7 @@ fn name(named: &NamedWorld, actor: Option<Endpoint>) -> String {
     actor.map(|actor| named.endpoint(actor)).unwrap_or_default()
 }
 
-/// The faults that the network imposes on a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
+/// Describes the network faults that affected a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
 fn fates(named: &NamedWorld, line: &Line) -> Option<String> {
     let (_, first) = line.fates.first()?;
     let alike = line.fates.iter().all(|(_, fault)| fault == first);
@@ -329,12 +329,12 @@ fn fates(named: &NamedWorld, line: &Line) -> Option<String> {
     })
 }
 
-/// Breaks text between words into rows of a width; rows after the first are indented.
+/// Word-wraps styled text to `width`, indenting continuation rows.
 fn wrap(text: &[(String, Tone)], width: usize, indent: usize) -> Vec<Pieces> {
     let mut rows = Rows { rows: vec![Vec::new()], used: 0, fresh: true };
     for (piece, tone) in text {
         if rows.used + usize::from(!rows.fresh) + chars(piece) <= width {
-            // A piece that fits keeps its blanks.
+            // A segment that fits is kept intact, including its whitespace.
             rows.push(piece, *tone);
             continue;
         }
@@ -346,7 +346,7 @@ fn wrap(text: &[(String, Tone)], width: usize, indent: usize) -> Vec<Pieces> {
             if !rows.fresh && rows.used + 1 + chars(word) > width {
                 rows.next(indent);
             }
-            // A word that is longer than a row is broken at its end.
+            // Split a word that is too long for a row.
             while chars(word) > width.saturating_sub(rows.used) {
                 let left = width.saturating_sub(rows.used).max(1);
                 let end = word.char_indices().nth(left).map_or(word.len(), |(end, _)| end);
@@ -362,7 +362,7 @@ fn wrap(text: &[(String, Tone)], width: usize, indent: usize) -> Vec<Pieces> {
 
 struct Rows {
     rows: Vec<Pieces>,
-    /// How much of the last row is used, and whether it has nothing but its indentation.
+    /// The used width of the last row. `fresh` is true while that row contains only indentation.
     used: usize,
     fresh: bool,
 }
@@ -374,7 +374,7 @@ impl Rows {
         self.fresh = true;
     }
 
-    /// One more blank between two words, if both are in the same row.
+    /// Adds an extra space, except at the start of a row.
     fn blank(&mut self) {
         if !self.fresh
             && let Some((piece, _)) = self.rows.last_mut().and_then(|row| row.last_mut())
@@ -401,7 +401,7 @@ impl Rows {
     }
 }
 
-/// The text, cut to this width.
+/// Truncates `text` to `width` characters.
 fn fit(text: &str, width: usize) -> String {
     if chars(text) <= width {
         return text.into();

@@ -1,4 +1,4 @@
-//! The selection: the part of a story that is told.
+//! Selects which events of a text trace to show.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
@@ -14,46 +14,46 @@ use crate::line::{Line, Sort, Tone};
 use crate::transcript::Block;
 use sim_text::words::{grouped, many};
 
-/// The number of blocks before a violation that are told if nothing is selected.
+/// The number of blocks shown before a violation by default.
 const LAST_BLOCKS: usize = 60;
-/// The number of earlier faults that are told with them.
+/// The number of earlier faults shown in addition to those blocks.
 const LAST_FAULTS: usize = 12;
-/// The number of blocks of a plot that are told if nothing is selected.
+/// The maximum number of blocks in the default summary.
 const FIRST_OF_PLOT: usize = 80;
-/// A plot shows each time that a point was reached if there are at most this many, and otherwise only the first.
+/// If a coverage point is hit more often than this, a summary only shows the first hit.
 const RARELY: u32 = 3;
-/// The smallest number of omitted events that a plot mentions.
+/// The minimum number of omitted events for which a summary shows a gap.
 const MANY: u64 = 100;
 
-/// The part of a story that is told.
+/// The parts of a trace to show.
 pub(super) struct Selection {
-    /// By block.
+    /// The visibility of each block.
     parts: Vec<Part>,
     gaps: Gaps,
-    /// Whether the end of a long plot is left out.
+    /// Whether the summary was truncated.
     is_cut: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Part {
     Hidden,
-    /// These lines of the block.
+    /// Only the lines with these indices are shown.
     Lines(Vec<usize>),
     All,
 }
 
-/// Whether the story mentions omitted events.
+/// When to show a placeholder for omitted events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Gaps {
-    /// It does not: the user selected a part.
+    /// Never, because the user's own filters omitted them.
     Untold,
-    /// It mentions all of them.
+    /// For every gap.
     Told,
-    /// It mentions them where they are many.
+    /// Only for large gaps.
     OfManyEvents,
 }
 
-/// The part of a story that the options select.
+/// Applies the trace options.
 pub(super) fn selection(story: &Story<'_>, violation: Option<&Violation>) -> Selection {
     let options = story.options;
     let mut parts = asked_for(story);
@@ -172,7 +172,7 @@ impl Selection {
             told = true;
             printer.block(out, story.named, columns, block, wanted)?;
             if let Some(change) = &block.state {
-                // At first the whole state, later only its changes.
+                // Show a node's whole state the first time, and only its changes after that.
                 let is_new = block.actor.is_some_and(|actor| known.insert(actor));
                 let before = if is_new { change.all_before() } else { Vec::new() };
                 printer.state(out, story.named, columns, &before, &change.lines())?;
@@ -195,13 +195,13 @@ impl Selection {
     }
 }
 
-/// The omitted events between two that are told.
+/// A sequence of omitted events.
 #[derive(Default)]
 struct Hidden {
     events: u64,
-    /// The number of the last of them, from one. An event may have several blocks.
+    /// The 1-based number of the last omitted event, which avoids double-counting an event with several blocks.
     last: u64,
-    /// Operations that ended in them.
+    /// The number of operations that were answered during the gap.
     answered: u64,
     unanswered: u64,
 }
@@ -247,8 +247,8 @@ fn is_wanted(story: &Story<'_>, line: &Line) -> bool {
     kinds.into_iter().any(|kind| line.is_of_kind(kind, story.messages))
 }
 
-/// The number of blocks up to the violation. A history is judged after the run, and is wrong from the moment when the
-/// last operation that the violation names ended.
+/// The number of blocks up to the violation. A history violation is placed at the completion of the last operation that
+/// it names.
 fn turn(blocks: &VecDeque<Block>, violation: &Violation) -> usize {
     let seen = |line: &Line| line.sort == Sort::Violation;
     if blocks.back().is_some_and(|block| block.lines.iter().any(seen)) {
@@ -258,7 +258,7 @@ fn turn(blocks: &VecDeque<Block>, violation: &Violation) -> usize {
     blocks.iter().rposition(|block| is_of(block, &named)).map_or(blocks.len(), |last| last + 1)
 }
 
-/// Whether one of these operations begins or ends.
+/// Whether any of these operations starts or completes in the block.
 fn is_of(block: &Block, operations: &BTreeSet<RequestId>) -> bool {
     block.lines.iter().any(|line| {
         let named = line.request.is_some_and(|request| operations.contains(&request));
@@ -266,8 +266,8 @@ fn is_of(block: &Block, operations: &BTreeSet<RequestId>) -> bool {
     })
 }
 
-/// The last blocks before the violation, the operations that it names, and the last faults before these blocks,
-/// with the writes that they lost.
+/// The default selection for a failing run: the last blocks before the violation, the operations that it names, and the
+/// most recent earlier faults with any writes that they lost.
 fn most_telling(blocks: &VecDeque<Block>, turn: usize, named: &BTreeSet<RequestId>) -> Vec<Part> {
     // A program with threads wakes up many times between two messages, which would crowd out the operations.
     let is_idle = |block: &Block| block.lines.iter().all(|line| line.sort == Sort::Timer);

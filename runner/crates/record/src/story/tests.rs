@@ -1,4 +1,4 @@
-//! Stories of small runs on the real engine.
+//! Tests the text traces of small runs on the real engine.
 
 mod fixture;
 mod golden;
@@ -212,7 +212,7 @@ fn only_the_selection_is_told_and_the_faults() {
     assert!(!told.contains("\n  5.000ms") && !told.contains(" 11.000ms"), "{told}");
 }
 
-/// Where the columns begin, as the line over them says.
+/// The starting position of each column, according to the headings.
 fn columns(told: &str) -> [usize; 3] {
     let legend = told.lines().find(|line| line.contains("details")).expect("a legend");
     ["who", "action", "details"].map(|title| legend.find(title).expect("its title"))
@@ -265,7 +265,7 @@ fn of_a_run_that_broke_nothing_the_plot_is_told() {
     for detail in ["timer", "disk ", "-> *", "<- A", "  A primary  start"] {
         assert!(!told.contains(detail), "{detail}: {told}");
     }
-    // The plot of a run with a violation is told only on request.
+    // A failing run is only summarised on request.
     let broken = || vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(13))];
     let options = StoryOptions { plot: true, ..StoryOptions::default() };
     let told = run(with_faults(), broken(), options);

@@ -1,7 +1,7 @@
-//! The requests and faults of a sweep by simulated time, in a bounded number of intervals.
+//! Time series of a sweep's requests and faults, using a bounded number of intervals of simulated time.
 //!
-//! All intervals have the same width. Whenever a run is too long for them, neighbours are joined and the width doubles.
-//! Every figure is a sum of integers, so the result does not depend on the order of the runs or on how they are sharded.
+//! All intervals have the same width. When a run is too long to fit, adjacent intervals are merged and the width
+//! doubles. All values are integer sums, so the result does not depend on the order or sharding of the runs.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -14,13 +14,13 @@ use sim_core::{Duration, Time};
 
 use crate::histogram::{bucket, upper_end};
 
-/// The largest number of intervals.
+/// The maximum number of intervals.
 const MOST_INTERVALS: u64 = 160;
 
 /// The smallest width in nanoseconds: 1/512 of a second, so that whole seconds lie on the boundaries of intervals.
 const NARROWEST: u64 = 1_953_125;
 
-/// This many buckets of a histogram are counted together, which leaves a precision of one eighth.
+/// The number of histogram buckets merged into one, which gives a relative precision of one eighth.
 const JOINED_BUCKETS: usize = 4;
 
 /// The requests and faults of one run.
@@ -29,7 +29,7 @@ pub struct RunOverTime {
     ended: Time,
     /// Each request with the time of its arrival.
     requests: Vec<(Time, Outcome<Duration>)>,
-    /// The periods in which a fault of a family was in force. Those of one family do not overlap.
+    /// The periods during which each fault family was active. Periods of the same family do not overlap.
     faults: Vec<(Family, Range<Time>)>,
 }
 
@@ -42,18 +42,18 @@ pub struct OverTime {
     intervals: Vec<Interval>,
 }
 
-/// The sums of one interval of simulated time.
+/// The totals for one interval of simulated time.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Interval {
-    /// The time that the runs spent in it, in nanoseconds. A run that has ended adds nothing.
+    /// The total time that all runs spent in this interval, in nanoseconds.
     pub simulated_ns: u128,
-    /// The requests that arrived in it and were refused.
+    /// The number of requests from this interval that were refused.
     pub refused: u64,
-    /// The requests that arrived in it, and whose clients gave up waiting.
+    /// The number of requests from this interval that timed out.
     pub unknown: u64,
-    /// By family, the part of `simulated_ns` during which a fault with a fixed time was in force.
+    /// For each fault family, the portion of `simulated_ns` during which a timed fault was active.
     pub faulty_ns: BTreeMap<String, u128>,
-    /// The requests that arrived in it and were answered, by the bucket of their latency.
+    /// A latency histogram of the answered requests from this interval.
     latencies: BTreeMap<u16, u64>,
 }
 
@@ -62,7 +62,7 @@ impl RunOverTime {
     pub(crate) fn of(run: &dyn Simulator) -> Self {
         let mut requests = Vec::new();
         run.operations(&mut |operation| {
-            // A request that is still open says nothing about the service, and would show as an outage at every end.
+            // Skip pending requests, which would otherwise look like an outage at the end of every run.
             let Some(ended) = operation.ended else { return };
             let outcome = match operation.outcome {
                 Outcome::Ok(_) => Outcome::Ok(ended.time.since(operation.arrived)),
@@ -92,7 +92,7 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
     }
 }
 
-/// The periods of the lasting faults until the end of a run, joined where those of one family overlap.
+/// The active periods of all non-instantaneous faults, merging overlaps within each family.
 fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
     let is_repair = |fault: &&Fault| !fault.kind.has_an_end();
     let repairs: Vec<&Fault> = faults.iter().filter(is_repair).collect();
@@ -200,13 +200,13 @@ impl OverTime {
 }
 
 impl Interval {
-    /// The requests that arrived in it and were answered.
+    /// The number of requests from this interval that were answered.
     pub fn answered(&self) -> u64 {
         self.latencies.values().sum()
     }
 
-    /// The latency that this many of a thousand answered requests do not exceed, rounded up by at most an eighth; `None`
-    /// if none was answered.
+    /// A latency quantile, given in thousandths and rounded up by at most an eighth. Returns `None` if no request was
+    /// answered.
     pub fn permille(&self, permille: u64) -> Option<Duration> {
         let rank = (self.answered() * permille).div_ceil(1_000).max(1);
         let mut below = 0;
@@ -214,7 +214,7 @@ impl Interval {
             below += **count;
             below >= rank
         })?;
-        // The longest duration has the last bucket, and a file could name a later one.
+        // Clamp the index, because a corrupt file could refer to a bucket beyond the largest duration.
         let last = ((usize::from(joined) + 1) * JOINED_BUCKETS - 1).min(bucket(u64::MAX) - 1);
         Some(Duration::from_nanos(upper_end(last)))
     }

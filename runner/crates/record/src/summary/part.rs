@@ -1,7 +1,7 @@
-//! The sums of a part of a sweep in the form of a file, and their addition to the parts before.
+//! Serializes the summary of a shard, and merges it into the summary of the preceding shards.
 //!
-//! Sums of whole numbers, the lowest seeds and the cheapest failures can be added part by part. The fingerprint of a
-//! sweep and its sums of fractions cannot: they depend on the order of all runs, so they are made of [`InOrder`].
+//! Integer totals, the lowest seeds and the shortest failures can be merged shard by shard. The sweep's fingerprint and
+//! floating-point sums depend on the order of all runs, so they are recomputed from each run's [`InOrder`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -21,7 +21,7 @@ use crate::histogram::Histogram;
 use crate::outcome::{Outcome, Served};
 use crate::signature::Signature;
 
-/// The sums of a part of a sweep.
+/// The serializable summary of one shard.
 #[derive(Serialize, Deserialize)]
 pub struct Part {
     ran: u64,
@@ -39,27 +39,27 @@ pub struct Part {
     served: Served,
     failures: BTreeMap<Name, Failed>,
     undecided: BTreeMap<Name, (u64, Vec<(u64, String)>)>,
-    /// Shards of earlier releases lack it.
+    /// Absent in shards from earlier releases.
     #[serde(default)]
     over_time: OverTime,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }
 
-/// The data of a run that must be added in the order of the seeds.
+/// The per-run data that must be accumulated in seed order.
 #[derive(PartialEq, Debug)]
 pub struct InOrder {
     /// The fingerprint of the run.
     pub fingerprint: u64,
-    /// The terms of each measured quantity.
+    /// The numerator and denominator of each measured quantity.
     pub(crate) terms: Vec<[f64; 2]>,
 }
 
-/// A name of the protocol or of the engine, such as a property. A file has few, and each is kept once.
+/// An interned name, such as that of a property. Files contain few distinct names, so leaking them is harmless.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Name(&'static str);
 
-/// The same fields as [`Counters`].
+/// The serde definition of [`Counters`].
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Counters")]
 struct Totals {
@@ -93,12 +93,12 @@ struct Failed {
     count: u64,
     lowest: Vec<Violation>,
     ways: Vec<(Shape, u64, Violation)>,
-    /// Shards of earlier releases lack it.
+    /// Absent in shards from earlier releases.
     #[serde(default)]
     anomalies: Vec<(String, u64, Violation)>,
 }
 
-/// The same as [`Signature`].
+/// The serializable form of [`Signature`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Shape {
@@ -108,7 +108,7 @@ enum Shape {
 }
 
 impl Part {
-    /// The sums of a summary.
+    /// Converts a summary to its serializable form.
     pub fn of(summary: &Summary) -> Self {
         let failures = summary.failures.iter().map(|(property, failures)| {
             let way = |(signature, way): (&Signature, &Way)| {
@@ -159,7 +159,7 @@ impl Part {
         self.lengths.len()
     }
 
-    /// Adds the sums, and its runs in their order, to those of all seeds before.
+    /// Merges this shard and its per-run data into the summary of all preceding seeds.
     pub fn add_to(
         self,
         summary: &mut Summary,
@@ -314,7 +314,7 @@ impl<'de> Deserialize<'de> for Name {
     }
 }
 
-/// The points of [`Counters`].
+/// Serializes the coverage points in [`Counters`].
 mod points {
     use super::{Deserialize, Deserializer, Name, Serialize, Serializer};
 
@@ -349,7 +349,7 @@ mod tests {
         (0..draw.below(4)).map(|_| Duration::from_nanos(draw.below(1 << 40))).collect()
     }
 
-    /// A run with a little of everything.
+    /// Generates a random outcome that exercises every field.
     fn outcome(seed: u64) -> Outcome {
         let mut draw = Key::new(seed).draw();
         let property = ["agreement", "linearizable"][draw.below(2) as usize];

@@ -1,4 +1,4 @@
-//! Blocks of a transcript: causes with their effects, before their layout is decided.
+//! The blocks of a text trace, before layout.
 
 use std::collections::BTreeSet;
 
@@ -8,20 +8,20 @@ use sim_core::world::Endpoint;
 use crate::line::{Line, Sort};
 use crate::state::Change;
 
-/// A cause with its effects.
+/// The lines for one event and its effects.
 pub(crate) struct Block {
     pub(crate) time: Time,
-    /// The number of the event of the queue that it belongs to.
+    /// The number of the engine event that produced this block.
     pub(crate) event: u64,
     /// The node or client that acts; `None` for a fault.
     pub(crate) actor: Option<Endpoint>,
     /// The role of the node before the event; empty if the protocol has no name for it.
     pub(crate) role: &'static str,
-    /// The nodes and clients that act, send or receive in it.
+    /// The nodes and clients that act, send or receive in this block.
     pub(crate) involved: BTreeSet<Endpoint>,
     /// The cause, then its effects.
     pub(crate) lines: Vec<Line>,
-    /// The state before and after the step that ends here, if it is to be told.
+    /// The state before and after the step, if states are shown for this node.
     pub(crate) state: Option<Change>,
 }
 
@@ -29,18 +29,18 @@ impl Block {
     /// A state and its changes take about as much memory as this many lines.
     pub(super) const STATE_LINES: usize = 8;
 
-    /// The memory that it takes, in lines.
+    /// The block's approximate memory use, measured in lines.
     pub(super) const fn size(&self) -> usize {
         let state = if self.state.is_some() { Self::STATE_LINES } else { 0 };
         self.lines.len() + state
     }
 
-    /// Whether a disk loses writes in it.
+    /// Whether the block reports lost disk writes.
     pub(crate) fn loses_writes(&self) -> bool {
         self.lines.iter().any(|line| line.sort == Sort::Fault && line.op == "disk")
     }
 
-    /// Whether it is a line across the page.
+    /// Whether this is a global event, which is shown as a full-width banner.
     pub(crate) const fn is_banner(&self) -> bool {
         self.actor.is_none()
     }

@@ -1,4 +1,4 @@
-//! Operations of clients: their requests, and the answers to them.
+//! Records client operations, requests and replies.
 
 use std::fmt::Debug;
 
@@ -15,12 +15,12 @@ use crate::line::{Line, Sort, Tone};
 use crate::words;
 use sim_text::durations;
 
-/// An operation that is not over.
+/// An operation that has not completed yet.
 pub(super) struct OpenOperation {
-    /// Its number in the chronicle.
+    /// The operation's index in the trace.
     number: usize,
     since: Time,
-    /// The last request that its client sent.
+    /// The most recent request sent for this operation.
     request: String,
     /// Whether the client had sent that request before.
     is_retry: bool,
@@ -50,7 +50,7 @@ impl Recorder {
         OpenOperation { number, since, request, is_retry: false }
     }
 
-    /// A client sends a request: when it begins an operation, to one more node, or once more.
+    /// Records a client request, which may be a first attempt, a copy for another node, or a retry.
     pub(super) fn asked(&mut self, time: Time, id: RequestId, request: &dyn Debug, to: NodeId) {
         self.client_acts(time, id.client);
         let me = Endpoint::Client(id.client);
@@ -87,7 +87,7 @@ impl Recorder {
             Answer::Reply(_) => "reply",
             Answer::Redirect(_) => "redirect",
         };
-        // A node may have a second process.
+        // A Byzantine node may have a twin process.
         let seats = (0..self.named.world.seats()).map(Seat);
         let seats = seats.filter(|seat| self.named.world.identity(*seat) == from);
         let seats: Vec<Endpoint> = seats.map(Endpoint::Seat).collect();
@@ -105,7 +105,7 @@ impl Recorder {
     ) {
         let now = self.client_acts(time, id.client);
         let asked = self.named.print(asked);
-        // An operation that is not open began before the excerpt.
+        // An unknown operation must have started before the recorded range.
         let open =
             self.open.remove(&id).unwrap_or_else(|| self.begins(time, id, asked.clone(), now));
         self.add(Effect::Completed(id));
@@ -120,7 +120,7 @@ impl Recorder {
             Outcome::Ok(told) => {
                 let told = self.named.print(told);
                 let text = format!("{id} {asked} = {told} after {after}");
-                // If the answer is the result, one line has both.
+                // If the reply is also the operation's result, merge the two lines.
                 if let Some(block) = self.transcript.open().filter(|block| block.actor == me)
                     && let [line] = block.lines.as_mut_slice()
                     && line.text == format!("{id} {told}")
@@ -141,7 +141,7 @@ impl Recorder {
         self.write(time, me, Line::new(op, text, Sort::Operation, tone).about(id));
     }
 
-    /// The event in which a client acts. One that acts without an input does so because of a timeout.
+    /// Returns the client's current event. A client that acts without any input must have timed out.
     fn client_acts(&mut self, time: Time, client: ClientId) -> EventId {
         let me = Endpoint::Client(client);
         let last = *self.last(me);

@@ -1,4 +1,4 @@
-//! Faults, crashes, lost writes, and the deviations of Byzantine nodes.
+//! Records faults, crashes, lost writes and Byzantine behaviour.
 
 use std::rc::Rc;
 
@@ -37,7 +37,7 @@ impl Recorder {
         self.happens(time, None, what, None);
     }
 
-    /// A chronicle has the fault of a trap only when it begins.
+    /// Records a triggered trap in the text trace. The structured trace only records the fault when it starts.
     pub(super) fn sprung(&mut self, time: Time, seat: Seat, fault: &Fault) {
         let text = words::sprung(&self.named, fault);
         self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
@@ -91,7 +91,7 @@ impl Recorder {
         self.happens(time, me, What::Crash { cut }, self.now);
     }
 
-    /// Clears what a process loses when it ends: messages that waited for it, timers, syncs and its state.
+    /// Discards everything that a process loses when it stops: queued messages, timers, pending syncs and state.
     pub(super) fn forget(&mut self, seat: Seat, before: Time, at: Option<Time>) {
         for (due, id) in self.in_flight.forgets(Endpoint::Seat(seat), before) {
             self.ends(id, |_| End::Forgotten(at.unwrap_or(due)));
@@ -105,7 +105,7 @@ fn line(op: &str, text: &str) -> Line {
     Line::new(op, text, Sort::Fault, Tone::Fault)
 }
 
-/// How many of the effects of a step took place before a crash.
+/// Describes how many of a step's effects were applied before a crash.
 fn how_far((done, all): (usize, usize)) -> String {
     let effects = if all == 1 { "1 effect".into() } else { format!("{all} effects") };
     match all {

@@ -1,4 +1,4 @@
-//! Messages, from their sending to their end.
+//! Records the sending and delivery of messages.
 
 use std::rc::Rc;
 
@@ -13,7 +13,7 @@ use crate::line::{Line, Sort, Tone};
 use crate::words;
 
 impl Recorder {
-    /// The fate of the message that was just sent.
+    /// Records the network's decision about the message that was just sent.
     pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: Fate) {
         self.transcript.fate(to, fate);
         let (Some(by), Some(sent)) = (self.now, self.sent.clone()) else { return };
@@ -35,14 +35,14 @@ impl Recorder {
         }
     }
 
-    /// If a message is forged: the honest one that it replaces.
+    /// If the message is forged, returns the honest message that it replaces.
     fn honest_text(&self, sent: &Sent, to: Endpoint) -> Option<Rc<str>> {
         let (Endpoint::Seat(from), Endpoint::Seat(to)) = (sent.from, to) else { return None };
         let honest = self.seats[from.index()].honest.as_ref()?;
         honest.instead_of(self.named.world.identity(to), sent.kind, &sent.text)
     }
 
-    /// A message arrives, which one of these ends sent.
+    /// Records the delivery of a message from one of the endpoints in `from`.
     pub(super) fn received(&mut self, time: Time, to: Endpoint, from: &[Endpoint], sent: &Sent) {
         self.transcript.involve(sent.from);
         let are_all_known = self.excerpt.from == Time::ZERO;
@@ -53,7 +53,7 @@ impl Recorder {
             return self.ends(id, |_| End::Received(received));
         }
         assert!(!are_all_known, "a message that arrives was sent");
-        // It was sent before the excerpt begins, so it leaves when it arrives.
+        // The send predates the recorded range, so use the delivery as the send event too.
         let id = MessageId(self.messages.next());
         let received = self.happens(time, Some(to), What::Received(id), None);
         self.messages.push(message(sent, to, received, End::Received(received)));
@@ -67,7 +67,7 @@ impl Recorder {
         why: Undelivered,
     ) {
         let flight = self.in_flight.fails(from, to, time);
-        // Without a scheduler, a message is put off only because its node handles others first, as it always does.
+        // Without a scheduler, a postponed message is just ordinary queueing, which is not worth a line.
         if self.named.world.network.scheduler.is_some()
             || !matches!(why, Undelivered::PutOff { .. })
         {
@@ -90,7 +90,7 @@ impl Recorder {
         }
     }
 
-    /// The line of a message that is not delivered.
+    /// Builds the trace line for an undelivered message.
     fn not_delivered(
         &self,
         (from, to): (Endpoint, Endpoint),
@@ -108,7 +108,7 @@ impl Recorder {
         Line::new(op, text, sent.map_or(Sort::Fault, |sent| sent.sort), Tone::Dim)
     }
 
-    /// Changes the fate of a message, given its fate so far.
+    /// Updates the delivery status of a message.
     pub(super) fn ends(&mut self, id: MessageId, end: impl FnOnce(End) -> End) {
         if let Some(message) = self.messages.get(id.0) {
             message.end = end(message.end);
@@ -116,7 +116,7 @@ impl Recorder {
     }
 }
 
-/// An honest message that is no duplicate, without its latency.
+/// Creates a message that is neither forged nor a duplicate, with no latency set.
 fn message(sent: &Sent, to: Endpoint, by: EventId, end: End) -> Message {
     let Sent { from, kind, request, .. } = *sent;
     let (text, latency, is_copy, lie) = (Rc::clone(&sent.text), None, false, None);

@@ -1,4 +1,4 @@
-//! Steps of processes: their inputs, their effects and their states.
+//! Records the inputs, effects and resulting states of process steps.
 
 use std::rc::Rc;
 
@@ -14,7 +14,8 @@ use crate::line::{Line, Sort, Tone};
 use crate::words;
 use sim_text::{durations, names};
 
-/// A state is printed after each step, and may grow with the run: without a limit, a run of minutes would take hours.
+/// The maximum total size of formatted states, in bytes. States are formatted after every step and can keep growing, so
+/// without a limit a long run would take hours to record.
 const MOST_PRINTED: usize = 1 << 30;
 
 const NO_MORE_STATES: &str = "(later states are omitted because those so far exceed a gigabyte of text; use --from to see them)";
@@ -85,7 +86,7 @@ impl Recorder {
         self.transcript.sends(None);
     }
 
-    /// An effect that sends nothing, given its text.
+    /// Converts an effect that does not send a message.
     fn local_effect(&mut self, seat: Seat, effect: &Done<'_>, text: &str) -> Effect {
         let (now, state) = (self.now, &mut self.seats[seat.index()]);
         match effect {

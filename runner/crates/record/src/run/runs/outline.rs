@@ -1,4 +1,4 @@
-//! The schedule and the expectations of runs, as far as they do not depend on the protocol.
+//! Builds the protocol-independent parts of a run's schedule and a sweep's expectations.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -14,8 +14,8 @@ use crate::summary::Expectations;
 use sim_scenario::Outline;
 use sim_scenario::vocabulary::Vocabulary;
 
-/// The fixed decisions of one run: those of the scenario, the times of scripted requests, and `more`. If two decide
-/// the same, the last one counts.
+/// Combines the scenario's schedule, the times of scripted requests, and `more`. If decisions conflict, the last one
+/// wins.
 pub(super) fn schedule_and(
     outline: &Outline,
     asked: &[Vec<Time>],
@@ -27,7 +27,7 @@ pub(super) fn schedule_and(
     (!chosen.is_empty()).then(|| Rc::new(RefCell::new(Schedule::new(&chosen))))
 }
 
-/// The expectations of a sweep, with the protocol's part.
+/// Combines the scenario's expectations with the protocol's vocabulary and measurements.
 pub(super) fn expectations(
     outline: &Outline,
     words: Vocabulary,

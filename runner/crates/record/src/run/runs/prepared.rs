@@ -1,4 +1,4 @@
-//! Implements [`Prepared`] for the runs of a scenario.
+//! Implements [`Prepared`] for compiled scenarios.
 
 use std::cell::RefCell;
 use std::io;
@@ -56,7 +56,7 @@ impl Prepared for Runs {
         let cluster = self.scenario.configs.cluster(world.nodes);
         let cluster = cluster.with_regions(&world.network.regions.of);
         let mut roles = None;
-        // A node that panics at its start is a violation of every seed, which the report shows.
+        // Ignore a panic at startup here. It will be reported as a violation on every seed.
         panics::quietly(|| {
             let start = || sim_scenario::Roles::of(&*self.terms, &cluster);
             roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
@@ -126,7 +126,7 @@ impl Prepared for Runs {
         let mut runner = SeedRunner::new(self);
         let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
         simulation.follow(Box::new(Rc::clone(&recorder)));
-        // Events after a full recording are not in it.
+        // There is no need to keep running once the recording is full.
         watch::run_until(simulation, || !recorder.borrow().is_complete());
         let recorder = recorder.borrow();
         let (is_complete, trail) = (recorder.is_complete(), Trail::of(recorder.events()));
@@ -140,7 +140,7 @@ impl Prepared for Runs {
         let recorder = Rc::new(RefCell::new(DrawRecorder::new(self.names(), self.facts.messages)));
         let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
         plan.decider = in_turn(Some(Rc::clone(&recorder) as SharedDecider), schedule);
-        // For each request: what `Debug` prints without the names of nodes, and a line that generates it again.
+        // For each request, collect its `Debug` output (with node IDs) and a script line that regenerates it.
         let (shown, generated) = (Rc::new(RefCell::new(Vec::new())), Rc::default());
         let (given, names, texts) = (Rc::clone(&recorder), self.names().clone(), Rc::clone(&shown));
         plan.on_task = Some(Rc::new(move |id, task| {
@@ -179,7 +179,7 @@ impl Prepared for Runs {
         let tape = tape.borrow();
         let (changed, mut entries) = (tape.changed(), tape.entries().to_vec());
         if self.draws_task_delays() && !entries.is_empty() {
-            // As a schedule, the entries would cancel the delays that they do not list.
+            // A schedule disables all task delays that it does not list, so include the unchanged ones too.
             entries.extend_from_slice(tape.task_delays());
         }
         Ok(Retraced { outcome, departure, changed, entries })
@@ -264,7 +264,7 @@ impl Prepared for Runs {
         }
         let (mut history, scripted) = (self.history(seed, None), self.scripted_clients());
         history.retain(|operation| scripted.contains(&operation.client().0));
-        // The clients beside nodes follow the others, in the order of the nodes.
+        // Co-located clients are numbered after the workload clients, in node order.
         let beside: Vec<_> = self.beside().into_iter().collect();
         let sender = |operation: &Operation| {
             let place = operation.client().0.checked_sub(self.outline().world.clients.count);
@@ -309,7 +309,7 @@ impl Prepared for Runs {
     fn explorable(&self) -> Vec<&'static str> {
         let mut properties: Vec<&str> =
             self.judged(Tense::EachStep).chain(self.judged(Tense::History)).collect();
-        // They need the inputs of steps, which a search does not show to invariants.
+        // Early warnings need each step's input, which an exhaustive search does not pass to invariants.
         properties.retain(|name| !builtin::EARLY_WARNINGS.contains(name));
         let inapplicable = self.inapplicable();
         properties.retain(|property| !inapplicable.contains(property));
@@ -334,7 +334,7 @@ impl Prepared for Runs {
     }
 }
 
-/// The chronicle of a run that `begin` starts.
+/// Records a structured trace of the run that `begin` starts.
 fn chronicle(
     runs: &Runs,
     seed: u64,

@@ -1,4 +1,4 @@
-//! A register with one primary, which copies its value to the others; and its world.
+//! A primary-backup register and its test environment.
 
 pub(super) use std::cell::RefCell;
 pub(super) use std::rc::Rc;
@@ -143,7 +143,7 @@ pub(super) fn ms(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
 }
 
-/// Three nodes for a tenth of a second, with round latencies.
+/// Three nodes with fixed latencies, running for 100 ms.
 pub(super) fn world() -> World {
     let mut world = World::calm(3, ms(100));
     world.network.link.latency = Delay::Fixed(Duration::from_millis(2));
@@ -163,7 +163,7 @@ pub(super) fn ask(at: u64, through: u32, task: Request) -> Scripted<Request, u64
     Scripted { at: ms(at), through: NodeId(through), task, expect: None }
 }
 
-/// Runs, and returns the story.
+/// Runs the script and returns the text trace.
 pub(super) fn run(
     world: World,
     script: Vec<Scripted<Request, u64>>,
@@ -181,7 +181,7 @@ pub(super) fn run_as(
     tell(names, world.clone(), &world, script, options, None)
 }
 
-/// Runs, and returns the story, with this verdict of a checker after the run.
+/// Runs the script and returns the text trace. `judge` is an optional history violation to report at the end.
 pub(super) fn tell(
     names: &Names,
     world: World,
@@ -227,7 +227,7 @@ pub(super) fn tell(
     String::from_utf8(told).expect("text")
 }
 
-/// The events, a line each.
+/// Runs the script and returns one line per event.
 pub(super) fn headlines(world: World, script: Vec<Scripted<Request, u64>>) -> Vec<String> {
     #[derive(Default)]
     struct Lines(Rc<RefCell<Vec<String>>>);
@@ -249,7 +249,7 @@ pub(super) fn headlines(world: World, script: Vec<Scripted<Request, u64>>) -> Ve
     kept.take()
 }
 
-/// The text without the colours of a terminal.
+/// Strips ANSI colour codes.
 pub(super) fn without_colors(text: &str) -> String {
     let mut plain = String::new();
     for (place, piece) in text.split("\x1b[").enumerate() {

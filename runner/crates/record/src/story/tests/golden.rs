@@ -1,4 +1,4 @@
-//! Whole stories, as they are printed.
+//! Golden tests of complete text traces.
 
 use super::*;
 
