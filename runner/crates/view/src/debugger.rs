@@ -1,8 +1,8 @@
-//! The debugger: steps through a run in the terminal, forwards and backwards, and runs it again with changes: a decision
-//! that goes otherwise, a further fault, a further request.
+//! An interactive terminal debugger. It steps forwards and backwards through a run, and can rerun it with a changed
+//! decision, an extra fault or an extra request.
 //!
-//! A run is a pure function of its scenario and seed. So a step back shows an earlier event of its chronicle, and a
-//! change only takes another run.
+//! A run is a pure function of its scenario and seed, so stepping back just shows an earlier event of the trace, and
+//! making a change just runs the scenario again.
 
 mod branch;
 mod keys;
@@ -22,7 +22,7 @@ use self::keys::Action;
 use self::model::Session;
 use self::screen::Screen;
 
-/// The run to debug, and the terminal.
+/// The settings for a debugger session.
 pub struct DebuggerOptions<'a> {
     /// The run to step through.
     pub run: Playable<'a>,
@@ -51,14 +51,14 @@ pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<Ended> {
     let mut screen = Screen::enter()?;
     loop {
         screen.draw(|frame| view::draw(frame, &session, is_colored))?;
-        // The longest time until such a signal is noticed.
+        // Poll with a timeout so that signals are noticed promptly.
         if !event::poll(RealTime::from_millis(200))? {
             if stop.load(Ordering::Relaxed) {
                 return Ok(Ended::Interrupted);
             }
             continue;
         }
-        // After a change of size, the next turn draws the screen anew.
+        // A resize needs no handling, because the next iteration redraws the screen.
         let Event::Key(key) = event::read()? else { continue };
         match keys::press(&mut session, key) {
             Action::GoOn => {}

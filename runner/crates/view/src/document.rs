@@ -11,11 +11,11 @@ use serde::Serialize;
 pub(crate) struct Document<'a> {
     /// The title, as plain text.
     pub(crate) title: &'a str,
-    /// The style sheets, after those that all documents share.
+    /// The style sheets to include after the shared ones.
     pub(crate) styles: &'a [&'a str],
     /// The HTML of the body.
     pub(crate) body: &'a str,
-    /// The scripts, after those that all documents share. They find the data with `readData()`.
+    /// The scripts to include after the shared ones. They get the data from `readData()`.
     pub(crate) scripts: &'a [&'a str],
 }
 
@@ -43,7 +43,7 @@ impl Document<'_> {
     }
 }
 
-/// Writes JSON within a script element, where only `<` can end the element or begin another.
+/// Escapes `<` in JSON so that it can be embedded in a script element. No other character can close the element.
 struct WithinScript<'a>(&'a mut dyn io::Write);
 
 impl io::Write for WithinScript<'_> {
@@ -64,7 +64,7 @@ impl io::Write for WithinScript<'_> {
     }
 }
 
-/// A text, escaped for HTML.
+/// Escapes text for HTML.
 pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }

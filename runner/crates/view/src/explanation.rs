@@ -1,4 +1,4 @@
-//! An explanation in words. 80 columns; colour only for headings and for the violation.
+//! Formats the output of `sim explain` in 80 columns. Only the headings and the violation are styled.
 
 mod abridged;
 mod arrows;
@@ -28,14 +28,14 @@ pub struct About<'a> {
     pub flaw: Option<&'a Flaw>,
     /// The command that shows the run.
     pub replay: &'a str,
-    /// The file of its page, if one was requested.
+    /// The path of the HTML timeline, if one was requested.
     pub drawn: Option<&'a str>,
     /// Whether the user interrupted the search.
     pub is_interrupted: bool,
 }
 
 impl About<'_> {
-    /// Says which run is explained.
+    /// A title that identifies the run.
     fn title(&self, explanation: &Explanation) -> String {
         match self.shrunk_from {
             Some(seed) => format!("{}, seed {seed}, after shrinking", self.path),
@@ -43,7 +43,7 @@ impl About<'_> {
         }
     }
 
-    /// Why a result is missing.
+    /// Explains why the search has no result.
     const fn why_not(&self) -> &'static str {
         match self.is_interrupted {
             true => "The search was interrupted before it finished.",
@@ -72,7 +72,7 @@ fn heading(text: &str) -> Vec<String> {
     vec![String::new(), format!("{HEADING}{text}{HEADING:#}")]
 }
 
-/// An indented sentence.
+/// Wraps and indents a paragraph.
 fn said(text: &str) -> Vec<String> {
     let lines = wrapped(text, WIDTH - INDENT.len());
     lines.into_iter().map(|line| format!("{INDENT}{line}")).collect()
@@ -108,7 +108,7 @@ fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines
 }
 
-/// A text with three significant digits in each of its exact durations: `1433480215ns` becomes `1.43s`.
+/// Rounds the exact durations in `text` to three significant digits: `1433480215ns` becomes `1.43s`.
 fn with_short_durations(text: &str) -> String {
     const SHORT: usize = "9999ns".len();
     let short = |piece: &str| {
@@ -153,7 +153,8 @@ fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines
 }
 
-/// `  159.175ms  B      timer Election fires`, then the time that a message travelled and the new role of the node.
+/// Formats one event of a causal chain, such as `159.175ms  B  timer Election fires`, followed by the message's latency
+/// and the node's new role.
 fn link(link: &Link) -> Vec<String> {
     let who = Chronicle::place_label(&link.who);
     let head = format!("{:>13}  {who:<7} ", link.time().to_string());
@@ -173,7 +174,7 @@ fn link(link: &Link) -> Vec<String> {
     lines
 }
 
-/// A step to the right of `head`, in at most two lines.
+/// Formats a step to the right of `head`, using at most two lines.
 fn beside(head: &str, step: &str) -> Vec<String> {
     let indent = head.chars().count();
     let rows =
@@ -275,7 +276,7 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines
 }
 
-/// The outcome of a decision, with durations in three digits: `delay 1.03ms`, or `175ms` if the key is `is`.
+/// Formats the outcome of a decision with rounded durations: `delay 1.03ms`, or just `175ms` if the key is `is`.
 fn outcome(entry: &[(&'static str, String)]) -> String {
     let words = entry.iter().skip(1).map(|(key, value)| {
         let value = value.parse::<Duration>().map_or_else(|_| value.clone(), rough);

@@ -1,7 +1,7 @@
-//! A run in the formats of other tools, which can judge or draw it.
+//! Exports a run for other tools to check or visualise.
 //!
-//! Each format has a file of its own below, which cites its description. All of them depend on the run alone: the same
-//! bytes on every machine.
+//! Each format has its own module, which cites its specification. The output depends only on the run, and is identical
+//! on every machine.
 
 mod edn;
 mod elle;
@@ -29,7 +29,7 @@ use sim_record::chronicle::Chronicle;
 use sim_record::recording::Recording;
 use sim_record::run::prepared::Prepared;
 
-/// A format.
+/// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Notation {
     /// The history in Jepsen's EDN format. Knossos checks one key at a time with its cas-register model; to select
@@ -53,25 +53,25 @@ pub enum Notation {
     Trace,
 }
 
-/// A number that every JSON reader keeps exactly: as a text beyond 2^53, where many of them round.
+/// Encodes a number losslessly. Values above 2^53 become strings, because many JSON parsers would round them.
 fn exact(number: u64) -> Json {
     if number <= 1 << 53 { Json::from(number) } else { Json::from(number.to_string()) }
 }
 
 impl Notation {
-    /// Its name on the command line.
+    /// The format's name on the command line.
     fn name(self) -> String {
         let value = clap::ValueEnum::to_possible_value(&self);
         value.map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 
-    /// Whether it has the events of the run, and not only its history.
+    /// Whether the format needs the full event trace rather than just the history.
     pub const fn has_events(self) -> bool {
         matches!(self, Self::Mermaid | Self::Perfetto | Self::Shiviz | Self::Events)
     }
 }
 
-/// A run in one format. The events of a long run take gigabytes as a text, so they are written one by one.
+/// An export that is ready to write. Event traces are streamed, because they can take gigabytes.
 pub enum Exported<'a> {
     /// The complete text.
     Text(String),
@@ -89,8 +89,8 @@ impl Exported<'_> {
     }
 }
 
-/// A run in these formats, and notes about them for the user. `run` has its events, if a format
-/// [has](Notation::has_events) them. `models` are those that the user has defined for `sim check`.
+/// Prepares the requested exports, along with notes for the user. `run` must be given if any format [needs
+/// events](Notation::has_events). `models` are the user's custom models for `sim check`.
 ///
 /// # Errors
 /// Names the part of the run that a format cannot express.

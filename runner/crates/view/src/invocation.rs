@@ -1,4 +1,4 @@
-//! The command line that started this program, so that the lines it prints work when they are pasted.
+//! Reconstructs how this program was started, so that the commands it prints can be pasted into a shell.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -8,48 +8,48 @@ use serde_json::Value as Json;
 
 use sim_text::paths::is_invisible;
 
-/// The words that start this program again, up to its own arguments.
+/// The command that starts this program, without its arguments.
 #[derive(Clone, Debug)]
 pub struct Invocation {
     words: Vec<String>,
 }
 
 impl Invocation {
-    /// As this process was started.
+    /// The command that started this process.
     pub fn of_this_process() -> Self {
         let typed = std::env::args_os().next().unwrap_or_else(|| "sim".into());
         let words = cargo_run().unwrap_or_else(|| vec![typed.to_string_lossy().into_owned()]);
         Self { words }
     }
 
-    /// As if it was installed: for files, which may be read on other machines.
+    /// Plain `sim`, for use in files that may be read on other machines.
     pub fn installed() -> Self {
         Self { words: vec![String::from("sim")] }
     }
 
-    /// The line that replays a seed.
+    /// The command that replays a seed.
     pub fn replay(&self, scenario: &str, seed: u64, overrides: &[String]) -> String {
         self.line("replay", scenario, &[format!("--seed {seed}")], overrides)
     }
 
-    /// The line that runs a scenario with these options.
+    /// The command that runs a scenario with these options.
     pub fn run(&self, scenario: &str, options: &[String], overrides: &[String]) -> String {
         self.line("run", scenario, options, overrides)
     }
 
-    /// The line that lists protocols and scenarios.
+    /// The command that lists protocols and scenarios.
     pub fn list(&self) -> String {
         format!("{} list", self.program())
     }
 
-    /// The line that begins or resumes an exercise, of the course in a folder or of the built-in one.
+    /// The command that starts or resumes an exercise. `course` is the folder of a custom course, if any.
     pub fn learn(&self, exercise: &str, course: Option<&Path>) -> String {
         let course =
             course.map(|folder| format!("--course {}", path_word(&folder.to_string_lossy())));
         self.line("learn", exercise, course.as_slice(), &[])
     }
 
-    /// The words that start the program, without arguments.
+    /// The shell-quoted command that starts the program.
     pub fn program(&self) -> String {
         self.words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
     }
@@ -79,7 +79,7 @@ fn cargo_run() -> Option<Vec<String>> {
     cargo_words(&program, &here, &package, &name)
 }
 
-/// The same, from the values of the environment.
+/// The implementation of [`cargo_run`], with the environment passed in for testing.
 fn cargo_words(program: &Path, here: &Path, package: &Path, name: &str) -> Option<Vec<String>> {
     let stem = program.file_stem()?.to_string_lossy().into_owned();
     let folder = program.parent()?;
@@ -114,7 +114,7 @@ fn cargo_words(program: &Path, here: &Path, package: &Path, name: &str) -> Optio
     Some(words)
 }
 
-/// A path as a word of the shell. One that begins like an option gets `./` before it.
+/// Quotes a path for the shell, adding `./` if it would otherwise look like an option.
 fn path_word(path: &str) -> String {
     if path.starts_with('-') { quoted(&format!("./{path}")) } else { quoted(path) }
 }
@@ -134,7 +134,7 @@ pub fn quoted(word: &str) -> String {
     }
 }
 
-/// A letter as the shell reads it between `$'` and `'`.
+/// Escapes a character for use inside `$'…'`.
 fn escaped(letter: char) -> String {
     match letter {
         '\\' | '\'' => format!("\\{letter}"),

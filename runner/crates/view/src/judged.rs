@@ -1,4 +1,4 @@
-//! The verdict on a history, as text and as JSON.
+//! Formats the result of checking a history, as text or JSON.
 
 pub mod page;
 pub mod traced;
@@ -21,7 +21,7 @@ pub struct Judged {
     pub file: String,
     /// The history that was checked.
     pub history: Recorded,
-    /// Its data type or workload.
+    /// The history's data type or workload.
     pub model: Model,
     /// The consistency model that was checked. A workload has its own guarantee instead.
     pub consistency: Guarantee,
@@ -29,7 +29,7 @@ pub struct Judged {
     pub verdict: Verdict,
     /// Why the verdict is unknown, if it is.
     pub why: String,
-    /// What the verdict takes for granted.
+    /// The assumptions that the verdict depends on.
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, but that a user may want to know about.
     pub notes: Vec<Explanation>,
@@ -44,16 +44,16 @@ pub struct Judged {
 /// The names of consistency models, grouped by verdict.
 #[derive(Default)]
 pub struct Promises {
-    /// Those that the history violates.
+    /// The models that the history violates.
     pub ruled_out: Vec<String>,
-    /// Those that it satisfies.
+    /// The models that the history satisfies.
     pub kept: Vec<String>,
-    /// Those for which the check was inconclusive.
+    /// The models for which the check was inconclusive.
     pub unknown: Vec<String>,
 }
 
 impl Promises {
-    /// Each list with its heading, if it has anything.
+    /// The non-empty lists, with their headings.
     fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let lists = [
             ("Consistency models violated", &self.ruled_out),
@@ -64,7 +64,7 @@ impl Promises {
     }
 }
 
-/// The verdict, and what proves a violation.
+/// Formats the verdict for a terminal, including the evidence for any violation.
 pub fn text(judged: &Judged) -> String {
     let Judged { file, history, model, verdict, notes, keeps, anomalies, .. } = judged;
     let operations = many(history.operations() as u64, "operation");
@@ -114,7 +114,7 @@ pub fn text(judged: &Judged) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
-/// The kinds of anomalies, each with its number and the reason of the first one.
+/// Groups anomalies by kind, as (kind, count, explanation of the first).
 fn kinds(found: &[Explanation]) -> Vec<(&str, usize, &str)> {
     let mut kinds: Vec<(&str, usize, &str)> = Vec::new();
     for Explanation { anomaly, because, .. } in found {
@@ -126,7 +126,7 @@ fn kinds(found: &[Explanation]) -> Vec<(&str, usize, &str)> {
     kinds
 }
 
-/// Wraps a text, and indents the lines after the first so that they do not look like new items.
+/// Wraps text with a hanging indent, so that continuation lines do not look like new items.
 fn hanging(text: &str) -> Vec<String> {
     if text.chars().count() <= WIDTH {
         return vec![text.to_owned()];
@@ -136,7 +136,7 @@ fn hanging(text: &str) -> Vec<String> {
     lines
 }
 
-/// The verdict word in its colour, followed by a text.
+/// Formats a coloured verdict followed by its description.
 fn headline(style: Style, word: &str, text: &str) -> Vec<String> {
     let mut lines = hanging(&format!("{word}: {text}"));
     lines[0] = lines[0].replacen(word, &format!("{style}{word}{style:#}"), 1);
@@ -145,7 +145,7 @@ fn headline(style: Style, word: &str, text: &str) -> Vec<String> {
 
 /// All anomalies, each with its operations and the reasons.
 fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
-    // One alone is that of the verdict.
+    // A single anomaly has already been shown with the verdict.
     if anomalies.len() < 2 {
         return Vec::new();
     }
@@ -164,7 +164,7 @@ fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
     lines
 }
 
-/// The operations, a line each: when they were open, as bars, and what they did.
+/// Formats the operations as a table, with a bar showing when each was in progress.
 fn table(found: &Explanation, place: &str) -> Vec<String> {
     let hidden = found.operations.len().saturating_sub(SHOWN);
     let operations = &found.operations[..found.operations.len() - hidden];
@@ -204,10 +204,10 @@ fn table(found: &Explanation, place: &str) -> Vec<String> {
     lines
 }
 
-/// How many operations are shown.
+/// The maximum number of operations to show.
 const SHOWN: usize = 16;
 
-/// The same as an object.
+/// Formats the verdict as a JSON object.
 pub fn json(judged: &Judged) -> Json {
     let Judged { file, history, model, consistency, verdict, notes, keeps, .. } = judged;
     let promised = match model.promise() {

@@ -1,4 +1,4 @@
-//! Views: records and summaries, for people and for other programs.
+//! Presents runs and sweeps as terminal output, HTML and machine-readable files.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 

@@ -1,5 +1,5 @@
-//! One run as a page: the output of `sim replay --html`. The page is self-contained and needs no network. It is the
-//! same, byte by byte, for the same run.
+//! The HTML timeline that `sim replay --html` writes. It is self-contained, and the same run always produces identical
+//! bytes.
 //!
 //! It contains the run as JSON (`data`), and the scripts that draw it, `page/*.js`. They offer three views: the overview
 //! (`overview.js`), the cluster at one instant (`cluster.js`), and the sequence diagram (`view.js`, `draw.js`).
@@ -17,7 +17,7 @@ use serde::Serialize;
 use crate::document::Document;
 use sim_record::chronicle::{Chronicle, Excerpt};
 
-/// The context of the run.
+/// The metadata shown alongside a run.
 #[derive(Serialize)]
 pub struct About<'a> {
     /// The scenario's file.
@@ -34,21 +34,21 @@ pub struct About<'a> {
     pub replay: String,
     /// The build that wrote the page.
     pub(crate) build: String,
-    /// The changes of the run, if the page can make any.
+    /// The interactive state, if the user can modify the run.
     pub(crate) play: Option<Play>,
-    /// The part of the run that it has.
+    /// The part of the run that is included.
     #[serde(skip)]
     pub(crate) excerpt: Excerpt,
 }
 
-/// A run that its page can change.
+/// The state of an interactive timeline.
 #[derive(Serialize)]
 pub(crate) struct Play {
-    /// The changes: the list of the scenario, and the entry in it.
+    /// The user's changes, as (scenario list, entry).
     pub(crate) changes: Vec<(&'static str, String)>,
-    /// Why changes that the address names could not be made.
+    /// The reasons why any changes in the URL were rejected.
     pub(crate) refused: Vec<String>,
-    /// Whether the goals of the scenario cannot be judged any more.
+    /// Whether the liveness properties can no longer be checked.
     pub(crate) has_lost_goals: bool,
     /// The changes that keep a liveness property from being met or checked.
     pub(crate) blocking: Vec<String>,
@@ -56,15 +56,15 @@ pub(crate) struct Play {
     pub(crate) fault_duration: u64,
     /// The event at which the page opens.
     pub(crate) event: Option<usize>,
-    /// The names of the operations that clients can ask for.
+    /// The names of the operations that clients can request.
     pub(crate) operations: Vec<&'static str>,
     /// The command that sweeps the scenario that was saved.
     pub(crate) sweep: Option<String>,
-    /// The scenario of the run, in a page that has no server to save it.
+    /// The scenario to offer as a download, if there is no server to save it.
     pub(crate) download: Option<Download>,
 }
 
-/// A scenario that the browser saves.
+/// A scenario file offered for download.
 #[derive(Serialize)]
 pub(crate) struct Download {
     file: String,
@@ -73,7 +73,7 @@ pub(crate) struct Download {
     sweep: String,
 }
 
-/// Writes the page of a run, with the explanation of its violation if there is one.
+/// Writes the HTML timeline of a run, including an explanation of its violation if one is given.
 pub fn write(
     chronicle: &Chronicle,
     about: &About<'_>,
@@ -94,7 +94,7 @@ const STYLES: [&str; 3] = [
     include_str!("page/overview.css"),
     include_str!("page/cluster.css"),
 ];
-/// The script of a page that can change its run.
+/// The extra script for interactive timelines.
 const PLAY: &str = include_str!("page/play.js");
 const SCRIPTS: [&str; 16] = [
     include_str!("page/run.js"),

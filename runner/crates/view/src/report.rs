@@ -1,4 +1,4 @@
-//! The result of a sweep before it is printed, with the same facts for people and for programs.
+//! The result of a sweep, from which all report formats are generated.
 
 mod fault_counts;
 pub mod figures;
@@ -48,7 +48,7 @@ pub struct Report<'a> {
     pub about: &'a str,
     /// The scenario, ready to run.
     pub prepared: &'a dyn Prepared,
-    /// The sums over all runs.
+    /// The aggregated results of all runs.
     pub summary: &'a Summary,
     /// The result of running seeds twice, if that was requested.
     pub determinism: Option<Determinism>,
@@ -57,7 +57,7 @@ pub struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    /// The report of a sweep in which no seed ran twice. `path` is that of the scenario's file, as the user typed it.
+    /// Creates a report without a determinism check. `path` is the scenario's path as the user typed it.
     pub fn new(
         path: &'a str,
         source: &'a Source,
@@ -79,12 +79,12 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// The report so far of a sweep that has not ended.
+    /// An interim report for a sweep that is still running.
     pub fn unfinished(&self) -> Self {
         Self { ending: Ending::of(self.summary, None, true), determinism: None, ..*self }
     }
 
-    /// The scenario, as files name it.
+    /// The scenario's description for result files.
     pub fn scenario(&self) -> ScenarioOf {
         ScenarioOf {
             name: self.name.into(),
@@ -95,22 +95,22 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// The command that replays a seed wherever the tool is installed and the scenario lies at its path.
+    /// A portable replay command, which assumes that `sim` is installed and the scenario is at the same relative path.
     pub fn replay_anywhere(&self, seed: u64) -> String {
         let path = paths::anywhere(Path::new(self.path));
         Invocation::installed().replay(&path, seed, self.overrides)
     }
 }
 
-/// The facts about a sweep that depend on this machine. They reach no file.
+/// The machine-dependent details of a sweep, which are kept out of `summary.json`.
 pub struct Session<'a> {
-    /// The real time that it took.
+    /// The elapsed wall-clock time.
     pub elapsed: Duration,
     /// The number of threads.
     pub jobs: usize,
     /// How the tool was started.
     pub invocation: &'a Invocation,
-    /// The folder that holds the results, and the number of failures kept there; `None` if they could not be written.
+    /// The results folder and the number of failures saved in it, or `None` if the results could not be written.
     pub results: Option<(PathBuf, usize)>,
 }
 
@@ -133,42 +133,42 @@ pub struct Determinism {
 /// A seed whose two runs differ.
 #[derive(Clone, Debug)]
 pub struct Difference {
-    /// The seed.
+    /// The nondeterministic seed.
     pub seed: u64,
-    /// Where the two runs diverge; `None` if two more runs, compared event by event, were equal.
+    /// Where the runs diverge, or `None` if two further runs were identical.
     pub parting: Option<Parting>,
 }
 
 impl Difference {
-    /// Runs a seed again; returns the difference from its first run, which had this fingerprint.
+    /// Reruns a seed, and returns the difference if its fingerprint has changed.
     pub fn on_repetition(scenario: &dyn Prepared, seed: u64, fingerprint: u64) -> Option<Self> {
         let is_same = scenario.worker().run(seed).fingerprint == fingerprint;
         (!is_same).then(|| Self { seed, parting: parting(scenario, seed) })
     }
 }
 
-/// The verdict of a sweep.
+/// The verdict of a sweep, with its reasons.
 #[derive(Clone, Debug)]
 pub struct Ending {
-    /// The verdict in a word.
+    /// The kind of verdict.
     pub word: Word,
     /// The reasons, each a sentence without a full stop.
     pub why: Vec<String>,
-    /// Those of the reasons that qualify the verdict: what a pass does not cover, and settings that were not applied as
+    /// The reasons that qualify the verdict, such as unchecked properties and settings that were not applied as
     /// written.
     pub caveats: Vec<String>,
 }
 
-/// The verdict of a sweep in a word.
+/// The kind of verdict that a sweep reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Word {
     /// All expectations are met.
     Passed,
     /// A seed violated a property that must hold.
     Failed,
-    /// No seed reached a point, or violated a property, as the scenario expects.
+    /// An expected coverage point, violation or measurement did not occur.
     Unmet,
-    /// The runs prove too little.
+    /// Nothing failed, but the evidence is insufficient for a pass.
     Inconclusive,
     /// A signal ended the sweep early.
     Interrupted,
@@ -242,8 +242,8 @@ impl Ending {
         }
     }
 
-    /// The verdict on several sweeps together: the worst, and the number of sweeps with each. `of` names one of `all`,
-    /// of which only these may have run.
+    /// Combines several verdicts into the worst one, with a count of each kind. `all` includes sweeps that did not run,
+    /// and `of` is the noun for one sweep, such as "scenario".
     pub fn together(endings: &[&Self], all: usize, of: &str) -> Self {
         const WORST_FIRST: [Word; 5] =
             [Word::Interrupted, Word::Failed, Word::Unmet, Word::Inconclusive, Word::Passed];
@@ -279,10 +279,10 @@ impl Ending {
     }
 }
 
-/// The largest number of caveats that a verdict on several sweeps repeats.
+/// The maximum number of caveats that a combined verdict lists in full.
 const MOST_CAVEATS: usize = 1;
 
-/// `1st`, `12th`, `23rd`.
+/// Formats an ordinal such as `1st`, `12th` or `23rd`.
 fn ordinal(number: usize) -> String {
     let ending = match (number % 10, number % 100) {
         (_, 11..=13) => "th",
@@ -303,7 +303,7 @@ fn passed(summary: &Summary, is_complete: bool) -> String {
     }
 }
 
-/// The violated properties: those whose violation the scenario expects, or the others. Empty if there are none.
+/// Describes either the expected or the unexpected violations. Returns an empty string if there are none.
 fn broken(summary: &Summary, expected: bool) -> String {
     let failed = groups(summary);
     let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);

@@ -1,4 +1,4 @@
-//! The page of a run without a server: its address names the scenario too, so a link is a run.
+//! The HTML timeline for the static site. The URL also contains the scenario, so a link identifies a complete run.
 
 use std::path::Path;
 
@@ -9,8 +9,8 @@ use super::page::stage::{Saver, Stage};
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::Source;
 
-/// The page of the run that a query names. Beside seed and changes it has `scenario`, the name of a built-in one, or
-/// `yaml`, the text of any other; and any number of `set`, each as `--set` takes it.
+/// Renders the timeline for a query string. In addition to the seed and changes, the query must contain either
+/// `scenario` (a built-in name) or `yaml` (source text). It may also contain `set` parameters, which work like `--set`.
 ///
 /// # Errors
 /// The reason why there is no such run, for people.

@@ -14,7 +14,7 @@ pub const BAD: Style = AnsiColor::Red.on_default().bold();
 /// The style of an inconclusive or interrupted result.
 pub const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
-/// Whether there are colours.
+/// When to use colours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub enum Color {
     /// On a terminal, unless NO_COLOR is set
@@ -25,8 +25,8 @@ pub enum Color {
     Never,
 }
 
-/// Standard output. It removes colours where they are not wanted, and ignores writes after its reader has gone or after
-/// an error.
+/// Buffered standard output. It strips colours when they are disabled, and ignores writes after a broken pipe or other
+/// error.
 pub struct Out {
     inner: Option<BufWriter<AutoStream<io::Stdout>>>,
     colored: bool,
@@ -40,18 +40,18 @@ impl Out {
         Self { inner: Some(BufWriter::new(stdout)), colored }
     }
 
-    /// Whether colours reach the reader.
+    /// Whether colours are enabled.
     pub const fn is_colored(&self) -> bool {
         self.colored
     }
 
-    /// Prints these lines now.
+    /// Prints the lines and flushes the stream.
     pub fn print(&mut self, lines: impl IntoIterator<Item: Display>) -> io::Result<()> {
         lines.into_iter().try_for_each(|line| writeln!(self, "{line}"))?;
         self.flush()
     }
 
-    /// Writes to the stream, unless its reader has gone.
+    /// Applies `act` to the stream, unless it has been closed.
     fn unless_gone<T: Default>(
         &mut self,
         act: impl FnOnce(&mut BufWriter<AutoStream<io::Stdout>>) -> io::Result<T>,

@@ -1,4 +1,4 @@
-//! The results of the zoo, as a table for a terminal and as one for a file.
+//! Formats the results of `sim zoo` as terminal and Markdown tables.
 
 use anstyle::Style;
 
@@ -8,7 +8,7 @@ use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::grouped;
 
-/// The figures of one flaw, as texts.
+/// The formatted statistics for one flaw.
 struct Figures {
     median: String,
     most: String,
@@ -19,8 +19,7 @@ struct Figures {
     swarms: [String; Strategy::ALL.len()],
 }
 
-/// The search at this percentile, in the order of the seeds that they took; `None` if too few searches found a
-/// violation.
+/// The search at this percentile of seeds needed, or `None` if too few searches found a violation.
 fn needed<'a>(searches: &[&'a Search], percent: usize) -> Option<&'a Search> {
     let mut sorted = searches.to_vec();
     sorted.sort_by_key(|search| (search.found.is_none(), search.seeds));
@@ -28,7 +27,7 @@ fn needed<'a>(searches: &[&'a Search], percent: usize) -> Option<&'a Search> {
     sorted.get(rank - 1).copied().filter(|search| search.found.is_some())
 }
 
-/// The median; of an even number of values, the lower one in the middle.
+/// The median, using the lower middle value if the count is even.
 fn median<T: Ord>(values: impl Iterator<Item = T>) -> Option<T> {
     let mut values: Vec<T> = values.collect();
     values.sort_unstable();
@@ -62,8 +61,8 @@ impl Figures {
     }
 }
 
-/// Two lines for each flaw: its figures, and the property that it broke in which scenario. Then, if it was measured,
-/// the number of seeds that each flaw takes with randomly drawn faults.
+/// Formats two lines per flaw: its statistics, and the violated property and scenario. If swarms were measured, adds
+/// the seeds needed with random faults.
 pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
@@ -103,7 +102,7 @@ fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> 
     if rows.len() > 1 { aligned(&rows) } else { Vec::new() }
 }
 
-/// For each kind of request: the number of replies that were swapped, and of those that a property noticed.
+/// Shows, for each request type, how many replies were swapped and how many of those swaps were detected.
 pub fn replies(swapped: &[Swapped]) -> Vec<String> {
     let mut rows = vec![["replies to", "swapped", "detected", "by"].map(Cell::from)];
     for one in swapped {

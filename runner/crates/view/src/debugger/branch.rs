@@ -1,4 +1,4 @@
-//! Changed decisions: how they are typed. And how a changed run is written to a scenario.
+//! Parses the user's changes to decisions, and saves a modified run as a scenario.
 
 use std::path::Path;
 
@@ -9,7 +9,7 @@ use super::model::Session;
 use sim_record::variation::Decision;
 use sim_text::{files, paths};
 
-/// The values that can be typed for a decision.
+/// Describes the valid inputs for a decision.
 pub(super) fn hint(decision: &Decision) -> String {
     match &decision.chosen {
         Chosen::Message { .. } => String::from("drop, or a delay such as 5ms"),
@@ -18,7 +18,7 @@ pub(super) fn hint(decision: &Decision) -> String {
     }
 }
 
-/// A decision with the value that the user typed.
+/// Parses the user's input as a new outcome for a decision.
 ///
 /// # Errors
 /// Names the possible values.

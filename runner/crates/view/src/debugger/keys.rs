@@ -1,4 +1,4 @@
-//! The keys of the debugger.
+//! The debugger's key bindings.
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
@@ -7,7 +7,7 @@ use super::model::{Prompt, Question, Session};
 use sim_record::chronicle::EventId;
 use sim_scenario::Added;
 
-/// The next action of the debugger.
+/// What the main loop should do after a key press.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Action {
     GoOn,
@@ -15,7 +15,7 @@ pub(super) enum Action {
     Interrupt,
 }
 
-/// The number of events in a page.
+/// The number of events that Page Up and Page Down move by.
 const PAGE: isize = 10;
 
 pub(super) fn press(session: &mut Session<'_>, key: KeyEvent) -> Action {
@@ -81,12 +81,12 @@ fn ask(session: &mut Session<'_>, question: Question) {
     ask_for(session, question, String::new());
 }
 
-/// Asks, with the beginning of an answer.
+/// Opens a prompt with some text already filled in.
 fn ask_for(session: &mut Session<'_>, question: Question, typed: String) {
     session.prompt = Some(Prompt { question, typed });
 }
 
-/// A decision as an entry of a schedule, on one line.
+/// Formats a decision as a one-line schedule entry.
 pub(super) fn said(session: &Session<'_>, chosen: &sim_core::schedule::Chosen) -> String {
     Added::decision(&session.played.scenario.entry(chosen)).to_string()
 }
@@ -112,7 +112,7 @@ fn seek_again(session: &mut Session<'_>, is_ahead: bool) {
     }
 }
 
-/// Handles a key while a question is open.
+/// Handles a key press while a prompt is open.
 fn answer(session: &mut Session<'_>, mut prompt: Prompt, key: KeyCode) {
     match (key, &mut prompt.question) {
         (KeyCode::Esc, _) => return,

@@ -14,20 +14,20 @@ use sim_scenario::Added;
 /// A debugger session.
 pub(super) struct Session<'a> {
     pub(super) playable: Playable<'a>,
-    /// The changes, in their order.
+    /// The user's changes, oldest first.
     changes: Vec<Added>,
     /// The scenario with the changes.
     pub(super) played: Played,
     pub(super) run: Chronicle,
     /// The current event: the last one that has happened.
     pub(super) at: EventId,
-    /// The selected place, as an index into the places of the run.
+    /// The selected node or client, as an index into `run.places`.
     pub(super) place: usize,
-    /// Whether the state of that place is shown.
+    /// Whether the selected node's state is shown.
     pub(super) shows_state: bool,
     /// The last search.
     pub(super) query: String,
-    /// The open question, if there is one.
+    /// The active prompt, if any.
     pub(super) prompt: Option<Prompt>,
     /// The message in the status line.
     pub(super) status: String,
@@ -39,23 +39,23 @@ pub(super) struct Prompt {
     pub(super) typed: String,
 }
 
-/// A question to the user.
+/// The input that a prompt asks for.
 pub(super) enum Question {
     /// The text to search for.
     Seek,
-    /// Which of these decisions to change; one of them is marked.
+    /// Which decision to change. `marked` is the index of the highlighted one.
     Which { decisions: Vec<Decision>, marked: usize },
     /// The new value of this decision.
     How(Decision),
     /// The entry to add to this list of the scenario.
     Entry(&'static str),
-    /// The file for the scenario.
+    /// The file name under which to save the scenario.
     Where,
 }
 
-/// A message or timer that is still to come.
+/// A message in flight or a timer that has not fired yet.
 pub(super) struct Pending {
-    /// When, if that is certain.
+    /// The delivery or expiry time, if known.
     pub(super) due: Option<Time>,
     pub(super) what: String,
 }
@@ -87,7 +87,7 @@ impl<'a> Session<'a> {
         EventId(self.run.events.len().saturating_sub(1))
     }
 
-    /// Moves by this many events, as far as there are any.
+    /// Moves forwards or backwards by `by` events, stopping at either end.
     pub(super) fn step(&mut self, by: isize) {
         let to = self.at.0.saturating_add_signed(by);
         self.go(EventId(to));
@@ -109,8 +109,7 @@ impl<'a> Session<'a> {
         found.is_some()
     }
 
-    /// Whether an event matches a search: the kind of its message, a role or point that it reaches, or a part of its
-    /// text.
+    /// Whether `query` matches an event's text, message type, new role or coverage point.
     pub(super) fn is_about(&self, id: EventId, query: &str) -> bool {
         let text = format!("{} {}", self.run.whose(id), self.run.headline(id)).to_lowercase();
         let says = text.contains(&query.to_lowercase());
@@ -132,7 +131,7 @@ impl<'a> Session<'a> {
         here.next().map_or("", |event| event.role)
     }
 
-    /// The name of the selected node; of the first one, if a client is selected.
+    /// The name of the selected node, or of the first node if a client is selected.
     pub(super) fn node_or_first(&self) -> String {
         let is_node = |place: &&Endpoint| matches!(place, Endpoint::Seat(_));
         let selected = self.run.places.get(self.place).filter(is_node);
@@ -140,7 +139,7 @@ impl<'a> Session<'a> {
         node.map_or_else(String::new, |node| self.run.name(*node))
     }
 
-    /// The state of the selected place: path and value of each part, and whether the last event there changed it.
+    /// The selected node's state, as (path, value, whether its latest event changed the field).
     pub(super) fn state(&self) -> Vec<(Rc<str>, Rc<str>, bool)> {
         let place = self.run.places[self.place];
         let mut parts: BTreeMap<Rc<str>, (Rc<str>, usize)> = BTreeMap::new();
@@ -163,7 +162,7 @@ impl<'a> Session<'a> {
         parts.into_iter().map(|(path, (is, since))| (path, is, since == last)).collect()
     }
 
-    /// The pending messages and timers, in order of time. Those without a certain time are last.
+    /// The pending messages and timers in chronological order. Those with an unknown time come last.
     pub(super) fn queue(&self) -> Vec<Pending> {
         let messages = self.run.messages.iter().filter(|message| self.is_under_way(message));
         let mut queue: Vec<Pending> = messages
@@ -209,7 +208,7 @@ impl<'a> Session<'a> {
                 }
             }
         }
-        // A timer fires because of this setting, unless it is set again before.
+        // Look ahead to find when each timer fires. One that is reset first has no firing time.
         let later = (0..).map(EventId).zip(&self.run.events).skip(self.at.0 + 1);
         let mut rings: BTreeMap<(EventId, Rc<str>), Time> = BTreeMap::new();
         for (_, event) in later {
@@ -236,7 +235,7 @@ impl<'a> Session<'a> {
         &self.changes
     }
 
-    /// Makes a change.
+    /// Applies a change and reruns the scenario.
     ///
     /// # Errors
     /// Why it cannot be made.
@@ -248,7 +247,7 @@ impl<'a> Session<'a> {
         Ok(())
     }
 
-    /// Takes the last change back.
+    /// Undoes the last change.
     pub(super) fn undo(&mut self) {
         self.status = match self.changes.split_last() {
             Some((last, rest)) => {
@@ -260,7 +259,7 @@ impl<'a> Session<'a> {
         };
     }
 
-    /// Runs once more with these changes, and stays at the same event.
+    /// Reruns the scenario with these changes, keeping the current position.
     fn run_with(&mut self, changes: Vec<Added>) -> Result<(), String> {
         self.played = self.playable.with(&changes).map_err(|errors| errors.first())?;
         self.run = self.played.chronicle(self.playable.seed);

@@ -1,4 +1,4 @@
-//! The terminal, taken over for a session and restored after it, even after a panic.
+//! Switches the terminal to full-screen mode and restores it afterwards, even after a panic.
 
 use std::io::{self, IsTerminal as _, Stdout};
 
@@ -12,7 +12,7 @@ use ratatui::crossterm::terminal::{
 
 use sim_record::run::panics;
 
-/// The terminal, until this is dropped.
+/// A full-screen terminal that is restored when dropped.
 pub(super) struct Screen {
     terminal: Terminal<CrosstermBackend<Stdout>>,
 }
@@ -50,7 +50,7 @@ impl Drop for Screen {
     }
 }
 
-/// Restores the terminal. An error here cannot be handled any more.
+/// Restores the terminal. Errors are ignored because there is no way to recover.
 fn restore() {
     let _ = disable_raw_mode();
     let _ = execute!(io::stdout(), LeaveAlternateScreen);

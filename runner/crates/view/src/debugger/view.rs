@@ -1,4 +1,4 @@
-//! The screen of the debugger: nodes, messages in flight and timers, events, and the state of a node.
+//! Draws the debugger's panels: nodes, pending messages and timers, events, and node state.
 
 use ratatui::Frame;
 use ratatui::layout::{Constraint, Layout, Rect};
@@ -12,7 +12,7 @@ use super::model::{Question, Session};
 use sim_record::chronicle::{Chronicle, EventId, What};
 use sim_text::words::wrapped;
 
-/// The smallest usable screen: columns and rows.
+/// The minimum terminal size, as (columns, rows).
 const SMALLEST: (u16, u16) = (60, 16);
 
 pub(super) fn draw(frame: &mut Frame<'_>, session: &Session<'_>, is_colored: bool) {
@@ -52,7 +52,7 @@ const KEYS: &str = "\
 ←→ step  ↑↓ node  n/N node's events  / find  ., repeat  v violation  s state
 b change a decision  f add fault  r send request  u undo  w save  q quit";
 
-/// The styles; without colours, by weight alone.
+/// The text styles. Without colours, only attributes such as bold are used.
 #[derive(Clone, Copy)]
 struct Pen {
     is_colored: bool,
@@ -152,7 +152,7 @@ fn draw_right(frame: &mut Frame<'_>, session: &Session<'_>, pen: Pen, area: Rect
     frame.render_widget(panel(&title, state.collect()), below);
 }
 
-/// The current event with its effects, and those before it as far as there is room.
+/// Renders the current event and its effects, preceded by as many earlier events as fit.
 fn events(session: &Session<'_>, pen: Pen, area: Rect) -> Vec<Line<'static>> {
     let run = &session.run;
     let Some(event) = run.events.get(session.at.0) else { return Vec::new() };
@@ -208,7 +208,7 @@ fn status_line(session: &Session<'_>, pen: Pen) -> Line<'static> {
         Question::Entry(_) => String::from("fault (for example `cut: A -> B`): "),
         Question::Where => String::from("save the scenario as: "),
     };
-    // An error in the last answer stands before the question.
+    // Show any error from the previous input in front of the prompt.
     let wrong = match session.status.as_str() {
         "" => String::new(),
         status => format!("{status}  "),

@@ -1,34 +1,34 @@
-//! A long message in few columns. Whole fields are left out, the least important first, so that no version or stamp is
-//! cut or loses its label.
+//! Shortens a long message by dropping whole fields, least important first, so that no version or timestamp is
+//! truncated or separated from its label.
 
 #![expect(clippy::float_arithmetic, reason = "the weights choose the words of a report")]
 
 use sim_text::words::{clipped, wrapped};
 
-/// The name of a message or record is among so many words after the first.
+/// The highest word index at which the name of a message or record can appear.
 const NAME_WITHIN: usize = 6;
-/// The most words of a field, apart from a set in it.
+/// The maximum number of words in a field, not counting a set inside it.
 const LONGEST_FIELD: usize = 4;
-/// The most words of a set or list that stays whole: `{A, B, C}`.
+/// The maximum number of words in a set or list that is kept together, such as `{A, B, C}`.
 const LONGEST_SET: usize = 5;
-/// The most words of the fate of a message.
+/// The maximum number of words in a delivery status.
 const LONGEST_FATE: usize = 5;
-/// So many of the fields that the verdict names are decisive.
+/// The maximum number of fields that are marked as decisive.
 const MOST_DECISIVE: usize = 2;
 
 /// A value with its label: `term 3,` or `y = 17 (28/A)`.
 struct Field {
     text: String,
     importance: f64,
-    /// Whether it must be shown: it is one of the values that say most about the verdict.
+    /// Whether the field is so relevant to the violation that it must be shown.
     is_decisive: bool,
 }
 
-/// A text as fields.
+/// A message split into fields.
 pub(super) struct Fields(Vec<Field>);
 
 impl Fields {
-    /// `weights` says for each word of the text how much it has to do with the verdict.
+    /// Splits `text` into fields. `weights` gives each word's relevance to the violation.
     pub(super) fn of(text: &str, weights: &[f64]) -> Self {
         let words: Vec<&str> = text.split(' ').collect();
         // The direction, the peer and the name come first, and then usually the term or version.
@@ -47,7 +47,7 @@ impl Fields {
             let importance = match () {
                 () if from == 0 || from == body => f64::INFINITY,
                 () if is_repeated => 0.0,
-                // A record within a record says what the step is about.
+                // A nested record usually shows what the step is about.
                 () if text.split(' ').any(is_name) => weight + 4.0,
                 () if text.contains(['/', '@']) => weight + 2.0,
                 () if has_number => weight + 1.0,
@@ -64,7 +64,7 @@ impl Fields {
         Self(fields)
     }
 
-    /// The most important fields in one line.
+    /// Fits the most important fields on one line.
     pub(super) fn abridged(&self, width: usize) -> String {
         clipped(&self.text(&self.kept_within(width)), width)
     }
@@ -77,7 +77,8 @@ impl Fields {
             && self.0.iter().zip(kept).all(|(it, is_kept)| is_kept || !needed(it))
     }
 
-    /// The most important fields in two lines of these widths. Only a first field that is too wide is divided.
+    /// Fits the most important fields on two lines of the given widths. No field is split, except a first field that is
+    /// too wide.
     pub(super) fn folded(&self, first: usize, second: usize) -> [String; 2] {
         let fold = |kept: &[bool]| {
             let lines = (1..=kept.len()).map(|fields| self.text(&kept[..fields]));
@@ -96,7 +97,7 @@ impl Fields {
         self.kept(|kept| fits(&self.text(kept), width))
     }
 
-    /// For each field whether it stays: the first and the fate, and as many of the others as fit.
+    /// Decides which fields to keep: the first one, the delivery status, and as many others as fit.
     fn kept(&self, fit: impl Fn(&[bool]) -> bool) -> Vec<bool> {
         let all = vec![true; self.0.len()];
         if fit(&all) {
@@ -112,7 +113,7 @@ impl Fields {
                 .then(other.importance.total_cmp(&one.importance))
         });
         for place in optional {
-            // A field without importance would say nothing between two gaps.
+            // Only keep an unimportant field if it directly follows another kept field.
             if self.0[place].importance > 0.0 || kept[place - 1] {
                 kept[place] = true;
                 kept[place] = fit(&kept);
@@ -121,7 +122,7 @@ impl Fields {
         kept
     }
 
-    /// These fields, with a mark for each gap.
+    /// Joins the kept fields, marking each gap with an ellipsis.
     fn text(&self, kept: &[bool]) -> String {
         let fields = self.0.iter().zip(kept);
         let mut shown: Vec<&str> =
@@ -145,7 +146,7 @@ fn bare(field: &str) -> &str {
     field.trim_end_matches([',', ';', ')', ']'])
 }
 
-/// The first word of the fate of a message, which stands last, in parentheses: `(receiver down)`.
+/// The index of the first word of a trailing delivery status, such as `(receiver down)`.
 fn fate(words: &[&str]) -> Option<usize> {
     let first = words.iter().rposition(|word| word.starts_with('('))?;
     let fate = words[first..].join(" ");
@@ -154,7 +155,7 @@ fn fate(words: &[&str]) -> Option<usize> {
     (is_it && first > 0 && words.len() - first <= LONGEST_FATE).then_some(first)
 }
 
-/// The number of words of the first field. It ends at a comma, or after a value and its stamp.
+/// The number of words in the first field, which ends at a comma or after a value and its timestamp.
 fn length(words: &[&str]) -> usize {
     let mut length = 0;
     while let Some(word) = words.get(length) {
@@ -175,7 +176,7 @@ fn length(words: &[&str]) -> usize {
 mod tests {
     use super::*;
 
-    /// The fields of a text, for a verdict that names these words.
+    /// Splits `text` into fields, treating the `named` words as relevant.
     fn fields(text: &str, named: &[&str]) -> Fields {
         let weight = |word: &str| if named.contains(&word) { 5.0 } else { 0.0 };
         Fields::of(text, &text.split(' ').map(weight).collect::<Vec<_>>())

@@ -1,6 +1,6 @@
-//! The arrows of a step, spelt out. Exports and JSON keep the arrows.
+//! Replaces the arrows in a step with verbs. Exports and JSON keep the arrows.
 
-/// A step with a verb instead of its arrow: `<- A Vote(term 1)` becomes `receives from A: Vote(term 1)`.
+/// Rewrites a step with a verb: `<- A Vote(term 1)` becomes `receives from A: Vote(term 1)`.
 pub(super) fn spelt_out(step: &str) -> String {
     with_verb(step).or_else(|| of_a_timer_or_point(step)).unwrap_or_else(|| step.to_owned())
 }

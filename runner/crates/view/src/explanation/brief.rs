@@ -1,4 +1,5 @@
-//! An explanation on one screen: the verdict, the steps that are evidence with their lines of code, and what decided.
+//! The one-screen explanation: the violation, the most relevant steps with their source locations, and a change that
+//! prevents it.
 
 use super::abridged::Fields;
 use super::arrows::spelt_out;
@@ -6,15 +7,15 @@ use super::{About, BAD, DOUBTFUL, INDENT, outcome, time, with_short_durations};
 use sim_search::explain::{Explanation, Sibling, Step};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
-/// The most lines, as far as the verdict itself is short.
+/// The target height of the output. A long violation message can exceed it.
 const MOST_LINES: usize = 20;
 /// The empty lines above and below the evidence.
 const BLANK_LINES: usize = 2;
-/// Fewer steps explain nothing.
+/// The minimum number of lines reserved for steps.
 const FEWEST_STEPS: usize = 6;
-/// The most lines for the first sentence of the violation; `--all` shows all of it.
+/// The maximum number of lines for the violation's first sentence. `--all` shows the rest.
 const MOST_LINES_OF_VIOLATION: usize = 3;
-/// The most dependencies of a cycle among transactions.
+/// The maximum number of dependencies to show for a transaction cycle.
 const MOST_REASONS: usize = 3;
 
 /// The steps that are shown, each with its lines.
@@ -53,12 +54,12 @@ fn has_mark(rows: &Rows<'_>) -> bool {
     rows.iter().any(|(step, _)| step.is_only_here)
 }
 
-/// The violation, without the operations that its message names only for comparison.
+/// Formats the violation, omitting operations that its message only mentions for comparison.
 fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let Explanation { property, message, seen_ns, broken_ns, .. } = explanation;
     let mut lines = vec![about.title(explanation)];
     let message = with_short_durations(message);
-    // The verdict on a whole history may name a later anomaly than the first.
+    // A history check may report a later anomaly than the first one that occurred.
     let at = if seen_ns == broken_ns { " at" } else { ", first seen at" };
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
     let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
@@ -78,7 +79,7 @@ fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines
 }
 
-/// The best steps that fit into so many lines, in order of time, each with its lines:
+/// Formats the highest-ranked steps that fit in `room` lines, in chronological order:
 /// `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
 fn evidence(steps: &[Step], room: usize) -> Rows<'_> {
     let best = || steps.iter().filter(|step| step.rank < room);
@@ -139,7 +140,8 @@ fn evidence(steps: &[Step], room: usize) -> Rows<'_> {
     rows.into_iter().map(|(_, step, row)| (step, row)).collect()
 }
 
-/// The line of code of a step, after a space. A long name of a file loses its beginning, so that the number stays.
+/// Formats a step's source location with a leading space. Long file names are truncated at the start, to keep the line
+/// number.
 fn code(step: &Step) -> String {
     let Some(line) = &step.short else { return String::new() };
     let mark = if step.is_only_here { "*" } else { "" };
@@ -149,7 +151,7 @@ fn code(step: &Step) -> String {
     }
 }
 
-/// The first part of a state, whose words have these weights, and those of the other parts that fit into this width.
+/// Joins as many state fields as fit in `width`. The first is always included, and is shortened according to `weights`.
 fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
     let parts: Vec<String> = parts.iter().map(|part| with_short_durations(part)).collect();
     let Some((first, others)) = parts.split_first() else { return String::new() };
@@ -159,11 +161,11 @@ fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
     })
 }
 
-/// So many of the best inputs have a second line, with the changes of the state.
+/// The number of top-ranked steps whose state changes are shown.
 const WITH_CHANGES: usize = 2;
-/// So many of the best steps go on in a second line, if one has no room for the values that decide.
+/// The maximum number of steps that can wrap onto a second line to show their decisive values.
 const MOST_FOLDS: usize = 2;
-/// The greatest widths of the name of a node, and of a line of code.
+/// The maximum widths of a node name and a source location.
 const NAME: usize = 11;
 const CODE: usize = 26;
 
@@ -185,7 +187,7 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
     }
 }
 
-/// The nearest run that passes.
+/// Describes the single change that makes the run pass, if there is one.
 fn decided(explanation: &Explanation) -> Vec<String> {
     let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling else {
         return Vec::new();
@@ -193,7 +195,7 @@ fn decided(explanation: &Explanation) -> Vec<String> {
     wrapped(&format!("The run passes if {}.", change(entry, was)), WIDTH)
 }
 
-/// What the user can do next.
+/// Suggests what to do next.
 fn further(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let advice = match about.shrunk_from {
         _ if !explanation.is_complete => format!("{} To replay the run:", about.why_not()),

@@ -1,10 +1,10 @@
-//! Values in EDN, the notation of Clojure's data (<https://github.com/edn-format/edn>).
+//! Writes EDN, Clojure's data format (<https://github.com/edn-format/edn>).
 
 use std::fmt;
 
 use sim_core::history::Value;
 
-/// Something that can be written in EDN.
+/// An EDN value.
 pub(super) enum Edn {
     Nil,
     Number(u64),
@@ -40,7 +40,7 @@ impl From<&Value> for Edn {
     }
 }
 
-/// Whether a name can be written behind a colon: a letter, then letters, digits and a few signs.
+/// Whether a name is a valid keyword: a letter followed by letters, digits, `-`, `_` or `.`.
 pub(super) fn is_keyword(name: &str) -> bool {
     let mut letters = name.chars();
     letters.next().is_some_and(|first| first.is_ascii_alphabetic())

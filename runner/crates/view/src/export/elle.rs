@@ -1,10 +1,10 @@
-//! A history as transactions for Elle (<https://github.com/jepsen-io/elle>): lines as [`jepsen`](super::jepsen) writes
-//! them, whose values are lists of accesses. Transactions with `[:w x 1]` belong to its model `rw-register`, those with
-//! `[:append x 1]` to `list-append`.
+//! Exports a history as transactions for Elle (<https://github.com/jepsen-io/elle>). It uses the
+//! [`jepsen`](super::jepsen) format, with a list of accesses as each value. Transactions with `[:w x 1]` are for Elle's
+//! `rw-register` model, and those with `[:append x 1]` for `list-append`.
 //!
-//! Registers do not show the order of their writes. Elle infers it only if it is told what each key guarantees: with
-//! `:linearizable-keys? true` from real time, with `:sequential-keys? true` from the order of each client
-//! (`elle.rw-register/check`). With neither, a stale read passes.
+//! Registers do not reveal the order of their writes, so Elle needs a hint to infer it: `:linearizable-keys? true` uses
+//! real time, and `:sequential-keys? true` uses each client's order (see `elle.rw-register/check`). Without either,
+//! stale reads go undetected.
 
 use sim_core::history::Access;
 
@@ -13,7 +13,7 @@ use super::histories::quoted;
 use super::jepsen::{Lines, Words};
 use sim_record::history::Operation;
 
-/// The history in lines. Every operation must have a reading.
+/// Formats the history. The `reading` field of every operation must be set.
 ///
 /// # Errors
 /// The first operation that cannot be expressed as accesses: if it wrote, Elle would check another history without it.
@@ -31,7 +31,7 @@ pub(super) fn text(history: &[Operation]) -> Result<String, String> {
     Ok(lines.text)
 }
 
-/// An operation as a transaction.
+/// Converts an operation into a transaction.
 pub(super) fn words(operation: &Operation) -> Words {
     let reading = operation.reading.as_ref();
     let accesses = reading.and_then(|reading| reading.accesses.as_deref()).unwrap_or_default();
@@ -41,7 +41,7 @@ pub(super) fn words(operation: &Operation) -> Words {
     Words::new("txn", None, invoked, transaction(|access| written(access, true)))
 }
 
-/// `[:r :x 7]`. The value of a read is unknown until it returns.
+/// Formats an access such as `[:r :x 7]`. A read has no value until it returns.
 fn written(access: &Access, is_told: bool) -> Edn {
     let (function, object, value) = match access {
         Access::Read { object, found } => {

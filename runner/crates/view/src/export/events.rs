@@ -1,4 +1,4 @@
-//! A whole run in lines of JSON: first every event, then every message, then every operation. Described in
+//! Exports a whole run as JSON Lines: all events, then all messages, then all operations. See
 //! `docs/reference/exports.md`.
 
 use std::io;
@@ -9,7 +9,6 @@ use serde_json::{Value as Json, json};
 use super::exact;
 use sim_record::chronicle::{Chronicle, Effect, End, EventId, What};
 
-/// An event.
 #[derive(Serialize)]
 struct Line<'a> {
     #[serde(rename = "type")]
@@ -63,7 +62,7 @@ fn event(run: &Chronicle, id: EventId) -> Line<'_> {
     }
 }
 
-/// The kind of an event, in a word.
+/// The JSON name of an event kind.
 const fn word(what: &What) -> &'static str {
     match what {
         What::Start { .. } => "start",

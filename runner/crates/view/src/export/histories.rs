@@ -14,7 +14,7 @@ use sim_record::recording::Recording;
 use sim_record::run::prepared::Prepared;
 use sim_text::words::{clipped, many};
 
-/// What to use instead of a format that is refused.
+/// The advice to give when an export is refused.
 const ALTERNATIVES: &str =
     "Use --export history for the operations as plain data, or --export events for the whole run";
 
@@ -54,7 +54,7 @@ impl<'a> History<'a> {
         })
     }
 
-    /// The text of the export. Adds what the user should know about it to `notes`.
+    /// Formats the history, and adds any caveats for the user to `notes`.
     ///
     /// # Errors
     /// Why a checker could not use the export, and what to use instead.
@@ -68,7 +68,7 @@ impl<'a> History<'a> {
         let refusal = |why: String| format!("cannot export this run as {format}: {why}");
         let (known, unknown): (Vec<Operation>, Vec<Operation>) =
             self.operations.iter().cloned().partition(|it| self.expresses(notation, it));
-        // A user's model can read the printed form of an operation that has no reading.
+        // A custom model can parse the printed form of operations that have no structured representation.
         if notation == Notation::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
             let text = jepsen::text(&self.operations);
             if read_back::has_own_model(&text, self.models) {
@@ -140,7 +140,7 @@ impl<'a> History<'a> {
         })
     }
 
-    /// Operations that have readings, in one of the formats that use EDN.
+    /// Formats structured operations in one of the EDN formats.
     fn edn(&self, notation: Notation, operations: Vec<Operation>) -> Result<String, String> {
         match (notation, self.is_maelstrom) {
             (Notation::Elle, false) => elle::text(&operations),
@@ -165,7 +165,7 @@ impl<'a> History<'a> {
     }
 }
 
-/// An operation in a message.
+/// Formats an operation for use in an error message.
 pub(super) fn quoted(operation: &Operation) -> String {
     format!("`{}` ({})", clipped(&operation.asked, 60), operation.id)
 }

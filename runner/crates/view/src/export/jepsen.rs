@@ -1,14 +1,13 @@
-//! A history as Jepsen writes it: a map a line for each invocation and each return
-//! (<https://github.com/jepsen-io/jepsen>, `jepsen.history`). Knossos judges it key by key, and so do other tools that
-//! read Jepsen's histories.
+//! Exports a history in Jepsen's format, with one map per line for each invocation and completion
+//! (<https://github.com/jepsen-io/jepsen>, `jepsen.history`). Knossos and similar tools check it one key at a time.
 //!
-//! - The registers of Knossos (`knossos.model`) take plain values, so the key of an operation stands beside its value,
-//!   as `:key`. `jepsen.independent` knows a key by the type of the value, a Clojure `MapEntry`, which no text can be
-//!   read as: its tuples are made of `:key` and `:value` after reading.
-//! - Knossos takes a read of `nil` for one with an unknown result, which fits everywhere. So an empty register has the
-//!   value `:absent`: each register begins with a write of it, and a deletion writes it.
-//! - After an operation with an unknown outcome, a process of Jepsen does nothing any more. Our client goes on, under
-//!   another process number.
+//! - Knossos's registers (`knossos.model`) take plain values, so the key goes in a separate `:key` field.
+//!   `jepsen.independent` expects a Clojure `MapEntry`, which EDN cannot express, so users must build its tuples from
+//!   `:key` and `:value` after parsing.
+//! - Knossos treats a read of `nil` as an unknown result that matches anything. An empty register therefore has the
+//!   value `:absent`, which is written at the start and by every deletion.
+//! - A Jepsen process stops after an operation with an unknown outcome. Our clients continue, so they get a new process
+//!   number.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -20,7 +19,7 @@ use super::edn::{Edn, is_keyword};
 use super::elle;
 use sim_record::history::{How, Operation};
 
-/// The history in lines.
+/// Formats the history, with one event per line.
 pub(super) fn text(history: &[Operation]) -> String {
     let mut lines = Lines::default();
     let readings = history.iter().filter_map(|operation| operation.reading.as_ref());
@@ -46,14 +45,14 @@ pub(super) const fn is_transaction(reading: &Reading) -> bool {
 /// The value of an empty register.
 pub(super) const ABSENT: &str = "absent";
 
-/// An operation in Jepsen's words: its function, and its value when it is invoked and when it returns.
+/// An operation in Jepsen's terms: a function, and its value at invocation and at completion.
 pub(super) struct Words {
     pub(super) function: String,
-    /// The object of the operation, if there is a single one.
+    /// The key, if the operation accesses exactly one.
     pub(super) key: Option<Edn>,
     pub(super) invoked: Edn,
     pub(super) returned: Edn,
-    /// Whether it is one of the reads that end the test.
+    /// Whether this is a final read.
     pub(super) is_final: bool,
 }
 
@@ -63,7 +62,7 @@ impl Words {
     }
 }
 
-/// A history, line by line.
+/// Builds a history line by line.
 #[derive(Default)]
 pub(super) struct Lines {
     pub(super) text: String,
@@ -79,7 +78,7 @@ impl Lines {
         }
     }
 
-    /// Adds the operations, in these words.
+    /// Adds the operations, converting each with `words`.
     pub(super) fn extend(&mut self, history: &[Operation], words: impl Fn(&Operation) -> Words) {
         for event in events(history) {
             let words = words(event.operation);
@@ -111,20 +110,20 @@ impl Lines {
     }
 }
 
-/// Whether the reply says that the operation had no effect: for Jepsen it failed.
+/// Whether the reply says that the operation had no effect, which Jepsen records as `:fail`.
 fn declined(operation: &Operation) -> bool {
     operation.reading.as_ref().is_some_and(|reading| reading.declined)
 }
 
-/// Whether an operation accesses a register, as those of Knossos do.
+/// Whether this is one of the register operations that Knossos supports.
 fn is_of_a_register(reading: &Reading) -> bool {
     matches!(reading.function, "read" | "write" | "cas" | "delete")
 }
 
 fn words(operation: &Operation) -> Words {
     let Some(reading) = &operation.reading else {
-        // An operation that the protocol does not translate is named by its first word, and printed. Only a model
-        // that the user has defined can check it.
+        // If the protocol does not translate an operation, export its printed form and use the first word as the
+        // function. Only a custom model can check it.
         let name = operation.asked.split_whitespace().next().unwrap_or_default();
         let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
         let invoked = Edn::Text(operation.asked.clone());
@@ -156,8 +155,8 @@ struct Event<'a> {
     operation: &'a Operation,
 }
 
-/// Invocations and returns, in order. Operations that were open at the end of the run come last, as unknown: Elle
-/// ignores a write without a return, so that a read of its value would have no source.
+/// Lists invocations and completions in order. Operations still pending at the end are completed as unknown, because
+/// Elle ignores a write that never completes and would then reject reads of its value.
 fn events(history: &[Operation]) -> Vec<Event<'_>> {
     let clients = history.iter().map(|operation| operation.client().index() + 1).max();
     let clients = clients.unwrap_or(0);

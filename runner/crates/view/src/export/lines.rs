@@ -1,4 +1,4 @@
-//! A history in lines of JSON, an object for each operation, in order of invocation. Described in
+//! Exports a history as JSON Lines, with one object per operation in order of invocation. See
 //! `docs/reference/exports.md`.
 
 use std::ops::Not;
@@ -25,7 +25,7 @@ struct Line<'a> {
     ended_order: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reading: Option<Reading>,
-    /// Tells `sim check` that the reading is absent on purpose.
+    /// Tells `sim check` that `reading` was omitted on purpose.
     #[serde(skip_serializing_if = "Not::not")]
     sim_skip: bool,
 }
@@ -77,7 +77,7 @@ impl Reading {
     }
 }
 
-/// The history in lines.
+/// Formats the history, with one operation per line.
 pub(super) fn history(history: &[Operation], is_maelstrom: bool) -> String {
     let lines = history.iter().map(|operation| {
         let reading =
@@ -108,7 +108,7 @@ fn step(access: &Access) -> Json {
     }
 }
 
-/// The same JSON, with [`exact`] numbers.
+/// Applies [`exact`] to every number in a JSON value.
 fn exactly(value: Json) -> Json {
     match value {
         Json::Array(items) => items.into_iter().map(exactly).collect(),

@@ -1,7 +1,7 @@
 //! The operations of Maelstrom's workloads, in the form in which Maelstrom records them.
 //!
-//! Programs reply with arbitrary JSON, so their readings hold the `:value` of each invocation and completion as JSON text.
-//! `readings.rs` in `sim-programs` writes them.
+//! Programs reply with arbitrary JSON, so each operation's `reading` holds the `:value` of its invocation and
+//! completion as JSON strings. These are produced by `sim-programs`.
 
 use std::collections::BTreeSet;
 
@@ -12,13 +12,13 @@ use super::edn::{Edn, is_keyword};
 use super::jepsen::{ABSENT, Lines, Words};
 use sim_record::history::{How, Operation};
 
-/// The protocols whose readings have this form.
+/// The protocols whose operations use this representation.
 pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];
 
-/// An operation of a workload.
+/// An operation of a Maelstrom workload.
 pub(super) struct Call {
     pub(super) function: &'static str,
-    /// Whether it is one of the reads that end the test.
+    /// Whether this is a final read.
     pub(super) is_final: bool,
     /// The key of a `lin-kv` operation. The values below do not repeat it.
     pub(super) key: Option<Json>,
@@ -28,7 +28,7 @@ pub(super) struct Call {
 }
 
 impl Call {
-    /// Decodes the reading of an operation, if it has one.
+    /// Decodes an operation's `reading`, if it has one.
     pub(super) fn of(operation: &Operation) -> Option<Self> {
         let reading = operation.reading.as_ref()?;
         let json = |value: &Value| serde_json::from_str::<Json>(&value.to_string()).ok();
@@ -67,7 +67,7 @@ impl Call {
     }
 }
 
-/// The history in EDN. Every operation must have a reading.
+/// Formats the history as EDN. The `reading` field of every operation must be set.
 pub(super) fn text(mut history: Vec<Operation>) -> String {
     let call = |operation: &Operation| Call::of(operation).expect("the reading is JSON");
     let mut lines = Lines::default();
@@ -122,7 +122,7 @@ mod tests {
 
     use super::*;
 
-    /// The completion of a single operation, from its type on.
+    /// Exports one operation, and returns its completion line from `:type` onwards.
     fn completion(function: &'static str, given: &str, found: Option<&str>, how: How) -> String {
         let json = |text: &str| Value::Name(text.to_owned());
         let (given, found) = (json(given), found.map(json));

@@ -1,8 +1,8 @@
-//! The end of a run as a sequence diagram in Mermaid, for issues and chats
+//! Exports the end of a run as a Mermaid sequence diagram, for pasting into issues and chats
 //! (<https://mermaid.js.org/syntax/sequenceDiagram.html>).
 //!
-//! The diagram is short: it has the last events that led to the violation or, without a violation, the last events of
-//! the run. A message is drawn where it arrived, a lost one where it was sent.
+//! To stay short, the diagram only shows the last events that led to the violation, or the last events of a passing
+//! run. Messages are drawn when they arrive, or when they are sent if they are lost.
 
 use std::fmt::Write as _;
 
@@ -11,9 +11,9 @@ use sim_core::world::Endpoint;
 use sim_record::chronicle::{Chronicle, Effect, EventId, MessageId, What};
 use sim_text::words::clipped;
 
-/// The greatest number of arrows and notes.
+/// The maximum number of arrows and notes.
 const MOST: usize = 60;
-/// The greatest length of a text, in letters.
+/// The maximum length of a label, in characters.
 const WIDTH: usize = 60;
 
 pub(super) fn text(run: &Chronicle) -> String {
@@ -39,7 +39,7 @@ pub(super) fn text(run: &Chronicle) -> String {
 
 const TAKES_ALL: &str = "a string takes all";
 
-/// The relevant events. If a violation is about no operation, those of clients are not relevant.
+/// The events to draw. Client events are omitted if the violation does not involve any operation.
 fn told(run: &Chronicle) -> Vec<EventId> {
     let ids = (0..run.events.len()).map(EventId);
     let Some(violation) = run.violation else { return ids.collect() };
@@ -97,7 +97,7 @@ fn arrow(run: &Chronicle, id: MessageId, arrow: &str, before: &str) -> String {
     format!("{from}{arrow}{to}: {}", plain(&said))
 }
 
-/// Over all lanes.
+/// The participant range for a note that spans all lanes.
 fn all_lanes(run: &Chronicle) -> String {
     match run.places.len() {
         0 | 1 => lane(0),
@@ -110,12 +110,12 @@ fn lane_of(run: &Chronicle, place: Endpoint) -> String {
     lane(number.expect("every node and client has a lane"))
 }
 
-/// The name of a lane within the diagram, whatever its node is called.
+/// A safe identifier for a lane, independent of the node's name.
 fn lane(number: usize) -> String {
     format!("p{number}")
 }
 
-/// A text without the special characters of Mermaid.
+/// Escapes the characters that are special in Mermaid.
 fn plain(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     for letter in text.chars() {

@@ -1,14 +1,14 @@
 //! A run as a trace that Perfetto and Chrome open (<https://ui.perfetto.dev>; the format is described in
 //! <https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU>).
 //!
-//! A node or client is a process with up to three lanes: its steps, its roles, its operations. A step takes no time,
-//! unless it waits for its disk. To be visible, and to be the end of arrows, it is drawn a microsecond long, or less if
-//! the next one follows sooner.
+//! Each node or client is a process with tracks for its steps and for its roles or operations. Steps take no simulated
+//! time unless they wait for the disk, so they are drawn up to a microsecond long to make them visible and give arrows
+//! an anchor.
 //!
-//! Perfetto reads events in the order of their times, and events of equal time in the order of the file. An arrow
-//! belongs to the last slice or mark before it in its lane, and a slice that overlaps another one is dropped
-//! (`FlowTracker` and `SliceTracker` in its source). So a step is followed by its arrows, these by the marks of its
-//! undelivered messages, and a step has no length if another one follows at the same instant.
+//! Perfetto sorts events by time, breaking ties by file order. It attaches an arrow to the preceding slice or marker on
+//! its track, and drops overlapping slices (see `FlowTracker` and `SliceTracker` in its source). We therefore write
+//! each step, then its arrows, then the markers for its undelivered messages. A step has zero length if another follows
+//! at the same instant.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -19,12 +19,12 @@ use sim_core::world::Endpoint;
 
 use sim_record::chronicle::{Chronicle, Effect, End, EventId, MessageId, What};
 
-/// The lanes of a process.
+/// The track IDs within a process.
 const STEPS: u32 = 1;
 const ROLES: u32 = 2;
 const OPERATIONS: u32 = 3;
 
-/// The length of a step in the drawing.
+/// The displayed length of a step.
 const A_STEP_NS: u64 = 1_000;
 
 pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
@@ -39,10 +39,10 @@ pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> 
     out.write_all(b"\n]}\n")
 }
 
-/// Writes the list of events, one a line.
+/// Writes a JSON array of events, one per line.
 struct Events<'a> {
     out: &'a mut dyn io::Write,
-    /// The text before the next one.
+    /// The separator to write before the next event.
     comma: &'static str,
     written: io::Result<()>,
 }
@@ -61,14 +61,14 @@ fn us(time: Time) -> Json {
     length_us(time.as_nanos())
 }
 
-/// Microseconds that Perfetto, which multiplies them by a thousand and truncates, reads as this many nanoseconds.
+/// Converts nanoseconds to microseconds, rounding so that Perfetto's truncating conversion recovers the exact value.
 #[expect(clippy::float_arithmetic, reason = "the format counts in microseconds, with fractions")]
 fn length_us(nanos: u64) -> Json {
     let us = nanos as f64 / 1_000.0;
     json!(if ((us * 1_000.0) as u64) < nanos { us.next_up() } else { us })
 }
 
-/// The process of a place; zero is the world.
+/// The process ID for a node or client. Global events use 0.
 fn process(run: &Chronicle, place: Option<Endpoint>) -> usize {
     let place = place.and_then(|place| run.index(place));
     place.map_or(0, |place| place + 1)
@@ -115,7 +115,7 @@ fn steps(run: &Chronicle, events: &mut Events<'_>) {
     }
 }
 
-/// The ends of the arrows at a step, and a mark for each of its undelivered messages.
+/// Writes the arrow endpoints for a step, and a marker for each of its undelivered messages.
 fn messages(run: &Chronicle, id: EventId, events: &mut Events<'_>) {
     let event = run.event(id);
     let pid = process(run, event.place);
@@ -148,10 +148,10 @@ fn messages(run: &Chronicle, id: EventId, events: &mut Events<'_>) {
     marks.into_iter().for_each(|mark| events.push(mark));
 }
 
-/// The length of each step in the drawing, in nanoseconds: at most until the next one.
+/// The displayed length of each step in nanoseconds, limited so that steps do not overlap.
 fn lengths(run: &Chronicle) -> Vec<u64> {
     let mut lengths = vec![A_STEP_NS; run.events.len()];
-    // By place: the time of the next event, and whether a step waited for that event.
+    // For each endpoint, the time of its next event and whether that event ends a wait for the disk.
     let mut next: BTreeMap<Endpoint, (Time, bool)> = BTreeMap::new();
     for (id, event) in run.events.iter().enumerate().rev() {
         let Some(place) = event.place else { continue };

@@ -30,11 +30,11 @@ const TRANSACTION_BUDGET: u64 = 1 << 26;
 
 /// How the verdict of `sim check` on an export relates to that of the run.
 pub(super) enum Comparison {
-    /// They are the same, if the file asks for this check.
+    /// The verdicts agree, provided that the file requests this check.
     Same { check: Option<&'static str> },
-    /// The right check does not reach a verdict.
+    /// The applicable check does not reach a verdict.
     Inconclusive { check: Option<&'static str>, why: String },
-    /// They differ, because they are about different properties. The export is accurate.
+    /// The export is accurate, but the verdicts concern different properties.
     Unrelated { why: String },
     /// The export cannot be read, or it misrepresents the run.
     Unusable { why: String },
@@ -126,7 +126,7 @@ fn compared(
     })
 }
 
-/// The verdict within a budget of steps, so that the export is the same on every machine.
+/// Checks the history with a step budget rather than a time limit, so that the export is the same on every machine.
 fn verdict(history: &mut Recorded, mut settings: Settings) -> Result<Verdict, Wrong> {
     if settings.model.has_transactions() {
         settings.budget = TRANSACTION_BUDGET;

@@ -1,6 +1,5 @@
-//! A run as a log that ShiViz draws (<https://bestchai.bitbucket.io/shiviz/>): each event with the vector clock of its
-//! place. The first line is the expression with which ShiViz parses the others. The second line is empty, since there
-//! is one execution.
+//! Exports a run as a ShiViz log (<https://bestchai.bitbucket.io/shiviz/>), in which each event has a vector clock. The
+//! first line is the regular expression that parses the log. The second is empty, because there is only one execution.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -13,13 +12,13 @@ use sim_record::chronicle::{Chronicle, EventId, WORLD};
 /// The expression with which ShiViz parses the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
-/// A vector clock: the number of known events of each place, in the order of [`Lanes`].
+/// A vector clock, indexed as described by [`Lanes`].
 type Clock = Rc<[u32]>;
 
-/// The world and all places, by name.
+/// Assigns a vector clock index to each node and client, and one to global events.
 struct Lanes {
     names: BTreeMap<String, usize>,
-    /// Of each place of the run, and then of the world, its number in a clock.
+    /// The clock index of each endpoint, followed by the one for global events.
     numbers: Vec<usize>,
 }
 
@@ -41,11 +40,11 @@ impl Lanes {
 pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
     write!(out, "{EXPRESSION}\n\n")?;
     let (lanes, last_use) = (Lanes::of(run), last_use(run));
-    // Faults do not depend on one another, but ShiViz treats the world as a place like any other: its clock includes
-    // all earlier faults.
+    // Faults are independent, but ShiViz treats them as events on one host, so each fault's clock includes all earlier
+    // faults.
     let nothing: Clock = vec![0; lanes.names.len()].into();
     let mut last = vec![nothing; lanes.names.len()];
-    // The clocks that a later event needs, and for each event those that it needs last.
+    // Only keep the clocks that a later event still needs.
     let mut clocks: BTreeMap<EventId, Clock> = BTreeMap::new();
     for id in (0..run.events.len()).map(EventId) {
         let event = run.event(id);
@@ -73,7 +72,7 @@ pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> 
     Ok(())
 }
 
-/// For each event the last one that depends on it directly; itself if there is none.
+/// For each event, the last event that depends on it directly, or the event itself if there is none.
 fn last_use(run: &Chronicle) -> Vec<EventId> {
     let mut last: Vec<EventId> = (0..run.events.len()).map(EventId).collect();
     for id in (0..run.events.len()).map(EventId) {

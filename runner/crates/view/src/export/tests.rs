@@ -1,4 +1,4 @@
-//! Exports of whole runs, compared with their grammars and with the runs.
+//! Checks that exports are well formed and agree with their runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
@@ -102,7 +102,7 @@ fn a_clock_counts_its_own_events_and_those_that_it_depends_on() {
         };
         for id in (0..run.events.len()).map(EventId).step_by(97) {
             let past = run.past(id);
-            // Faults do not depend on one another, but ShiViz treats the world as a place like any other.
+            // Skip faults, which are independent but which ShiViz orders as events on one host.
             let others = (0..id.0).map(EventId).step_by(31);
             for other in others.filter(|other| run.event(*other).place.is_some()) {
                 let after = is_after(&clocks[id.0], &clocks[other.0]);

@@ -1,5 +1,5 @@
-//! The verdict on a history as a page: the operations that prove it as bars, and the cycle of transactions. It needs
-//! neither a network nor scripts.
+//! The HTML report for a checked history, with a timeline of the offending operations and any dependency cycle. It
+//! needs no network access or scripts.
 
 use sim_histories::{Explanation, Shown, Verdict};
 
@@ -8,7 +8,7 @@ use super::wording::{capitalised, title, weaker};
 use crate::document::escaped;
 use sim_text::words::many;
 
-/// The page, complete.
+/// Renders the complete HTML document.
 pub fn page(judged: &Judged) -> String {
     let Judged { file, history, model, verdict, keeps, .. } = judged;
     let (class, word, proof) = match verdict {
@@ -64,7 +64,7 @@ pub fn page(judged: &Judged) -> String {
 
 const STYLE: &str = include_str!("page.css");
 
-/// The operations, and why they prove the violation. Each has the number of its line, as in the reasons.
+/// Renders the evidence for a violation. Operations are labelled by line number, as in the explanation.
 fn proof(found: &Explanation, place: &str) -> String {
     let Explanation { anomaly, object, operations, because, stuck, cycle } = found;
     let on = object.as_ref().map(|object| format!(" on key <code>{}</code>", escaped(object)));
@@ -123,7 +123,7 @@ fn bars(operations: &[Shown], stuck: Option<usize>) -> String {
     let mut clients: Vec<&str> = operations.iter().map(|it| it.process.as_str()).collect();
     clients.sort_by_key(|client| (client.len(), *client));
     clients.dedup();
-    // Every bar has room for its number.
+    // Make the lanes wide enough for every bar to show its label.
     let digits = operations.iter().map(|it| it.line.to_string().len()).max().unwrap_or(1);
     let width = all * (24 + 8 * digits);
     let mut lanes = String::from("<div class=\"wide\"><div class=\"lanes\">\n");
@@ -133,7 +133,7 @@ fn bars(operations: &[Shown], stuck: Option<usize>) -> String {
         let own = || operations.iter().enumerate().filter(|(_, it)| it.process == client);
         for (place, it) in own() {
             let from = column(it.open.0);
-            // One of unknown outcome is drawn up to the next one of its client.
+            // An operation with an unknown outcome extends to its client's next operation.
             let next = own().map(|(_, next)| next.open.0).filter(|next| *next > it.open.0).min();
             let (to, open) = match it.open.1 {
                 Some(end) => (column(end), ""),

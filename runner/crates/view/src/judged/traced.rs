@@ -1,4 +1,4 @@
-//! The verdict on a trace, as text and as JSON.
+//! Formats the result of checking a trace, as text or JSON.
 
 use serde_json::{Value as Json, json};
 use sim_record::checklist::{Checklist, Status};
@@ -6,9 +6,9 @@ use sim_record::checklist::{Checklist, Status};
 use super::{BAD, DOUBT, GOOD, headline};
 use sim_text::words::{WIDTH, clipped, many, wrapped};
 
-/// A trace with the verdict on it.
+/// The result of checking a trace.
 pub struct Traced {
-    /// The logs of the nodes.
+    /// The paths of the nodes' log files.
     pub files: Vec<String>,
     /// The protocol whose invariants were checked.
     pub protocol: &'static str,
@@ -16,15 +16,15 @@ pub struct Traced {
     pub nodes: usize,
     /// The number of events in the logs.
     pub events: u64,
-    /// The invariants, with what was found of each.
+    /// The result for each invariant.
     pub found: Vec<(&'static str, Found)>,
 }
 
 /// The result for one invariant.
 pub enum Found {
-    /// No event violated it.
+    /// No event violated the invariant.
     Holds,
-    /// An event violated it.
+    /// An event violated the invariant.
     Violated {
         /// The line number of the event.
         line: u64,
@@ -35,7 +35,7 @@ pub enum Found {
         /// The text of the event.
         event: String,
     },
-    /// It was not checked, because the trace has no event that could violate it.
+    /// The invariant was not checked, because the trace has no event that could violate it.
     Untested {
         /// The kind of event that is needed.
         missing: &'static str,

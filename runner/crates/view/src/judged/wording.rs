@@ -5,7 +5,7 @@ use sim_histories::Guarantee;
 use super::Judged;
 
 impl Judged {
-    /// What follows `HOLDS:`.
+    /// The text after `HOLDS:`.
     pub(super) fn satisfied(&self) -> String {
         match self.model.promise() {
             Some(requirement) => requirement.to_owned(),
@@ -14,7 +14,7 @@ impl Judged {
         }
     }
 
-    /// What follows `VIOLATED:`.
+    /// The text after `VIOLATED:`.
     pub(super) fn violated(&self) -> String {
         match self.model.promise() {
             None if is_adjective(self.consistency) => format!("not {}", self.consistency.name()),
@@ -22,7 +22,7 @@ impl Judged {
         }
     }
 
-    /// What follows `UNKNOWN:`.
+    /// The text after `UNKNOWN:`.
     pub(super) fn undecided(&self) -> String {
         format!("cannot tell whether {}", self.claim(true))
     }
@@ -39,7 +39,7 @@ impl Judged {
         }
     }
 
-    /// What makes a history valid, if it is that of a workload.
+    /// The workload's correctness requirement, if the history belongs to a workload.
     pub(super) fn requirement(&self) -> Option<String> {
         self.model.promise().map(|requirement| format!("Requirement: {requirement}"))
     }
@@ -58,17 +58,17 @@ fn in_prose(guarantee: Guarantee) -> String {
     }
 }
 
-/// The sentence about the strongest consistency model that a history satisfies after all.
+/// A sentence naming the strongest consistency model that the history still satisfies.
 pub(super) fn weaker(guarantee: Guarantee) -> String {
     format!("The history does satisfy a weaker consistency model: {}.", guarantee.name())
 }
 
-/// Introduces the reasons, in which a `line` or an `index` stands for an operation.
+/// The heading for an explanation, which says whether operations are identified by `line` or by `index`.
 pub(super) fn explanation_heading(place: &str) -> String {
     format!("Explanation (each operation is identified by its {place} in the file):")
 }
 
-/// The name of an anomaly for people. JSON and saved failures keep the released name.
+/// The display name of an anomaly. JSON and saved failures keep the original name.
 pub(super) fn title(anomaly: &str) -> &str {
     match anomaly {
         "these operations fit in no order" | "no possible order" => {
@@ -86,7 +86,7 @@ pub(super) fn title(anomaly: &str) -> &str {
     }
 }
 
-/// A clause as a sentence.
+/// Turns a clause into a sentence, with a capital letter and a full stop.
 pub(super) fn capitalised(clause: &str) -> String {
     let mut letters = clause.chars();
     letters

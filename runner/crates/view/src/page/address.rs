@@ -1,14 +1,13 @@
-//! The address of a page that can change its run: it names the seed and the changes, so the browser's way back leads to
-//! the run before.
+//! The URL of an interactive timeline. It encodes the seed and all changes, so the browser's Back button acts as undo.
 
 use sim_scenario::{Added, LISTS};
 
-/// The part of an address after the question mark.
+/// The parsed query string.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Address {
-    /// Another seed than that of the command.
+    /// A seed that overrides the one from the command line.
     pub(crate) seed: Option<u64>,
-    /// The changes, in their order.
+    /// The user's changes, oldest first.
     pub(crate) changes: Vec<Added>,
     /// The event at which the page opens.
     pub(crate) event: Option<usize>,
@@ -17,7 +16,7 @@ pub struct Address {
 }
 
 impl Address {
-    /// Reads a query such as `faults=crash%3A+A&event=12`. Unknown keys mean nothing.
+    /// Parses a query string such as `faults=crash%3A+A&event=12`. Unknown keys are ignored.
     pub fn read(query: &str) -> Self {
         let mut address = Self::default();
         for (key, value) in form_urlencoded::parse(query.as_bytes()) {

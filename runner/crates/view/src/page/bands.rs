@@ -1,4 +1,4 @@
-//! The bands of the page: periods of faults, and periods in which nodes are down or paused.
+//! The shaded bands on the timeline, which show when faults are active and when nodes are down or paused.
 
 use std::collections::BTreeSet;
 
@@ -9,17 +9,17 @@ use sim_core::world::Endpoint;
 use sim_record::chronicle::{Chronicle, EventId, What};
 use sim_record::summary::over_time::is_ended_by;
 
-/// A period.
+/// The period during which a fault or outage is active.
 #[derive(Serialize)]
 pub(super) struct Band {
     /// `down`, or the name of the fault in a scenario.
     kind: &'static str,
     text: String,
-    /// The places that it concerns. Each side of a partition is a list of its own.
+    /// The affected endpoints. Each side of a partition is a separate list.
     groups: Vec<Vec<usize>>,
-    /// For a fault of links in one direction: the senders and the receivers.
+    /// The senders and receivers, for a one-way link fault.
     direction: Option<[Vec<usize>; 2]>,
-    /// The events at which it begins and ends; `None` for the end of the run.
+    /// The indices of the start and end events. `until` is `None` if the band lasts to the end of the run.
     from: usize,
     until: Option<usize>,
 }
@@ -54,7 +54,7 @@ pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
     bands.collect()
 }
 
-/// The events of faults that take no time, such as a jump of a clock. Those that only end another fault are left out.
+/// The indices of instantaneous faults, such as clock jumps. Faults that only end another fault are omitted.
 pub(super) fn instants(chronicle: &Chronicle) -> Vec<usize> {
     let is_instant = |what: &What| match what {
         What::FaultBegins { fault, .. } => match &fault.kind {
@@ -79,7 +79,7 @@ fn ends(fault: &Fault, what: &What) -> bool {
     }
 }
 
-/// The first event after this one that matches.
+/// Finds the first matching event after `id`.
 fn first(
     chronicle: &Chronicle,
     id: EventId,

@@ -1,5 +1,5 @@
-//! The run as the page reads it: a column for each attribute of events and of messages, and every text once. So 100,000
-//! events take a few megabytes.
+//! The data embedded in the HTML timeline. It is stored in columns with interned strings, so 100,000 events take only a
+//! few megabytes.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use sim_record::chronicle::{self, Chronicle, Effect, End, Event, EventId, Messag
 use sim_record::outcome::Verdict;
 use sim_text::words::hex;
 
-/// The data of a page. `run.js` reads it; the two change together.
+/// The timeline's data. Keep this in sync with `run.js`, which reads it.
 #[derive(Serialize)]
 pub(super) struct Data<'a> {
     about: &'a About<'a>,
@@ -22,22 +22,22 @@ pub(super) struct Data<'a> {
     property: &'a str,
     says: &'a str,
     fingerprint: String,
-    /// When the page begins and ends: with the run, unless it has a part of it.
+    /// The start of the displayed time range, in nanoseconds.
     began: u64,
     ended: u64,
-    /// Whether the page has the whole run.
+    /// Whether the timeline covers the whole run.
     is_whole: bool,
     /// The number of events that the simulator processed in the whole run, as the terminal reports it. `events` has
     /// another length: one event may be drawn as several entries, or as none.
     event_count: u64,
-    /// The protocol's names for its kinds of messages. Each has a colour, whether it occurs or not.
+    /// The names of all message types. Each gets a colour, even if it does not occur in this run.
     kinds: &'static [&'static str],
     places: Vec<Place>,
     events: Events,
     messages: Messages,
     operations: Vec<Operation>,
     bands: Vec<Band>,
-    /// The events of faults that take no time.
+    /// The indices of the events for instantaneous faults.
     instants: Vec<usize>,
     violation: Option<usize>,
     /// The causal chains that led to the violation.
@@ -52,44 +52,45 @@ struct Place {
     client: bool,
 }
 
-/// By event.
+/// Columns with one entry per event.
 #[derive(Default, Serialize)]
 struct Events {
-    /// Nanoseconds since the event before.
+    /// Nanoseconds since the previous event.
     time: Vec<u64>,
-    /// A place, or -1 for the world.
+    /// The index of the node or client, or -1 for a global event.
     place: Vec<i64>,
     what: Vec<u8>,
-    /// The number of a text, a message or an operation, depending on `what`; -1 if there is none.
+    /// The index of a string, message or operation, depending on `what`, or -1 if there is none.
     about: Vec<i64>,
-    /// How many events ago its cause was; 0 if it has none apart from the event before it at its place.
+    /// The distance back to the causing event, or 0 if the only cause is the endpoint's previous event.
     cause: Vec<usize>,
-    /// The number of a text.
+    /// The string index of the role.
     role: Vec<usize>,
-    /// For each effect its kind, then the number of its text, message or operation.
+    /// Flattened pairs of an effect kind and the index of its string, message or operation.
     effects: Vec<Vec<usize>>,
-    /// For each changed part of the state its path, then its value, as numbers of texts; -1 if the part is gone.
+    /// Flattened pairs of string indices for each changed field's path and value. A value of -1 means that it was
+    /// removed.
     changed: Vec<Vec<i64>>,
 }
 
-/// By message.
+/// Columns with one entry per message.
 #[derive(Default, Serialize)]
 struct Messages {
-    /// The number of a text, like `text`.
+    /// The string index of the message type.
     kind: Vec<usize>,
     text: Vec<usize>,
     from: Vec<i64>,
     to: Vec<i64>,
-    /// The event that sent it, as the difference from that of the message before.
+    /// The index of the sending event, relative to that of the previous message.
     sent: Vec<usize>,
-    /// Nanoseconds; -1 if the network dropped the message when it was sent.
+    /// The latency in nanoseconds, or -1 if the message was dropped when it was sent.
     latency: Vec<i64>,
     end: Vec<u8>,
-    /// The event that received it, or the time of its end; -1 if there is neither.
+    /// The index of the receiving event, or the time at which delivery failed, or -1.
     at: Vec<i64>,
-    /// The numbers of the messages that are duplicates.
+    /// The indices of the duplicated messages.
     copies: Vec<usize>,
-    /// The numbers of the forged messages, each with the text of the honest message that it replaces.
+    /// The index of each forged message, and the string index of the honest message that it replaces.
     lies: Vec<[usize; 2]>,
 }
 
@@ -161,7 +162,7 @@ impl Place {
     }
 }
 
-/// Every text once, with its number.
+/// Interns strings and assigns each an index.
 #[derive(Default)]
 struct Texts {
     numbers: BTreeMap<Box<str>, usize>,
@@ -177,7 +178,7 @@ impl Texts {
         number
     }
 
-    /// All texts, by number.
+    /// All strings, in index order.
     fn list(self) -> Vec<Box<str>> {
         let mut texts = vec![Box::default(); self.numbers.len()];
         self.numbers.into_iter().for_each(|(text, number)| texts[number] = text);
@@ -215,7 +216,7 @@ impl Events {
 /// The index of each operation.
 type Known = BTreeMap<RequestId, usize>;
 
-/// The kind of an event, and the number of its text, message or operation.
+/// Encodes an event as its kind and the index of its string, message or operation.
 fn what(known: &Known, event: &Event, texts: &mut Texts) -> (u8, Option<usize>) {
     let mut text = |text: &str| Some(texts.number(text));
     match &event.what {

@@ -1,4 +1,4 @@
-//! The origin of a run, as its page states it.
+//! Collects the metadata that the HTML timeline shows about a run.
 
 use std::path::Path;
 
@@ -14,22 +14,22 @@ use sim_record::run::prepared::Prepared;
 use sim_scenario::Source;
 use sim_text::paths;
 
-/// The origin of a run, for its page.
+/// The scenario that a run came from.
 pub struct Origin<'a> {
     /// The protocols, which describe their properties and flaws.
     pub catalogue: &'a Catalogue,
-    /// The scenario's file, or that of a kept failure.
+    /// The path of the scenario or saved failure.
     pub path: &'a Path,
     /// The scenario's text and overrides.
     pub source: &'a Source,
     /// The scenario, ready to run.
     pub scenario: &'a dyn Prepared,
-    /// The part of the run that the page has.
+    /// The part of the run that the timeline includes.
     pub excerpt: &'a Excerpt,
 }
 
 impl<'a> Origin<'a> {
-    /// The context of the run.
+    /// Builds the metadata for a run.
     pub fn about(&self, run: &Chronicle) -> About<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);

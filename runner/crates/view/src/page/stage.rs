@@ -1,4 +1,4 @@
-//! The run that a page shows: a scenario, with the seed and the changes that the page's address names.
+//! Renders the interactive timeline for the seed and changes given in a URL.
 
 use std::path::Path;
 
@@ -15,10 +15,10 @@ use sim_record::run::prepared::Prepared;
 use sim_scenario::{Added, Source};
 use sim_text::words::grouped;
 
-/// The most events of a page: a browser takes a second to open them.
+/// The maximum number of events in a timeline. A browser takes about a second to load this many.
 const MOST_EVENTS: usize = 300_000;
 
-/// A run before any change, and what its pages need.
+/// The original run, from which modified timelines are rendered.
 pub struct Stage<'a> {
     /// The protocols with which changed scenarios are compiled.
     pub catalogue: &'a Catalogue,
@@ -26,15 +26,15 @@ pub struct Stage<'a> {
     pub source: &'a Source,
     /// The unchanged scenario, ready to run.
     pub scenario: &'a dyn Prepared,
-    /// The seed of an address that names none.
+    /// The seed to use if the URL does not specify one.
     pub seed: u64,
-    /// The scenario's file or name, as typed; `None` if no command could name it.
+    /// The scenario's path or name as the user typed it, or `None` if it was given as inline text.
     pub path: Option<&'a Path>,
-    /// The program that saves a changed run.
+    /// How a modified run is saved.
     pub saver: Saver,
 }
 
-/// The program that saves a changed run as a scenario.
+/// How a modified run is saved as a scenario.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Saver {
     /// The server writes the file.
@@ -43,7 +43,7 @@ pub enum Saver {
     Browser,
 }
 
-/// A changed run, without the changes that cannot be made.
+/// The result of applying a URL's changes, some of which may have been rejected.
 pub struct Changed {
     seed: u64,
     /// The scenario with the accepted changes applied.
@@ -54,7 +54,7 @@ pub struct Changed {
 }
 
 impl Stage<'_> {
-    /// The page of the run at this address.
+    /// Renders the timeline for a URL.
     pub fn page(&self, address: &Address) -> anyhow::Result<Vec<u8>> {
         let changed = self.change(address)?;
         let download = (self.saver == Saver::Browser).then(|| changed.download());
@@ -77,7 +77,7 @@ impl Stage<'_> {
         };
         let mut about = origin.about(&chronicle);
         if !changes.is_empty() || self.path.is_none() {
-            // Only the saved scenario gives this run.
+            // No replay command can reproduce this run until the scenario has been saved.
             about.replay.clear();
         }
         let entry = self.catalogue.entry_of(self.scenario);
@@ -98,7 +98,7 @@ impl Stage<'_> {
         Ok(page)
     }
 
-    /// The run at this address.
+    /// Applies the changes in a URL, dropping the most recent ones until the scenario is valid.
     pub fn change(&self, address: &Address) -> anyhow::Result<Changed> {
         let seed = address.seed.unwrap_or(self.seed);
         let playable = self.playable(seed);
@@ -120,7 +120,7 @@ impl Stage<'_> {
 }
 
 impl Changed {
-    /// The name of its file, without the ending: `partition-7`.
+    /// The file name for saving the run, without an extension: `partition-7`.
     pub fn stem(&self) -> String {
         let scenario = &self.played.source.name;
         format!("{}-{}", scenario.rsplit(['/', '\\']).next().unwrap_or(scenario), self.seed)

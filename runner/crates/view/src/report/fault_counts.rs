@@ -1,4 +1,4 @@
-//! The faults of a sweep, counted in words.
+//! Describes how many faults of each kind a sweep injected.
 
 use sim_core::fault::Family;
 
@@ -29,7 +29,7 @@ pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<S
     faults
 }
 
-/// One fault of a family. The name of the others is a noun already.
+/// The noun for one fault of this family.
 pub(super) const fn noun(family: Family) -> &'static str {
     match family {
         Family::Cut => "cut link",

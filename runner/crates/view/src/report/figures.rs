@@ -1,4 +1,4 @@
-//! Estimates as figures, for people and for programs.
+//! Formats estimates for display and for machine-readable output.
 
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
@@ -10,8 +10,8 @@ use sim_record::measure::Sort;
 use sim_text::durations::rough;
 use sim_text::words::grouped;
 
-/// An estimate for programs. A share is a number between 0 and 1, a duration is in seconds, and in the distribution of
-/// a number, such as hops, a second stands for one.
+/// A serializable estimate. Fractions are between 0 and 1, and durations are in seconds. The distribution of a plain
+/// number, such as a hop count, is encoded as durations with one second per unit.
 #[derive(Clone, Serialize)]
 pub struct Figures {
     pub(crate) name: &'static str,
@@ -25,22 +25,21 @@ pub struct Figures {
     pub(crate) lengths_ns: Option<Lengths>,
     #[serde(skip)]
     pub(crate) sort: Sort,
-    /// The cumulative distribution: durations in seconds, each with the share of all durations that are no longer; for
-    /// a point, with the share of runs that had reached it by then.
+    /// The cumulative distribution. See [`Estimate::within`].
     #[serde(skip)]
     pub(crate) within: Vec<(f64, f64)>,
 }
 
-/// The expected value of a quantity.
+/// The theoretical prediction for a quantity.
 #[derive(Clone, Copy, Serialize)]
 pub(crate) struct Law {
     pub(crate) value: f64,
     pub(crate) source: &'static str,
-    /// By how many standard deviations the measured value exceeds it.
+    /// How many standard deviations the measured value is above the prediction.
     pub(crate) sigmas: Option<f64>,
 }
 
-/// The distribution of durations, or of the times at which runs first reached a point.
+/// Percentiles of a duration, or of the time at which runs first reached a coverage point.
 #[derive(Clone, Copy, Serialize)]
 pub(crate) struct Lengths {
     pub(crate) p50: u64,
@@ -50,7 +49,7 @@ pub(crate) struct Lengths {
 }
 
 impl Figures {
-    /// The figures of an estimate.
+    /// Extracts the reported values from an estimate.
     pub fn of(estimate: &Estimate) -> Self {
         let (measure, lengths) = (&estimate.measure, &estimate.lengths);
         let [p50, p90, p99] = [500, 900, 990].map(|permille| lengths.permille(permille));
@@ -73,11 +72,11 @@ impl Figures {
         }
     }
 
-    /// The columns of a [record](Self::record), to be appended to the name of the quantity.
+    /// The column name suffixes for a [record](Self::record).
     pub(crate) const RECORD: [&'static str; 7] =
         ["", " low", " high", " law", " sigmas", " p50", " p99"];
 
-    /// The estimate as a row of a table for programs. Unknown values are empty.
+    /// Formats the estimate as CSV fields. Unknown values are left empty.
     pub(crate) fn record(&self) -> [String; 7] {
         let number = |number: Option<f64>| number.map_or_else(String::new, |it| format!("{it:.6}"));
         let seconds = |nanos: u64| nanos as f64 / 1e9;
@@ -93,13 +92,13 @@ impl Figures {
         ]
     }
 
-    /// The value, the interval and the law for people, with as many digits as are certain.
+    /// Formats the value, confidence interval and prediction with a precision that matches the error.
     pub(crate) fn shown(&self) -> Shown {
         let none = || String::from("–");
         let scale = Scale::of(self.sort, self.value.unwrap_or(0.0));
         let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
         let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
-        // With few runs, the normal approximation reaches beyond the values that are possible.
+        // With few runs, the normal approximation can extend beyond the possible range.
         let is_share = self.sort == Sort::Share && self.value.is_some_and(|value| value <= 1.0);
         let most = if is_share { 1.0 } else { f64::INFINITY };
         let ends = self.low.zip(self.high);
@@ -114,7 +113,7 @@ impl Figures {
             lengths: self.lengths_ns.map(|lengths| {
                 let known = [lengths.p50, lengths.p99, lengths.max].map(Duration::from_nanos);
                 known.map(|length| match self.sort {
-                    // A second stands for one.
+                    // Plain numbers are encoded as seconds.
                     Sort::Number => grouped(length.as_nanos() / 1_000_000_000),
                     Sort::Point | Sort::Share | Sort::Lengths => rough(length),
                 })
@@ -123,7 +122,7 @@ impl Figures {
     }
 }
 
-/// An estimate for people.
+/// An estimate formatted for display.
 pub(crate) struct Shown {
     pub(crate) value: String,
     /// The 95 % confidence interval; `None` if it is unknown or all runs agree.

@@ -1,4 +1,4 @@
-//! The formats of `sim run`.
+//! The report formats of `sim run`.
 
 use anstream::adapter::strip_str;
 
@@ -6,7 +6,7 @@ use super::scenario_report::ScenarioReport;
 use super::suite::Suite;
 use super::{github, html, junit, markdown, suite};
 
-/// A format of the results.
+/// A report format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum ReportFormat {
     /// A human-readable summary
@@ -24,7 +24,7 @@ pub enum ReportFormat {
 }
 
 impl ReportFormat {
-    /// The text that is known once a scenario ended.
+    /// The output to print when one scenario finishes.
     pub fn of_one(self, report: &ScenarioReport, among: &Suite<'_>) -> String {
         match self {
             Self::Human => suite::of_one(report, among),
@@ -34,7 +34,7 @@ impl ReportFormat {
         }
     }
 
-    /// The text at the end of all.
+    /// The output to print after all scenarios have finished.
     pub fn of_all(self, suite: &Suite<'_>) -> String {
         match self {
             Self::Human | Self::Github => suite::of_all(suite),
@@ -45,7 +45,7 @@ impl ReportFormat {
         }
     }
 
-    /// The whole text, for a file.
+    /// The complete report without colours, for writing to a file.
     pub fn text(self, suite: &Suite<'_>) -> String {
         let each = suite.reports.iter().map(|report| self.of_one(report, suite));
         strip_str(&(each.collect::<String>() + &self.of_all(suite))).to_string()

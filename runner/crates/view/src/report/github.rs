@@ -1,7 +1,7 @@
-//! Annotations of GitHub: a line of the log that GitHub shows at a line of a file, as in a pull request.
+//! GitHub Actions annotations, which attach an error to a line of a file, for example in a pull request.
 //!
-//! Described in [Workflow commands for GitHub Actions], and the escapes in [the toolkit]. GitHub shows ten errors of a
-//! step.
+//! The syntax is described in [Workflow commands for GitHub Actions], and the escaping in [the toolkit]. GitHub shows
+//! at most ten errors per step.
 //!
 //! [Workflow commands for GitHub Actions]: https://docs.github.com/en/actions/reference/workflow-commands-for-github-actions
 //! [the toolkit]: https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts
@@ -24,7 +24,7 @@ pub(super) fn annotations(report: &ScenarioReport) -> String {
     report.broken.iter().map(annotation).collect()
 }
 
-/// The path from the root of the repository. Without GitHub, from the working directory.
+/// The path relative to the repository root, or to the working directory when not running on GitHub.
 fn in_the_repository(path: &Path) -> String {
     let root = std::env::var_os("GITHUB_WORKSPACE").map(PathBuf::from);
     let root = root.or_else(|| std::env::current_dir().ok()).unwrap_or_default();
@@ -32,12 +32,12 @@ fn in_the_repository(path: &Path) -> String {
     paths::shown(path.strip_prefix(paths::absolute(&root)).unwrap_or(&path))
 }
 
-/// The text of an annotation, on one line.
+/// Escapes an annotation's message.
 fn data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// A value before the text.
+/// Escapes the value of an annotation's property, such as its title.
 fn property(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -1,4 +1,4 @@
-//! The measurements of a grid's cells: as a table for people, as CSV and as JSON.
+//! Formats the results of a scenario matrix as a table, CSV or JSON.
 
 use std::collections::BTreeMap;
 
@@ -20,15 +20,15 @@ use sim_text::words::many;
 pub struct Row<'a> {
     /// The cell's values on each axis.
     pub cell: &'a MatrixCell,
-    /// Its verdict.
+    /// The cell's verdict.
     pub ending: Ending,
     /// The number of seeds that ran.
     pub seeds: u64,
-    /// Its message count, latency, throughput and availability.
+    /// The message count, latency, throughput and availability.
     pub service: Service,
     /// The quantities that the scenario lists under `measure`.
     pub figures: Vec<Figures>,
-    /// The number of seeds that reached each point which the cell lists under `sometimes`.
+    /// The number of seeds that reached each coverage point under `sometimes`.
     pub reached: BTreeMap<&'static str, u64>,
 }
 
@@ -50,14 +50,14 @@ pub fn measures(rows: &[Row<'_>]) -> Vec<&'static str> {
     names
 }
 
-/// The folder of a cell's results, below that of the scenario: its position and its values.
+/// The results subfolder for a cell, named after its position and values.
 pub fn folder(scenario: &str, place: usize, cell: &MatrixCell) -> String {
     let label = cell.labels.join("-");
     let plain = label.replace(|c: char| !c.is_ascii_alphanumeric() && !"._%".contains(c), "-");
     format!("{scenario}/{:03}-{}", place + 1, plain.trim_matches('-'))
 }
 
-/// The points of all cells.
+/// The distinct coverage points across all cells.
 fn points(rows: &[Row<'_>]) -> Vec<&'static str> {
     let mut points: Vec<&str> = rows.iter().flat_map(|row| row.reached.keys().copied()).collect();
     points.sort_unstable();
@@ -65,7 +65,7 @@ fn points(rows: &[Row<'_>]) -> Vec<&'static str> {
     points
 }
 
-/// The columns: the axes, then the figures, then the points.
+/// The column headings: axes, then metrics, then coverage points.
 fn names<'a>(
     matrix: &'a Matrix,
     figures: [&'static str; 5],
@@ -75,7 +75,7 @@ fn names<'a>(
     axes.chain(figures).chain(points.iter().copied()).collect()
 }
 
-/// The cells of a row in these columns. A point has the share of seeds that reached it.
+/// The values in a row. Each coverage point shows the percentage of seeds that reached it.
 fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
     let share = |point: &&'static str| {
         let seeds = row.reached.get(point).copied()?;
@@ -85,7 +85,7 @@ fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
     row.cell.labels.iter().cloned().chain(row.service.figures()).chain(shares).collect()
 }
 
-/// The tables that are printed for a grid: one for each measured quantity, or else one of service figures.
+/// Formats one table per measured quantity, or a single table of service metrics if nothing is measured.
 pub fn for_people(
     path: &str,
     about: &str,
@@ -112,7 +112,7 @@ fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
     let source = rows.iter().find_map(|row| Some(row.of(measure)?.law?.source));
     let has_lengths =
         rows.iter().any(|row| row.of(measure).is_some_and(|it| !it.within.is_empty()));
-    // There is room for the law or for the distribution of durations.
+    // There is only room for either the prediction or the percentiles.
     let more = match source {
         Some(source) => vec![source],
         None if has_lengths => vec!["p50", "p99"],
@@ -150,7 +150,7 @@ fn table(names: Vec<&str>, rows: &[Row<'_>], values: impl Fn(&Row<'_>) -> Vec<St
     aligned(&table).iter().map(|line| format!("{line}\n")).collect()
 }
 
-/// The table for programs, with the same content as the one for people.
+/// Formats the results as CSV.
 pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
     let mut table = csv::Writer::from_writer(Vec::new());
     let points = points(rows);
@@ -178,7 +178,7 @@ fn numbers(row: &Row<'_>, measures: &[&str]) -> Vec<String> {
     labels.chain(measures.iter().flat_map(of_each)).collect()
 }
 
-/// All cells for programs. They have sums instead of rounded figures.
+/// Formats the results as JSON, using exact totals rather than rounded metrics.
 pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
     let grid = Grid {
         schema: SCHEMA,

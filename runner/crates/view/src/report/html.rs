@@ -20,7 +20,7 @@ const STYLES: [&str; 1] = [include_str!("html/report.css")];
 const SCRIPTS: [&str; 3] =
     [include_str!("html/over_time.js"), include_str!("html/report.js"), "showReport(readData());"];
 
-/// The data of a report. `html/report.d.ts` declares the same.
+/// The report's data. Keep this in sync with `html/report.d.ts`.
 #[derive(Serialize)]
 struct Data<'a> {
     verdict: Verdict<'a>,

@@ -1,5 +1,5 @@
-//! A sweep for people: the properties, the totals, and each violation with the command that replays it. 80 columns;
-//! colour only for problems and for the verdict.
+//! The terminal report of a sweep: properties, totals, and each violation with its replay command. It is 80 columns
+//! wide, and only problems and the verdict are coloured.
 
 mod script;
 mod untested;
@@ -29,9 +29,9 @@ use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 const INDENT: usize = 12;
 /// The number of failing seeds that are listed.
 const SEEDS: usize = 8;
-/// The number of signatures that are shown for a property: `summary.json` has all.
+/// The maximum number of signatures to show per property. `summary.json` lists them all.
 const WAYS: usize = 5;
-/// The number of lines that are shown of a violation: the replay shows all.
+/// The maximum number of lines to show from a violation message. A replay shows the rest.
 const MESSAGE_LINES: usize = 12;
 
 /// The whole summary, with colours, which the output stream removes if they are not wanted.
@@ -94,7 +94,7 @@ pub(super) fn about(text: &str) -> Vec<String> {
     lines
 }
 
-/// The seeds that ran: `100 seeds (500..600)`, which are those of `--seeds 500..600`.
+/// Describes the seeds that ran, such as `100 seeds (500..600)`.
 pub fn seeds_of(summary: &Summary) -> String {
     match (summary.ran, summary.seeds.start) {
         (0, _) => String::from("no seeds"),
@@ -208,7 +208,7 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
     }
 }
 
-/// The measured quantities, each with its law if the scenario names one.
+/// Formats the measured quantities and any theoretical predictions.
 fn measured(summary: &Summary) -> Vec<String> {
     let (mut rows, mut lengths): (Vec<[Cell; 4]>, Vec<String>) = (Vec::new(), Vec::new());
     for figures in summary.estimates.iter().map(Figures::of) {
@@ -322,12 +322,12 @@ fn breakdown(what: &str, parts: &[(&str, u64)]) -> Vec<String> {
     items
 }
 
-/// The coverage of the runs: the inputs that each role handled, the role changes, and the words that no run covered.
+/// Formats the coverage: the inputs that each role handled, the role transitions, and anything that no run exercised.
 fn coverage(summary: &Summary) -> Vec<String> {
     let Some(coverage) = &summary.coverage else { return Vec::new() };
     let words = &summary.expectations.words;
     let roles: BTreeSet<&str> = coverage.handled.keys().map(|(role, _)| *role).collect();
-    // The roles in the order of the protocol, then those that it does not list.
+    // Sort the roles in declaration order, with undeclared ones last.
     let order = |role: &&str| words.roles.iter().position(|known| known == role);
     let mut roles: Vec<&str> = roles.into_iter().collect();
     roles.sort_by_key(|role| order(role).unwrap_or(usize::MAX));
@@ -364,7 +364,7 @@ fn coverage(summary: &Summary) -> Vec<String> {
     lines
 }
 
-/// What a swarm never tried. Other scenarios describe one situation, and leave out the rest on purpose.
+/// Lists the conditions that a swarm never exercised. This is skipped for other scenarios, which are narrow on purpose.
 fn untested(report: &Report<'_>) -> Vec<String> {
     if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
         return Vec::new();
@@ -374,7 +374,7 @@ fn untested(report: &Report<'_>) -> Vec<String> {
     lines
 }
 
-/// A label with lists of names, none of them empty. Each list starts a line: `messages: Ping, Pong`.
+/// Formats non-empty lists of names under one label, starting each on a new line: `messages: Ping, Pong`.
 fn by_sort(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
     let mut lines = Vec::new();
     for (sort, words) in sorts {
@@ -385,7 +385,7 @@ fn by_sort(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
     lines
 }
 
-/// Each decision of the schedule, with the number of runs that took it. A long schedule has only a total.
+/// Shows how many runs applied each scheduled decision, or just a total if the schedule is long.
 fn schedule(summary: &Summary) -> Vec<String> {
     const SHOWN: usize = 8;
     let decisions = &summary.expectations.schedule;
@@ -408,7 +408,7 @@ fn schedule(summary: &Summary) -> Vec<String> {
     aligned(&rows)
 }
 
-/// Those that are not zero: `1,234 delivered`.
+/// Formats the non-zero counts, as in `1,234 delivered`.
 fn counted<'a>(counts: impl Iterator<Item = (&'a str, u64)>) -> Vec<String> {
     counts
         .filter(|(_, count)| *count > 0)
@@ -416,7 +416,7 @@ fn counted<'a>(counts: impl Iterator<Item = (&'a str, u64)>) -> Vec<String> {
         .collect()
 }
 
-/// A label with its items. No item is broken in two.
+/// Formats a labelled list, wrapping only between items.
 pub(super) fn paragraph(label: &str, items: &[String]) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = format!("{label:INDENT$}");
@@ -491,7 +491,7 @@ fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     lines
 }
 
-/// The signatures or anomalies of the violations, and the message from the cheapest run of the most common one.
+/// Lists the failure groups, with the message from the shortest run in the largest group.
 fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
     let mut lines = Vec::new();
     let told = ways.len().min(WAYS);
@@ -517,7 +517,7 @@ fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
     lines
 }
 
-/// One run with a violation: its time, its node and its message.
+/// Formats the time, node and message of one failure.
 pub(super) fn example(failure: &Failure) -> Vec<String> {
     let Violation { time, event, message, .. } = &failure.violation;
     let who = failure.culprit.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
@@ -530,8 +530,8 @@ pub(super) fn example(failure: &Failure) -> Vec<String> {
     lines
 }
 
-/// Shortens a message to the lines that are shown. In a long list, the operations at fault stand among others. So the
-/// first lines to be kept are those of operations that a later sentence names, then the other sentences.
+/// Shortens a violation message. The offending operations may be buried in a long list, so priority goes to the
+/// operations that a later sentence mentions, and then to the sentences themselves.
 fn abridged(message: Vec<String>) -> Vec<String> {
     if message.len() <= MESSAGE_LINES {
         return message;
@@ -561,7 +561,7 @@ fn abridged(message: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// The lowest seeds, as many as there is room for, and how many more: `12 seeds: 48, 213 (+10 more)`.
+/// Lists as many of the lowest failing seeds as fit: `12 seeds: 48, 213 (+10 more)`.
 fn seeds(failures: &Failures, room: usize) -> String {
     let lowest: Vec<String> =
         failures.lowest.iter().take(SEEDS).map(|failure| failure.seed.to_string()).collect();

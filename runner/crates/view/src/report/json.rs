@@ -1,8 +1,8 @@
-//! A sweep for programs: the object that `summary.json` and `--format json` share. Described in
-//! `docs/reference/file-formats.md`; the two change together, and so does `SCHEMA`.
+//! The JSON report used by `summary.json` and `--format json`. When changing it, also update `SCHEMA` and
+//! `docs/reference/file-formats.md`.
 //!
-//! It has no wall clock, no thread count and no absolute path. Apart from [`Session`], which only standard output has,
-//! it is a function of build, scenario and seeds. Numbers that may exceed 2^53 are texts.
+//! Apart from [`Session`], which only goes to standard output, the report depends only on the build, scenario and
+//! seeds. It contains no wall-clock times, thread counts or absolute paths. Numbers that can exceed 2^53 are strings.
 
 use std::collections::BTreeMap;
 
@@ -20,10 +20,10 @@ use sim_record::signature;
 use sim_record::summary::{Failures, Summary, Undecided, Way};
 use sim_text::words::hex;
 
-/// The version of the summary.
+/// The version of the JSON format.
 pub(crate) const SCHEMA: u32 = 1;
 
-/// One sweep.
+/// The JSON report for one sweep.
 #[derive(Serialize)]
 pub struct Sweep<'a> {
     schema: u32,
@@ -145,7 +145,7 @@ struct Decision<'a> {
     runs: u64,
 }
 
-/// The runs that broke one property.
+/// The runs that violated one property.
 #[derive(Serialize)]
 struct Group {
     property: &'static str,
@@ -159,7 +159,7 @@ struct Group {
     replay: Option<String>,
 }
 
-/// The runs that broke one property with the same signature.
+/// The runs that violated one property with the same signature.
 #[derive(Serialize)]
 struct Signature {
     shape: String,
@@ -199,7 +199,7 @@ struct Parting {
     second: Option<String>,
 }
 
-/// The facts about a sweep that depend on this machine.
+/// The machine-dependent details of a sweep.
 #[derive(Serialize)]
 struct ThisMachine {
     elapsed_ms: u64,
@@ -211,7 +211,7 @@ struct ThisMachine {
 }
 
 impl<'a> Sweep<'a> {
-    /// The part that is the same on every machine.
+    /// Builds the machine-independent part of the report.
     pub fn new(report: &'a Report<'_>) -> Self {
         let summary = report.summary;
         let group = |(property, failures)| Group::new(report, property, failures);
@@ -254,7 +254,7 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// Adds the facts that depend on this machine.
+    /// Adds the machine-dependent details.
     pub fn here(self, report: &Report<'_>, session: &Session<'_>) -> Self {
         let summary = report.summary;
         let replay = summary.failures.keys().filter_map(|property| {

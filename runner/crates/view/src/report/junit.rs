@@ -1,7 +1,7 @@
-//! Results as JUnit's XML.
+//! Formats results as JUnit XML.
 //!
-//! JUnit has no schema of its own. This is valid by the two in use: [Apache Ant's], which demands all elements and
-//! attributes that are written here, and [Jenkins's], which demands fewer.
+//! JUnit has no official schema. The output conforms to the two in common use: [Apache Ant's], which requires every
+//! element and attribute written here, and [Jenkins's], which requires fewer.
 //!
 //! [Apache Ant's]: https://github.com/windyroad/JUnit-Schema/blob/master/JUnit.xsd
 //! [Jenkins's]: https://github.com/jenkinsci/xunit-plugin/tree/master/src/main/resources/org/jenkinsci/plugins/xunit/types/model/xsd
@@ -35,7 +35,7 @@ pub(super) fn text(suite: &Suite<'_>) -> String {
     )
 }
 
-/// The element for a verdict. A sweep that proves too little is no failed assertion.
+/// The XML element for a verdict. An inconclusive sweep is an error rather than a failed assertion.
 const fn element(word: Word) -> Option<&'static str> {
     match word {
         Word::Passed => None,
@@ -45,7 +45,7 @@ const fn element(word: Word) -> Option<&'static str> {
 }
 
 fn case(report: &ScenarioReport) -> String {
-    // Readers take what precedes the last dot for a package.
+    // JUnit viewers treat everything before the last dot as the package.
     let class = escaped(&report.name.replace('/', "."));
     let (name, time) = (escaped(&report.path), seconds(report.elapsed));
     let word = report.ending.word;
@@ -63,7 +63,7 @@ fn seconds(length: Duration) -> String {
     format!("{}.{:03}", millis / 1_000, millis % 1_000)
 }
 
-/// A text for an element or an attribute, without the characters that XML 1.0 cannot express.
+/// Escapes text for an element or attribute, replacing characters that XML 1.0 does not allow.
 fn escaped(text: &str) -> String {
     let mut escaped = String::new();
     for c in text.chars() {

@@ -1,4 +1,4 @@
-//! Results in Markdown, for the page of a CI job.
+//! Formats results as Markdown for a CI job summary.
 
 use anstream::adapter::strip_str;
 
@@ -8,7 +8,7 @@ use super::suite::Suite;
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 
-/// The number of failures that are spelt out. GitHub refuses a summary of more than a megabyte.
+/// The maximum number of failures to show in full. GitHub rejects summaries larger than a megabyte.
 const SPELT_OUT: usize = 50;
 
 pub(super) fn text(suite: &Suite<'_>) -> String {
@@ -34,12 +34,12 @@ pub(super) fn text(suite: &Suite<'_>) -> String {
     text + "\n</details>\n\n"
 }
 
-/// A text that is shown as it is, on one line.
+/// Formats text as inline code.
 fn code(text: &str) -> String {
     format!("`{}`", visible(text).replace('`', "'"))
 }
 
-/// The same, as a block. Its fence is longer than any in the text.
+/// Formats text as a code block, using a fence longer than any inside it.
 fn block(text: &str) -> String {
     let runs = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat((runs + 1).max(3));

@@ -1,4 +1,4 @@
-//! Charts of the measurements of a grid's cells.
+//! SVG charts of the measurements in a scenario matrix.
 
 #![expect(clippy::float_arithmetic, reason = "these are drawings")]
 
@@ -16,7 +16,7 @@ use sim_record::estimate::Scale;
 use sim_scenario::Matrix;
 use sim_text::durations::rough;
 
-/// The charts of a quantity: the name of each file, and its content.
+/// Draws the charts for a quantity, and returns their file names and contents.
 pub fn drawings(
     matrix: &Matrix,
     rows: &[Row<'_>],
@@ -31,7 +31,7 @@ pub fn drawings(
     Ok(drawings)
 }
 
-/// A chart with the first axis from left to right, and a line for each combination of values of the other axes.
+/// Plots a quantity against the first matrix axis, with one line for each combination of the other axes.
 fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<String> {
     let (places, lines) = lines(rows, measure);
     let cells = || lines.iter().flat_map(|line| line.cells.iter().map(|(_, cell)| *cell));
@@ -65,7 +65,7 @@ fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
             let each = || line.cells.iter().copied();
             let law = each().filter_map(|(place, cell)| Some(at(place, cell.law?.value)));
             let measured = || each().filter_map(|(place, cell)| Some(at(place, cell.value?)));
-            // A line shows the law, if there is one.
+            // The line shows the theoretical prediction if there is one, and otherwise connects the measurements.
             let drawn: Vec<_> = if source.is_some() { law.collect() } else { measured().collect() };
             chart.draw_series(LineSeries::new(drawn, colour.stroke_width(2)))?;
             chart.draw_series(measured().map(|at| Circle::new(at, 3, colour.filled())))?;
@@ -91,7 +91,7 @@ fn within(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
     let lines = || rows.iter().filter_map(|row| Some((row, &row.of(measure)?.within)));
     let lengths = || lines().flat_map(|(_, within)| within.iter().map(|(length, _)| *length));
     let ends = lengths().fold(f64::MAX, f64::min).max(1e-9)..lengths().fold(1e-9, f64::max);
-    // A short range has hardly any power of two that could label it.
+    // A narrow range contains too few powers of two to use as ticks.
     let base = if ends.end < 8.0 * ends.start { 1.1 } else { 2.0 };
 
     let mut text = String::new();
@@ -179,7 +179,7 @@ impl<'a, 'b> Legend<'a, 'b> {
         Self { page, y: 28 }
     }
 
-    /// The axes that distinguish the lines, and their values.
+    /// Adds the names of the axes that distinguish the lines, and an entry for each line.
     fn lines<'n>(
         &mut self,
         axes: &[String],
@@ -239,13 +239,13 @@ impl Ranged for Places {
 }
 
 const SIZE: (u32, u32) = (880, 480);
-/// The width to the right of the chart.
+/// The width reserved for the legend.
 const LEGEND: u32 = 210;
 const FONT: (&str, u32) = ("sans-serif", 15);
 const GREY: RGBColor = RGBColor(100, 100, 100);
 const GRID: RGBColor = RGBColor(220, 220, 220);
 
-/// Colours that colour-blind people can distinguish, too (Okabe and Ito 2008).
+/// A colour-blind-safe palette (Okabe and Ito 2008).
 const COLOURS: [RGBColor; 7] = [
     RGBColor(0, 114, 178),
     RGBColor(213, 94, 0),

@@ -1,4 +1,4 @@
-//! The result of a scenario, which is a sweep or a grid of them, as texts for every format.
+//! The result of one scenario, either a sweep or a matrix, pre-rendered for every report format.
 
 use sim_core::Duration;
 
@@ -13,30 +13,31 @@ use sim_text::words::{grouped, many};
 pub struct ScenarioReport {
     /// The scenario's file as it was typed, or its name.
     pub path: String,
-    /// The scenario's name, as that of its folder for results.
+    /// The scenario's name, which is also the name of its results folder.
     pub name: String,
     /// The verdict, with its reasons.
     pub ending: Ending,
     /// The number of seeds that ran.
     pub seeds: u64,
-    /// The same in words, with the range.
+    /// A description of the seeds that ran, including their range.
     pub ran: String,
-    /// The real time that it took.
+    /// The elapsed wall-clock time.
     pub elapsed: Duration,
-    /// The result for people, as a scenario that runs alone is reported.
+    /// The full terminal report, used when the scenario runs alone.
     pub summary: String,
-    /// The violations and the verdict, for people.
+    /// A short terminal report with only the violations and the verdict.
     pub brief: String,
-    /// The result for programs, with a line break at its end.
+    /// The JSON report, with a trailing newline.
     pub json: String,
     /// The expectations that were not met.
     pub broken: Vec<Broken>,
-    /// The figures for the HTML report. A grid has none, and is shown as its `summary`.
+    /// The data for the HTML report. A matrix has none, so its `summary` is shown instead.
     pub details: Option<Details>,
 }
 
 impl ScenarioReport {
-    /// The result of a sweep. `written` is the scenario as its file has it, and `seeds` describes the seeds that ran.
+    /// Renders the result of a sweep. `written` is the scenario's source before overrides, and `seeds` describes the
+    /// seeds that ran.
     pub fn of_sweep(
         report: Report<'_>,
         session: &Session<'_>,
@@ -67,7 +68,7 @@ impl ScenarioReport {
 /// An expectation that was not met.
 #[derive(Clone, Debug)]
 pub struct Broken {
-    /// Its line in the scenario's file, counted from 1.
+    /// The 1-based line of the expectation in the scenario file.
     pub line: usize,
     /// A one-line summary.
     pub title: String,
@@ -75,7 +76,8 @@ pub struct Broken {
     pub text: String,
 }
 
-/// The expectations that a sweep did not meet. `written` is the scenario as its file has it: overrides may move lines.
+/// The expectations that a sweep did not meet. `written` must be the source before overrides, which can shift line
+/// numbers.
 pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<Broken> {
     let summary = report.summary;
     let mut broken = Vec::new();

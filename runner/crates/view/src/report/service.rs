@@ -1,4 +1,4 @@
-//! The service that a protocol gives over a sweep: messages, latency, throughput, availability.
+//! Service metrics for a sweep: message cost, latency, throughput and availability.
 
 use sim_core::Duration;
 
@@ -6,7 +6,7 @@ use sim_record::outcome::Served;
 use sim_record::summary::Summary;
 use sim_text::durations::rough;
 
-/// The sums behind the figures of a sweep. No figure is a float, so that every machine writes the same.
+/// The totals from which the metrics are computed. They are integers so that the output is identical on every machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Service {
     /// Messages between nodes.
@@ -19,14 +19,14 @@ pub struct Service {
     pub(crate) served: Served,
     /// The simulated time of all runs, in nanoseconds.
     pub(crate) simulated_ns: u128,
-    /// The latency that half of the replies do not exceed; `None` if there are none.
+    /// The median latency, or `None` if there were no replies.
     pub(crate) half_within: Option<Duration>,
-    /// The latency that 99 % of the replies do not exceed.
+    /// The 99th-percentile latency.
     pub(crate) most_within: Option<Duration>,
 }
 
 impl Service {
-    /// The sums of a sweep.
+    /// Extracts the totals from a summary.
     pub fn of(summary: &Summary) -> Self {
         let asked = &summary.latencies;
         Self {
@@ -40,7 +40,7 @@ impl Service {
         }
     }
 
-    /// The headings of the figures in a table for people.
+    /// The column headings for terminal tables.
     pub(crate) const HEADINGS: [&'static str; 5] =
         ["msgs/reply", "p50", "p99", "replies/s", "available"];
 
@@ -48,8 +48,8 @@ impl Service {
     pub(crate) const NAMES: [&'static str; 5] =
         ["messages", "half in", "99% in", "answers/s", "available"];
 
-    /// Messages per reply, whatever they were for; latencies; replies per second of simulated time; and the share of
-    /// tenths of a second in which a request was answered.
+    /// Formats the messages per reply (counting all messages), p50 and p99 latency, replies per simulated second, and
+    /// the percentage of 100 ms intervals that contain a reply.
     pub(crate) fn figures(&self) -> [String; 5] {
         let none = || String::from("–");
         let answered = u128::from(self.answered);

@@ -1,4 +1,5 @@
-//! Several scenarios for people: a line for each as it ends, then the failures, the slowest ones, and a verdict for all.
+//! The terminal report for several scenarios: one line as each finishes, then the failures, the slowest scenarios and
+//! an overall verdict.
 
 use std::cmp::Reverse;
 
@@ -15,13 +16,13 @@ use sim_text::words::{WIDTH, many, wrapped};
 pub struct Suite<'a> {
     /// The results so far.
     pub reports: &'a [ScenarioReport],
-    /// The number of scenarios, with those that are still to run.
+    /// The total number of scenarios, including those that have not run yet.
     pub scenarios: usize,
     /// Whether to leave out progress, and scenarios that passed.
     pub is_quiet: bool,
-    /// The real time so far.
+    /// The elapsed wall-clock time.
     pub elapsed: Duration,
-    /// The date and time of the beginning.
+    /// The date and time at which the suite started.
     pub date: String,
 }
 
@@ -59,7 +60,7 @@ impl Suite<'_> {
     }
 }
 
-/// The summary of a scenario that runs alone, and a line about one of several.
+/// Formats a full report if the scenario runs alone, or a status line if it is one of several.
 pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
     match among {
         Suite { scenarios: 1, is_quiet: true, .. } if report.details.is_some() => {
@@ -75,7 +76,7 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             let fits = 14 + path.chars().count() + 2 + ran.chars().count() <= WIDTH;
             let gap = if fits { " ".into() } else { format!("\n{:14}", "") };
             let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
-            // These two words say little without their reasons.
+            // These two verdicts are not informative without their reasons.
             let notes = match report.ending.word {
                 Word::Unmet | Word::Inconclusive => &report.ending.why,
                 _ => &report.ending.caveats,
@@ -86,7 +87,7 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
     }
 }
 
-/// The end of several scenarios.
+/// Formats the closing summary when there are several scenarios.
 pub(super) fn of_all(suite: &Suite<'_>) -> String {
     if suite.scenarios == 1 {
         return String::new();

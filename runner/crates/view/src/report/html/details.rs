@@ -39,7 +39,7 @@ pub struct Details {
     messages: Vec<(&'static str, u64)>,
     /// With `--coverage`: a role, an input, and how often that role handled it.
     handled: Vec<(&'static str, String, u64)>,
-    /// What no run exercised: a heading, and the names under it.
+    /// The items that no run exercised, grouped under headings.
     never: Vec<(&'static str, Vec<&'static str>)>,
 }
 
@@ -67,7 +67,7 @@ struct Property {
     name: String,
     tense: &'static str,
     result: &'static str,
-    /// The runs in which it held, or in which a coverage point was reached.
+    /// The number of runs in which the property held or the coverage point was reached.
     runs: u64,
     violated: u64,
     undecided: u64,
@@ -81,7 +81,7 @@ struct Series {
     unanswered: Vec<u64>,
     p50: Vec<Option<u64>>,
     p99: Vec<Option<u64>>,
-    /// By family: the thousandths of the runs' time in which such a fault was in force, rounded up.
+    /// For each fault family, the fraction of time it was active, in thousandths and rounded up.
     faults: BTreeMap<String, Vec<u128>>,
 }
 
@@ -172,7 +172,7 @@ fn occurring(counts: &[(&'static str, u64)]) -> Vec<(&'static str, u64)> {
     counts
 }
 
-/// What no run exercised, under headings. Roles and timers are known only with `--coverage`.
+/// Lists the items that no run exercised, under headings. Roles and timers require `--coverage`.
 fn never(
     summary: &Summary,
     messages: &[(&'static str, u64)],

@@ -1,4 +1,4 @@
-//! The replies to a scenario's script, so that a report shows the answer and not only that it was checked.
+//! Shows the replies to a scenario's script, so that the report includes the actual results.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -10,11 +10,11 @@ use crate::report::{Report, Session, Word};
 use sim_record::history::{How, Operation};
 use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
-/// The most requests that are shown.
+/// The maximum number of requests to show.
 const REQUESTS: usize = 14;
-/// The most characters of a request with its reply.
+/// The maximum length of a request and its reply, in characters.
 const LENGTH: usize = 200;
-/// Showing the replies takes one more run, which is not worth this much real time.
+/// Showing the replies needs an extra run, which is skipped if runs take longer than this.
 const LONG_RUN: Duration = Duration::from_secs(5);
 
 /// The scripted requests of the first seed with their results, followed by an empty line.
@@ -53,8 +53,8 @@ fn result(operation: &Operation) -> &str {
     }
 }
 
-/// The operations that fit, in their order. A reply that many requests get, such as `done`, says the least, and a script
-/// usually ends with its answer.
+/// Chooses which operations to show. It prefers rare replies over common ones such as `done`, and always keeps the last
+/// few, because a script usually ends with its key result.
 fn most_telling(operations: &[(String, Operation)]) -> Vec<&(String, Operation)> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for (_, operation) in operations {

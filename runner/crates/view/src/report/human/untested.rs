@@ -1,9 +1,9 @@
-//! What a swarm never tried. A passed sweep says nothing about these conditions.
+//! Finds the conditions that a swarm never exercised, and that a pass therefore does not cover.
 
 use sim_core::fault::Family;
 use sim_record::summary::Summary;
 
-/// The kinds of faults that most protocols should survive, each with the families that count as it.
+/// The fault categories that most protocols should survive, with the families in each.
 const FAULTS: [(&str, &[Family]); 4] = [
     ("partitions", &[Family::Partition, Family::Cut]),
     ("crashes", &[Family::Crash]),
@@ -20,7 +20,7 @@ const FAULTS: [(&str, &[Family]); 4] = [
     ),
 ];
 
-/// The faults, messages and coverage points that did not occur in any run, by sort. Empty sorts are left out.
+/// The faults, messages and coverage points that never occurred, by category. Empty categories are omitted.
 pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static str>)> {
     let (totals, words) = (&summary.totals, &summary.expectations.words);
     let injected =
