@@ -1,7 +1,7 @@
-//! The engine as WebAssembly: the query of an address in, the page of its run out.
+//! The simulator as a WebAssembly module, which turns a URL query string into an HTML timeline.
 //!
-//! The module imports nothing. It shares one buffer with `index.html`, which calls `sim_room`, writes the query there, calls
-//! `sim_answer`, and reads `sim_length` bytes from `sim_start` on.
+//! The module has no imports and shares a single buffer with `index.html`. The page calls `sim_room`, writes the query
+//! into the buffer, calls `sim_answer`, and then reads `sim_length` bytes starting at `sim_start`.
 
 #![cfg(target_family = "wasm")]
 #![expect(
@@ -15,17 +15,17 @@ use sim_runner_lib::scenario::BuiltIn;
 use sim_runner_lib::{Catalogue, site};
 
 thread_local! {
-    /// First the query, then the answer.
+    /// Holds the query, which is later replaced by the response.
     static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Makes room for a query of so many bytes.
+/// Allocates a buffer of `bytes` bytes for the query.
 #[unsafe(export_name = "sim_room")]
 pub extern "C" fn room(bytes: usize) {
     BUFFER.set(vec![0; bytes]);
 }
 
-/// Replaces the query by the page of its run and returns true, or else by the reason why there is none.
+/// Replaces the query with the HTML timeline and returns true, or with an error message and returns false.
 #[unsafe(export_name = "sim_answer")]
 pub extern "C" fn answer() -> bool {
     let engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);
