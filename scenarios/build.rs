@@ -34,7 +34,7 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     Ok(())
 }
 
-/// `raft/swarm` for `raft/swarm.yaml`, on every system.
+/// The scenario name for a file, such as `raft/swarm` for `raft/swarm.yaml`. It uses `/` on every platform.
 fn name(folder: &Path, file: &Path) -> String {
     let below = file.strip_prefix(folder).expect("the file is in the folder").with_extension("");
     let parts: Vec<String> = below.iter().map(|part| part.to_string_lossy().into_owned()).collect();

@@ -11,7 +11,7 @@ pub use sim_runner_lib::catalogue::{
     Asked, Begun, Cut, Entry, Notes, Prepared, Retraced, Runnable, SpeltOut, Worker,
 };
 
-/// The protocols that can be run by name, and models of your own for `sim check`.
+/// The protocols that can be run by name, and any custom models for `sim check`.
 ///
 /// ```no_run
 /// use sim_runner::{Catalogue, assert_passes};
@@ -21,7 +21,7 @@ pub use sim_runner_lib::catalogue::{
 /// ```
 pub struct Catalogue(pub(crate) library::Catalogue);
 
-// The library names no protocol, so a change of one does not compile it again. Only this type does.
+// This wrapper keeps the protocols out of `sim-runner-lib`, so that changing one does not recompile that library.
 impl Catalogue {
     /// A catalogue without protocols.
     #[must_use]
@@ -29,8 +29,8 @@ impl Catalogue {
         Self(library::Catalogue::empty())
     }
 
-    /// All protocols of the tool; without the feature `all-protocols`, only Raft and reliable broadcast, and without
-    /// `programs`, no programs of other languages.
+    /// All built-in protocols. Without the `all-protocols` feature, only Raft and reliable broadcast are included.
+    /// Running external programs requires the `programs` feature.
     #[must_use]
     pub fn standard() -> Self {
         let protocols = sim_protocols::engines().into_iter();
@@ -39,19 +39,19 @@ impl Catalogue {
         protocols.fold(Self::empty(), Self::with_engine)
     }
 
-    /// Adds a protocol, and builds the engine for it in the crate that calls this.
+    /// Adds a protocol. The engine is instantiated for it in the calling crate.
     #[must_use]
     pub fn with<S: Runnable>(self) -> Self {
         Self(self.0.with::<S>())
     }
 
-    /// Adds a protocol whose engine another crate has built.
+    /// Adds a protocol whose engine was instantiated in another crate.
     #[must_use]
     pub fn with_engine(self, engine: Box<dyn Engine>) -> Self {
         Self(self.0.with_engine(engine))
     }
 
-    /// Adds objects of your own, by which `sim check` can judge histories.
+    /// Adds a custom model against which `sim check` can check histories.
     #[must_use]
     pub fn with_model<S: Specification>(self) -> Self {
         Self(self.0.with_model::<S>())

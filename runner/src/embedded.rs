@@ -1,16 +1,16 @@
-//! The files of `sim learn` and `sim new --server`.
+//! The embedded files for `sim learn` and `sim new --server`.
 
 use std::collections::BTreeMap;
 
 use include_dir::{Dir, include_dir};
 
-/// The texts of all exercises by their paths.
+/// The contents of all exercise files, keyed by path.
 pub(crate) fn exercises() -> BTreeMap<String, String> {
     static EXERCISES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/learn/exercises");
     texts(&EXERCISES)
 }
 
-/// The scenarios and clients for real servers by their paths.
+/// The scenarios and clients for real servers, keyed by path.
 pub(crate) fn servers() -> BTreeMap<String, String> {
     static SERVERS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/servers");
     texts(&SERVERS)
@@ -28,7 +28,7 @@ fn texts(root: &Dir<'_>) -> BTreeMap<String, String> {
     texts
 }
 
-/// The files beside a solution, below the name of its language.
+/// The support files for solutions, in one folder per language.
 pub(crate) fn libraries() -> BTreeMap<String, String> {
     let files = [
         ("rust/Cargo.toml", include_str!("../learn/rust/manifest.toml")),

@@ -1,8 +1,9 @@
-//! Runs protocols from scenario files: sweeps over thousands of seeds, and replays of single ones.
+//! Runs protocols from scenario files, either sweeping thousands of seeds or replaying a single one.
 //!
-//! Only this crate uses files, threads, terminals and real time. It runs a [`Catalogue`] of protocols, each a `Subject`
-//! of `sim-core` whose config can be read from a file. Your own protocol gets every command of `sim` from a program
-//! with this `main`, and `.with::<MyProtocol>()` after `standard()`; `examples/own_protocol.rs` is one.
+//! This crate adds files, threads, terminals and wall-clock time to the pure engine in `sim-core`. It runs a
+//! [`Catalogue`] of protocols, each of which is a `Subject` with a deserializable config. To use every `sim` command
+//! with your own protocol, call [`main`] as below and add `.with::<MyProtocol>()` after `standard()`. See
+//! `examples/own_protocol.rs`.
 //!
 //! ```no_run
 //! # use sim_runner::Catalogue;
@@ -11,25 +12,29 @@
 //!
 //! # From a file to a verdict
 //!
-//! - [`scenario`]: reads the text of a file as a world, or reports every error in it.
-//! - [`catalogue`]: finds the types of a protocol by its name, once a run.
-//! - [`sweep`](mod@sweep): runs many seeds on all cores; [`summary`] adds up the results in the order of the seeds, so
-//!   that they do not depend on the number of threads.
+//! - [`scenario`]: compiles a scenario file, or reports every error in it.
+//! - [`catalogue`]: looks up a protocol by name.
+//! - [`sweep`](mod@sweep): runs many seeds on all cores. [`summary`] aggregates the results in seed order, so that they
+//!   do not depend on the number of threads.
 //! - [`signature`]: the features that failures with the same cause share.
-//! - [`coverage`]: the names of a protocol that runs reached.
-//! - [`story`]: one run, for a reader.
-//! - [`chronicle`]: one run, as data: every event with its causes.
+//! - [`coverage`]: the roles, messages and timers that the runs exercised.
+//! - [`story`]: options for the human-readable trace of a run.
+//! - [`chronicle`]: the structured trace of a run, with the causes of every event.
 //! - [`history`](mod@history): the clients' operations in a run, with their results.
-//! - [`kept`]: a failing run in a file, for a replay.
-//! - [`variation`]: a change of a run.
+//! - [`kept`]: the recording in a saved failure.
+//! - [`variation`]: overrides for individual decisions in a run.
 //! - [`vocabulary`]: the names that a protocol defines.
 //! - [`determinism`]: checks that a seed gives the same run twice.
 //!
 //! # Exit codes
 //!
-//! 0 as expected; 1 a property was violated, or a required point was never reached; 2 wrong usage, scenario or file; 3
-//! inconclusive; 130 interrupted, 143 terminated, 129 terminal closed. They do not change if the reader of standard
-//! output closes it early.
+//! - 0: all expectations were met.
+//! - 1: a property was violated, or a required coverage point was never reached.
+//! - 2: the command line, a scenario or a file is invalid.
+//! - 3: the result is inconclusive.
+//! - 129, 130, 143: the process received SIGHUP, SIGINT or SIGTERM.
+//!
+//! Closing standard output early does not change the exit code.
 
 #![forbid(unsafe_code)]
 
@@ -44,8 +49,8 @@ use std::process::ExitCode;
 
 pub use self::catalogue::Catalogue;
 
-/// The program `sim`, with these protocols and the scenarios that come with it: parses the command line, runs the
-/// command, and returns the exit code. Call it once, from `main`.
+/// Runs the `sim` command line with these protocols and the built-in scenarios, and returns the exit code. Call it
+/// once, from `main`.
 #[must_use = "it is the program's exit code"]
 pub fn main(catalogue: Catalogue) -> ExitCode {
     let assets = Assets::default().with_starter(STARTER, ASYNC).with_service_starter(SERVICE);
@@ -57,7 +62,7 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     main_with(&catalogue.0.with_scenarios(scenario::BuiltIn::new(sim_scenarios::ALL)), assets)
 }
 
-/// Adds what `build.rs` found out about the source.
+/// Adds the source location that `build.rs` detected.
 fn with_origin(assets: Assets) -> Assets {
     let git = option_env!("SIM_SOURCE_URL").zip(option_env!("SIM_SOURCE_REVISION"));
     match (git, option_env!("SIM_SOURCE_CHECKOUT")) {
@@ -67,7 +72,7 @@ fn with_origin(assets: Assets) -> Assets {
     }
 }
 
-/// The crate that `sim new` writes is an example of this package.
+/// The template for `sim new`, which is also one of this package's examples.
 const STARTER: &[(&str, &str)] = &[
     ("Cargo.toml", include_str!("../examples/payments/manifest.toml")),
     (".github/workflows/ci.yml", include_str!("../examples/payments/ci.yml")),
@@ -80,10 +85,10 @@ const STARTER: &[(&str, &str)] = &[
     ("src/bank.rs", include_str!("../examples/payments/bank.rs")),
 ];
 
-/// The file in which the crate of `sim new --async` differs.
+/// The one file that differs with `sim new --async`.
 const ASYNC: (&str, &str) = ("src/bank.rs", include_str!("../examples/async_payments/bank.rs"));
 
-/// The crate of `sim new --workload`.
+/// The template for `sim new --workload`.
 const WITH_WORKLOAD: &[(&str, &str)] = &[
     ("Cargo.toml", include_str!("../examples/payments/manifest.toml")),
     (".github/workflows/ci.yml", include_str!("../examples/server/ci.yml")),
@@ -93,7 +98,7 @@ const WITH_WORKLOAD: &[(&str, &str)] = &[
     ("src/main.rs", include_str!("../examples/server/main.rs")),
 ];
 
-/// The crate of `sim new --tokio`, which is an example of sim-tokio.
+/// The template for `sim new --tokio`, which is also an example of sim-tokio.
 const SERVICE: &[(&str, &str)] = &[
     ("Cargo.toml", include_str!("../examples/service/manifest.toml")),
     (".gitignore", "/target/\n/results/\n"),

@@ -1,4 +1,4 @@
-//! The program `sim`: every command, with the protocols that come with it.
+//! The `sim` binary, with all commands and built-in protocols.
 
 use std::process::ExitCode;
 

@@ -1,10 +1,10 @@
-//! The scenarios of this folder, as text in the binary.
+//! Embeds the built-in scenarios in the binary.
 //!
-//! A package holds only the files of its own folder, so an installed tool has its scenarios from here.
+//! This is a separate crate because a Cargo package can only include files from its own folder.
 
 #![forbid(unsafe_code)]
 
-/// Every scenario: its name (`raft/swarm`) and its text, in the order of the names.
+/// The name (such as `raft/swarm`) and source of every scenario, sorted by name.
 pub const ALL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/all.rs"));
 
 #[cfg(test)]

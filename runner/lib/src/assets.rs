@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 /// The path of a file within a generated crate, and its text.
 pub(crate) type File = (&'static str, &'static str);
 
-/// The texts of files by path. Paths use `/` on every platform.
+/// File contents, keyed by path. Paths use `/` on every platform.
 pub(crate) type Files = BTreeMap<String, String>;
 
 /// The files that are compiled into a program for `sim new` and `sim learn`.

@@ -59,12 +59,12 @@ pub mod catalogue {
     pub use sim_record::spelt_out::{Asked, Begun, Cut, SpeltOut};
 }
 
-/// A failing run: its decisions, and its events.
+/// The recorded decisions and events of a saved failure.
 pub mod kept {
     pub use sim_record::recording::{Decisions, Departure, Event, Recording, Trail};
 }
 
-/// Checks for a fuzzer of the loader, and for the test of its remedies; not a part of the public interface.
+/// Helpers for fuzzing the scenario loader and testing its suggested fixes. Not part of the public API.
 #[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub mod proving {
@@ -72,7 +72,7 @@ pub mod proving {
     pub use sim_search::fuzz_checks::{Loaded as Fared, survives};
 }
 
-/// The story of one run, which `sim replay` prints.
+/// Options for the text trace that `sim replay` prints.
 pub mod story {
     pub use sim_record::story_options::{States, StoryOptions, WORDS};
 }
@@ -84,7 +84,7 @@ pub mod summary {
     pub use sim_record::sweep_verdict::SweepVerdict;
 }
 
-/// The vocabulary of a protocol: all names that a scenario can use and a table can list.
+/// The names that a protocol makes available to scenarios and reports.
 pub mod vocabulary {
     pub use sim_scenario::vocabulary::Vocabulary;
 }

@@ -48,7 +48,7 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
 /// Rule 8 of the engine's contract makes an integer overflow a failure in every build. Cargo takes the setting from the
 /// root manifest, which a library cannot control, and stable Rust has no `cfg` for it, so this tries an overflow.
 fn warn_without_overflow_checks(color: Color) {
-    // With `panic = "abort"`, trying would end the process.
+    // With `panic = "abort"`, the test overflow would kill the process.
     if cfg!(panic = "unwind") && !overflow_panics() {
         let warning = format!(
             "{DOUBTFUL}warning:{DOUBTFUL:#} this program was built without overflow checks, so an integer\n\

@@ -1,4 +1,4 @@
-//! The grammar of the command line. It parses and rejects arguments, and does nothing else.
+//! The command-line interface. This file lists the subcommands, and the submodules define their arguments.
 
 mod failure;
 
@@ -149,7 +149,7 @@ pub(crate) enum Command {
     Man(Man),
 }
 
-/// The scenario of a command, and the changes to it.
+/// The scenario that a command operates on, with its overrides.
 #[derive(Args, Debug)]
 pub(crate) struct Scenario {
     /// A scenario file, or the name of a built-in scenario. `sim replay`, `shrink` and `explain`
@@ -162,13 +162,13 @@ pub(crate) struct Scenario {
 }
 
 impl Scenario {
-    /// The file, as typed.
+    /// The path as the user typed it.
     pub(crate) fn path(&self) -> &std::path::Path {
         &self.path
     }
 }
 
-/// The changes to a scenario.
+/// The options that override values in a scenario.
 #[derive(Args, Debug)]
 pub(crate) struct Changes {
     /// Override a value in the scenario, such as `config.flaw=vote_not_durable`
@@ -193,19 +193,19 @@ impl Changes {
         &self.set
     }
 
-    /// The program of the nodes, if it is given, as YAML.
+    /// The value of `--program`, quoted for YAML.
     pub(crate) fn program(&self) -> Option<String> {
         self.program.as_ref().map(|file| serde_json::Value::from(file.as_str()).to_string())
     }
 
-    /// The length of a run, if it is given.
+    /// The value of `--for`.
     pub(crate) fn lasting(&self) -> Option<&str> {
         self.lasting.as_deref()
     }
 }
 
 impl Run {
-    /// The seeds of the command line.
+    /// The seeds selected by `--seed` or `--seeds`.
     pub(crate) fn seeds(&self) -> Option<Seeds> {
         let one = self.seed.map(|seed| Seeds::Range(seed..seed.saturating_add(1)));
         one.or_else(|| self.seeds.clone())
@@ -285,7 +285,7 @@ pub(crate) struct Run {
     pub(crate) quiet: bool,
 }
 
-/// The colours of [`sim_record::story`].
+/// The help text that explains the colours in a trace.
 const COLOURS: &str = "\
 Colours: cyan for roles, coverage points and notes; yellow for faults and their effects; green \
 for replies; magenta for missing replies and warnings; red for violations; bold for the acting \
@@ -507,7 +507,7 @@ pub(crate) struct List {
 }
 
 impl List {
-    /// The list to print, and the only protocol, in whichever order they were typed.
+    /// The topic and the protocol filter, which can be given in either order.
     pub(crate) fn asked(&self) -> (Option<Topic>, Option<&str>) {
         match (&self.what, self.of.as_deref()) {
             (Some(What::Name(name)), Some(topic)) if Topic::from_str(topic, true).is_ok() => {
@@ -520,14 +520,14 @@ impl List {
     }
 }
 
-/// A list, or the name of a protocol.
+/// The first argument of `sim list`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum What {
     Topic(Topic),
     Name(String),
 }
 
-/// Parses the name of a list or of a protocol. Only the former are known before the program runs.
+/// Parses a topic or a protocol name. Only the topics are known statically, so only they appear in the help.
 #[derive(Clone)]
 struct TopicOrName;
 
@@ -656,12 +656,12 @@ impl Topic {
         Self::Flaws,
     ];
 
-    /// Its name on the command line.
+    /// The topic's name on the command line.
     pub(crate) fn name(self) -> String {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().into())
     }
 
-    /// Its description on the command line.
+    /// The topic's help text.
     pub(crate) fn about(self) -> String {
         let help = self.to_possible_value().and_then(|value| value.get_help().cloned());
         help.map_or_else(String::new, |help| help.to_string())
@@ -679,14 +679,14 @@ pub(crate) enum Format {
 /// The seeds to run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Seeds {
-    /// This many, from the scenario's first seed on.
+    /// A number of seeds, starting at the scenario's first seed.
     Count(u64),
-    /// This range.
+    /// An explicit range.
     Range(Range<u64>),
 }
 
 impl Seeds {
-    /// The range of seeds, for a scenario that begins with this one.
+    /// Resolves the selection, given the scenario's first seed.
     pub(crate) fn starting_at(&self, first: u64) -> Range<u64> {
         match self {
             Self::Count(count) => first..first.saturating_add(*count),
@@ -710,7 +710,7 @@ impl FromStr for Seeds {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Export<F> {
     pub(crate) format: F,
-    /// Standard output if `None`.
+    /// The output file, or `None` for standard output.
     pub(crate) file: Option<PathBuf>,
 }
 
@@ -733,7 +733,7 @@ impl<F: ValueEnum> FromStr for Export<F> {
     }
 }
 
-/// Parses an [`Export`], and names its formats to the help and to the completions of shells.
+/// Parses an [`Export`], and lists the formats for the help text and shell completions.
 #[derive(Clone)]
 pub(crate) struct ExportParser<F>(PhantomData<F>);
 
@@ -760,7 +760,7 @@ impl<F: ValueEnum + Send + Sync + 'static> TypedValueParser for ExportParser<F> 
     }
 }
 
-/// The number of seeds that run a second time.
+/// The number of seeds to run twice as a determinism check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Verify(pub(crate) u64);
 
@@ -794,7 +794,7 @@ pub(crate) fn jobs(text: &str) -> Result<NonZeroUsize, String> {
     }
 }
 
-/// A larger number is a typing error.
+/// The maximum number of threads. Anything larger is assumed to be a typo.
 const MOST_JOBS: usize = 1_024;
 
 pub(crate) fn duration(text: &str) -> Result<Duration, impl std::error::Error + use<>> {

@@ -1,4 +1,4 @@
-//! A sweep as one line of a test.
+//! Runs a sweep from a unit test.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -28,7 +28,7 @@ pub fn assert_passes(catalogue: &Catalogue, scenario: impl AsRef<Path>, set: &[&
     }
 }
 
-/// Why a scenario does not pass, if it does not. A grid passes if all its cells do.
+/// Returns a failure report, or `None` if the scenario passes. A matrix passes if all of its cells do.
 fn failure(
     catalogue: &Catalogue,
     scenario: &Path,

@@ -56,7 +56,7 @@ pub(super) fn check(catalogue: &Catalogue, args: &Check, color: Color) -> anyhow
 /// A verdict as text and as JSON, with its exit code.
 type Said = (String, Json, u8);
 
-/// Judges a history, and writes the page.
+/// Checks one history, and writes the HTML report if requested.
 fn history(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Said, Refused> {
     let judged = history::judge(catalogue, args, path)?;
     if let Some(page) = &args.html {
@@ -76,7 +76,7 @@ fn history(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Said, Ref
     Ok((judged::text(&judged), judged::json(&judged), code))
 }
 
-/// Prints verdicts, one after another.
+/// Prints each verdict and collects the exit codes.
 struct Verdicts {
     out: Out,
     color: Color,
@@ -106,22 +106,22 @@ impl Verdicts {
             }
         };
         self.codes.push(code);
-        // A signal may end the check of the next file.
+        // Flush now, because a signal may interrupt the next check.
         Ok(self.out.flush()?)
     }
 
-    /// A file that cannot be read outweighs a violation, and that outweighs what is unknown.
+    /// The most severe exit code: an unreadable file, then a violation, then an inconclusive result.
     fn worst(&self) -> u8 {
         [2, 1, 3].into_iter().find(|code| self.codes.contains(code)).unwrap_or(0)
     }
 }
 
-/// The name of a file in messages.
+/// The display name of an input file.
 fn name(path: &Path) -> String {
     if path == Path::new("-") { "standard input".into() } else { shown(path) }
 }
 
-/// The name of a file in messages, and its content.
+/// An input file's display name and reader.
 type Source = (String, Box<dyn Read>);
 
 fn open(path: &Path) -> Result<Source, Refused> {
@@ -134,7 +134,7 @@ fn open(path: &Path) -> Result<Source, Refused> {
     }
 }
 
-/// A file that is not judged, and why.
+/// An error that prevented a file from being checked.
 struct Refused {
     name: String,
     wrong: Wrong,
@@ -154,7 +154,7 @@ impl Refused {
         json!({ "file": self.name, "verdict": "refused", "line": line, "why": what, "help": help })
     }
 
-    /// The same in the form of an error in a scenario.
+    /// Converts the error so that it is displayed like a scenario error.
     fn errors(self) -> ScenarioErrors {
         let Self { name, wrong } = self;
         match wrong {
@@ -166,7 +166,7 @@ impl Refused {
                 ScenarioErrors::file(&name, Problem::new(what).help(help))
             }
             Wrong::Text { number, text, span, what, help } => {
-                // The lines before are empty here: they only count.
+                // Pad with empty lines so that the reported line number is correct.
                 let before = usize::try_from(number - 1).unwrap_or(0);
                 let problem = Problem::at(span.start + before..span.end + before, what).help(help);
                 let text = format!("{}{text}", "\n".repeat(before));

@@ -1,4 +1,4 @@
-//! Writes the page of a run.
+//! Writes the HTML timeline of a run.
 
 use std::path::Path;
 
@@ -11,7 +11,7 @@ use sim_text::words::many;
 use sim_view::page;
 use sim_view::page::origin::Origin;
 
-/// Writes the page; returns a line about it.
+/// Writes the timeline, and returns a one-line summary for the user.
 pub(super) fn draw(
     file: &Path,
     origin: &Origin<'_>,
@@ -27,7 +27,7 @@ pub(super) fn draw(
     Ok(format!("{}: {}", file.display(), many(run.events.len() as u64, "event")))
 }
 
-/// The same run with the protocol's highlights, if it was recorded with states but without those.
+/// Records the run again with the protocol's highlights, if it has states but no highlights.
 fn with_highlights(origin: &Origin<'_>, run: &Chronicle) -> Option<Chronicle> {
     if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
         return None;

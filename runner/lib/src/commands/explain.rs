@@ -30,7 +30,7 @@ use sim_view::terminal::{Color, Out};
 struct Json<'a> {
     #[serde(flatten)]
     explanation: &'a Explanation,
-    /// The steps of the evidence with a lower rank than this are in the short explanation.
+    /// The short explanation shows the evidence steps whose rank is below this value.
     evidence_shown: usize,
     /// The file of the shrunk scenario, if that is what was explained.
     shrunk_scenario: Option<&'a str>,
@@ -50,10 +50,10 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
     };
     let named = args.scenario.path();
     let (run, path) = shrunk.as_ref().map_or((&original, named), |(run, path)| (run, path));
-    // The scenario of that run alone: a decision may be added to its schedule.
+    // Use the run's standalone scenario, so that decisions can be added to its schedule.
     let prepare = |text: String| catalogue.prepare(&Source::new(run.source.path.clone(), text));
     let scenario = prepare(run.text.clone())?;
-    // Other code differs from the first step on.
+    // Only compare steps with the same code, since a different program would differ from the very first step.
     let control = control.scenario(&run.text, run.seed).filter(|_| control.is_same_code());
     let control = control.map(prepare).transpose()?;
     let options = ExplainOptions {
@@ -74,7 +74,7 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
     };
     let (source, excerpt) = (&run.source, &Excerpt::default());
     let origin = Origin { catalogue, path, source, scenario: &*scenario, excerpt };
-    // The explanation so far, and the line about its page.
+    // The latest partial explanation, and the result of writing its HTML timeline.
     let known: Mutex<Option<(Explanation, anyhow::Result<Option<String>>)>> = Mutex::default();
     let search = || {
         explain::explain(&options, |explanation, events| {
@@ -147,10 +147,11 @@ fn shrink_first(
     Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))
 }
 
-/// The most runs for shrinking. Further runs rarely remove more than details.
+/// The maximum number of runs to spend on shrinking. More rarely makes a significant difference.
 const MOST_RUNS: u64 = 10_000;
 
-/// A file of its own, because the user may have edited the one that `sim shrink` wrote.
+/// The path for the shrunk scenario. It differs from the one that `sim shrink` uses, since the user may have edited
+/// that file.
 fn file_of(run: &Run, named: &Path) -> PathBuf {
     shrink::default_path(run, named).with_extension("explained.yaml")
 }

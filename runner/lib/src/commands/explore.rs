@@ -80,7 +80,7 @@ fn explore_one(
     Ok(code)
 }
 
-/// The parts of a scenario that a search without a result has not tried.
+/// Hints about why a search may have found no violation.
 fn unseen(
     catalogue: &Catalogue,
     source: &Source,
@@ -113,7 +113,7 @@ fn search(
 ) -> anyhow::Result<(Explored, Duration)> {
     let stop = signals::heed();
     let mut line = StatusLine::new(is_quiet);
-    // The search counts its states, and not the values of the protocol in them.
+    // The search's own accounting omits heap data inside protocol states, so also watch the process's memory.
     let (before, mut is_full) = (used(), false);
     let run = || {
         exploration.explore(limits, &Threads(jobs), |at| {
@@ -137,14 +137,14 @@ fn search(
     Ok((explored, elapsed))
 }
 
-/// How far the search is, in a line.
+/// Formats the progress line.
 fn progress(at: &Progress, elapsed: Duration) -> String {
     let found = format!("{}, depth {}", many(at.states, "state"), at.depth);
     let (next, rate) = (grouped(at.frontier), grouped(per_second(at.states, elapsed)));
     format!("{found}, {next} queued, {rate}/s, {} MB", grouped(at.memory >> 20))
 }
 
-/// A counterexample, to be written to a file and shown as a story.
+/// Saves a counterexample and prints its trace.
 struct Example<'a> {
     catalogue: &'a Catalogue,
     args: &'a Explore,
@@ -154,7 +154,7 @@ struct Example<'a> {
 }
 
 impl Example<'_> {
-    /// Writes the counterexample as a scenario, runs that, and shows its story.
+    /// Saves the counterexample as a scenario, then runs it and prints the trace.
     fn show(&self, scenario: &dyn Prepared, steps: u32, out: &mut Out) -> anyhow::Result<()> {
         let Counterexample { property, message, .. } = self.counterexample;
         let text = scenario.retell(&self.source.text, self.counterexample);
@@ -215,7 +215,7 @@ impl Example<'_> {
         Ok(())
     }
 
-    /// The path of the file.
+    /// The path of the output file.
     fn place(&self) -> PathBuf {
         let name = format!("{}-explored.yaml", self.counterexample.property);
         let usual = || results::beside_failures(Path::new("results"), &self.source.name).join(name);
@@ -223,7 +223,7 @@ impl Example<'_> {
     }
 }
 
-/// The size of the search, and what it cost.
+/// Formats the size and cost of the search.
 fn figures(found: &Found, elapsed: Duration, jobs: usize) -> Vec<String> {
     let stand_for = match found.namings {
         1 => String::new(),

@@ -1,8 +1,8 @@
-//! `sim learn`: exercises, whose solutions are programs that scenarios judge.
+//! `sim learn`: programming exercises whose solutions are tested by scenarios.
 //!
-//! An exercise is data (`course`). A solution is one file, which lies in a `workshop` with the library of its `language`
-//! and is built there; `judge` sweeps it. A learner has a `lesson` with `progress` and `hints`; a teacher has `marks`,
-//! and can `verify` exercises.
+//! Exercises are data, loaded by `course`. A solution is a single file, which `workshop` builds with its language's
+//! support library and `judge` tests. Learners use `lesson`, `progress` and `hints`. Teachers use `marks` to grade
+//! solutions and `verify` to test the exercises.
 
 mod course;
 mod fairness;
@@ -129,7 +129,7 @@ pub(super) fn learn(
     if !args.marked.is_empty() {
         return marks::mark(&course, named, &judge, args, color);
     }
-    // A learner works beside the folders of the exercises, or in one of them.
+    // The working directory may be an exercise folder or the parent of those folders.
     let within = Progress::read(Path::new("."))?.map(|progress| progress.exercise);
     let folder = |name: &str| match &within {
         Some(here) if here == name => PathBuf::new(),
@@ -183,7 +183,7 @@ impl Learn {
         })
     }
 
-    /// The line that begins or resumes an exercise of this course.
+    /// The command that starts or resumes an exercise in this course.
     fn command(&self, exercise: &str) -> String {
         let line = Invocation::of_this_process().learn(exercise, self.course.as_deref());
         if self.python == Some(Python::Wasi) { line + " --python wasi" } else { line }

@@ -43,10 +43,10 @@ pub(super) fn list(catalogue: &Catalogue, args: &List, color: Color) -> anyhow::
     Ok(0)
 }
 
-/// The lists, of all protocols or of one.
+/// Formats the listings for one protocol or for all of them.
 struct Lists<'a> {
     catalogue: &'a Catalogue,
-    /// The only protocol, or folder of scenarios.
+    /// The protocol or scenario folder to filter by.
     of: Option<&'a str>,
     width: usize,
 }
@@ -56,7 +56,7 @@ impl Lists<'_> {
         self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.name() == of))
     }
 
-    /// Refuses a name that no protocol and no folder of scenarios has.
+    /// Rejects a filter that matches no protocol or scenario folder.
     fn check_name(&self) -> anyhow::Result<()> {
         let Some(of) = self.of else { return Ok(()) };
         if self.entries().next().is_some() || self.scenarios().iter().any(|files| !files.is_empty())
@@ -83,7 +83,8 @@ impl Lists<'_> {
         all
     }
 
-    /// Names with their descriptions, below column headings. A list of all protocols has only the first sentences.
+    /// Formats a table of names and descriptions. When listing all protocols, only the first sentence of each
+    /// description is shown.
     fn table(&self, column: &str, rows: &[[&str; 2]], indent: usize) -> Vec<String> {
         let width = self.width.saturating_sub(indent);
         let widest = rows.iter().map(|row| row[0].chars().count()).max().unwrap_or(0);
@@ -134,7 +135,7 @@ impl Lists<'_> {
         }
     }
 
-    /// The table of names that every protocol has; empty in a list of one protocol.
+    /// Formats the names that all protocols share. They are omitted when filtering by protocol.
     fn of_all(&self, headings: Headings, rows: &[[&str; 2]]) -> Vec<String> {
         if self.of.is_some() {
             return Vec::new();
@@ -169,7 +170,7 @@ impl Lists<'_> {
         lines
     }
 
-    /// A labelled text about a flaw.
+    /// Formats one labelled field of a flaw.
     fn field(&self, label: &str, text: &str) -> Vec<String> {
         const LABEL: usize = 12;
         let rows = wrapped(text, self.width.clamp(40, WIDTH) - 4 - LABEL);
@@ -201,8 +202,8 @@ impl Lists<'_> {
         lines
     }
 
-    /// The files of the folder, and the built-in scenarios that are not among them. A program without a protocol does not
-    /// have its built-in scenarios.
+    /// The local scenario files, and the built-in scenarios that they do not shadow. Built-in scenarios are omitted if
+    /// their protocol is not in this build.
     fn scenarios(&self) -> [Vec<PathBuf>; 2] {
         let known: Vec<&str> = self.catalogue.entries().map(Entry::name).collect();
         let files = files_below(Path::new(FOLDER)).unwrap_or_default();
@@ -281,7 +282,7 @@ const ALWAYS: [[&str; 2]; 4] = [
     [builtin::ANSWERED_WITHIN, "every request is answered within a given time, even during faults"],
 ];
 
-/// A goal that a scenario of any protocol can expect.
+/// The liveness property that is available for every protocol.
 const EVENTUALLY: [[&str; 2]; 1] =
     [[builtin::REPLY, "every request is answered within a given time once the faults have ended"]];
 

@@ -1,4 +1,4 @@
-//! `sim run` for a scenario with a grid: a sweep for each cell, and a table of the measurements.
+//! `sim run` for a scenario with a `matrix`: sweeps each cell and tabulates the results.
 
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
@@ -24,7 +24,7 @@ use sim_view::report::scenario_report::{self, Broken, ScenarioReport};
 use sim_view::report::service::Service;
 use sim_view::report::{Ending, Report, Session, Word, human, plot};
 
-/// Refuses options that a grid does not have.
+/// Rejects options that a matrix does not support.
 pub(super) fn check(args: &Run) -> anyhow::Result<()> {
     if args.coverage || args.verify_determinism.is_some() || args.shard.is_some() {
         anyhow::bail!(
@@ -141,7 +141,7 @@ struct Grid<'a> {
     about: &'a str,
     matrix: &'a Matrix,
     rows: Vec<Row<'a>>,
-    /// The reports about cells that are not as expected.
+    /// The reports for cells that did not pass.
     said: Vec<String>,
     /// The expectations that a cell did not meet, each once.
     broken: Vec<Broken>,
@@ -151,7 +151,7 @@ struct Grid<'a> {
 }
 
 impl<'a> Grid<'a> {
-    /// Adds a cell, with a report if it is not as expected.
+    /// Adds a cell's results, and its report if it did not pass.
     fn add(&mut self, (row, said, broken): (Row<'a>, Option<String>, Vec<Broken>)) {
         for one in broken {
             if self.broken.iter().all(|known| known.line != one.line) {
@@ -163,7 +163,7 @@ impl<'a> Grid<'a> {
         self.said.extend(said);
     }
 
-    /// Writes the tables of the cells so far; returns their folder, and the one in JSON.
+    /// Writes the tables for the cells so far, and returns the folder and the JSON.
     fn place(&self) -> anyhow::Result<(PathBuf, String)> {
         let Self { args, source, matrix, rows, .. } = self;
         let (csv, json) = (grid::csv(matrix, rows)?, grid::json(source, matrix, rows)?);

@@ -1,4 +1,4 @@
-//! `sim merge`: makes the result of a sweep of its shards. The files are those that one machine would write.
+//! `sim merge`: combines shards into the same result files that a single machine would write.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -79,7 +79,7 @@ pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow
     reports.finish()
 }
 
-/// The sweep, and a file for each of its shards that has one.
+/// Finds the shard files and checks that they all belong to the same sweep.
 fn collect(args: &Merge) -> anyhow::Result<(Whole, BTreeMap<u64, PathBuf>)> {
     let mut sweep: Option<(Whole, PathBuf)> = None;
     let mut files = BTreeMap::new();
@@ -140,7 +140,7 @@ fn again(sweep: &Whole, missing: &[u64], sim: &Invocation, folder: &Path) -> Vec
     lines
 }
 
-/// Ascending numbers as Slurm takes them for `--array`: `3,7-9`.
+/// Formats sorted numbers in the syntax of Slurm's `--array`: `3,7-9`.
 fn ranges(numbers: &[u64]) -> String {
     let runs = numbers.chunk_by(|one, next| one + 1 == *next);
     let run = |run: &[u64]| match run {
@@ -150,18 +150,18 @@ fn ranges(numbers: &[u64]) -> String {
     runs.map(run).collect::<Vec<_>>().join(",")
 }
 
-/// All shards of a sweep, added up.
+/// The combined result of all shards.
 struct Merged {
     summary: Summary,
     /// The fingerprint of the first run.
     first: Option<u64>,
-    /// The real time of all shards together.
+    /// The total wall-clock time of all shards.
     elapsed: Duration,
-    /// The number of threads of a shard.
+    /// The highest thread count of any shard.
     jobs: usize,
 }
 
-/// Adds up the files of all shards, given in their order.
+/// Merges the shard files, which must be in order.
 fn add_up<'a>(
     scenario: &dyn Prepared,
     sweep: &Whole,
@@ -192,7 +192,7 @@ fn repeated(scenario: &dyn Prepared, summary: &Summary, fingerprint: u64) -> Opt
     Some(Determinism { seeds: 1, difference: Some(difference) })
 }
 
-/// Checks that the failures to keep, which run again to be recorded, are the same runs in this build.
+/// Checks that this build reproduces the failures to be saved, since they must be rerun to record them.
 fn check_failures(scenario: &dyn Prepared, report: &Report<'_>, most: usize) -> anyhow::Result<()> {
     let mut worker = scenario.worker();
     let summary = report.summary;

@@ -63,7 +63,7 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
     exit_code(done, cli.color)
 }
 
-/// The exit code of a command, whose error is printed.
+/// Converts a command's result into an exit code, printing any error.
 fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
     done.unwrap_or_else(|error| {
         refuse(color, &error);
@@ -71,10 +71,10 @@ fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
     })
 }
 
-/// The exit code for wrong usage, a wrong scenario, and files that cannot be read or written.
+/// The exit code for invalid arguments, invalid scenarios and I/O errors.
 const WRONG: u8 = 2;
 
-/// The exit code of a command that has no verdict.
+/// The exit code for an inconclusive result.
 const INCONCLUSIVE: u8 = 3;
 
 /// Reads a scenario with its overrides, and prepares it.
@@ -100,7 +100,7 @@ fn read(catalogue: &Catalogue, scenario: &Scenario) -> Result<Source, ScenarioEr
     change(catalogue.read(scenario.path())?, &scenario.changes)
 }
 
-/// The seed of the command line or, if there is none, the only one that the scenario names.
+/// The seed from the command line, or the scenario's seed if it has exactly one.
 fn seed_or_only(seed: Option<u64>, scenario: &dyn Prepared) -> anyhow::Result<u64> {
     let seeds = scenario.seeds();
     let only = (seeds.end - seeds.start == 1).then_some(seeds.start);
@@ -134,7 +134,7 @@ fn schema(catalogue: &Catalogue, color: Color) -> anyhow::Result<u8> {
     print(&(serde_json::to_string_pretty(&catalogue.json_schema())? + "\n"), color)
 }
 
-/// Prints a text that nothing can be wrong with.
+/// Prints `text` and returns exit code 0.
 fn print(text: &str, color: Color) -> anyhow::Result<u8> {
     let mut out = Out::new(color);
     out.write_all(text.as_bytes())?;
@@ -142,13 +142,13 @@ fn print(text: &str, color: Color) -> anyhow::Result<u8> {
     Ok(0)
 }
 
-/// A row of a report: the label, and beside it a text of as many lines as it needs.
+/// Formats a labelled row of a report, wrapping the text as needed.
 fn labelled(label: &str, text: &str) -> Vec<String> {
     let rows = [label].into_iter().chain(iter::repeat("")).zip(wrapped(text, WIDTH - 12));
     rows.map(|(label, line)| format!("{label:12}{line}")).collect()
 }
 
-/// Checks, before there is a result, that each format has a place of its own.
+/// Checks in advance that each format has its own writable destination.
 fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
     let files: Vec<&Path> = exports.iter().filter_map(|export| export.file.as_deref()).collect();
     if exports.len() - files.len() > 1 {
@@ -164,7 +164,7 @@ fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Prints an error; for a scenario, with its position.
+/// Prints an error. Scenario errors include their source positions.
 fn refuse(color: Color, error: &anyhow::Error) {
     match error.downcast_ref::<ScenarioErrors>() {
         Some(errors) => complain(color, &errors.to_string()),

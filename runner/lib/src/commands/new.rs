@@ -53,10 +53,10 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     Ok(0)
 }
 
-/// The name of the example, which the crate replaces by its own.
+/// The example's name, which is replaced with that of the new crate.
 const EXAMPLE: &str = "payments";
 
-/// The paths and texts of the files of a crate.
+/// The paths and contents of a crate's files.
 type Files = Vec<(&'static str, String)>;
 
 /// The example with its own operations, properties and flaws.
@@ -80,7 +80,7 @@ fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<File
         Workload::Log => ("log", "linearizable"),
         Workload::Transactions => ("transactions", "strict_serializable"),
     };
-    // The name comes last, because it may contain any of the other words.
+    // Substitute the crate name last, because it may contain any of the other replaced words.
     let adapted = |&(path, text): &File| {
         let text = match path {
             "Cargo.toml" => text.to_owned(),
@@ -96,7 +96,7 @@ fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<File
     Some(assets.workload_starter?.iter().map(adapted).collect())
 }
 
-/// The name of the crate: that of its folder.
+/// Derives the crate name from the folder name.
 fn crate_name(folder: &Path) -> anyhow::Result<String> {
     let path = absolute(folder);
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned());

@@ -1,4 +1,4 @@
-//! The scenarios of `sim run`: all are read before the first one runs.
+//! Loads and validates all scenarios for `sim run` before any of them runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -17,23 +17,23 @@ use sim_view::terminal::Color;
 
 /// A scenario that is ready to run.
 pub(super) struct Planned {
-    /// With the overrides in place.
+    /// The source, with the overrides applied.
     pub(super) source: Source,
     /// The text of the file, without overrides.
     pub(super) written: String,
     pub(super) work: Work,
-    /// The flaw that it switches on.
+    /// The flaw that the scenario enables, if any.
     pub(super) flaw: Option<&'static Flaw>,
 }
 
-/// The sweeps of a scenario.
+/// Either a single sweep, or one sweep per matrix cell.
 pub(super) enum Work {
     Sweep(Box<dyn Prepared>),
     Grid(Matrix, Vec<(Source, Box<dyn Prepared>)>),
 }
 
 impl Planned {
-    /// Whether it could use more time than a single seed takes.
+    /// Whether the scenario runs more than one seed, and so needs a share of the time budget.
     pub(super) fn takes_time(&self, args: &Run) -> bool {
         match &self.work {
             Work::Sweep(scenario) => {
@@ -45,7 +45,7 @@ impl Planned {
     }
 }
 
-/// Reads every scenario that the command line names, in this order, and those in a folder in the order of their paths.
+/// Loads the scenarios in command-line order. Those within a folder are sorted by path.
 ///
 /// # Errors
 /// If one of them cannot run, after the errors of all were printed.
@@ -95,7 +95,7 @@ pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
     Ok(planned)
 }
 
-/// The files that a path means, each with the folder to which its name is relative.
+/// Expands a path into scenario files, each with the folder that its name is relative to.
 fn files(path: &Path, built_in: BuiltIn) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
     if path.is_dir() {
         let files = files_below(path).with_context(|| format!("cannot read {}", path.display()))?;

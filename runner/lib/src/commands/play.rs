@@ -1,4 +1,4 @@
-//! `sim play`: the page of a run, served on this machine, which can change the run.
+//! `sim play`: serves an interactive HTML timeline on localhost.
 
 mod guard;
 mod server;
@@ -52,7 +52,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::
         path: Some(args.scenario.path()),
         saver: Saver::Server,
     };
-    // An error of the run is reported here, and not in the browser.
+    // Render once up front, so that errors appear in the terminal rather than the browser.
     stage.page(&Address::default())?;
     let server = Server::http((Ipv4Addr::LOCALHOST, args.port)).map_err(|error| {
         anyhow!("cannot listen on port {}: {error}. Omit --port to use any free port", args.port)
@@ -70,7 +70,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::
     writeln!(out, "Press Ctrl-C to stop the server.")?;
     out.flush()?;
     while !stop.load(Ordering::Relaxed) {
-        // The longest time until such a signal is noticed.
+        // Use a timeout so that signals are noticed promptly.
         if let Some(request) = server.recv_timeout(RealTime::from_millis(200))? {
             server::answer(&stage, &guard, request);
         }
@@ -81,7 +81,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::
 /// The command that forwards a port of this machine over SSH.
 fn forward(port: u16) -> String {
     let user = std::env::var_os("USER").map(|user| format!("{}@", user.to_string_lossy()));
-    // "client address, client port, server address, server port", by the manual of sshd.
+    // The variable contains the client address, client port, server address and server port.
     let connection = std::env::var_os("SSH_CONNECTION").unwrap_or_default();
     let connection = connection.to_string_lossy();
     let host = connection.split(' ').nth(2).unwrap_or("HOST");

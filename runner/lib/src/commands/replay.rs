@@ -1,4 +1,4 @@
-//! `sim replay`: shows one seed as a story, or writes it as a scenario, a page or an export.
+//! `sim replay`: prints the trace of one seed, or writes it as a scenario, HTML timeline or export.
 
 mod excerpt;
 mod export;
@@ -70,12 +70,12 @@ pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyh
 
 const INCONCLUSIVE: u8 = 3;
 
-/// The run of a seed, or of a kept failure.
+/// The run to replay, from either a seed or a saved failure.
 pub(super) struct Run {
     pub(super) scenario: Box<dyn Prepared>,
     pub(super) source: Source,
     pub(super) seed: u64,
-    /// The kept failure, if the run is from one.
+    /// The saved failure, if the run comes from one.
     pub(super) kept: Option<Kept>,
 }
 
@@ -86,7 +86,8 @@ impl Run {
     }
 }
 
-/// Checks that this build draws a kept run as it was: after a change, it draws all decisions that are not changed.
+/// Checks that this build reproduces a saved run from its seed alone. Interactive changes rerun the seed without the
+/// recording.
 pub(super) fn check_draws(run: &Run) -> anyhow::Result<()> {
     if let (Some(kept), Some(recording)) = (&run.kept, run.recording())
         && (retrace(run, recording)?.changed > 0 || !recording.is_complete)
@@ -123,7 +124,7 @@ fn interactive(catalogue: &Catalogue, run: &Run, is_colored: bool) -> anyhow::Re
     })
 }
 
-/// Finds the run of a seed or of a kept failure. If no seed is given, `usual` says that of a scenario.
+/// Resolves a seed or saved failure. `usual` provides a scenario's default seed.
 pub(super) fn find_run(
     catalogue: &Catalogue,
     given: &Scenario,
@@ -139,7 +140,7 @@ pub(super) fn find_run(
     let kept = kept::read(path)?;
     let changed = change(kept.source.clone(), &given.changes)?;
     let seed = seed.unwrap_or(kept.seed);
-    // With another seed or other values, the run is expected to differ from the kept one.
+    // With a different seed or overrides, the run is expected to differ from the saved one.
     let is_same = seed == kept.seed && changed.overrides.is_empty();
     let source = match &kept.run {
         Some((plan, _)) if is_same => plan.clone(),
@@ -149,8 +150,8 @@ pub(super) fn find_run(
     Ok(Run { scenario, source, seed, kept: is_same.then_some(kept) })
 }
 
-/// Prints the run as a scenario. For a kept run, decisions that this build would draw differently go into the schedule,
-/// as far as a schedule can express them.
+/// Prints the run as a scenario. For a saved failure, decisions that this build would make differently are added to the
+/// schedule where possible.
 fn as_scenario(run: &Run, out: &mut Out, color: Color) -> anyhow::Result<u8> {
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let retraced = recording.map(|(kept, recording)| anyhow::Ok((kept, retrace(run, recording)?)));
@@ -201,7 +202,7 @@ fn at(since_start: Duration) -> Time {
     Time::ZERO.saturating_add(since_start)
 }
 
-/// Writes the page of the run; also returns how the run differs from the kept one.
+/// Writes the HTML timeline. Returns the outcome and any difference from the saved run.
 fn drawn(
     catalogue: &Catalogue,
     run: &Run,
@@ -232,7 +233,7 @@ fn drawn(
     Ok((chronicle.outcome, difference))
 }
 
-/// Writes the story of a run; also returns how the run differs from the kept one.
+/// Writes the text trace. Returns the outcome and any difference from the saved run.
 fn tell(
     run: &Run,
     options: StoryOptions,
@@ -244,7 +245,7 @@ fn tell(
     }
 }
 
-/// Writes the story of a kept failure; also returns how the run differs from it.
+/// Writes the text trace of a saved failure, using its recorded decisions if it has any.
 fn tell_kept(
     run: &Run,
     kept: &Kept,
@@ -259,7 +260,7 @@ fn tell_kept(
     };
     let retraced = retrace(run, recording)?;
     if let Some(departure) = retraced.departure.as_ref().filter(|_| options.is_default()) {
-        // Of a run that differs, only the time before the difference is shown.
+        // If the run diverges, only show the events leading up to the divergence.
         let until = departure.time();
         let from = until.as_nanos().saturating_sub(BEFORE_A_DEPARTURE.as_nanos());
         (options.from, options.until) = (Some(Time::from_nanos(from)), Some(until));
@@ -280,10 +281,10 @@ fn tell_kept(
     Ok((outcome, difference))
 }
 
-/// How much of a run is shown before it differs from the kept one.
+/// How much simulated time to show before a divergence.
 const BEFORE_A_DEPARTURE: Duration = Duration::from_millis(50);
 
-/// How a run differs from the kept one.
+/// Describes how a replay differs from the saved run, if it does.
 fn difference(kept: &Kept, retraced: &Retraced) -> Option<String> {
     if let Some(departure) = &retraced.departure {
         return Some(format!("{} {}", not_the_same(kept), parts(departure)));
@@ -319,7 +320,7 @@ fn not_the_same(kept: &Kept) -> String {
     format!("NOT THE SAME RUN as the one saved by {} (this is {name} {version}).", kept.build)
 }
 
-/// `The runs differ at event 17. Then: at 21.3ms, A timer Election. Now: the run was over.`
+/// Describes a divergence: `The runs diverge at event 17. Saved: at 21.3ms, A timer Election. Now: the run had ended.`
 fn parts(departure: &Departure) -> String {
     let told = |event: &Option<Event>| match event {
         Some(event) => format!("at {}, {}.", event.time, event.label),

@@ -31,7 +31,7 @@ pub(super) struct Reports<'a> {
 }
 
 impl<'a> Reports<'a> {
-    /// Checks that the formats have their places.
+    /// Checks that each format's destination is writable.
     pub(super) fn new(
         formats: &'a [Export<ReportFormat>],
         is_quiet: bool,
@@ -43,7 +43,7 @@ impl<'a> Reports<'a> {
         Ok(Self { formats, is_quiet, color, scenarios, clock: Stopwatch::start(), reports, lost })
     }
 
-    /// Says how many scenarios are about to run, if there are several and the output is for people.
+    /// Prints the number of scenarios, if there are several and the output is human-readable.
     pub(super) fn announce(&self) -> anyhow::Result<()> {
         if !self.is_alone() && !self.is_quiet && self.printed() == ReportFormat::Human {
             print(&format!("Running {} scenarios\n", self.scenarios), self.color)?;
@@ -51,7 +51,7 @@ impl<'a> Reports<'a> {
         Ok(())
     }
 
-    /// The detail in which a sweep must be summed up for these formats.
+    /// The level of detail that the requested formats need.
     pub(super) fn detail(&self) -> Detail {
         match self.formats.iter().any(|export| export.format == ReportFormat::Html) {
             true => Detail::OverTime,
@@ -64,12 +64,12 @@ impl<'a> Reports<'a> {
         self.scenarios == 1
     }
 
-    /// The place of the scenario that is running: `3 of 78`.
+    /// The position of the current scenario, such as `3 of 78`.
     pub(super) fn place(&self) -> String {
         format!("{} of {}", self.reports.borrow().len() + 1, self.scenarios)
     }
 
-    /// Adds the result of a scenario, and prints what is known.
+    /// Adds and prints the result of a scenario.
     pub(super) fn add(&self, report: ScenarioReport) -> anyhow::Result<()> {
         let format = self.printed();
         self.reports.borrow_mut().push(report);
@@ -78,19 +78,19 @@ impl<'a> Reports<'a> {
         print(&text.unwrap_or_default(), self.color).map(drop)
     }
 
-    /// Keeps an error for the end: it comes after the verdict.
+    /// Saves an error to print after the verdict.
     pub(super) fn lost(&self, error: anyhow::Error) {
         self.lost.borrow_mut().push(error);
     }
 
-    /// Whether the last scenario was interrupted, or failed where the first failure ends all.
+    /// Whether to skip the remaining scenarios, because of an interruption or `--fail-fast`.
     pub(super) fn end_early(&self, fail_fast: bool) -> bool {
         let reports = self.reports.borrow();
         let last = reports.last().map(|report| report.ending.word);
         last == Some(Word::Interrupted) || fail_fast && last == Some(Word::Failed)
     }
 
-    /// Prints the end, and writes the files; returns the exit code of the worst.
+    /// Prints the closing summary and writes the report files. Returns the exit code of the worst verdict.
     pub(super) fn finish(&self) -> anyhow::Result<u8> {
         let reports = self.reports.borrow();
         let suite = self.suite(&reports);

@@ -1,9 +1,9 @@
-//! The results of a sweep as files: `<out>/<scenario>/summary.json`, and `failures/<property>-<seed>.json` for the kept
-//! failures. `docs/reference/file-formats.md` describes them.
+//! Writes a sweep's results to `<out>/<scenario>/summary.json` and `failures/<property>-<seed>.json`. See
+//! `docs/reference/file-formats.md`.
 //!
-//! Every file is complete or missing, because it is written beside its place and then renamed. While a sweep runs, its
-//! summary is that of an interrupted one: a process that is killed leaves this. The failures of an earlier sweep of the
-//! same scenario are removed once the new ones are written.
+//! All files are written atomically. While a sweep is running, its summary is marked as interrupted, so it is accurate
+//! if the process is killed. Failures from an earlier sweep of the same scenario are removed after the new ones are
+//! written.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -28,7 +28,7 @@ use sim_text::inputs;
 use sim_view::report::Report;
 use sim_view::report::json::Sweep;
 
-/// Checks that results can be written, as far as that is known before there are any.
+/// Checks in advance that the results folder is writable.
 pub(crate) fn find_room(out: &Path, name: &str) -> anyhow::Result<()> {
     find_room_in(&folder_of(out, name))
 }
@@ -40,13 +40,13 @@ pub(crate) fn beside_failures(out: &Path, name: &str) -> PathBuf {
 
 const FAILURES: &str = "failures";
 
-/// Decides when to write the results so far, while a sweep runs: after the first part, and then every few seconds.
+/// Decides when to write interim results: after the first run, and then every few seconds.
 #[derive(Default)]
 pub(crate) struct SoFar {
     written: Option<Stopwatch>,
 }
 
-/// How much of a sweep is missing at most, if it is killed.
+/// The interval between interim summaries, which limits how much is lost if the process is killed.
 const BETWEEN_SUMMARIES: Duration = Duration::from_secs(10);
 
 impl SoFar {
@@ -59,7 +59,7 @@ impl SoFar {
     }
 }
 
-/// Writes the summary of a sweep that has not ended. If that cannot be written, the end of the sweep says so.
+/// Writes an interim summary. Errors are ignored here, because the final write reports them.
 pub(crate) fn write_so_far(out: &Path, report: &Report<'_>) {
     let _ = place_summary(&folder_of(out, report.name), &report.unfinished());
 }
@@ -68,8 +68,8 @@ fn place_summary(folder: &Path, report: &Report<'_>) -> anyhow::Result<()> {
     place(&folder.join("summary.json"), &Sweep::new(report))
 }
 
-/// Writes all results; returns the folder, and the number of failures in it. If no seed ran, it writes nothing: the
-/// results of an earlier sweep stay.
+/// Writes all results, and returns the folder and the number of saved failures. If no seed ran, earlier results are
+/// left untouched.
 pub(crate) fn write(
     out: &Path,
     report: &Report<'_>,
@@ -84,14 +84,14 @@ pub(crate) fn write(
     let failures = folder.join(FAILURES);
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
     if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
-        // No new failure is ever beside the summary of another sweep.
+        // Replace the old summary first, so that new failures never appear next to a stale one.
         place_summary(&folder, &report.unfinished())?;
     }
     let mut kept = BTreeSet::new();
     for property in report.summary.failures.keys() {
         for failure in to_keep(property) {
             let name = OsString::from(format!("{property}-{}.json", failure.seed));
-            // Recording is slow, so the sweep leaves it to this second run.
+            // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
             let (run, read) = inputs::collect(|| scenario.record(report.text, failure.seed));
             let file = file_of(report, property, failure, run, Image::of(&read));
             place(&failures.join(&name), &file)?;
@@ -104,7 +104,7 @@ pub(crate) fn write(
     Ok(Some((folder, kept.len())))
 }
 
-/// The content of the file of a failure.
+/// Builds the contents of a saved failure.
 fn file_of(
     report: &Report<'_>,
     property: &str,
@@ -128,7 +128,7 @@ fn file_of(
     }
 }
 
-/// Writes the tables of a grid, given by name and text, beside the results of its cells; returns the folder.
+/// Writes a matrix's tables, given as (file name, contents), and returns their folder.
 pub(crate) fn place_grid(
     out: &Path,
     name: &str,
@@ -144,7 +144,7 @@ fn folder_of(out: &Path, name: &str) -> PathBuf {
     out.join(inside(name))
 }
 
-/// A scenario's name as a path that cannot leave the folder for results.
+/// Converts a scenario name into a path that cannot escape the results folder.
 fn inside(name: &str) -> PathBuf {
     let parts = Path::new(name).components();
     let folder: PathBuf = parts.filter(|part| matches!(part, Component::Normal(_))).collect();
@@ -157,7 +157,7 @@ fn place(path: &Path, content: &impl Serialize) -> anyhow::Result<()> {
     place_text(path, &format!("{text}\n"))
 }
 
-/// Removes all failures but these, and no file that this tool did not write.
+/// Removes the saved failures that are not in `kept`, leaving all other files alone.
 fn remove_all_but(folder: &Path, kept: &BTreeSet<OsString>) -> io::Result<()> {
     let entries = match remove_abandoned(folder).and_then(|()| fs::read_dir(folder)) {
         Ok(entries) => entries,
@@ -181,7 +181,7 @@ fn remove_all_but(folder: &Path, kept: &BTreeSet<OsString>) -> io::Result<()> {
     if is_empty { fs::remove_dir(folder) } else { Ok(()) }
 }
 
-/// `linearizable-48213.json`
+/// Whether a file name looks like a saved failure, such as `linearizable-48213.json`.
 fn is_a_failure(name: &str) -> bool {
     let parts = name.strip_suffix(".json").and_then(|stem| stem.rsplit_once('-'));
     parts.is_some_and(|(property, seed)| !property.is_empty() && seed.parse::<u64>().is_ok())

@@ -36,7 +36,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         );
     }
     let scenarios = planned::all(catalogue, args, color)?;
-    // Checked now, because a long sweep would lose its results.
+    // Validate up front, so that a long sweep does not lose its results at the end.
     for Planned { source, work, .. } in &scenarios {
         if matches!(work, Work::Grid(..)) {
             matrix::check(args)?;
@@ -69,7 +69,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
     reports.finish()
 }
 
-/// A scenario to run, and what that takes.
+/// A scenario and the context needed to run it.
 pub(super) struct Task<'a> {
     pub(super) args: &'a Run,
     pub(super) color: Color,
@@ -81,7 +81,7 @@ pub(super) struct Task<'a> {
 }
 
 impl Task<'_> {
-    /// Reports a scenario that running seeds would hold up, and ends the process.
+    /// Reports the result and exits without waiting for the seeds that are still running.
     pub(super) fn leave(&self, report: anyhow::Result<ScenarioReport>) {
         let _writes = signals::concludes();
         let added = report.and_then(|report| self.reports.add(report));
@@ -102,19 +102,19 @@ fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
 
     let is_compared = asked.is_some() || summary.ran >= WORTH_A_REPETITION;
     let determinism = is_compared.then(|| sweeper.second_time(&fingerprints, &swept));
-    // A repetition that was not asked for is worth a word only if it differs.
+    // Only report an automatic determinism check if it found a difference.
     let determinism = determinism.filter(|found| asked.is_some() || found.difference.is_some());
 
     task.reports.add(sweeper.conclude(&swept, determinism)?)
 }
 
-/// Makes a bug in the tool name the command that replays its seed.
+/// Makes internal panics print the command that replays the current seed.
 pub(super) fn hint_at_panics(invocation: &Invocation, source: &Source) {
     let (invocation, Source { path, overrides, .. }) = (invocation.clone(), source.clone());
     panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
 }
 
-/// The phases of the sweep of one scenario.
+/// Runs the phases of one scenario's sweep.
 struct Sweeper<'a> {
     task: &'a Task<'a>,
     scenario: &'a dyn Prepared,
@@ -126,7 +126,8 @@ struct Sweeper<'a> {
 }
 
 impl Sweeper<'_> {
-    /// Runs the sweep; returns its summary, what the budget cut off, the fingerprints of the first runs, and the real time.
+    /// Runs the sweep. Returns the summary, the seeds cut off by the budget, the first fingerprints and the elapsed
+    /// time.
     fn first_time(&self) -> (Summary, Unfinished, Vec<u64>, Duration) {
         let Task { args, reports, planned: Planned { source, .. }, budget, .. } = *self.task;
         let what = match reports.is_alone() {
@@ -189,7 +190,7 @@ impl Sweeper<'_> {
         Determinism { seeds: again.ran, difference: differs.map(difference) }
     }
 
-    /// Judges the sweep, writes its results, and returns its report.
+    /// Computes the verdict, writes the results and returns the report.
     fn conclude(
         &self,
         swept: &Swept<'_>,
@@ -214,7 +215,7 @@ impl Sweeper<'_> {
         let mut report = Report { ending, determinism, ..report };
         let results = results::write(&args.out, &report, self.scenario, args.max_failures);
         let results = results.map_err(|error| reports.lost(error)).unwrap_or_default();
-        // Only now, so that the files are those of a sweep of the same seeds without a budget.
+        // Add this after writing the files, so that they match those of an unbudgeted sweep of the same seeds.
         report.ending.why.extend(stopped(unfinished));
         let session = Session { elapsed, jobs: self.plan.jobs, invocation, results };
         let seeds = match unfinished.stopped() {
@@ -225,7 +226,7 @@ impl Sweeper<'_> {
     }
 }
 
-/// The scenario that shows a flaw, if this one passed although its nodes have that flaw.
+/// If the sweep passed even though a flaw is enabled, points to the scenario that exposes the flaw.
 fn hidden(flaw: &Flaw, summary: &Summary, ending: &Ending) -> Option<String> {
     let is_hidden = ending.word == Word::Passed && summary.broken_runs() == 0;
     let Flaw { name, scenario, .. } = flaw;
@@ -234,7 +235,7 @@ fn hidden(flaw: &Flaw, summary: &Summary, ending: &Ending) -> Option<String> {
     })
 }
 
-/// From so many seeds on the first one runs twice in any case: it costs next to nothing there.
+/// Sweeps of at least this many seeds always run the first seed twice, since the extra cost is negligible.
 pub(super) const WORTH_A_REPETITION: u64 = 100;
 
 /// The result of a sweep, complete or not.
@@ -246,18 +247,18 @@ struct Swept<'a> {
     elapsed: Duration,
 }
 
-/// The seeds that an interrupted sweep did not wait for, in words.
+/// Describes the seeds that an interrupted sweep did not wait for.
 pub(super) fn left_behind(overdue: &[UnderWay]) -> Option<String> {
     let seeds = taking_long(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
 }
 
-/// The seeds that the budget stopped, in words.
+/// Describes the seeds that the budget stopped.
 pub(super) fn stopped(unfinished: &Unfinished) -> Option<String> {
     unfinished.stopped().map(|seeds| format!("stopped by --budget: {seeds}"))
 }
 
-/// Makes a sweep inconclusive if the budget left it without a seed, or kept a violation from being counted.
+/// Makes a sweep inconclusive if the budget expired before any seed finished, or before a violation was counted.
 pub(super) fn doubt_unfinished(ending: &mut Ending, summary: &Summary, unfinished: &Unfinished) {
     if summary.ran == 0 && ending.word != Word::Interrupted && unfinished.stopped().is_some() {
         let why = format!(
@@ -292,20 +293,20 @@ pub(super) fn plan<'a>(args: &Run, scenario: &dyn Prepared, stop: &'a AtomicBool
 /// The number of failing seeds of each property that `summary.json` lists, or more with `--max-failures`.
 const REMEMBERED: usize = 100;
 
-/// The seeds to run: as given, or those of the scenario. With a budget they have no end, and time decides.
+/// The seeds to run, from the command line or the scenario. With only a time budget, the range is unbounded.
 pub(super) fn seeds(args: &Run, scenario: &dyn Prepared) -> Range<u64> {
     let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
         Some(seeds) => seeds.starting_at(salted.start),
-        // A scenario with a single seed, such as a shrunk one, may show nothing on another.
+        // A single-seed scenario, such as a shrunk one, may not show its bug on other seeds.
         None if own.end - own.start == 1 => own,
         None if args.budget.is_some() => salted.start..u64::MAX,
         None => salted,
     }
 }
 
-/// The seeds of a scenario, or as many from a first seed that follows from a salt. Two salts are at least a million
-/// seeds apart, unless they lead to the same.
+/// The scenario's seed range, shifted to a start derived from `salt`. Different starts are at least a million seeds
+/// apart.
 pub(super) fn salted(scenario: &dyn Prepared, salt: Option<&str>) -> Range<u64> {
     let own = scenario.seeds();
     let first = salt.map_or(own.start, |salt| content(salt) % 1_000_000_000 * 1_000_000);

@@ -1,4 +1,4 @@
-//! `sim run --shard K/N`: runs a part of a sweep, and writes the file of which `sim merge` makes the whole.
+//! `sim run --shard K/N`: runs one slice of a sweep, and writes a shard file for `sim merge`.
 
 use std::ops::ControlFlow;
 
@@ -23,7 +23,7 @@ use sim_view::invocation::Invocation;
 use sim_view::report::{Ending, Report, Session, human};
 use sim_view::terminal::{Color, Out};
 
-/// Runs a shard. The exit code says whether it ran: its violations are judged with those of all others.
+/// Runs a shard. The exit code only says whether it completed, because the verdict is left to `sim merge`.
 pub(super) fn run(
     args: &Run,
     shard: Shard,

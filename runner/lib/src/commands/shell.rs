@@ -1,4 +1,4 @@
-//! `sim completions` and `sim man`: the command line as shells and `man` know it.
+//! `sim completions` and `sim man`: generate shell completions and man pages.
 
 use std::path::Path;
 
@@ -17,16 +17,16 @@ pub(super) fn completions(args: &Completions, color: Color) -> anyhow::Result<u8
     generate(args.shell, &mut Cli::command(), program(), &mut script);
     let mut script = String::from_utf8(script)?;
     if args.shell == Shell::Zsh {
-        // After `*::`, zsh completes no option behind the first file.
+        // With `*::`, zsh stops completing options after the first file argument.
         script = script.replace("\n'*::", "\n'*:");
     }
     print(&script, color)
 }
 
-/// Writes a page for each command.
+/// Writes a man page for each command.
 pub(super) fn man(args: &Man) -> anyhow::Result<u8> {
     find_room_in(&args.out)?;
-    // The name of a command lives as long as the program.
+    // clap needs a `'static` name.
     let command = Cli::command().name(&*program().leak());
     let written = std::fs::create_dir_all(&args.out)
         .and_then(|()| clap_mangen::generate_to(command, &args.out));
@@ -34,7 +34,7 @@ pub(super) fn man(args: &Man) -> anyhow::Result<u8> {
     Ok(0)
 }
 
-/// The name under which this program was started: a program with protocols of its own has another.
+/// The name of this executable, which is not `sim` in a user's own crate.
 fn program() -> String {
     let typed = std::env::args_os().next().unwrap_or_default();
     let name = Path::new(&typed).file_stem().map(|name| name.to_string_lossy().into_owned());

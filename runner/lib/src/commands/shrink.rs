@@ -53,7 +53,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     };
     let report = |shrunk: &Shrunk| {
         write(&run, shrunk, &path, args.lesson)?;
-        // An interrupted search has no time for another run.
+        // Skip the verification run if the search was interrupted.
         let mut written = None;
         if shrunk.ending != Ending::Interrupted {
             let checked = watch::in_time(|| check(catalogue, &run, shrunk, &path));
@@ -110,7 +110,7 @@ pub(super) fn write(
     files::place_text(path, &format!("{}{body}", opening.comment(shrunk)))
 }
 
-/// Reads and runs the written file, before it is announced.
+/// Verifies that the written file still violates the same property.
 pub(super) fn check(
     catalogue: &Catalogue,
     run: &Run,
@@ -135,7 +135,7 @@ fn last_input(run: &Run) -> Option<&str> {
     Some(run.outcome.signature.as_ref()?.last_step()?.1)
 }
 
-/// What the control shows about the shrunk scenario.
+/// Describes how the correct implementation fared on the shrunk scenario.
 pub(super) fn control_report(control: &Control, result: &ControlResult) -> String {
     let with = match control {
         Control::BuiltInSolution => "with the built-in solution".into(),
@@ -195,7 +195,7 @@ fn summary(
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now
     {
-        // A scenario that passes with the bug switched off shows that bug.
+        // If the scenario passes with the bug switched off, it must still be exposing that same bug.
         let doubt = if control.is_same_code() { "" } else { "; this may be a different bug" };
         let text = format!("the violation now occurs at `{now}` instead of `{before}`{doubt}");
         lines.extend(labelled("step", &text));

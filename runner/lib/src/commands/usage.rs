@@ -1,4 +1,4 @@
-//! Tips for command lines that clap refuses and cannot explain, because it knows no scenarios.
+//! Adds hints to clap's errors, using knowledge of scenarios that clap does not have.
 
 use std::path::Path;
 
@@ -8,7 +8,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use sim_scenario::BuiltIn;
 use sim_view::invocation::Invocation;
 
-/// What the program prints if it is started without arguments.
+/// The introduction that is printed when there are no arguments.
 pub(crate) fn first_steps(built_in: BuiltIn) -> String {
     let steps = match built_in.names().any(|name| name == "partition") {
         true => [
@@ -31,7 +31,7 @@ pub(crate) fn first_steps(built_in: BuiltIn) -> String {
     )
 }
 
-/// The error with a command that does what was probably meant.
+/// Adds the command that the user probably meant to an error.
 pub(crate) fn with_tip(mut error: Error, built_in: BuiltIn) -> Error {
     if let Some(tip) = tip(&error, built_in) {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));

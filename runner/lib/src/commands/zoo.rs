@@ -1,4 +1,4 @@
-//! `sim zoo`: checks that every known flaw is still found, and measures how soon.
+//! `sim zoo`: checks that every known flaw is still detected, and measures how many seeds that takes.
 
 use std::io::Write as _;
 use std::path::Path;
@@ -14,7 +14,7 @@ use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out};
 
-/// The runs of each protocol in which a reply is swapped.
+/// The number of runs per protocol in which a reply is swapped.
 const SWAPS: u64 = 200;
 
 pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Result<u8> {
@@ -24,7 +24,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Re
     let swaps = zoo::swaps(catalogue, &args.flaws, &args.scenarios)?;
     drop(reads);
     let file = args.out.join("zoo.md");
-    // A table of some flaws or of few searches must not replace a complete one.
+    // A partial or quick run must not overwrite a complete table.
     let file = (args.flaws.is_empty() && !args.fast && !args.replies).then_some(file);
     if let Some(file) = &file {
         files::find_room_for(file)?;

@@ -28,15 +28,15 @@ pub(crate) struct ControlArgs {
 }
 
 impl ControlArgs {
-    /// Whether the control is another program.
+    /// Whether `--control-program` was given.
     pub(crate) const fn names_a_program(&self) -> bool {
         self.control_program.is_some()
     }
 
-    /// The control for the scenario with this text.
+    /// Chooses the correct implementation to compare against, given the scenario's source.
     pub(crate) fn of(&self, scenario: &str) -> Control {
         let program = self.control_program.iter().map(|file| {
-            // JSON's strings are valid YAML, so any file name stays text.
+            // JSON strings are valid YAML, so this quotes any file name safely.
             format!("config.program={}", serde_json::Value::from(file.as_str()))
         });
         let overrides: Vec<String> = program.chain(self.control_set.iter().cloned()).collect();

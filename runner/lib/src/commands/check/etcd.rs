@@ -1,8 +1,8 @@
-//! The trace that etcd's raft writes when it is built with the tag `with_tla`, as events of nodes
+//! Converts the trace that etcd's raft library writes when built with the `with_tla` tag into our event format
 //! (<https://github.com/etcd-io/raft/blob/main/state_trace.go>).
 //!
-//! It tells how many entries a log has, and not of which terms. A leader adds entries of its own term; a follower gets those
-//! that the message had when it was sent.
+//! That trace records the length of each log but not the terms of its entries, so we reconstruct them. A leader appends
+//! entries in its own term, and a follower receives the entries that the leader had when it sent the message.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::traced::Event;
 
-/// The events so far, and what each is about.
+/// The etcd trace lines read so far.
 #[derive(Default)]
 pub(super) struct Etcd {
     lines: Vec<Line>,
@@ -49,7 +49,7 @@ struct State {
     commit: u64,
 }
 
-/// A message that was sent or received. The entries are those behind the one at `index`.
+/// A sent or received message. Its entries start after `index`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 struct Message {
     from: String,
@@ -63,10 +63,10 @@ struct Message {
     reject: bool,
 }
 
-/// The state of a node, as far as it is known.
+/// The reconstructed state of a node.
 #[derive(Default)]
 struct Node {
-    /// The terms of its entries.
+    /// The term of each log entry.
     log: Vec<u64>,
     commit: u64,
     has_begun: bool,
@@ -81,9 +81,9 @@ impl Etcd {
         Ok(())
     }
 
-    /// All events, in the words of the manual.
+    /// Converts the trace into our event format.
     pub(super) fn events(mut self) -> Vec<Event<'static>> {
-        // A message is sent before it is received, also if each node has a log of its own.
+        // Sort by time so that sends precede receives, even if each node has its own log file.
         self.lines.sort_by(|one, other| one.time.total_cmp(&other.time));
         let mut nodes: BTreeMap<String, Node> = BTreeMap::new();
         let mut sent: BTreeMap<Message, Vec<u64>> = BTreeMap::new();
@@ -122,7 +122,7 @@ impl Etcd {
                 }
                 _ => {}
             }
-            // The first entries are the members of the cluster, which each node has.
+            // Every node starts with the configuration entries that define the cluster's members.
             if role == "StateLeader" || kind == "ApplyConfChange" {
                 for index in node.log.len() as u64..log {
                     node.log.push(term);

@@ -1,4 +1,4 @@
-//! Which file of a folder has the history of a test.
+//! Locates the history file in a Jepsen test folder.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -7,14 +7,14 @@ use sim_histories::Wrong;
 
 use sim_text::paths::shown;
 
-/// The files that Jepsen writes into the folder of a test, the best first.
+/// The history files that Jepsen writes, in order of preference.
 const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 
-/// The history in a folder such as `store/etcd/20240302T100000`, or in that of the latest test, if these are many. A file
-/// is itself.
+/// Finds the history in a folder such as `store/etcd/20240302T100000`, following `latest` if there are several tests. A
+/// path to a file is returned unchanged.
 pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
     let mut folder = path.to_owned();
-    // Links may lead in a circle.
+    // Limit the depth, because symbolic links can form a cycle.
     for _ in 0..DEEPEST {
         if !folder.is_dir() {
             return Ok(folder);
@@ -40,10 +40,10 @@ pub(super) fn alternatives(history: &Path) -> impl Iterator<Item = PathBuf> {
     later.map(|name| history.with_file_name(name)).filter(|file| file.is_file())
 }
 
-/// How deep a test lies in its folder: `store/latest`, or `store/etcd/latest`.
+/// The maximum folder depth to search. Typical paths are `store/latest` and `store/etcd/latest`.
 const DEEPEST: usize = 5;
 
-/// The folders in a folder, in order.
+/// Lists the subfolders in sorted order.
 fn folders_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
     let mut folders = paths.collect::<io::Result<Vec<PathBuf>>>()?;

@@ -1,4 +1,4 @@
-//! Reads one history, and finds the verdict within the time and the memory that are allowed.
+//! Reads and checks one history within the time and memory limits.
 
 use std::path::Path;
 
@@ -22,7 +22,7 @@ pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<
     let (first, lacks_results) = check_file(catalogue, args, &file)?;
     if lacks_results && path.is_dir() {
         for other in found::alternatives(&file) {
-            // A log that was cut off must not stand in for the whole history.
+            // Compare the operation counts, so that a truncated log is not mistaken for the whole history.
             if let Ok((mut judged, false)) = check_file(catalogue, args, &other)
                 && judged.history.operations() == first.history.operations()
             {
@@ -137,11 +137,11 @@ fn all(history: &mut Recorded, settings: &Settings, goes_on: GoesOn<'_>) -> Prom
     promises
 }
 
-/// How long and with how much memory a history may be searched.
+/// The time and memory limits for checking a history.
 struct Limits {
     watch: Stopwatch,
     budget: Duration,
-    /// In bytes. A history may be larger than that before the search begins.
+    /// The memory limit in bytes. It is raised if the parsed history alone would exceed it.
     memory: usize,
 }
 
@@ -153,14 +153,14 @@ impl Limits {
         Self { watch: Stopwatch::start(), budget: args.budget, memory }
     }
 
-    /// Those for a remark beside the verdict, which is not to wait for it: as long again as it took, or a second.
+    /// Tighter limits for an optional follow-up check, which may take as long as the work so far, or at least a second.
     fn beside(&self) -> Self {
         let spent = self.watch.elapsed();
         let until = spent.saturating_add(spent.max(Duration::from_secs(1)));
         Self { budget: until.min(self.budget), ..*self }
     }
 
-    /// Which of the two was used up.
+    /// Describes which limit was reached.
     fn reached(&self) -> String {
         if self.watch.elapsed() < self.budget {
             let megabytes = self.memory >> 20;

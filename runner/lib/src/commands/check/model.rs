@@ -1,4 +1,4 @@
-//! The models that `--model` names: those of the tool, and those that a program adds to its catalogue.
+//! Resolves `--model` to a built-in model or to a custom one from the catalogue.
 
 use std::ffi::OsStr;
 
@@ -9,7 +9,7 @@ use sim_histories::{Model, Wrong};
 use sim_record::run::catalogue::Catalogue;
 use sim_text::suggest::closest;
 
-/// The model of this name.
+/// Looks up a model by name.
 pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
     let own = || catalogue.models().iter().copied();
     let known = Model::from_str(name, false).ok();
@@ -25,7 +25,7 @@ pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
     })
 }
 
-/// Accepts any name, because only the catalogue knows all of them; the help shows those of the tool.
+/// Accepts any name, because custom models are not known while parsing. The help lists the built-in ones.
 #[derive(Clone, Debug)]
 pub(crate) struct ModelNames;
 

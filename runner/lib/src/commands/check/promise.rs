@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use clap::builder::PossibleValue;
 use sim_histories::{Guarantee, Model, Question, Recorded, Settings, Wrong, inapplicable};
 
-/// A guarantee about the order of all operations, or about the end of the test.
+/// The value of `--consistency`: either an ordering guarantee or eventual consistency.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Promise {
     InOrder(Guarantee),

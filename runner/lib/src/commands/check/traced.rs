@@ -1,4 +1,4 @@
-//! `sim check --trace`: do the events that nodes logged keep the invariants of a protocol?
+//! `sim check --trace`: checks the events logged by real nodes against a protocol's invariants.
 
 use std::collections::BTreeMap;
 use std::io::Read as _;
@@ -16,10 +16,10 @@ use sim_text::names::Names;
 use sim_text::suggest::closest;
 use sim_view::judged::traced::{Found, Traced};
 
-/// Why a file is no trace, with the place of the file.
+/// A parse error, with the index of the file that caused it.
 pub(super) type Misfit = (usize, Wrong);
 
-/// Judges the traces of one run by the invariants of a protocol. Each is a name and its source.
+/// Checks the log files of one run against a protocol's invariants.
 pub(super) fn judge(
     catalogue: &Catalogue,
     protocol: &str,
@@ -84,7 +84,7 @@ pub(super) fn judge(
     })
 }
 
-/// An event of a node, in the words of the manual.
+/// An event logged by a node, in our documented format.
 pub(super) struct Event<'a> {
     pub(super) file: usize,
     pub(super) line: u64,
@@ -95,21 +95,21 @@ pub(super) struct Event<'a> {
     pub(super) text: std::borrow::Cow<'a, str>,
 }
 
-/// The JSON object in a line.
+/// Parses a line as a JSON object.
 fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, Wrong> {
     serde_json::from_str(text).map_err(|error| {
         mistake(text, number, "this is not a JSON object".into(), error.column().max(1) - 1)
     })
 }
 
-/// An error in a line.
+/// Builds an error that points at a line.
 fn mistake(text: &str, number: u64, what: String, from: usize) -> Wrong {
     let help = r#"an event looks like {"node": "n1", "event": "leader", "term": 3} (see sim check --help)"#;
     let span = from.min(text.len())..text.len();
     Wrong::Text { number, text: text.to_owned(), span, what, help: help.into() }
 }
 
-/// Reads all files. Returns their names and their texts.
+/// Reads all files, and returns their names and contents.
 fn read(sources: Vec<Source>) -> Result<(Vec<String>, Vec<String>), Misfit> {
     let (mut files, mut texts) = (Vec::new(), Vec::new());
     for (place, (name, mut source)) in sources.into_iter().enumerate() {
@@ -131,7 +131,7 @@ fn read(sources: Vec<Source>) -> Result<(Vec<String>, Vec<String>), Misfit> {
     Ok((files, texts))
 }
 
-/// The fields that are read first.
+/// The fields needed to order events before they are fully parsed.
 #[derive(Deserialize)]
 struct Head {
     #[serde(default)]
@@ -142,10 +142,10 @@ struct Head {
     term: Json,
 }
 
-/// All events of all files.
+/// Merges the events from all files.
 ///
-/// Those of a node are in the order of its log. Between nodes, the terms tell the order: an event of a later term cannot
-/// have led to one of an earlier term. So the logs of several nodes give one verdict in whichever order they come.
+/// Each node's events keep their log order. Events from different nodes are ordered by term, since an event cannot
+/// cause one in an earlier term. The verdict therefore does not depend on the order of the files.
 fn events(texts: &[String]) -> Result<Vec<Event<'_>>, Misfit> {
     let mut etcd = Etcd::default();
     let mut events: Vec<Event<'_>> = Vec::new();

@@ -135,7 +135,7 @@ impl Findings {
         (lines, code)
     }
 
-    /// The word for a pass, and the runs that it covers.
+    /// The verdict label for a pass, and a description of which runs it covers.
     fn passed(&self, ending: &Ending, states: &str, depth: u32) -> (&'static str, String) {
         let extent = match ending {
             Ending::TooDeep => {

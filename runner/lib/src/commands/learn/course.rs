@@ -1,4 +1,4 @@
-//! Exercises as data: a folder each, with a text, scenarios, a reference in each language, and known mistakes.
+//! Loads exercises. Each is a folder with a task description, scenarios, reference solutions and known mistakes.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -23,10 +23,10 @@ fn below(files: &Files, folder: &str) -> Files {
 /// The file that makes a folder an exercise.
 const FACTS: &str = "exercise.yaml";
 
-/// The page with the task.
+/// The file that describes the task.
 pub(super) const TEXT: &str = "README.md";
 
-/// Exercises, in the order in which to take them.
+/// A list of exercises, in the recommended order.
 pub(super) struct Course(Vec<Exercise>);
 
 impl Course {
@@ -56,7 +56,7 @@ impl Course {
     }
 
     pub(super) fn find(&self, name: &str) -> anyhow::Result<&Exercise> {
-        // A shell completes the name of a folder with a slash.
+        // Shell completion adds a trailing slash to folder names.
         let name = name.trim_end_matches(['/', '\\']);
         self.0.iter().find(|exercise| exercise.name == name).with_context(|| {
             let known = self.0.iter().map(|exercise| exercise.name.as_str());
@@ -104,16 +104,16 @@ pub(super) struct Exercise {
 pub(super) struct Facts {
     #[serde(default)]
     order: u32,
-    /// The mistake that learners get and have to find. Without it they get a skeleton.
+    /// The mistake planted in the starter code for learners to find. If unset, they start from a skeleton.
     begins_with: Option<String>,
-    /// The meaning of properties in this exercise.
+    /// An explanation of each property in terms of this exercise.
     #[serde(default)]
     pub(super) promises: BTreeMap<String, String>,
     #[serde(default)]
     pub(super) mistakes: Vec<Mistake>,
 }
 
-/// A wrong solution: a change of the reference, and the first failures that solutions with this mistake have.
+/// A known wrong solution, defined by edits to the reference solution and the way in which it fails.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Mistake {
@@ -121,14 +121,14 @@ pub(super) struct Mistake {
     pub(super) about: String,
     pub(super) fails: Vec<String>,
     pub(super) breaks: Vec<String>,
-    /// A part of the violation's message.
+    /// A substring of the expected violation message.
     #[serde(default)]
     pub(super) says: String,
-    /// Each edit is a text of the reference, and its replacement.
+    /// For each language, pairs of a snippet in the reference solution and its replacement.
     pub(super) edits: BTreeMap<Language, Vec<[String; 2]>>,
 }
 
-/// The marks around the lines of a reference that its skeleton lacks.
+/// The markers around the parts of a reference solution that are removed from the skeleton.
 const BEGIN: &str = "BEGIN SOLUTION";
 const END: &str = "END SOLUTION";
 
@@ -178,7 +178,7 @@ impl Exercise {
         &self.files[TEXT]
     }
 
-    /// The heading of its text.
+    /// The heading of the task description.
     pub(super) fn title(&self) -> &str {
         self.text().lines().next().unwrap_or_default().trim_start_matches('#').trim()
     }
@@ -193,14 +193,14 @@ impl Exercise {
         self.facts.mistakes.iter().find(|mistake| mistake.name == *name)
     }
 
-    /// The name and the text of each scenario, in the order of the names: from easy to hard.
+    /// The name and source of each scenario, sorted by name, which runs from easiest to hardest.
     pub(super) fn scenarios(&self) -> impl Iterator<Item = (&str, &str)> {
         self.files.iter().filter_map(|(path, text)| {
             Some((path.strip_prefix("scenarios/")?.strip_suffix(".yaml")?, text.as_str()))
         })
     }
 
-    /// The scenarios as the course has them, whatever a learner did to the copies.
+    /// The course's original scenarios, unaffected by any edits to the learner's copies.
     pub(super) fn sources(&self) -> impl Iterator<Item = (&str, Source)> {
         self.scenarios()
             .map(|(name, text)| (name, Source::new(self.folder.join(file_of(name)), text)))
@@ -218,7 +218,7 @@ impl Exercise {
         })
     }
 
-    /// The solution that a learner begins with.
+    /// The starter code for a learner.
     pub(super) fn skeleton(&self, language: Language) -> anyhow::Result<String> {
         match self.planted() {
             Some(mistake) => self.with(mistake, language),
@@ -232,7 +232,7 @@ impl Exercise {
         }
     }
 
-    /// The reference with a mistake.
+    /// Applies a mistake to the reference solution.
     pub(super) fn with(&self, mistake: &Mistake, language: Language) -> anyhow::Result<String> {
         let place = format!("{}: the mistake {}", shown(&self.folder.join(FACTS)), mistake.name);
         let mut text = self.reference(language)?.to_owned();
@@ -253,12 +253,13 @@ impl Exercise {
     }
 }
 
-/// The file of a scenario, below the folder of its exercise.
+/// The path of a scenario relative to its exercise folder.
 pub(super) fn file_of(scenario: &str) -> String {
     format!("scenarios/{scenario}.yaml")
 }
 
-/// A reference with `TODO` in the place of each marked part; `None` if it has none, or if the marks do not alternate.
+/// Replaces each marked part of a reference solution with `TODO`. Returns `None` if the markers are missing or
+/// unbalanced.
 fn without_solution(reference: &str) -> Option<String> {
     let (mut skeleton, mut is_hidden) = (String::new(), false);
     for line in reference.split_inclusive('\n') {

@@ -1,4 +1,5 @@
-//! `sim learn --verify --shrink`: checks that the shrunk scenario, which a learner sees as a hint, is fair.
+//! `sim learn --verify --shrink`: checks that a correct solution passes the shrunk scenario that a learner gets as a
+//! hint.
 
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
@@ -13,7 +14,7 @@ use sim_scenario::Source;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, Control, Known, ShrinkOptions};
 
-/// The most runs that shrinking may take for a hint.
+/// The maximum number of runs to spend on shrinking for a hint.
 pub(super) const RUNS: u64 = 500;
 /// The number of seeds on which the reference solution must pass, besides the scenario's own.
 const SEEDS: u64 = 20;

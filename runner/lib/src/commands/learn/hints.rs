@@ -1,4 +1,4 @@
-//! The hints that the exercise itself gives. The two between them are those of `sim replay` and `sim explain`.
+//! The first and last hints, which come from the exercise. The middle two come from `sim replay` and `sim explain`.
 
 use super::course::{Exercise, Mistake};
 use super::judge::Failure;
@@ -6,7 +6,7 @@ use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
 use sim_view::page::origin;
 
-/// Each gives more away than the one before.
+/// The titles of the hints, from least to most revealing.
 pub(super) const HINTS: [&str; 4] = [
     "the violated guarantee",
     "the shrunk run, step by step",
@@ -14,7 +14,7 @@ pub(super) const HINTS: [&str; 4] = [
     "known mistakes that fail like this",
 ];
 
-/// The situation of a scenario, and the promise that was broken in it.
+/// Describes the violated guarantee and the scenario.
 pub(super) fn promise(
     catalogue: &Catalogue,
     exercise: &Exercise,
@@ -27,7 +27,7 @@ pub(super) fn promise(
     format!("{}{}: {}", promise.unwrap_or_default(), failure.scenario, scenario.about().trim())
 }
 
-/// The known mistakes that fail most like a solution: in the same scenario and the same way, or else in one of the two.
+/// Lists the known mistakes that best match a failure, by scenario and by the kind of violation.
 pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
     let likeness = |mistake: &Mistake| {
         2 * u8::from(mistake.fails.contains(&failure.scenario))
@@ -49,7 +49,7 @@ pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
 }
 
 impl Mistake {
-    /// Whether a failure has the property and the words of this mistake's.
+    /// Whether a failure's property and message match this mistake.
     pub(super) fn breaks_as(&self, failure: &Failure) -> bool {
         self.breaks.contains(&failure.breaks) && failure.message.contains(&self.says)
     }

@@ -1,7 +1,7 @@
 //! Tests a solution for `--mark` in a process of its own.
 //!
-//! The limits on a program bound each node, but not the nodes of all threads together, nor real time. In its own process,
-//! a solution that exhausts the machine's memory or takes too long costs no other solution its mark.
+//! A program's resource limits apply per node, and do not bound total memory or wall-clock time. Process isolation
+//! keeps a solution that exhausts either from affecting the others' grades.
 
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _, Write as _};
@@ -24,12 +24,12 @@ const BUDGET: Duration = Duration::from_secs(3_600);
 /// The result of testing a solution.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Tested {
-    /// The number of scenarios before the first that fails.
+    /// The number of scenarios passed before the first failure.
     pub(super) passed: usize,
     pub(super) failed: Option<Failure>,
 }
 
-/// Tests a program; or says why that gave no result.
+/// Tests a program in a child process. The inner error explains why there is no result.
 ///
 /// # Errors
 /// If the process cannot be started, which is not the fault of the solution.
@@ -38,7 +38,7 @@ pub(super) fn test(
     program: &Path,
     args: &Learn,
 ) -> anyhow::Result<Result<Tested, String>> {
-    // Files, because a process that fills a pipe would wait until its budget is over.
+    // Use files rather than pipes, because a child that filled a pipe would block until it timed out.
     let (mut out, mut errors) = (tempfile::tempfile()?, tempfile::tempfile()?);
     let mut command = command(exercise, program, args)?;
     let child = command.stdout(out.try_clone()?).stderr(errors.try_clone()?).spawn()?;
@@ -55,7 +55,7 @@ pub(super) fn test(
     Ok(Err(format!("the solution could not be tested ({status}): {errors}")))
 }
 
-/// The other side of [`test`]: tests a program in this process, and prints the result.
+/// The child's side of [`test()`]: tests a program and prints the result as JSON.
 pub(super) fn print(judge: &Judge<'_>, exercise: &Exercise, program: &Path) -> anyhow::Result<u8> {
     let (passed, failed) = judge.first_failure(exercise, program, |_| false)?;
     writeln!(io::stdout(), "{}", serde_json::to_string(&Tested { passed, failed })?)?;
@@ -75,7 +75,7 @@ fn command(exercise: &Exercise, program: &Path, args: &Learn) -> anyhow::Result<
     Ok(command)
 }
 
-/// Waits for a process to end; `None` if it was killed because the time was over.
+/// Waits for a process to exit. Kills it and returns `None` on timeout.
 fn wait(mut child: Child, time: Duration) -> io::Result<Option<ExitStatus>> {
     let clock = Stopwatch::start();
     while clock.elapsed() < time {

@@ -1,4 +1,4 @@
-//! The verdict of one scenario on a program.
+//! Tests a solution against an exercise's scenarios.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -20,18 +20,18 @@ pub(super) struct Judge<'a> {
     pub(super) catalogue: &'a Catalogue,
     pub(super) jobs: usize,
     pub(super) salt: Option<&'a str>,
-    /// The most seeds of a scenario to run.
+    /// The maximum number of seeds to run per scenario.
     pub(super) most: u64,
     pub(super) python: Python,
 }
 
 pub(super) enum Verdict {
-    /// This many runs passed, and the scenario has no more.
+    /// All of the scenario's seeds passed. Contains their number.
     Passed(u64),
     /// This many runs passed, and `--seeds` left out the others.
     PassedSome(u64),
     Failed(Failure),
-    /// The caller ended the sweep before a run failed.
+    /// The caller cancelled the sweep before any run failed.
     Ended,
 }
 
@@ -39,14 +39,14 @@ pub(super) enum Verdict {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Failure {
     pub(super) scenario: String,
-    /// The property; or, without a seed, the verdict of a sweep that missed an expectation.
+    /// The violated property, or the sweep's verdict if no single seed failed.
     pub(super) breaks: String,
     pub(super) seed: Option<u64>,
     pub(super) message: String,
 }
 
-/// The overrides by which the nodes of a scenario run a program. An interpreter has the first runs behind it before a
-/// compiler would begin with them.
+/// The overrides that make a scenario's nodes run `program`. The interpreter is used because it finishes the first runs
+/// before compilation would.
 pub(super) fn overrides(program: &Path) -> [String; 2] {
     let program = serde_json::Value::from(program.to_string_lossy());
     [format!("config.program={program}"), "config.runtime=interpreter".into()]
@@ -72,7 +72,8 @@ impl Judge<'_> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
     }
 
-    /// Sweeps a scenario up to its first failure, or until `goes_on`, which gets the number of runs so far, denies.
+    /// Sweeps a scenario until the first failure, or until `goes_on` returns false. `goes_on` receives the number of
+    /// runs so far.
     pub(super) fn sweep(
         &self,
         (name, source): (&str, Source),
@@ -111,8 +112,8 @@ impl Judge<'_> {
         })
     }
 
-    /// Sweeps the course's own scenarios in their order, and some on all their seeds in any case. Returns the number of
-    /// those that pass before the first failure, and that failure.
+    /// Sweeps the course's scenarios in order, ignoring the seed limit for those selected by `all_seeds`. Returns how
+    /// many passed before the first failure, and that failure.
     pub(super) fn first_failure(
         &self,
         exercise: &Exercise,
@@ -133,7 +134,7 @@ impl Judge<'_> {
 }
 
 impl Failure {
-    /// In a few words: `seed 3 breaks one_holder`.
+    /// A short description, such as `seed 3 violates one_holder`.
     pub(super) fn briefly(&self) -> String {
         self.seed.map_or_else(
             || self.breaks.clone(),

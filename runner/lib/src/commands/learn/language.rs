@@ -46,14 +46,14 @@ impl Language {
         format!("solution.{}", self.extension())
     }
 
-    /// The command that builds a solution in its folder, and the program that it leaves there.
+    /// The build command, and the path of the program that it produces.
     pub(super) fn build(self, python: Python) -> (Command, &'static str) {
         let (line, program) = match self {
             Self::Rust => (
                 "cargo build --quiet --release --target wasm32-wasip1 --target-dir target",
                 "target/wasm32-wasip1/release/solution.wasm",
             ),
-            // Without the path and the commit, equal solutions are equal programs.
+            // Omit the path and commit, so that identical sources produce identical binaries.
             Self::Go => (
                 "go build -trimpath -buildvcs=false -o target/solution.wasm .",
                 "target/solution.wasm",
@@ -68,7 +68,7 @@ impl Language {
         (command, program)
     }
 
-    /// The tools that its build needs.
+    /// Describes the tools needed to build a solution.
     pub(super) const fn needs(self, python: Python) -> &'static str {
         match self {
             Self::Rust => "Rust 1.90 or later, and `rustup target add wasm32-wasip1`",

@@ -1,4 +1,4 @@
-//! A learner's folder: it is written, and each save of its solution is judged.
+//! Sets up a learner's exercise folder, and tests the solution every time it is saved.
 
 use std::fs;
 use std::io::{self, IsTerminal as _, Write as _};
@@ -27,36 +27,36 @@ use sim_view::invocation::{Invocation, quoted};
 use sim_view::report::Word;
 use sim_view::terminal::{BAD, Color, GOOD, Out};
 
-/// How often the solution is read, to see whether it was saved.
+/// How often to poll the solution file for changes.
 const LOOK: RealTime = RealTime::from_millis(100);
 
-/// The time limit of a search, for which a learner waits.
+/// The time limit for shrinking or explaining while the learner waits.
 const TIME: &str = "--budget=30s";
 
 pub(super) struct Lesson<'a> {
     exercise: &'a Exercise,
     workshop: Workshop,
     judge: Judge<'a>,
-    /// The line that resumes this lesson.
+    /// The command that resumes this exercise.
     command: String,
     out: Out,
-    /// The solution as it was when its judgement began.
+    /// The contents of the solution when the current test started.
     judged: Vec<u8>,
 }
 
-/// The result of judging one save.
+/// The result of testing one version of the solution.
 enum Round {
     Done,
     /// No run failed, but `--seeds` left some out.
     Incomplete,
     DoesNotBuild,
     Failed(Failure, PathBuf),
-    /// The solution was saved again meanwhile.
+    /// The solution changed while it was being tested.
     Outdated,
 }
 
 impl<'a> Lesson<'a> {
-    /// Writes the files that the folder lacks.
+    /// Opens an exercise folder, creating any missing files.
     pub(super) fn open(
         exercise: &'a Exercise,
         folder: PathBuf,
@@ -89,7 +89,7 @@ impl<'a> Lesson<'a> {
         Ok(Self { exercise, workshop, judge, command, out: Out::new(color), judged: Vec::new() })
     }
 
-    /// Judges the solution, and again after each save, until it passes; returns the exit code.
+    /// Tests the solution after every save until it passes, and returns the exit code.
     pub(super) fn work(&mut self, is_once: bool) -> anyhow::Result<u8> {
         let (text, solution) = (shown(&self.at(course::TEXT)), shown(&self.workshop.solution()));
         self.say(&format!("{}. The task is in {text}.\n", self.exercise.title()))?;
@@ -131,7 +131,7 @@ impl<'a> Lesson<'a> {
         }
     }
 
-    /// The number of scenarios that the present solution has passed, in words.
+    /// Describes how many scenarios the current solution has passed.
     fn score(&self) -> anyhow::Result<String> {
         let (progress, all) = (self.progress()?, self.exercise.scenarios().count());
         let score = format!("{} of {all} scenarios passed.", progress.count(self.exercise));
@@ -144,7 +144,7 @@ impl<'a> Lesson<'a> {
         })
     }
 
-    /// Judges the solution, and gives the next hint on its failure; returns the exit code.
+    /// Tests the solution once, shows the next hint if it fails, and returns the exit code.
     pub(super) fn hint_alone(&mut self) -> anyhow::Result<u8> {
         loop {
             match self.round()? {
@@ -221,7 +221,7 @@ impl<'a> Lesson<'a> {
         Ok(Round::Done)
     }
 
-    /// Names the smallest case of a failure and its picture.
+    /// Prints the paths of the shrunk failure and its HTML timeline.
     fn show_smallest(&mut self, failure: &Failure, program: &Path) -> anyhow::Result<()> {
         let Some(smallest) = self.shrunk(failure, program)? else { return Ok(()) };
         let picture = smallest.with_extension("html");
@@ -232,7 +232,8 @@ impl<'a> Lesson<'a> {
         Ok(self.out.flush()?)
     }
 
-    /// Shrinks a failure, unless that is done. Returns the file; `None` for a failure of no single run, or after a save.
+    /// Shrinks a failure, or reuses an earlier result, and returns the file. Returns `None` if no single run failed or
+    /// the solution has changed.
     fn shrunk(&self, failure: &Failure, program: &Path) -> anyhow::Result<Option<PathBuf>> {
         let Some(seed) = failure.seed else { return Ok(None) };
         let (smallest, origin) = (self.at("results/smallest.yaml"), self.at("results/smallest.of"));
@@ -291,7 +292,8 @@ impl<'a> Lesson<'a> {
         Ok(())
     }
 
-    /// The failure of the easiest scenario, by which mistakes are known: a change may have broken one that had passed.
+    /// Finds the failure in the easiest scenario, which is how known mistakes are identified. An edit may have broken a
+    /// scenario that passed before.
     fn earliest(&self, failure: &Failure, program: &Path) -> anyhow::Result<Failure> {
         let progress = self.progress()?;
         for name in progress.open(self.exercise).filter(|name| *name < failure.scenario.as_str()) {
@@ -303,7 +305,7 @@ impl<'a> Lesson<'a> {
         Ok(failure.clone())
     }
 
-    /// Runs a command without its output, until it ends or the solution is saved; returns whether it had a result.
+    /// Runs a command silently, killing it if the solution changes. Returns whether it completed.
     fn finish(&self, command: &mut Command) -> anyhow::Result<bool> {
         let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
         let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, "shrinking"));
@@ -311,7 +313,7 @@ impl<'a> Lesson<'a> {
             spinner.waited(clock.elapsed());
             if let Some(status) = child.try_wait()? {
                 spinner.over();
-                // The replay of a violation ends with 1.
+                // Replaying a violation exits with code 1.
                 return Ok(matches!(status.code(), Some(0 | 1)));
             }
             if self.is_saved() {
@@ -330,7 +332,7 @@ impl<'a> Lesson<'a> {
         Ok(Progress::read(&self.workshop.folder)?.unwrap_or_else(|| Progress::new(self.exercise)))
     }
 
-    /// The learner's copy of a scenario, which the printed lines replay.
+    /// The learner's copy of a scenario, which the printed commands refer to.
     fn source(&self, name: &str) -> anyhow::Result<Source> {
         Ok(Source::read(self.at(&course::file_of(name)))?)
     }
@@ -344,7 +346,7 @@ impl<'a> Lesson<'a> {
     }
 }
 
-/// Another command of this program. In a process of its own, a search can be ended at once.
+/// Builds a command that runs this executable. Using a child process lets a search be cancelled immediately.
 pub(super) fn sim(command: &str) -> anyhow::Result<Command> {
     let mut sim =
         Command::new(std::env::current_exe().context("cannot find the path of this executable")?);
@@ -352,7 +354,7 @@ pub(super) fn sim(command: &str) -> anyhow::Result<Command> {
     Ok(sim)
 }
 
-/// A message for each time that the learner presses Enter.
+/// Returns a channel that receives a message whenever the learner presses Enter.
 #[expect(
     clippy::disallowed_methods,
     reason = "a read of the terminal cannot be ended, so no scope can wait for it"

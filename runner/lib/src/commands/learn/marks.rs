@@ -1,6 +1,7 @@
-//! `sim learn --mark`: a line for each folder of a learner.
+//! `sim learn --mark`: grades solutions and prints one line per folder.
 //!
-//! Of a folder, only the solution counts. Library and scenarios are the course's, so that a learner can change neither.
+//! Only the solution file is read from each folder. The library and scenarios come from the course, so learners cannot
+//! alter them.
 
 use std::fs::File;
 use std::io::{Read as _, Write as _};
@@ -28,7 +29,7 @@ pub(super) enum Format {
     Csv,
 }
 
-/// The bytes that a solution may have.
+/// The maximum size of a solution, in bytes.
 const LARGEST: u64 = 1 << 20;
 
 #[derive(Default, Serialize)]
@@ -36,19 +37,19 @@ struct Mark {
     folder: String,
     exercise: Option<String>,
     language: Option<Language>,
-    /// The number of scenarios before the first that fails, and that of all. Later ones do not count: a node that does
-    /// nothing breaks no promise of safety.
+    /// The number of scenarios passed before the first failure. Later ones do not count, because a node that does
+    /// nothing would pass any that only check safety.
     passed: usize,
     of: usize,
     failed: Option<Failure>,
-    /// Why the solution has no mark.
+    /// Why the solution could not be graded.
     error: Option<String>,
-    /// The most seeds of a scenario that ran, if `--seeds` limited them.
+    /// The value of `--seeds`, if given.
     #[serde(skip_serializing_if = "Option::is_none")]
     seeds: Option<u64>,
 }
 
-/// Prints the marks. A wrong or missing solution is a mark like any other, and no reason for another exit code than 0.
+/// Prints the grades. A wrong or missing solution is an ordinary result, so the exit code is still 0.
 pub(super) fn mark(
     course: &Course,
     named: Option<&Exercise>,
@@ -76,7 +77,7 @@ pub(super) fn mark(
                             mark.error = Some(why);
                         }
                     },
-                    // The words of a compiler differ between machines.
+                    // Omit the compiler's output, which differs between machines.
                     Err(_) => mark.error = Some(format!("{} does not build", language.solution())),
                 }
             }
@@ -91,7 +92,7 @@ pub(super) fn mark(
     Ok(0)
 }
 
-/// Fails if the scenarios of an exercise do not even accept its reference solution: then no learner is to blame.
+/// Fails if the scenarios cannot even load the reference solution, in which case the learner is not at fault.
 fn check_exercise(
     exercise: &Exercise,
     language: Language,
@@ -104,7 +105,7 @@ fn check_exercise(
 }
 
 impl Mark {
-    /// The exercise of a folder, and its solution.
+    /// Determines a folder's exercise and language, and reads its solution.
     fn find<'a>(
         &mut self,
         course: &'a Course,
@@ -134,7 +135,8 @@ impl Mark {
     }
 
     fn row(&self) -> anyhow::Result<Vec<u8>> {
-        // A spreadsheet takes a cell that begins so for a formula. After `./` it is the same folder.
+        // Spreadsheets treat a cell that starts with one of these characters as a formula, so prefix the path with
+        // `./`.
         let here = if self.folder.starts_with(['=', '+', '-', '@']) { "./" } else { "" };
         let mut writer = csv::Writer::from_writer(Vec::new());
         let (folder, failed) =

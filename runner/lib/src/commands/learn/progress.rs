@@ -1,4 +1,4 @@
-//! The file in which a learner's folder keeps its progress.
+//! The progress file in a learner's exercise folder.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -23,14 +23,14 @@ const SCHEMA: u32 = 1;
 pub(super) struct Progress {
     schema: u32,
     pub(super) exercise: String,
-    /// The hash of the program that was judged last.
+    /// The hash of the most recently tested program.
     pub(super) program: String,
-    /// The language and the hash of the solution that it was built from. Earlier releases did not record them.
+    /// The language and hash of that program's source. Earlier releases did not record them.
     #[serde(default)]
     solution: Option<(Language, String)>,
-    /// The scenarios that have not failed since they passed, each with the hash of the program that passed.
+    /// The scenarios whose latest result is a pass, each with the hash of the program that passed.
     passed: BTreeMap<String, String>,
-    /// The last failure, and the number of hints that were given on it.
+    /// The most recent failure. `hints` counts the hints shown for it.
     failure: Option<Failure>,
     hints: usize,
 }
@@ -69,8 +69,8 @@ impl Progress {
         files::place_text(&folder.join(FILE), &(serde_json::to_string_pretty(self)? + "\n"))
     }
 
-    /// Begins to judge the program with this hash. Returns its open scenarios: first those that the learner works on, and
-    /// then those that an earlier program passed, which a change may have broken.
+    /// Starts testing the program with this hash, and returns the scenarios to run. Unsolved ones come first, followed
+    /// by those that only an earlier version passed.
     pub(super) fn begin<'a>(&mut self, exercise: &'a Exercise, program: String) -> Vec<&'a str> {
         self.program = program;
         let mut open: Vec<&str> = self.open(exercise).collect();
@@ -78,7 +78,7 @@ impl Progress {
         open
     }
 
-    /// The scenarios that the present program has not passed, from easy to hard.
+    /// The scenarios that the current program has not passed, from easiest to hardest.
     pub(super) fn open<'a>(&self, exercise: &'a Exercise) -> impl Iterator<Item = &'a str> {
         let all = exercise.scenarios().map(|(name, _)| name);
         all.filter(|name| self.passed.get(*name) != Some(&self.program))
@@ -97,14 +97,14 @@ impl Progress {
         }
     }
 
-    /// The number of the next hint, from zero. After the last one, they begin again.
+    /// Returns the index of the next hint, wrapping around after the last one.
     pub(super) const fn next_hint(&mut self, of: usize) -> usize {
         let next = self.hints % of;
         self.hints = next + 1;
         next
     }
 
-    /// The number of scenarios that the present program has passed.
+    /// The number of scenarios that the current program has passed.
     pub(super) fn count(&self, exercise: &Exercise) -> usize {
         exercise.scenarios().count() - self.open(exercise).count()
     }
@@ -114,7 +114,7 @@ impl Progress {
         self.open(exercise).filter(|name| self.passed.contains_key(*name)).count()
     }
 
-    /// Records the solution that is being tested. Until [`begin`](Self::begin), there is no program and so no pass.
+    /// Records the solution being tested. No scenario counts as passed until [`begin`](Self::begin) is called.
     pub(super) fn take_up(&mut self, language: Language, solution: &[u8]) {
         self.solution = Some((language, hex(content(solution))));
         self.program.clear();

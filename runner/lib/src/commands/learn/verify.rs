@@ -1,4 +1,4 @@
-//! `sim learn --verify`: judges the solutions that exercises come with.
+//! `sim learn --verify`: tests the solutions that are bundled with each exercise.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -84,8 +84,8 @@ impl Known<'_> {
         }
     }
 
-    /// The result that it should have had, if its first failure is another. With a salt, any scenario may be the first
-    /// to find a mistake.
+    /// If the solution did not behave as declared, describes the expected result. With a salt, a mistake may first fail
+    /// in any scenario.
     fn missed(self, first: Option<&Failure>, is_salted: bool) -> Option<String> {
         match (self, first) {
             (Self::Reference, None) | (Self::Skeleton, Some(_)) => None,
@@ -116,7 +116,7 @@ struct Check<'a> {
 }
 
 impl Check<'_> {
-    /// Builds and judges a solution, and prints a line.
+    /// Builds and tests a solution, and prints the result.
     fn solution(
         &mut self,
         exercise: &Exercise,

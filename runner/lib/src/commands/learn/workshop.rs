@@ -1,4 +1,4 @@
-//! A folder in which a solution is built: the solution, and beside it the library of its language.
+//! The folder in which a solution is built, alongside its language's support library.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -20,11 +20,11 @@ pub(super) struct Workshop {
     python: Python,
 }
 
-/// The file of a program, or the compiler's errors.
+/// The path of the built program, or the compiler's errors.
 pub(super) type Built = Result<PathBuf, String>;
 
 impl Workshop {
-    /// Writes the files of the library that the folder lacks.
+    /// Opens the folder, creating any missing library files.
     pub(super) fn open(
         exercise: &Exercise,
         folder: PathBuf,
@@ -38,7 +38,7 @@ impl Workshop {
         Ok(workshop)
     }
 
-    /// Writes a file unless it is there: a learner's changes stay.
+    /// Creates a file if it does not exist, so that the learner's edits are preserved.
     pub(super) fn supply(&self, path: &str, text: &str) -> anyhow::Result<()> {
         let file = self.folder.join(path);
         if file.exists() { Ok(()) } else { files::place_text(&file, text) }
@@ -82,7 +82,7 @@ pub(super) fn language_in(
     Ok(found.first().copied())
 }
 
-/// Temporary workshops, in which many solutions share one build of their library.
+/// Temporary build folders, in which many solutions share one build of the support library.
 pub(super) struct Scratch {
     folder: TempDir,
     python: Python,
@@ -95,7 +95,7 @@ impl Scratch {
         Ok(Self { folder, python, workshops: BTreeMap::new() })
     }
 
-    /// Builds a solution of an exercise, in place of the last one in its language.
+    /// Builds a solution, replacing the previous one in the same language.
     ///
     /// # Errors
     /// If this machine cannot even build the reference: then the solution is not to blame.

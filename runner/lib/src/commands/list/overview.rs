@@ -1,4 +1,4 @@
-//! `sim list` alone: what there is, on one screen, each with the command that shows more.
+//! `sim list` without arguments: a one-screen overview, with the commands that show more.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +33,7 @@ pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
     lines
 }
 
-/// The scenarios outside of folders, and the folders that are not a protocol's.
+/// The top-level scenarios, and the folders that do not belong to a protocol.
 fn scenarios(lists: &Lists<'_>, protocols: &[String]) -> Vec<String> {
     let mut names = BTreeSet::new();
     for file in lists.scenarios().concat() {

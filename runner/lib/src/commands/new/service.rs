@@ -29,7 +29,7 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
         fs::read_to_string(path).with_context(|| format!("cannot read {}", shown(path)))
     };
     let (manifest, lock) = (workspace.join("Cargo.toml"), workspace.join("Cargo.lock"));
-    // The simulation's folder is as deep as the service's manifest.
+    // `simulation/` is next to the service's manifest, so both are the same depth below the workspace root.
     let root = match Path::new(&package.manifest_path).strip_prefix(&workspace) {
         Ok(inside) => inside.components().map(|_| "..").collect(),
         Err(_) => workspace,

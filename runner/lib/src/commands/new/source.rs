@@ -1,4 +1,4 @@
-//! Where a new crate gets the crates of `sim` from.
+//! Determines the path or git URL through which a new crate depends on `sim`.
 
 use std::path::Path;
 
@@ -21,7 +21,7 @@ const CRATES: [(&str, &str); 7] = [
 
 const ADVICE: &str = "Pass --path CHECKOUT or --git URL to say where the source of sim is.";
 
-/// The source of `sim`.
+/// The location of the `sim` source code.
 #[derive(Debug)]
 pub(super) enum Source {
     /// The absolute path of a checkout.
@@ -63,7 +63,7 @@ impl Source {
         bail!("sim was built from {gone}, which no longer has its source.\n{ADVICE}")
     }
 
-    /// A template of a manifest, with this source in place of the `git` key of every crate of `sim`.
+    /// Fills in a manifest template by replacing the `git` key of each `sim` dependency with this source.
     pub(super) fn fill_in(&self, manifest: &str) -> String {
         let filled = |line: &str| {
             let name = match line.split_once("package = \"") {
@@ -105,7 +105,7 @@ fn is_checkout(path: &Path) -> bool {
 /// Whether a URL names a local folder that does not exist. Anything else is left to Cargo.
 fn is_gone(url: &str) -> bool {
     let plain_path = url.strip_prefix("file://").filter(|path| cfg!(unix) && !path.contains('%'));
-    // Git leaves out the suffix when it records a URL.
+    // Git omits the `.git` suffix when it records a URL.
     plain_path.is_some_and(|path| {
         path.starts_with('/')
             && !Path::new(path).exists()

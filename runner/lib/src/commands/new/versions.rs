@@ -9,7 +9,7 @@ use toml::de::{DeTable, DeValue};
 
 use sim_text::paths::shown;
 
-/// The line of the template that the service's own patches of that registry follow.
+/// The template line after which the service's crates.io patches are inserted.
 const HEADER: &str = "[patch.crates-io]\n";
 
 /// The `[patch]` sections of a workspace.
@@ -22,7 +22,7 @@ pub(super) struct Patches {
 }
 
 impl Patches {
-    /// Reads a workspace's manifest. `root` leads from the simulation to that workspace.
+    /// Reads a workspace manifest. `root` is the path from the simulation crate to that workspace.
     pub(super) fn read(manifest: &str, root: &Path) -> anyhow::Result<Self> {
         let document = DeTable::parse(manifest)?;
         let mut patches = Self::default();
@@ -58,7 +58,7 @@ fn entries<'a>(table: &'a DeValue<'a>) -> impl Iterator<Item = (&'a str, &'a DeV
     table.as_table().into_iter().flatten().map(|(key, value)| (&**key.get_ref(), value.get_ref()))
 }
 
-/// A dependency in one line, with its path starting at `root`.
+/// Formats a dependency as an inline TOML value, prefixing any path with `root`.
 fn inline(value: &DeValue<'_>, root: &Path) -> Option<String> {
     Some(match value {
         DeValue::String(text) => string(text),
@@ -78,7 +78,7 @@ fn inline(value: &DeValue<'_>, root: &Path) -> Option<String> {
     })
 }
 
-/// A JSON string is also a TOML string.
+/// Quotes a string for TOML, which accepts JSON string syntax.
 fn string(text: &str) -> String {
     serde_json::Value::from(text).to_string()
 }

@@ -1,20 +1,20 @@
-//! Admits only a browser on this machine that was given the address.
+//! Restricts access to a local browser that has been given the URL.
 //!
-//! Any page that is open in the same browser can send requests to this machine. It doesn't know the secret in the path,
-//! and a name of its own that leads here (DNS rebinding) stands in `Host`.
+//! Any web page can send requests to localhost. Such a page does not know the secret in the path, and a DNS rebinding
+//! attack is detected from the `Host` header.
 
 use anyhow::anyhow;
 
-/// The address of the page, which only its user knows.
+/// Authorises requests using a secret URL.
 pub(super) struct Guard {
     port: u16,
     secret: String,
 }
 
-/// The parts of a request that say who asks.
+/// The parts of an HTTP request that are needed to authorise it.
 #[derive(Clone, Copy)]
 pub(super) struct Asked<'a> {
-    /// The path, and the query after a question mark.
+    /// The path and query string.
     pub(super) target: &'a str,
     pub(super) host: Option<&'a str>,
     pub(super) origin: Option<&'a str>,
@@ -33,7 +33,7 @@ impl Guard {
         format!("http://127.0.0.1:{}/{}/", self.port, self.secret)
     }
 
-    /// The query of a request that may be answered.
+    /// Returns the query string if the request is authorised.
     pub(super) fn admits<'a>(&self, asked: Asked<'a>) -> Option<&'a str> {
         let own = [format!("127.0.0.1:{}", self.port), format!("localhost:{}", self.port)];
         let is_own_host = asked.host.is_some_and(|host| own.iter().any(|own| own == host));

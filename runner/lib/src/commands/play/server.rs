@@ -1,4 +1,4 @@
-//! Answers the browser: a page for each run, and a way to save it.
+//! The HTTP handlers that render and save a run.
 
 use std::io::Cursor;
 use std::path::PathBuf;
@@ -13,7 +13,7 @@ use sim_view::page::stage::Stage;
 
 type Answer = Response<Cursor<Vec<u8>>>;
 
-/// Answers one request. Whether its sender waits for the answer is no concern of this program.
+/// Handles one request. Errors from a client that has disconnected are ignored.
 pub(super) fn answer(stage: &Stage<'_>, guard: &Guard, request: Request) {
     let value = |name: &'static str| {
         let header = request.headers().iter().find(|header| header.field.equiv(name));
@@ -39,8 +39,7 @@ fn admitted(stage: &Stage<'_>, method: &Method, query: &str) -> Answer {
     answer.unwrap_or_else(|error| text(500, format!("{error:#}")))
 }
 
-/// Saves the run at the address with this query as a scenario in the current folder. Returns the query of the page that
-/// says so.
+/// Saves the run that `query` describes as a scenario in the current folder. Returns the query string to redirect to.
 fn save(stage: &Stage<'_>, query: &str) -> anyhow::Result<String> {
     let changed = stage.change(&Address::read(query))?;
     let file = unused(&changed.stem());
@@ -51,7 +50,7 @@ fn save(stage: &Stage<'_>, query: &str) -> anyhow::Result<String> {
     Ok(Serializer::new(String::new()).extend_pairs(known).append_pair("saved", &saved).finish())
 }
 
-/// A file of the current folder that does not exist: `partition-7.yaml`, or else `partition-7-2.yaml`, and so on.
+/// Finds an unused file name: `partition-7.yaml`, then `partition-7-2.yaml`, and so on.
 fn unused(stem: &str) -> PathBuf {
     let first = PathBuf::from(format!("{stem}.yaml"));
     let others = (2_u64..).map(|number| PathBuf::from(format!("{stem}-{number}.yaml")));
@@ -64,7 +63,7 @@ fn text(status: u16, text: String) -> Answer {
     with(answer, "Content-Type", "text/plain; charset=utf-8")
 }
 
-/// The answer with this header, and with those that keep other pages from reading or framing it.
+/// Adds a header, along with security headers that stop other sites from reading or framing the response.
 fn with(answer: Answer, name: &str, value: &str) -> Answer {
     let kept = [
         ("Cache-Control", "no-store"),

@@ -1,4 +1,4 @@
-//! The events of a run, for a page or an export: all of them, or those between two times.
+//! Records all or part of a run for an HTML timeline or an export.
 
 use std::cell::{Cell, RefCell};
 use std::ops::ControlFlow;
@@ -15,10 +15,10 @@ use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 
-/// The most events that are recorded: they take about a gigabyte of memory, and a page of them has 90 MB.
+/// The maximum number of events to record. This many take about a gigabyte of memory and produce a 90 MB timeline.
 const MOST_EVENTS: usize = 1_000_000;
 
-/// The part of the run that the options name.
+/// The part of the run selected by `--from` and `--until`.
 pub(super) fn excerpt(args: &Replay, has_states: bool) -> Excerpt {
     let mut excerpt = Excerpt::default();
     excerpt.from = args.from.map_or(Time::ZERO, at);
@@ -28,7 +28,7 @@ pub(super) fn excerpt(args: &Replay, has_states: bool) -> Excerpt {
     excerpt
 }
 
-/// Records that part, and shows how far the run is.
+/// Records the excerpt while showing progress.
 pub(super) fn record(run: &Run, excerpt: &Excerpt) -> anyhow::Result<Chronicle> {
     let (line, reached) = (Rc::new(RefCell::new(StatusLine::new(false))), Rc::new(Cell::default()));
     let watch = {
@@ -56,7 +56,7 @@ pub(super) fn record(run: &Run, excerpt: &Excerpt) -> anyhow::Result<Chronicle> 
     Ok(recorded)
 }
 
-/// A round time shortly before this one.
+/// A round duration slightly shorter than `time`.
 fn below(time: Duration) -> Duration {
     let nanos = time.as_nanos() / 100 * 99;
     let unit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(1));

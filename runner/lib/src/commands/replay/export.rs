@@ -11,7 +11,7 @@ use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{Notation, exported};
 use sim_view::terminal::{Color, Out, complain};
 
-/// Writes the exports; says whether one of them was printed in place of the story.
+/// Writes the exports. Returns whether one went to standard output, replacing the trace.
 pub(super) fn all(
     catalogue: &Catalogue,
     run: &Run,
