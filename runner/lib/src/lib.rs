@@ -42,11 +42,14 @@ pub use self::{commands::assertion::assert_passes, program::main};
 /// Scenarios: compiles a YAML file into a plan that can run, or reports all the errors in it.
 pub mod scenario {
     pub use sim_scenario::{
-        Ask, Configs, Decision, Expect, Explore, Knobs, Least, Outline, Scenario, ScenarioErrors,
-        Seeds, Source, load, protocol_of,
+        Ask, Configs, Decision, Expect, Explore, Knobs, MinimumRuns, Outline, Scenario,
+        ScenarioErrors, Seeds, Source, load, protocol_of,
     };
     #[doc(hidden)]
     pub use sim_scenario::{BuiltIn, corrected, messages};
+
+    /// The name under which [`MinimumRuns`] was released.
+    pub use MinimumRuns as Least;
 }
 
 /// The protocols that can be run by name.
@@ -74,7 +77,10 @@ pub mod proving {
 
 /// Options for the text trace that `sim replay` prints.
 pub mod story {
-    pub use sim_record::story_options::{States, StoryOptions, WORDS};
+    pub use sim_record::story_options::{StateFilter, StoryOptions, WORDS};
+
+    /// The name under which [`StateFilter`] was released.
+    pub use StateFilter as States;
 }
 
 /// The result of a sweep.

@@ -45,7 +45,7 @@ fn named(message: &str) -> Option<&str> {
 
 /// One of the conflicting operations in a linearizability report, such as
 /// `c2#1  323.000..325.000  get z  returned absent`.
-struct Row<'a> {
+struct ReportedOperation<'a> {
     id: &'a str,
     /// The invocation time, in microseconds.
     invoked: u64,
@@ -54,7 +54,7 @@ struct Row<'a> {
     result: &'a str,
 }
 
-impl<'a> Row<'a> {
+impl<'a> ReportedOperation<'a> {
     fn read(line: &'a str) -> Option<Self> {
         let (operation, result) =
             line.rsplit_once("  returned ").or_else(|| line.rsplit_once("  told "))?;
@@ -76,7 +76,7 @@ impl<'a> Row<'a> {
 /// Classifies a linearizability violation by comparing the actual and expected results of the offending operation.
 fn not_linearizable(message: &str) -> Option<&'static str> {
     let window = message.lines().skip(1).take_while(|line| line.starts_with(' '));
-    let window: Vec<Row<'_>> = window.filter_map(Row::read).collect();
+    let window: Vec<ReportedOperation<'_>> = window.filter_map(ReportedOperation::read).collect();
     let (_, end) = message
         .split_once("\nno valid order lets ")
         .or_else(|| message.split_once("\nno order lets "))?;
@@ -197,14 +197,19 @@ mod tests {
     /// Classifies a history in which two clients each perform one operation.
     fn of_two(operations: [(Operation, i64); 2], are_concurrent: bool) -> String {
         let mut history = History::default();
-        let (results, mut asked) = (operations.each_ref().map(|it| it.1), operations.into_iter());
+        let (results, mut asked) =
+            (operations.each_ref().map(|pair| pair.1), operations.into_iter());
         let order = if are_concurrent { [0, 1, 0, 1] } else { [0, 0, 1, 1] };
         for (millis, client) in (1..).zip(order) {
             let (time, client) = (Time::from_nanos(millis * 1_000_000), ClientId(client));
             if history.open(client).is_some() {
                 history.complete(client, Outcome::Ok(results[client.index()]), time);
             } else {
-                history.invoke(RequestId { client, number: 1 }, asked.next().expect("two").0, time);
+                history.invoke(
+                    RequestId { client, number: 1 },
+                    asked.next().expect("there are two operations").0,
+                    time,
+                );
             }
         }
         let Judgement::Violated(message) = judge::<Counter>().judge(&history) else {
@@ -214,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_race_of_a_counter_is_not_its_loss_of_data() {
+    fn counter_anomalies_are_distinguished() {
         use Operation::{Add, Total};
         assert_eq!(of_two([(Add(1), 1), (Add(1), 1)], true), "one reply twice");
         assert_eq!(of_two([(Add(1), 1), (Add(1), 1)], false), "lost write");
@@ -253,7 +258,7 @@ mod tests {
         ] {
             let path = format!("{}/../../../scenarios/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));
             let scenario = Source::read(path)
-                .and_then(|it| Catalogue::from_iter(sim_protocols::engines()).prepare(&it));
+                .and_then(|source| Catalogue::from_iter(sim_protocols::engines()).prepare(&source));
             let outcome = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().run(0);
             let Verdict::Violated(violation) = outcome.verdict else { panic!("{flaw} passes") };
             assert_eq!(of(&violation), anomaly, "{flaw}: {}", violation.message);

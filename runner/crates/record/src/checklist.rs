@@ -6,10 +6,10 @@
 
 use sim_text::words::{grouped, listed};
 
-use crate::property_results::Tense;
+use crate::property_results::ExpectationKind;
 
 /// A requested check. It includes the kind of expectation, because a coverage point and a property can share a name.
-pub type Item = (Tense, &'static str);
+pub type ChecklistItem = (ExpectationKind, &'static str);
 
 /// The result of a checklist item.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -42,7 +42,7 @@ pub enum Exemption {
 /// All requested checks, with their results so far.
 #[derive(Clone, Debug)]
 pub struct Checklist {
-    items: Vec<(Item, Option<Status>)>,
+    items: Vec<(ChecklistItem, Option<Status>)>,
     /// Reasons why the evidence as a whole is too weak.
     doubts: Vec<String>,
     /// Limitations that do not prevent a pass but must be reported with it.
@@ -90,7 +90,7 @@ impl Pass {
 
 impl Checklist {
     /// A checklist in which nothing is checked yet.
-    pub fn new(requested: impl IntoIterator<Item = Item>) -> Self {
+    pub fn new(requested: impl IntoIterator<Item = ChecklistItem>) -> Self {
         Self {
             items: requested.into_iter().map(|item| (item, None)).collect(),
             doubts: Vec::new(),
@@ -103,19 +103,19 @@ impl Checklist {
         let mut checklist = Self::new([]);
         results
             .into_iter()
-            .for_each(|(name, status)| checklist.record((Tense::Always, name), status));
+            .for_each(|(name, status)| checklist.record((ExpectationKind::Always, name), status));
         checklist
     }
 
     /// The items that have no result yet.
     #[must_use]
-    pub fn open(&self) -> Vec<Item> {
+    pub fn open(&self) -> Vec<ChecklistItem> {
         self.items.iter().filter(|(_, status)| status.is_none()).map(|(item, _)| *item).collect()
     }
 
     /// Records a result. Unrequested items are added to the list, because some violations, such as panics, count in any
     /// scenario.
-    pub fn record(&mut self, item: Item, status: Status) {
+    pub fn record(&mut self, item: ChecklistItem, status: Status) {
         match self.items.iter_mut().find(|(known, _)| *known == item) {
             Some((_, known)) => *known = Some(status),
             None => self.items.push((item, Some(status))),
@@ -135,7 +135,8 @@ impl Checklist {
     /// The first safety or liveness property that was not checked, with the reason.
     #[must_use]
     pub fn unchecked_property(&self) -> Option<(&'static str, String)> {
-        let is_property = |tense| matches!(tense, Tense::Always | Tense::Eventually);
+        let is_property =
+            |tense| matches!(tense, ExpectationKind::Always | ExpectationKind::Eventually);
         self.unchecked()
             .find(|((tense, _), _)| is_property(*tense))
             .map(|((_, name), why)| (name, why))
@@ -174,7 +175,7 @@ impl Checklist {
         )
     }
 
-    fn unchecked(&self) -> impl Iterator<Item = (Item, String)> {
+    fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, String)> {
         self.items.iter().filter_map(|(item, status)| match status {
             None => Some((*item, format!("{} was never checked", item.1))),
             Some(Status::NotChecked(why)) => Some((*item, why.clone())),
@@ -224,10 +225,10 @@ impl Exemption {
 mod tests {
     use super::*;
 
-    const SAFE: Item = (Tense::Always, "safe");
-    const LIVE: Item = (Tense::Eventually, "live");
+    const SAFE: ChecklistItem = (ExpectationKind::Always, "safe");
+    const LIVE: ChecklistItem = (ExpectationKind::Eventually, "live");
 
-    fn conclusion(results: &[(Item, Status)]) -> Conclusion {
+    fn conclusion(results: &[(ChecklistItem, Status)]) -> Conclusion {
         let mut checklist = Checklist::new([SAFE, LIVE]);
         results.iter().for_each(|(item, status)| checklist.record(*item, status.clone()));
         checklist.conclusion()
@@ -257,7 +258,7 @@ mod tests {
 
     #[test]
     fn a_violation_counts_even_if_nobody_asked_for_the_property() {
-        let panic = ((Tense::Always, "no_panic"), Status::Violated);
+        let panic = ((ExpectationKind::Always, "no_panic"), Status::Violated);
         assert_eq!(conclusion(&[panic]), Conclusion::Violated);
     }
 }

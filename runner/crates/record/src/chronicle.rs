@@ -110,7 +110,7 @@ pub struct Event {
     /// The node or client where the event happened, or `None` for a global event such as a fault.
     pub place: Option<Endpoint>,
     /// The kind of the event, with its data.
-    pub what: What,
+    pub what: EventKind,
     /// The direct cause, such as the step that sent the message or set the timer. It may be on another node.
     pub cause: Option<EventId>,
     /// The previous event at the same node or client. Always `None` for a global event.
@@ -125,7 +125,7 @@ pub struct Event {
 
 /// The kind of an event, with its data.
 #[derive(Clone, Debug)]
-pub enum What {
+pub enum EventKind {
     /// A process starts.
     Start {
         /// For a restart, a description of the records recovered from disk.
@@ -173,6 +173,9 @@ pub enum What {
         message: String,
     },
 }
+
+/// The name under which [`EventKind`] was released.
+pub use EventKind as What;
 
 /// An effect of an event.
 #[derive(Clone, Debug)]
@@ -247,12 +250,12 @@ pub struct Message {
     /// For a forged message, the honest message that it replaces, or an empty string if it replaces none.
     pub lie: Option<Rc<str>>,
     /// Whether the message was delivered, and if not, why.
-    pub end: End,
+    pub end: DeliveryStatus,
 }
 
 /// The delivery status of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum End {
+pub enum DeliveryStatus {
     /// The message was received and handled.
     Received(EventId),
     /// The network dropped the message.
@@ -268,6 +271,9 @@ pub enum End {
     /// The message was still in flight when the run ended.
     UnderWay,
 }
+
+/// The name under which [`DeliveryStatus`] was released.
+pub use DeliveryStatus as End;
 
 /// A client operation and its result.
 #[derive(Clone, Debug)]

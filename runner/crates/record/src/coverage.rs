@@ -99,7 +99,7 @@ impl CoverageRecorder {
             .handled
             .values_mut()
             .chain(coverage.turns.values_mut())
-            .for_each(|it| it.seeds = 1);
+            .for_each(|hits| hits.seeds = 1);
         coverage
     }
 }
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_without_coverage_are_listed() {
+    fn uncovered_names_are_listed() {
         let mut coverage = Coverage::default();
         let once = Reached { times: 3, seeds: 1 };
         coverage.handled.insert(("follower", String::from("Election")), once);

@@ -110,7 +110,7 @@ impl Estimate {
     pub(crate) fn contradiction(&self) -> Option<f64> {
         const FAR: f64 = 5.0;
         const ENOUGH: f64 = 50.0;
-        self.deviation().filter(|it| it.abs() > FAR && self.runs >= ENOUGH)
+        self.deviation().filter(|deviation| deviation.abs() > FAR && self.runs >= ENOUGH)
     }
 
     /// The cumulative distribution, as pairs of a duration in seconds and a fraction. For a coverage point, this is the
@@ -191,7 +191,7 @@ impl Reading {
             Self::Reached(when) => [f64::from(u8::from(when.is_some())), 1.0],
             Self::Ratio(part, whole) => [*part as f64, *whole as f64],
             Self::Lengths(lengths) => {
-                [lengths.iter().map(|it| seconds(*it)).sum(), lengths.len() as f64]
+                [lengths.iter().map(|length| seconds(*length)).sum(), lengths.len() as f64]
             }
         }
     }
@@ -213,7 +213,10 @@ mod tests {
     }
 
     fn assert_close(value: Option<f64>, expected: f64) {
-        assert!(value.is_some_and(|it| (it - expected).abs() < 1e-4), "{value:?}, not {expected}");
+        assert!(
+            value.is_some_and(|value| (value - expected).abs() < 1e-4),
+            "{value:?}, not {expected}"
+        );
     }
 
     #[test]
@@ -222,17 +225,17 @@ mod tests {
         let found = estimate(Sort::Point, 0.2, (0..100).map(reached));
         assert_close(found.value(), 0.1);
         // Reference values for the Wilson interval: 0.0552 and 0.1744.
-        assert_close(found.interval().map(|it| it[0]), 0.05523);
-        assert_close(found.interval().map(|it| it[1]), 0.17437);
+        assert_close(found.interval().map(|bounds| bounds[0]), 0.05523);
+        assert_close(found.interval().map(|bounds| bounds[1]), 0.17437);
         assert_close(found.deviation(), -2.5);
         assert_eq!(found.lengths.count(), 10);
         let never = estimate(Sort::Point, 0.0, (0..100).map(|_| Reading::Reached(None)));
         assert_eq!((never.value(), never.deviation()), (Some(0.0), None));
-        assert_close(never.interval().map(|it| it[1]), 0.03699);
+        assert_close(never.interval().map(|bounds| bounds[1]), 0.03699);
     }
 
     #[test]
-    fn a_mean_is_as_sure_as_runs_agree() {
+    fn the_error_of_a_mean_depends_on_the_variance_between_runs() {
         let lengths = |secs: &[u64]| {
             Reading::Lengths(secs.iter().map(|&secs| Duration::from_secs(secs)).collect())
         };

@@ -11,14 +11,14 @@ use sim_text::words::hex;
 
 /// The build that wrote a file.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub struct Build {
+pub struct BuildInfo {
     pub(crate) name: String,
     pub(crate) version: String,
 }
 
 /// Identifies the scenario of a sweep.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub struct ScenarioOf {
+pub struct ScenarioIdentity {
     /// The scenario's name, which is also the name of its results folder.
     pub name: String,
     /// The path of the scenario's file.
@@ -42,14 +42,14 @@ pub struct Violation {
     pub(crate) message: String,
 }
 
-impl Build {
+impl BuildInfo {
     /// The build that is running.
     pub fn this() -> Self {
         Self { name: PROGRAM.into(), version: env!("CARGO_PKG_VERSION").into() }
     }
 }
 
-impl fmt::Display for Build {
+impl fmt::Display for BuildInfo {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.name, self.version)
     }

@@ -1,7 +1,7 @@
 //! The type-erased history of a run's client operations and their results.
 
 use sim_core::engine::Simulator;
-use sim_core::history::{Moment, Outcome as Ending, Reading};
+use sim_core::history::{Moment, Outcome as OperationOutcome, Reading};
 use sim_core::id::{ClientId, RequestId};
 
 use sim_text::names::Names;
@@ -18,7 +18,7 @@ pub struct Operation {
     /// When the client got a result or gave up, or `None` if it was still waiting at the end of the run.
     pub ended: Option<Moment>,
     /// How the operation ended.
-    pub how: How,
+    pub how: OperationStatus,
     /// The formatted reply, if there was one.
     pub told: Option<String>,
     /// A protocol-independent representation of the operation, if the protocol provides one.
@@ -27,7 +27,7 @@ pub struct Operation {
 
 /// How an operation ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum How {
+pub enum OperationStatus {
     /// The client received a reply.
     Ok,
     /// The operation definitely had no effect.
@@ -36,7 +36,10 @@ pub enum How {
     Unknown,
 }
 
-impl How {
+/// The name under which [`OperationStatus`] was released.
+pub use OperationStatus as How;
+
+impl OperationStatus {
     /// Returns `ok`, `refused` or `unknown`.
     #[must_use]
     pub const fn word(self) -> &'static str {
@@ -61,9 +64,9 @@ pub(crate) fn told(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
     let mut told = Vec::new();
     run.operations(&mut |operation| {
         let (how, result) = match operation.outcome {
-            Ending::Ok(result) => (How::Ok, Some(result)),
-            Ending::Refused => (How::Refused, None),
-            Ending::Unknown => (How::Unknown, None),
+            OperationOutcome::Ok(result) => (OperationStatus::Ok, Some(result)),
+            OperationOutcome::Refused => (OperationStatus::Refused, None),
+            OperationOutcome::Unknown => (OperationStatus::Unknown, None),
         };
         told.push(Operation {
             id: operation.id,

@@ -10,8 +10,8 @@ pub(crate) struct Line {
     /// The keyword or arrow in the action column.
     pub(crate) op: String,
     pub(crate) text: String,
-    pub(crate) sort: Sort,
-    pub(crate) tone: Tone,
+    pub(crate) sort: LineKind,
+    pub(crate) tone: LineStyle,
     pub(crate) request: Option<RequestId>,
     /// The number of receivers. `fates` lists those affected by a network fault.
     pub(crate) receivers: usize,
@@ -22,7 +22,7 @@ pub(crate) struct Line {
 
 /// The semantic style of a line, which determines its colour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Tone {
+pub(crate) enum LineStyle {
     /// Ordinary text.
     Plain,
     /// A detail that can be skipped.
@@ -36,14 +36,14 @@ pub(crate) enum Tone {
     /// A request was answered, or the run passed.
     Good,
     /// A request was not answered, or there is a warning.
-    Doubt,
+    Warning,
     /// A property is violated.
     Violation,
 }
 
 /// The category of a line, used for filtering.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Sort {
+pub(crate) enum LineKind {
     Message(Kind),
     Client,
     /// The beginning or the end of a client's operation.
@@ -81,8 +81,8 @@ impl Line {
     pub(crate) fn new(
         op: impl Into<String>,
         text: impl Into<String>,
-        sort: Sort,
-        tone: Tone,
+        sort: LineKind,
+        tone: LineStyle,
     ) -> Self {
         let (op, text) = (printable(op.into()), printable(text.into()));
         Self {
@@ -106,27 +106,27 @@ impl Line {
     /// Whether the line matches a `--kind` filter.
     pub(crate) fn is_of_kind(&self, word: &str, messages: &[&str]) -> bool {
         let name = match self.sort {
-            Sort::Message(Kind(kind)) => match messages.get(usize::from(kind)) {
+            LineKind::Message(Kind(kind)) => match messages.get(usize::from(kind)) {
                 Some(name) => name,
                 None => first_word(&self.text),
             },
-            Sort::Client | Sort::Operation => "client",
-            Sort::Timer => "timer",
-            Sort::Disk => "disk",
-            Sort::Start => "start",
-            Sort::Fault => "fault",
-            Sort::Reached => "reached",
-            Sort::Role => "role",
-            Sort::Note => "note",
-            Sort::State => "state",
-            Sort::Violation => "violation",
+            LineKind::Client | LineKind::Operation => "client",
+            LineKind::Timer => "timer",
+            LineKind::Disk => "disk",
+            LineKind::Start => "start",
+            LineKind::Fault => "fault",
+            LineKind::Reached => "reached",
+            LineKind::Role => "role",
+            LineKind::Note => "note",
+            LineKind::State => "state",
+            LineKind::Violation => "violation",
         };
         name.eq_ignore_ascii_case(word)
     }
 
     /// Whether the line is shown regardless of the `--kind` filter.
     pub(crate) const fn always_stays(&self) -> bool {
-        matches!(self.sort, Sort::Fault | Sort::Violation)
+        matches!(self.sort, LineKind::Fault | LineKind::Violation)
     }
 }
 

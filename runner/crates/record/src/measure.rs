@@ -3,7 +3,10 @@
 
 use sim_core::{Duration, Time};
 
-pub use sim_scenario::quantity::Sort;
+pub use sim_scenario::quantity::QuantityKind;
+
+/// The name under which [`QuantityKind`] was released.
+pub use QuantityKind as Sort;
 
 /// A quantity that a scenario measures.
 #[derive(Clone, PartialEq, Debug)]
@@ -11,7 +14,7 @@ pub struct Measure {
     /// The name of the coverage point or quantity.
     pub name: &'static str,
     /// The kind of quantity.
-    pub sort: Sort,
+    pub sort: QuantityKind,
     /// The theoretical prediction and its source, if the protocol provides one.
     pub law: Option<(f64, &'static str)>,
 }

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::fmt;
 
-use sim_core::events::{Event as Happening, Input};
+use sim_core::events::{Event as EngineEvent, Input};
 use sim_core::id::MarkedText;
 use sim_text::names::Names;
 use tracing::field::{Field, Visit};
@@ -12,17 +12,17 @@ use tracing::{Event, Level, Metadata, Subscriber};
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 
 thread_local! {
-    static NOTES: RefCell<Vec<Note>> = const { RefCell::new(Vec::new()) };
+    static NOTES: RefCell<Vec<LogMessage>> = const { RefCell::new(Vec::new()) };
 }
 
 /// A log message from a handler.
-pub(crate) struct Note {
+pub(crate) struct LogMessage {
     pub(crate) level: Level,
     /// The message followed by its fields, in `tracing`'s usual format.
     parts: Vec<MarkedText>,
 }
 
-impl Note {
+impl LogMessage {
     /// Formats the message using the given node names.
     pub(crate) fn text(&self, names: &Names) -> String {
         self.parts.iter().map(|part| names.resolve(part.clone())).collect()
@@ -31,40 +31,43 @@ impl Note {
 
 /// Captures this thread's log messages until dropped.
 #[must_use = "notes are collected only as long as this lives"]
-pub(crate) struct Guard {
+pub(crate) struct CaptureGuard {
     _subscriber: DefaultGuard,
 }
 
 /// Captures log messages of at least this severity on the current thread, until the guard is dropped.
-pub(crate) fn listen(level: Level) -> Guard {
+pub(crate) fn listen(level: Level) -> CaptureGuard {
     clear();
-    let subscriber = tracing_subscriber::registry().with(NoteLayer { level });
-    Guard { _subscriber: tracing::subscriber::set_default(subscriber) }
+    let subscriber = tracing_subscriber::registry().with(CaptureLayer { level });
+    CaptureGuard { _subscriber: tracing::subscriber::set_default(subscriber) }
 }
 
 /// Whether pending log messages belong to this event rather than the previous one. A new process or client logs before
 /// the engine reports that it has started.
-pub(crate) const fn come_before(what: &Happening<'_>) -> bool {
-    matches!(what, Happening::Input { input: Input::Start { .. }, .. } | Happening::Invoked { .. })
+pub(crate) const fn come_before(what: &EngineEvent<'_>) -> bool {
+    matches!(
+        what,
+        EngineEvent::Input { input: Input::Start { .. }, .. } | EngineEvent::Invoked { .. }
+    )
 }
 
-impl Drop for Guard {
+impl Drop for CaptureGuard {
     fn drop(&mut self) {
         clear();
     }
 }
 
 /// Takes the messages captured since the last call.
-pub(crate) fn take() -> Vec<Note> {
+pub(crate) fn take() -> Vec<LogMessage> {
     NOTES.take()
 }
 
 /// If capturing is active, returns a function that adds a message without going through `tracing`. Otherwise a
 /// service's own subscriber would print the message, and that output would be captured again.
 pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
-    let is_listening = tracing::dispatcher::get_default(|current| current.is::<NoteLayer>());
+    let is_listening = tracing::dispatcher::get_default(|current| current.is::<CaptureLayer>());
     is_listening.then_some(|text| {
-        let note = Note { level: Level::INFO, parts: vec![MarkedText::new(text)] };
+        let note = LogMessage { level: Level::INFO, parts: vec![MarkedText::new(text)] };
         NOTES.with_borrow_mut(|notes| notes.push(note));
     })
 }
@@ -74,23 +77,23 @@ pub(crate) fn clear() {
     NOTES.with_borrow_mut(Vec::clear);
 }
 
-struct NoteLayer {
+struct CaptureLayer {
     level: Level,
 }
 
-impl<S: Subscriber> Layer<S> for NoteLayer {
+impl<S: Subscriber> Layer<S> for CaptureLayer {
     fn enabled(&self, about: &Metadata<'_>, _: Context<'_, S>) -> bool {
         about.level() <= &self.level
     }
 
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
-        let mut note = Note { level: *event.metadata().level(), parts: Vec::new() };
+        let mut note = LogMessage { level: *event.metadata().level(), parts: Vec::new() };
         event.record(&mut note);
         NOTES.with_borrow_mut(|notes| notes.push(note));
     }
 }
 
-impl Visit for Note {
+impl Visit for LogMessage {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
         match field.name() {
             "message" => self.parts.insert(0, MarkedText::new(format_args!("{value:?}"))),

@@ -5,8 +5,8 @@ use sim_core::check::builtin;
 
 use crate::estimate::Estimate;
 use crate::summary::{Failures, Summary};
-use sim_scenario::Least;
-use sim_scenario::quantity::Expected;
+use sim_scenario::MinimumRuns;
+use sim_scenario::quantity::ExpectedRange;
 
 /// The result of one property.
 #[derive(Clone, Debug)]
@@ -14,9 +14,9 @@ pub struct PropertyResult {
     /// The name of the property, coverage point or quantity.
     pub property: &'static str,
     /// The kind of expectation.
-    pub tense: Tense,
+    pub tense: ExpectationKind,
     /// Whether that expectation was met.
-    pub how: Standing,
+    pub how: ExpectationStatus,
     /// The time limit, for liveness properties.
     pub within: Option<Duration>,
     /// The number of runs in which the property was checked and held, or in which the coverage point was reached.
@@ -31,7 +31,7 @@ pub struct PropertyResult {
 
 /// The kind of expectation that a scenario has for a property, coverage point or quantity.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Tense {
+pub enum ExpectationKind {
     /// The property must hold in every run.
     Always,
     /// The property must become true within a time limit after the last fault.
@@ -46,7 +46,7 @@ pub enum Tense {
     Measured,
 }
 
-impl Tense {
+impl ExpectationKind {
     /// The corresponding key under `expect`.
     pub const fn name(self) -> &'static str {
         match self {
@@ -62,7 +62,7 @@ impl Tense {
 
 /// Whether an expectation was met.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum ExpectationStatus {
     /// The expectation was met.
     Held,
     /// A run violated the property.
@@ -75,7 +75,7 @@ pub enum Standing {
     Undecided,
 }
 
-impl Standing {
+impl ExpectationStatus {
     /// The name in JSON.
     pub const fn name(self) -> &'static str {
         match self {
@@ -101,13 +101,13 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
             || goals().any(|(goal, _)| *goal == property)
     };
     let script = (expectations.scripted > 0).then_some(builtin::SCRIPT);
-    let undecided = summary.undecided.keys().filter(|it| !summary.failures.contains_key(*it));
+    let undecided = summary.undecided.keys().filter(|name| !summary.failures.contains_key(*name));
     let found = summary.failures.keys().chain(undecided).copied();
     let found = found.filter(|property| Some(*property) != script);
     let unasked = script.into_iter().chain(found).filter(|property| !listed(property));
     rows.extend(unasked.map(|property| always(summary, property)));
     rows.extend(goals().map(|&(property, within)| {
-        let (tense, within) = (Tense::Eventually, Some(within));
+        let (tense, within) = (ExpectationKind::Eventually, Some(within));
         PropertyResult { tense, within, ..always(summary, property) }
     }));
     rows.extend(expectations.sometimes.iter().map(|point| sometimes(summary, point)));
@@ -121,7 +121,10 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
 pub fn groups(summary: &Summary) -> Vec<(&'static str, &Failures)> {
     // A coverage point can have the same name as a property.
     let is_point = |row: &PropertyResult| {
-        matches!(row.tense, Tense::Sometimes | Tense::Often | Tense::Measured)
+        matches!(
+            row.tense,
+            ExpectationKind::Sometimes | ExpectationKind::Often | ExpectationKind::Measured
+        )
     };
     let broken = |row: PropertyResult| Some((row.property, summary.failures.get(row.property)?));
     property_results(summary).into_iter().filter(|row| !is_point(row)).filter_map(broken).collect()
@@ -132,14 +135,14 @@ fn always(summary: &Summary, property: &'static str) -> PropertyResult {
     let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
     let runs = summary.judged.get(property).copied().unwrap_or(0);
     let how = match (broken, undecided, runs) {
-        (1.., ..) => Standing::Broken,
-        (_, 1.., _) => Standing::Undecided,
-        (_, _, 0) => Standing::NotJudged,
-        _ => Standing::Held,
+        (1.., ..) => ExpectationStatus::Broken,
+        (_, 1.., _) => ExpectationStatus::Undecided,
+        (_, _, 0) => ExpectationStatus::NotJudged,
+        _ => ExpectationStatus::Held,
     };
     PropertyResult {
         property,
-        tense: Tense::Always,
+        tense: ExpectationKind::Always,
         how,
         within: None,
         runs,
@@ -152,34 +155,34 @@ fn always(summary: &Summary, property: &'static str) -> PropertyResult {
 fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
     let reached = summary.reached.get(point).copied().unwrap_or_default();
     let how = match (reached.seeds, summary.judges_sometimes()) {
-        (0, true) => Standing::Unmet,
-        (0, false) => Standing::NotJudged,
-        _ => Standing::Held,
+        (0, true) => ExpectationStatus::Unmet,
+        (0, false) => ExpectationStatus::NotJudged,
+        _ => ExpectationStatus::Held,
     };
     let (runs, times) = (reached.seeds, reached.times);
-    PropertyResult { tense: Tense::Sometimes, how, runs, times, ..always(summary, point) }
+    PropertyResult { tense: ExpectationKind::Sometimes, how, runs, times, ..always(summary, point) }
 }
 
 /// As with `sometimes`, a shortfall only counts as unmet once enough seeds have run.
-fn often(summary: &Summary, point: &'static str, least: Least) -> PropertyResult {
+fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> PropertyResult {
     let row = sometimes(summary, point);
     let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
-        (true, _) => Standing::Held,
-        (false, true) => Standing::Unmet,
-        (false, false) => Standing::NotJudged,
+        (true, _) => ExpectationStatus::Held,
+        (false, true) => ExpectationStatus::Unmet,
+        (false, false) => ExpectationStatus::NotJudged,
     };
-    PropertyResult { tense: Tense::Often, how, ..row }
+    PropertyResult { tense: ExpectationKind::Often, how, ..row }
 }
 
 /// An estimate from few seeds is imprecise, so an out-of-range value only counts as unmet once enough seeds have run.
-fn measured(summary: &Summary, expected: &Expected, found: &Estimate) -> PropertyResult {
+fn measured(summary: &Summary, expected: &ExpectedRange, found: &Estimate) -> PropertyResult {
     let how = match found.value() {
-        Some(value) if expected.includes(value) => Standing::Held,
-        Some(_) if summary.judges_sometimes() => Standing::Unmet,
-        Some(_) | None => Standing::NotJudged,
+        Some(value) if expected.includes(value) => ExpectationStatus::Held,
+        Some(_) if summary.judges_sometimes() => ExpectationStatus::Unmet,
+        Some(_) | None => ExpectationStatus::NotJudged,
     };
     PropertyResult {
-        tense: Tense::Measured,
+        tense: ExpectationKind::Measured,
         how,
         runs: summary.ran,
         ..always(summary, expected.name)
@@ -189,11 +192,11 @@ fn measured(summary: &Summary, expected: &Expected, found: &Estimate) -> Propert
 fn violated(summary: &Summary, property: &'static str) -> PropertyResult {
     let row = always(summary, property);
     let how = match row.how {
-        Standing::Broken => Standing::Held,
-        Standing::Held => Standing::Unmet,
+        ExpectationStatus::Broken => ExpectationStatus::Held,
+        ExpectationStatus::Held => ExpectationStatus::Unmet,
         other => other,
     };
     let goals = &summary.expectations.eventually;
     let within = goals.iter().find(|(goal, _)| *goal == property).map(|&(_, within)| within);
-    PropertyResult { tense: Tense::Violated, how, within, ..row }
+    PropertyResult { tense: ExpectationKind::Violated, how, within, ..row }
 }

@@ -9,9 +9,9 @@ use sim_core::Time;
 
 use super::outcome::Outcome;
 
+pub(crate) use self::tape::DecisionTape;
 pub use self::tape::Decisions;
-pub(crate) use self::tape::Tape;
-pub(crate) use self::trail::TrailRecorder;
+pub(crate) use self::trail::EventLogRecorder;
 pub use self::trail::{Event, Trail};
 
 /// A recorded run.

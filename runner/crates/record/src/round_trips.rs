@@ -20,7 +20,7 @@ pub(crate) struct RoundTripRecorder {
     asked: BTreeMap<RequestId, usize>,
     /// The number of sequential hops up to each node's latest reply to a request.
     answers: BTreeMap<(RequestId, NodeId), u64>,
-    heard: BTreeMap<RequestId, u64>,
+    received: BTreeMap<RequestId, u64>,
     hops: u64,
     answered: u64,
 }
@@ -69,11 +69,11 @@ impl Follower for RoundTripRecorder {
             }
             Event::Answered { id, from, .. } => {
                 if let Some(hops) = self.answers.remove(&(*id, *from)) {
-                    self.heard.insert(*id, hops);
+                    self.received.insert(*id, hops);
                 }
             }
             Event::Completed { id, outcome: Outcome::Ok(_), .. } => {
-                if let Some(hops) = self.heard.remove(id) {
+                if let Some(hops) = self.received.remove(id) {
                     self.hops += hops;
                     self.answered += 1;
                 }

@@ -68,7 +68,7 @@ pub struct Cut {
 }
 
 /// Records a run's random choices, before the schedule overrides any of them.
-pub(crate) struct DrawRecorder {
+pub(crate) struct ChoiceRecorder {
     names: Names,
     messages: &'static [&'static str],
     /// The formatted operations that were assigned to clients during the current event.
@@ -90,7 +90,7 @@ pub(crate) struct DrawRecorder {
     spelt: SpeltOut,
 }
 
-impl DrawRecorder {
+impl ChoiceRecorder {
     pub(crate) fn new(names: &Names, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
@@ -131,7 +131,7 @@ impl DrawRecorder {
     }
 }
 
-impl Decider for DrawRecorder {
+impl Decider for ChoiceRecorder {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
         let nth = next(&mut self.sent, *sent);
         if std::mem::take(&mut self.is_tampered)
@@ -164,7 +164,7 @@ impl Decider for DrawRecorder {
     }
 }
 
-impl Follower for DrawRecorder {
+impl Follower for ChoiceRecorder {
     fn happened(&mut self, at: Time, event: &Event<'_>) {
         match event {
             Event::Sprung { fault, .. } => self.sprung.push((*fault).clone()),
@@ -198,7 +198,7 @@ mod tests {
     /// The restart is only the last step if the scheduled torn write is applied, which causes a violation before the
     /// second request.
     #[test]
-    fn the_schedule_decides_what_a_crash_leaves_in_a_run_that_is_spelt_out() {
+    fn the_schedule_applies_while_choices_are_recorded() {
         let scenario = "\
             { protocol: write_ahead_log, nodes: [A], config: { flaw: no_checksum }, disk: { fsync: 1ms }, \
             script: [{ at: 0s, through: A, do: delete x }, { at: 2s, through: A, do: delete y }], \

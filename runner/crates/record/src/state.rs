@@ -10,12 +10,12 @@ use sim_text::words::clipped;
 
 /// The state of a process before a step, and after it.
 #[derive(Clone)]
-pub(crate) struct Change {
+pub(crate) struct StateDiff {
     pub(crate) before: Rc<str>,
     pub(crate) after: Rc<str>,
 }
 
-impl Change {
+impl StateDiff {
     /// The whole state before the step, one field per line.
     pub(crate) fn all_before(&self) -> Vec<String> {
         let line = |(path, is): (String, String)| format!("{path} {is}").trim_start().into();
@@ -26,7 +26,7 @@ impl Change {
     pub(crate) fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.before != self.after {
-            differ("", &Item::parse(&self.before), &Item::parse(&self.after), &mut lines);
+            differ("", &DebugNode::parse(&self.before), &DebugNode::parse(&self.after), &mut lines);
         }
         lines
     }
@@ -36,17 +36,17 @@ impl Change {
 /// log only adds one pair.
 pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
     let mut parts = Vec::new();
-    Item::parse(printed).part("", &mut parts);
+    DebugNode::parse(printed).part("", &mut parts);
     parts
 }
 
 /// Collapses a pretty-printed value onto one line, in the same way as [`parts`].
 pub(crate) fn on_one_line(printed: &str) -> String {
-    clipped(&Item::parse(printed).short(), MOST)
+    clipped(&DebugNode::parse(printed).short(), MAX_VALUE_LENGTH)
 }
 
 /// A node in the tree parsed from `Debug` output.
-struct Item<'a> {
+struct DebugNode<'a> {
     /// The field name or map key, if any.
     name: Cow<'a, str>,
     /// The text of the value, up to the bracket if it has one.
@@ -56,7 +56,7 @@ struct Item<'a> {
     close: &'a str,
 }
 
-impl<'a> Item<'a> {
+impl<'a> DebugNode<'a> {
     fn parse(printed: &'a str) -> Self {
         let lines: Vec<Line<'a>> = printed.lines().map(Line::of).collect();
         let (item, _) = Self::at(&lines, false);
@@ -124,7 +124,7 @@ impl<'a> Item<'a> {
     /// Like `short`, but returns `None` if the result would exceed `room` characters, without formatting a huge value
     /// first.
     fn short_within(&self, room: usize) -> Option<String> {
-        fn is_within(item: &Item<'_>, room: &mut usize) -> bool {
+        fn is_within(item: &DebugNode<'_>, room: &mut usize) -> bool {
             // `Some(` and `None` may be shorter in the result.
             let own = if item.text == "Some(" { 0 } else { item.text.chars().count() };
             match room.checked_sub(own) {
@@ -145,10 +145,10 @@ impl<'a> Item<'a> {
     /// Adds a (path, value) pair for each field, recursing into fields that are too long.
     fn part(&self, path: &str, parts: &mut Vec<(String, String)>) {
         if self.inside.is_empty() {
-            return parts.push((path.into(), clipped(&self.short(), MOST)));
+            return parts.push((path.into(), clipped(&self.short(), MAX_VALUE_LENGTH)));
         }
-        if let Some(short) = self.short_within(LONGEST).filter(|_| !path.is_empty()) {
-            return parts.push((path.into(), clipped(&short, MOST)));
+        if let Some(short) = self.short_within(SPLIT_ABOVE).filter(|_| !path.is_empty()) {
+            return parts.push((path.into(), clipped(&short, MAX_VALUE_LENGTH)));
         }
         for (number, item) in self.inside.iter().enumerate() {
             item.part(&below(path, item, number), parts);
@@ -157,15 +157,15 @@ impl<'a> Item<'a> {
 }
 
 /// Adds a line for each difference.
-fn differ(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<String>) {
+fn differ(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
     let (was, is) = (before.short(), after.short());
     if was == is {
         return;
     }
-    let is_short = was.chars().count().max(is.chars().count()) <= LONGEST / 2;
+    let is_short = was.chars().count().max(is.chars().count()) <= SPLIT_ABOVE / 2;
     let alike = before.text == after.text && !before.inside.is_empty() && !after.inside.is_empty();
     if !alike || is_short && !path.is_empty() {
-        let (was, is) = (clipped(&was, MOST), clipped(&is, MOST));
+        let (was, is) = (clipped(&was, MAX_VALUE_LENGTH), clipped(&is, MAX_VALUE_LENGTH));
         return lines.push(format!("{path} {was} -> {is}").trim_start().into());
     }
     if before.is_named() && after.is_named() {
@@ -175,19 +175,19 @@ fn differ(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<Strin
     }
 }
 
-fn by_name(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<String>) {
+fn by_name(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
     for (number, item) in after.inside.iter().enumerate() {
         match before.inside.iter().find(|known| known.name == item.name) {
             Some(known) => differ(&below(path, item, number), known, item, lines),
             None => lines.push(more(path, '+', item)),
         }
     }
-    let gone = |item: &&Item<'_>| !after.inside.iter().any(|left| left.name == item.name);
+    let gone = |item: &&DebugNode<'_>| !after.inside.iter().any(|left| left.name == item.name);
     lines.extend(before.inside.iter().filter(gone).map(|item| more(path, '-', item)));
 }
 
 /// Compares lists of equal length item by item. Otherwise, reports the items between the common prefix and suffix.
-fn by_place(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<String>) {
+fn by_place(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
     let (was, is) = (&before.inside[..], &after.inside[..]);
     if was.len() == is.len() {
         for (number, (was, is)) in was.iter().zip(is).enumerate() {
@@ -195,7 +195,7 @@ fn by_place(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<Str
         }
         return;
     }
-    let same = |(was, is): &(&Item<'_>, &Item<'_>)| was.short() == is.short();
+    let same = |(was, is): &(&DebugNode<'_>, &DebugNode<'_>)| was.short() == is.short();
     let first = was.iter().zip(is).take_while(same).count();
     let (was, is) = (&was[first..], &is[first..]);
     let last = was.iter().rev().zip(is.iter().rev()).take_while(same).count();
@@ -205,13 +205,13 @@ fn by_place(path: &str, before: &Item<'_>, after: &Item<'_>, lines: &mut Vec<Str
 }
 
 /// Describes an added or removed item.
-fn more(path: &str, sign: char, item: &Item<'_>) -> String {
+fn more(path: &str, sign: char, item: &DebugNode<'_>) -> String {
     let name = if item.name.is_empty() { String::new() } else { format!("{}: ", item.name) };
-    let text = clipped(&item.short(), MOST);
+    let text = clipped(&item.short(), MAX_VALUE_LENGTH);
     format!("{path} {sign} {name}{text}").trim_start().into()
 }
 
-fn below(path: &str, item: &Item<'_>, number: usize) -> String {
+fn below(path: &str, item: &DebugNode<'_>, number: usize) -> String {
     match (path, &*item.name) {
         (_, "") => format!("{path}[{number}]"),
         ("", name) => name.into(),
@@ -256,9 +256,9 @@ impl<'a> Line<'a> {
 }
 
 /// Values longer than this are split into their fields.
-const LONGEST: usize = 60;
+const SPLIT_ABOVE: usize = 60;
 /// Values that cannot be split are truncated to this length.
-const MOST: usize = 240;
+const MAX_VALUE_LENGTH: usize = 240;
 
 #[cfg(test)]
 mod tests {
@@ -314,9 +314,9 @@ mod tests {
         Node { term: 3, vote: None, role: Role::Follower, log, values }
     }
 
-    fn change(before: &impl fmt::Debug, after: &impl fmt::Debug) -> Change {
+    fn change(before: &impl fmt::Debug, after: &impl fmt::Debug) -> StateDiff {
         let printed = |state: &dyn fmt::Debug| format!("{state:#?}").into();
-        Change { before: printed(before), after: printed(after) }
+        StateDiff { before: printed(before), after: printed(after) }
     }
 
     fn entries(count: u64) -> Vec<Entry> {
@@ -338,8 +338,8 @@ mod tests {
         let votes = BTreeSet::from([Id(0), Id(2), Id(3)]);
         let more = Node { term: 4, vote: Some(Id(0)), role: Role::Candidate { votes }, ..node() };
         let expected = ["role Candidate { votes: {n0, n2} } -> Candidate { votes: {n0, n2, n3} }"];
-        let told = change(&after, &more).lines().join(" ");
-        assert!(told == expected[0] || told == "role.votes {n0, n2} -> {n0, n2, n3}", "{told}");
+        let diff = change(&after, &more).lines().join(" ");
+        assert!(diff == expected[0] || diff == "role.votes {n0, n2} -> {n0, n2, n3}", "{diff}");
     }
 
     #[test]
@@ -383,13 +383,13 @@ mod tests {
     }
 
     #[test]
-    fn everything_is_a_field_a_line() {
+    fn a_full_state_has_one_field_per_line() {
         let state = Node { vote: Some(Id(1)), log: entries(2), ..node() };
-        let told = change(&state, &state).all_before();
+        let diff = change(&state, &state).all_before();
         let entry =
             |n| format!("log[{}] Entry {{ term: {n}, what: \"a: text, with [brackets\" }}", n - 1);
         let expected = ["term 3", "vote n1", "role Follower", &entry(1), &entry(2), "values {}"];
-        assert_eq!(told, expected);
+        assert_eq!(diff, expected);
     }
 
     #[test]
@@ -400,18 +400,18 @@ mod tests {
                 write!(f, "leader of term {}, commit: 3", self.0)
             }
         }
-        let told = change(&Terse(1), &Terse(2));
+        let diff = change(&Terse(1), &Terse(2));
         let expected = ["leader of term 1, commit: 3 -> leader of term 2, commit: 3"];
-        assert_eq!(told.lines(), expected);
-        assert_eq!(told.all_before(), ["leader of term 1, commit: 3"]);
+        assert_eq!(diff.lines(), expected);
+        assert_eq!(diff.all_before(), ["leader of term 1, commit: 3"]);
     }
 
     #[test]
-    fn no_text_is_too_strange() {
+    fn malformed_output_does_not_panic() {
         for strange in ["", "\n", "}", "a {\n", "(\n[\n{\n", "    x\ny: 1\n}", "a: b: c,\n  ]\n,"] {
-            let told = Change { before: strange.into(), after: "A {\n    b: 1,\n}".into() };
-            let _ = (told.lines(), told.all_before());
-            let back = Change { before: told.after, after: told.before };
+            let diff = StateDiff { before: strange.into(), after: "A {\n    b: 1,\n}".into() };
+            let _ = (diff.lines(), diff.all_before());
+            let back = StateDiff { before: diff.after, after: diff.before };
             let _ = (back.lines(), back.all_before());
         }
     }

@@ -3,7 +3,7 @@
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Seat, Time};
 
-use super::named_world::{self, NamedWorld};
+use super::named_environment::{self, NamedEnvironment};
 use sim_text::names::Names;
 use sim_text::suggest;
 
@@ -27,7 +27,7 @@ pub struct StoryOptions {
     /// is the default for a passing run without filters.
     pub plot: bool,
     /// The nodes whose state changes are shown.
-    pub states: States,
+    pub states: StateFilter,
     /// Whether to use ANSI colours.
     pub color: bool,
     /// The width in columns.
@@ -36,7 +36,7 @@ pub struct StoryOptions {
 
 /// Selects the nodes whose states appear in a trace.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub enum States {
+pub enum StateFilter {
     /// No node.
     #[default]
     None,
@@ -60,7 +60,7 @@ impl Default for StoryOptions {
             around_violation: None,
             everything: false,
             plot: false,
-            states: States::None,
+            states: StateFilter::None,
             color: false,
             width: 80,
         }
@@ -71,11 +71,12 @@ impl StoryOptions {
     /// Validates the filters against a scenario's node names, number of clients and message types.
     ///
     /// # Errors
-    /// Names the selected part that does not exist, and those that do.
+    /// Fails if a filter refers to an unknown name. The error lists the valid names.
     pub fn check(&self, names: &Names, clients: u32, kinds: &[&str]) -> Result<(), String> {
         for name in &self.nodes {
-            let is_client = named_world::client(name).is_some_and(|client| client.0 < clients);
-            if !is_client && named_world::find_node(names, name).is_none() {
+            let is_client =
+                named_environment::client(name).is_some_and(|client| client.0 < clients);
+            if !is_client && named_environment::find_node(names, name).is_none() {
                 let known = suggest::did_you_mean(name, names.iter(), "The nodes are");
                 let clients = match clients {
                     0 => String::from("there are no clients"),
@@ -86,9 +87,9 @@ impl StoryOptions {
                 return Err(format!("unknown node or client `{name}`: {known}; {clients}"));
             }
         }
-        if let States::Of(nodes) = &self.states {
+        if let StateFilter::Of(nodes) = &self.states {
             for name in nodes {
-                if named_world::find_node(names, name).is_none() {
+                if named_environment::find_node(names, name).is_none() {
                     let known = suggest::did_you_mean(name, names.iter(), "The nodes are");
                     return Err(format!("unknown node `{name}`: {known}"));
                 }
@@ -122,12 +123,14 @@ impl StoryOptions {
     }
 
     /// Whether to show this process's state.
-    pub(crate) fn tells_state_of(&self, named: &NamedWorld, seat: Seat) -> bool {
+    pub(crate) fn shows_state_of(&self, named: &NamedEnvironment, seat: Seat) -> bool {
         let end = Endpoint::Seat(seat);
         match &self.states {
-            States::None => false,
-            States::All => true,
-            States::Of(nodes) => nodes.iter().any(|name| named.ends_called(name).contains(&end)),
+            StateFilter::None => false,
+            StateFilter::All => true,
+            StateFilter::Of(nodes) => {
+                nodes.iter().any(|name| named.ends_called(name).contains(&end))
+            }
         }
     }
 }

@@ -14,7 +14,7 @@ use sim_core::fault::Family;
 use sim_core::hash::Fingerprint;
 use sim_core::time::Duration;
 
-use self::over_time::{OverTime, RunOverTime};
+use self::over_time::{RunOverTime, TimeSeries};
 use crate::anomaly;
 use crate::coverage::{Coverage, Reached};
 use crate::estimate::Estimate;
@@ -23,8 +23,8 @@ use crate::measure::Measure;
 use crate::outcome::{Outcome, Served, Verdict};
 use crate::run::caveats::{Warnings, subject};
 use crate::signature::Signature;
-use sim_scenario::Least;
-use sim_scenario::quantity::Expected;
+use sim_scenario::MinimumRuns;
+use sim_scenario::quantity::ExpectedRange;
 use sim_scenario::vocabulary::Vocabulary;
 
 /// A scenario's expectations, together with its protocol's vocabulary.
@@ -37,7 +37,7 @@ pub struct Expectations {
     /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
     /// Coverage points that a minimum number or percentage of runs must reach.
-    pub often: Vec<(&'static str, Least)>,
+    pub often: Vec<(&'static str, MinimumRuns)>,
     /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
     pub violated: Vec<&'static str>,
     /// The minimum number of seeds for which `sometimes` is enforced.
@@ -61,7 +61,7 @@ pub struct Expectations {
 /// Scenario details that affect the verdict. They are separate because the released [`Expectations`] cannot gain
 /// fields.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct Conditions {
+pub(crate) struct VerdictContext {
     /// The properties that come from `always: all` but do not apply.
     pub(crate) inapplicable: Vec<&'static str>,
     /// The settings that are not applied as written, followed by the warnings of the runs so far.
@@ -116,12 +116,12 @@ pub struct Summary {
     /// The maximum number of individual seeds to remember per property.
     remembered: usize,
     /// The expected values of measured quantities.
-    expected: Vec<Expected>,
-    pub(crate) conditions: Conditions,
+    expected: Vec<ExpectedRange>,
+    pub(crate) conditions: VerdictContext,
     /// For each property, the history violations grouped by anomaly.
     anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
     /// Time series of requests and faults, for the runs that recorded them.
-    over_time: OverTime,
+    over_time: TimeSeries,
 }
 
 /// The seeds that violated one property.
@@ -186,7 +186,7 @@ fn commonest_first<K>(ways: &BTreeMap<K, Way>) -> Vec<(&K, &Way)> {
 }
 
 /// Merges failures into the group for a signature or anomaly.
-fn add_way<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
+fn add_to_group<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
     match ways.entry(key) {
         Entry::Occupied(mut known) => {
             let way = known.get_mut();
@@ -254,19 +254,19 @@ impl Summary {
             undecided: BTreeMap::new(),
             remembered,
             expected: Vec::new(),
-            conditions: Conditions::default(),
+            conditions: VerdictContext::default(),
             anomalies: BTreeMap::new(),
-            over_time: OverTime::default(),
+            over_time: TimeSeries::default(),
         }
     }
 
     /// Sets the expected ranges of the measured quantities.
-    pub(crate) fn expecting(self, expected: Vec<Expected>) -> Self {
+    pub(crate) fn expecting(self, expected: Vec<ExpectedRange>) -> Self {
         Self { expected, ..self }
     }
 
     /// Sets the scenario details that affect the verdict.
-    pub(crate) fn under(self, conditions: Conditions) -> Self {
+    pub(crate) fn under(self, conditions: VerdictContext) -> Self {
         Self { conditions, ..self }
     }
 
@@ -277,9 +277,9 @@ impl Summary {
     }
 
     /// The quantities that have an expected range, with their estimates.
-    pub(crate) fn expected(&self) -> impl Iterator<Item = (&Expected, &Estimate)> {
-        let estimate = |name| self.estimates.iter().find(|it| it.measure.name == name);
-        self.expected.iter().filter_map(move |it| Some((it, estimate(it.name)?)))
+    pub(crate) fn expected(&self) -> impl Iterator<Item = (&ExpectedRange, &Estimate)> {
+        let estimate = |name| self.estimates.iter().find(|estimate| estimate.measure.name == name);
+        self.expected.iter().filter_map(move |range| Some((range, estimate(range.name)?)))
     }
 
     /// Adds one run. Runs are added in the order of their seeds.
@@ -333,8 +333,8 @@ impl Summary {
     /// The time series of requests and faults, or `None` unless every run contributed. Shards from earlier releases do
     /// not.
     #[doc(hidden)]
-    pub fn over_time(&self) -> Option<&OverTime> {
-        Some(&self.over_time).filter(|it| it.runs() == self.ran && self.ran > 0)
+    pub fn over_time(&self) -> Option<&TimeSeries> {
+        Some(&self.over_time).filter(|series| series.runs() == self.ran && self.ran > 0)
     }
 
     /// Adds warnings, skipping those that are similar to an existing one.
@@ -368,10 +368,14 @@ impl Summary {
         }
         let Some(signature) = &outcome.signature else { return };
         let way = || Way { count: 1, cheapest: failure() };
-        add_way(&mut failures.ways, signature.clone(), way());
-        let is_goal = self.expectations.eventually.iter().any(|it| it.0 == violation.property);
+        add_to_group(&mut failures.ways, signature.clone(), way());
+        let is_goal = self.expectations.eventually.iter().any(|goal| goal.0 == violation.property);
         if let Some(anomaly) = anomaly::of(violation).filter(|_| !is_goal) {
-            add_way(self.anomalies.entry(violation.property).or_default(), anomaly.into(), way());
+            add_to_group(
+                self.anomalies.entry(violation.property).or_default(),
+                anomaly.into(),
+                way(),
+            );
         }
     }
 

@@ -6,7 +6,9 @@ use sim_core::fault::Family;
 
 use super::checklist::{Checklist, Conclusion, Exemption, Status};
 use super::estimate::Estimate;
-use super::property_results::{PropertyResult, Standing, Tense, property_results};
+use super::property_results::{
+    ExpectationKind, ExpectationStatus, PropertyResult, property_results,
+};
 use super::run::caveats::ESCAPED;
 use super::summary::Summary;
 use sim_text::words::{grouped, many};
@@ -51,18 +53,21 @@ impl Summary {
         let expect = &self.expectations;
         let script = (expect.scripted > 0 && !expect.always.contains(&builtin::SCRIPT))
             .then_some(builtin::SCRIPT);
-        let safety = expect.always.iter().copied().chain(script).map(|name| (Tense::Always, name));
-        let liveness = expect.eventually.iter().map(|(name, _)| (Tense::Eventually, *name));
+        let safety =
+            expect.always.iter().copied().chain(script).map(|name| (ExpectationKind::Always, name));
+        let liveness =
+            expect.eventually.iter().map(|(name, _)| (ExpectationKind::Eventually, *name));
         let items = safety
             .chain(liveness)
             .filter(|(_, name)| !self.is_lesson(name))
-            .chain(expect.sometimes.iter().map(|name| (Tense::Sometimes, *name)))
-            .chain(expect.often.iter().map(|(name, _)| (Tense::Often, *name)))
-            .chain(expect.violated.iter().map(|name| (Tense::Violated, *name)))
-            .chain(self.expected().map(|(expected, _)| (Tense::Measured, expected.name)));
+            .chain(expect.sometimes.iter().map(|name| (ExpectationKind::Sometimes, *name)))
+            .chain(expect.often.iter().map(|(name, _)| (ExpectationKind::Often, *name)))
+            .chain(expect.violated.iter().map(|name| (ExpectationKind::Violated, *name)))
+            .chain(self.expected().map(|(expected, _)| (ExpectationKind::Measured, expected.name)));
         let mut checklist = Checklist::new(items);
         for property in &self.conditions.inapplicable {
-            checklist.record((Tense::Always, property), Status::Exempt(Exemption::NoRequests));
+            checklist
+                .record((ExpectationKind::Always, property), Status::Exempt(Exemption::NoRequests));
         }
         checklist
     }
@@ -83,14 +88,15 @@ impl Summary {
                 .qualify([format!("no run applied {} of the schedule", many(idle, "decision"))]),
             _ => checklist.doubt(self.idle()),
         }
-        checklist.doubt(self.estimates.iter().filter_map(far_from_its_law));
+        checklist.doubt(self.estimates.iter().filter_map(contradicted_prediction));
         if self.conditions.is_schedule_optional && self.broken_runs() == 0 {
-            checklist.qualify(self.unsprung());
+            checklist.qualify(self.untriggered_traps());
         } else if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
             checklist.qualify(
-                self.unsprung()
-                    .map(|it| format!("{it} (this is only enforced with {enough} or more seeds)")),
+                self.untriggered_traps().map(|trap| {
+                    format!("{trap} (this is only enforced with {enough} or more seeds)")
+                }),
             );
         }
         for row in property_results(self) {
@@ -102,21 +108,21 @@ impl Summary {
     /// The name and explanation of each unmet expectation.
     #[doc(hidden)]
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
-        let unmet = rows.iter().filter(|row| row.how == Standing::Unmet);
+        let unmet = rows.iter().filter(|row| row.how == ExpectationStatus::Unmet);
         unmet.map(|row| (row.property, self.why_unmet(row))).collect()
     }
 
     fn why_unmet(&self, row: &PropertyResult) -> String {
         let name = row.property;
         match row.tense {
-            Tense::Violated => format!("expected a violation of {name}, but found none"),
-            Tense::Often => format!(
+            ExpectationKind::Violated => format!("expected a violation of {name}, but found none"),
+            ExpectationKind::Often => format!(
                 "`often` point {name} needs {}, but was reached in {} of {}",
                 self.least(name),
                 grouped(row.runs),
                 grouped(self.ran)
             ),
-            Tense::Measured => {
+            ExpectationKind::Measured => {
                 let (values, is) = self.compared(name);
                 format!("{name} is {is}, but the scenario expects {values}")
             }
@@ -136,7 +142,7 @@ impl Summary {
     }
 
     /// The traps that no run triggered.
-    fn unsprung(&self) -> impl Iterator<Item = String> + '_ {
+    fn untriggered_traps(&self) -> impl Iterator<Item = String> + '_ {
         let sprung = |trap: usize| self.totals.sprung.get(trap).is_some_and(|&times| times > 0);
         let traps = self.expectations.traps.iter().enumerate();
         traps.filter(move |(trap, _)| !sprung(*trap)).map(|(_, (line, what))| {
@@ -146,50 +152,53 @@ impl Summary {
 
     /// If every run made an unsimulated call, returns the reason. That single cause explains all missing results.
     fn escape(&self) -> Option<String> {
-        let undecided = self.undecided.get(builtin::NO_PANIC).filter(|it| it.count == self.ran)?;
+        let undecided = self
+            .undecided
+            .get(builtin::NO_PANIC)
+            .filter(|undecided| undecided.count == self.ran)?;
         undecided.lowest.first().map(|(_, why)| why.clone()).filter(|why| why.starts_with(ESCAPED))
     }
 
     fn status(&self, row: &PropertyResult) -> Status {
         match row.how {
-            Standing::Held => Status::Held,
-            Standing::Broken => Status::Violated,
-            Standing::Unmet => Status::Unmet(self.why_unmet(row)),
-            Standing::Undecided => {
+            ExpectationStatus::Held => Status::Held,
+            ExpectationStatus::Broken => Status::Violated,
+            ExpectationStatus::Unmet => Status::Unmet(self.why_unmet(row)),
+            ExpectationStatus::Undecided => {
                 let property = row.property;
                 let first = self.undecided.get(property).and_then(|found| found.lowest.first());
                 let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
                 let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
                 Status::NotChecked(format!("{property} could not be decided in {runs}{first}"))
             }
-            Standing::NotJudged => self.without_result(row),
+            ExpectationStatus::NotJudged => self.exit_on_signal(row),
         }
     }
 
     /// Why no run gave a result for an expectation.
-    fn without_result(&self, row: &PropertyResult) -> Status {
+    fn exit_on_signal(&self, row: &PropertyResult) -> Status {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
         Status::NotChecked(match row.tense {
-            Tense::Sometimes | Tense::Often => {
+            ExpectationKind::Sometimes | ExpectationKind::Often => {
                 return Status::Exempt(Exemption::FewerSeedsThan(enough));
             }
-            Tense::Measured if self.compared(property).1.is_empty() => {
+            ExpectationKind::Measured if self.compared(property).1.is_empty() => {
                 format!("{property} was never measured")
             }
-            Tense::Measured => format!(
+            ExpectationKind::Measured => format!(
                 "{}; run {} seeds to find out whether that is due to chance",
                 self.why_unmet(row),
                 grouped(enough)
             ),
             _ if self.conditions.may_end_early
-                && (row.tense == Tense::Eventually || property == builtin::SCRIPT)
+                && (row.tense == ExpectationKind::Eventually || property == builtin::SCRIPT)
                 && self.broken_runs() < self.ran =>
             {
                 format!(
                     "{property} was never fully checked, because `run.until` ended the runs first"
                 )
             }
-            Tense::Eventually if self.broken_runs() < self.ran => {
+            ExpectationKind::Eventually if self.broken_runs() < self.ran => {
                 let within = row.within.unwrap_or(Duration::ZERO);
                 let why = format!("no run continues for more than {within} after its last fault");
                 let remedy = if property == builtin::REPLY {
@@ -207,7 +216,7 @@ impl Summary {
                 _ => format!("{property} was never checked"),
             },
             // The script is checked implicitly, and an expected violation may end a run before the script finishes.
-            Tense::Always if !self.expectations.always.contains(&property) => {
+            ExpectationKind::Always if !self.expectations.always.contains(&property) => {
                 return Status::Exempt(Exemption::CutShort);
             }
             _ => format!(
@@ -239,19 +248,20 @@ impl Summary {
                 self.conditions.scheduled.contains(family) && !took_place(&family)
             };
             let missing = Family::ALL.into_iter().filter(is_missing);
-            reasons.extend(
-                missing.map(|it| format!("the scenario's {} fault was never injected", it.name())),
-            );
+            reasons
+                .extend(missing.map(|name| {
+                    format!("the scenario's {} fault was never injected", name.name())
+                }));
         }
         if self.judges_sometimes() && !self.conditions.is_schedule_optional {
-            reasons.extend(self.unsprung());
+            reasons.extend(self.untriggered_traps());
         }
         reasons
     }
 }
 
 /// Returns a message if a measured value contradicts its theoretical prediction.
-fn far_from_its_law(estimate: &Estimate) -> Option<String> {
+fn contradicted_prediction(estimate: &Estimate) -> Option<String> {
     let deviation = estimate.contradiction()?;
     let (_, source) = estimate.measure.law?;
     let side = if deviation < 0.0 { "below" } else { "above" };
@@ -272,7 +282,7 @@ mod tests {
     use sim_core::Time;
     use sim_core::check::Violation;
     use sim_core::counters::Counters;
-    use sim_scenario::quantity::Expected;
+    use sim_scenario::quantity::ExpectedRange;
 
     /// The outcome of a one-step run that checked the given properties.
     fn outcome(judged: &[&'static str], verdict: Verdict) -> Outcome {
@@ -311,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_is_far_from_its_law_is_no_result() {
+    fn contradicting_a_prediction_is_inconclusive() {
         let measures =
             |law| vec![Measure { name: "share", sort: Sort::Point, law: Some((law, "the law")) }];
         let says = |law, runs| {
@@ -341,7 +351,7 @@ mod tests {
                 enough_seeds: 10,
                 ..Expectations::default()
             };
-            let expected = Expected::read("share", Sort::Point, values).expect("a range");
+            let expected = ExpectedRange::read("share", Sort::Point, values).expect("a range");
             let mut summary = Summary::new(expectations, 0..runs, 3).expecting(vec![expected]);
             for seed in 0..runs {
                 let reached = Reading::Reached((seed % 2 == 0).then_some(Time::ZERO));
@@ -357,7 +367,7 @@ mod tests {
     }
 
     #[test]
-    fn a_property_that_was_never_judged_prevents_a_pass() {
+    fn an_unchecked_property_prevents_a_pass() {
         let always = |always: &[&'static str]| Expectations {
             always: always.to_vec(),
             ..Expectations::default()
@@ -378,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn a_point_alone_is_judged_when_enough_seeds_ran_or_it_was_reached() {
+    fn a_missed_point_only_fails_with_enough_seeds() {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || outcome(&[], Verdict::Passed);
@@ -392,7 +402,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lesson_needs_its_violation_and_a_goal_may_be_one() {
+    fn an_expected_liveness_violation_must_occur() {
         let lesson = || Expectations {
             eventually: vec![("g", Duration::from_secs(2))],
             violated: vec!["g"],
@@ -430,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn doubts_are_written_as_people_read_them() {
+    fn undecided_counts_are_formatted() {
         let why = String::from("too much");
         let open = || {
             let why = why.clone();

@@ -13,45 +13,48 @@ use sim_core::protocol::{DiskDone, Found};
 use sim_core::trace::Undelivered;
 use sim_core::world::LinkSettings;
 
-use super::line::{Line, Sort, Tone};
-use super::named_world::NamedWorld;
+use super::line::{Line, LineKind, LineStyle};
+use super::named_environment::NamedEnvironment;
 use sim_scenario::Kind;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;
 
 /// Describes the input that caused a step.
-pub(crate) fn cause(named: &NamedWorld, input: &Input<'_>) -> Line {
+pub(crate) fn cause(named: &NamedEnvironment, input: &Input<'_>) -> Line {
     match input {
-        Input::Start { found: None } => Line::new("start", "", Sort::Start, Tone::Plain),
+        Input::Start { found: None } => Line::new("start", "", LineKind::Start, LineStyle::Plain),
         Input::Start { found: Some(found) } => {
-            Line::new("restart", finds(named, *found), Sort::Fault, Tone::Fault)
+            Line::new("restart", finds(named, *found), LineKind::Fault, LineStyle::Fault)
         }
         Input::Message { from, message } => {
-            let (op, sort) = (format!("<- {}", named.seat(*from)), Sort::Message(message.kind));
-            Line::new(op, named.print(&message.payload), sort, Tone::Plain)
+            let (op, sort) = (format!("<- {}", named.seat(*from)), LineKind::Message(message.kind));
+            Line::new(op, named.print(&message.payload), sort, LineStyle::Plain)
         }
-        Input::Timer { timer } => {
-            Line::new("timer", format!("{} fires", named.print(timer)), Sort::Timer, Tone::Plain)
-        }
+        Input::Timer { timer } => Line::new(
+            "timer",
+            format!("{} fires", named.print(timer)),
+            LineKind::Timer,
+            LineStyle::Plain,
+        ),
         Input::Request { id, request } => {
             let (op, text) = (format!("<= {id}"), named.print(request));
-            Line::new(op, text, Sort::Client, Tone::Plain).about(*id)
+            Line::new(op, text, LineKind::Client, LineStyle::Plain).about(*id)
         }
         Input::Disk { done: DiskDone::Synced(tag) } => {
-            Line::new("disk", format!("sync {} completed", tag.0), Sort::Disk, Tone::Plain)
+            Line::new("disk", format!("sync {} completed", tag.0), LineKind::Disk, LineStyle::Plain)
         }
         Input::Disk { done: DiskDone::Failed(tag) } => {
             let text = format!("sync {} failed", tag.0);
-            Line::new("disk", text, Sort::Disk, Tone::Fault)
+            Line::new("disk", text, LineKind::Disk, LineStyle::Fault)
         }
         _ => unreachable!("a handler has no other input"),
     }
 }
 
 /// Describes an effect of a handler.
-pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
-    let disk = |text: String| Line::new("disk", text, Sort::Disk, Tone::Plain);
-    let timer = |text: String| Line::new("timer", text, Sort::Timer, Tone::Dim);
+pub(crate) fn effect(named: &NamedEnvironment, effect: &Effect<'_>) -> Line {
+    let disk = |text: String| Line::new("disk", text, LineKind::Disk, LineStyle::Plain);
+    let timer = |text: String| Line::new("timer", text, LineKind::Timer, LineStyle::Dim);
     match effect {
         Effect::Send { to, message } => {
             let to = match to {
@@ -59,8 +62,8 @@ pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
                 Destination::Many(nodes) => named.set(nodes),
                 Destination::Others => "*".into(),
             };
-            let sort = Sort::Message(message.kind);
-            Line::new(format!("-> {to}"), named.print(&message.payload), sort, Tone::Plain)
+            let sort = LineKind::Message(message.kind);
+            Line::new(format!("-> {to}"), named.print(&message.payload), sort, LineStyle::Plain)
         }
         Effect::SetTimer { timer: name, delay: after } => {
             timer(format!("{} in {}", named.print(name), delay(*after)))
@@ -72,26 +75,30 @@ pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
         }
         Effect::Sync { tag } => disk(format!("sync {} begins", tag.0)),
         Effect::Flush => {
-            Line::new("disk", "sync started; the node waits for it", Sort::Disk, Tone::Dim)
+            Line::new("disk", "sync started; the node waits for it", LineKind::Disk, LineStyle::Dim)
         }
         Effect::Reply { request, reply } => {
             let (op, text) = (format!("=> {request}"), named.print(reply));
-            Line::new(op, text, Sort::Client, Tone::Good).about(*request)
+            Line::new(op, text, LineKind::Client, LineStyle::Good).about(*request)
         }
         Effect::Redirect { request, to } => {
             let whom = to.map_or_else(|| "another node".into(), |node| named.node(node));
             let (op, text) = (format!("=> {request}"), format!("redirect to {whom}"));
-            Line::new(op, text, Sort::Client, Tone::Doubt).about(*request)
+            Line::new(op, text, LineKind::Client, LineStyle::Warning).about(*request)
         }
-        Effect::Reached { point } => Line::new("reached", *point, Sort::Reached, Tone::Milestone),
-        Effect::Halt => Line::new("halt", "the node cannot continue", Sort::Note, Tone::Fault),
-        other => Line::new("", format!("{other:?}"), Sort::Note, Tone::Plain),
+        Effect::Reached { point } => {
+            Line::new("reached", *point, LineKind::Reached, LineStyle::Milestone)
+        }
+        Effect::Halt => {
+            Line::new("halt", "the node cannot continue", LineKind::Note, LineStyle::Fault)
+        }
+        other => Line::new("", format!("{other:?}"), LineKind::Note, LineStyle::Plain),
     }
 }
 
 /// Describes the honest effects that a Byzantine node omits. Its forged effects are recorded separately.
 pub(crate) fn deviation(
-    named: &NamedWorld,
+    named: &NamedEnvironment,
     honest: &[Effect<'_>],
     forged: &[Effect<'_>],
 ) -> Vec<Line> {
@@ -101,21 +108,31 @@ pub(crate) fn deviation(
     let instead = missing.map(|missing| {
         let line = effect(named, missing);
         let text = format!("omits {} {}", line.op, line.text);
-        Line::new("deviates", text, line.sort, Tone::Fault)
+        Line::new("deviates", text, line.sort, LineStyle::Fault)
     });
     let lines: Vec<Line> = instead.collect();
     if lines.is_empty() {
-        return vec![Line::new("deviates", "sends additional messages", Sort::Fault, Tone::Fault)];
+        return vec![Line::new(
+            "deviates",
+            "sends additional messages",
+            LineKind::Fault,
+            LineStyle::Fault,
+        )];
     }
     lines
 }
 
 /// Describes a reply or redirect.
-pub(crate) fn answer<R: fmt::Debug>(named: &NamedWorld, answer: &Answer<R>) -> (String, Tone) {
+pub(crate) fn answer<R: fmt::Debug>(
+    named: &NamedEnvironment,
+    answer: &Answer<R>,
+) -> (String, LineStyle) {
     match answer {
-        Answer::Reply(reply) => (named.print(reply), Tone::Plain),
-        Answer::Redirect(Some(node)) => (format!("redirect to {}", named.node(*node)), Tone::Doubt),
-        Answer::Redirect(None) => ("redirect to another node".into(), Tone::Doubt),
+        Answer::Reply(reply) => (named.print(reply), LineStyle::Plain),
+        Answer::Redirect(Some(node)) => {
+            (format!("redirect to {}", named.node(*node)), LineStyle::Warning)
+        }
+        Answer::Redirect(None) => ("redirect to another node".into(), LineStyle::Warning),
     }
 }
 
@@ -130,12 +147,12 @@ pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
 }
 
 /// Describes the start of a fault.
-pub(crate) fn fault_begins(named: &NamedWorld, kind: &FaultKind) -> String {
+pub(crate) fn fault_begins(named: &NamedEnvironment, kind: &FaultKind) -> String {
     filled(named, kind, Kind::of(kind).beginning)
 }
 
 /// Describes the end of a fault.
-pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
+pub(crate) fn fault_ends(named: &NamedEnvironment, fault: &Fault) -> String {
     match Kind::of(&fault.kind).end {
         Some(end) => filled(named, &fault.kind, end),
         None => format!("end of: {}", fault_begins(named, &fault.kind)),
@@ -143,7 +160,7 @@ pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
 }
 
 /// Fills in a message template from the table of fault types.
-fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
+fn filled(named: &NamedEnvironment, kind: &FaultKind, words: &str) -> String {
     let targets = match kind.targets() {
         Targets::Sides(sides) => {
             sides.iter().map(|side| named.group(side)).collect::<Vec<_>>().join(" | ")
@@ -161,9 +178,9 @@ fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
 }
 
 /// The settings of a fault, if it has any.
-fn settings(named: &NamedWorld, kind: &FaultKind) -> String {
+fn settings(named: &NamedEnvironment, kind: &FaultKind) -> String {
     match kind {
-        FaultKind::Link { link, .. } => travel(link),
+        FaultKind::Link { link, .. } => link_settings(link),
         FaultKind::Crash { mid_step: true, .. } => " during its next step".into(),
         FaultKind::Jump { by_nanos, .. } => {
             let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
@@ -181,12 +198,12 @@ fn settings(named: &NamedWorld, kind: &FaultKind) -> String {
 }
 
 /// Describes a fault caused by a trap.
-pub(crate) fn sprung(named: &NamedWorld, fault: &Fault) -> String {
+pub(crate) fn sprung(named: &NamedEnvironment, fault: &Fault) -> String {
     format!("{} at {}", fault_begins(named, &fault.kind), fault.at)
 }
 
 /// Describes a Byzantine node's behaviour and its victims.
-fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
+fn behaviour(named: &NamedEnvironment, lie: &Lie) -> String {
     let to = |preposition: &str| match &lie.towards {
         Some(nodes) => format!(" {preposition} {}", named.set(nodes)),
         None => String::new(),
@@ -204,7 +221,7 @@ fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
 }
 
 /// Describes a link's settings, omitting probabilities of zero.
-pub(crate) fn travel(link: &LinkSettings) -> String {
+pub(crate) fn link_settings(link: &LinkSettings) -> String {
     let chance = |name: &str, chance: Chance| {
         (!chance.is_never()).then(|| format!("{name} {}", share(chance)))
     };
@@ -218,7 +235,7 @@ pub(crate) fn travel(link: &LinkSettings) -> String {
 }
 
 /// Describes the records that a restarting process recovers from disk.
-fn finds(named: &NamedWorld, found: &dyn Records) -> String {
+fn finds(named: &NamedEnvironment, found: &dyn Records) -> String {
     match found.count() {
         0 => "finds nothing on its disk".into(),
         _ => format!("finds on disk: {}", last_few(named, found)),
@@ -226,7 +243,7 @@ fn finds(named: &NamedWorld, found: &dyn Records) -> String {
 }
 
 /// Describes the first few writes that a disk lost.
-pub(crate) fn lost(named: &NamedWorld, writes: &[String]) -> String {
+pub(crate) fn lost(named: &NamedEnvironment, writes: &[String]) -> String {
     const SHOWN: usize = 5;
     let shown = writes.iter().take(SHOWN).map(|write| named.names.rename(write));
     let hidden = writes.len().saturating_sub(SHOWN);
@@ -235,7 +252,7 @@ pub(crate) fn lost(named: &NamedWorld, writes: &[String]) -> String {
 }
 
 /// Describes the last few records, and the total count if there are more.
-fn last_few(named: &NamedWorld, records: &dyn Records) -> String {
+fn last_few(named: &NamedEnvironment, records: &dyn Records) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);
     let printed = |place| match records.record(place) {
@@ -253,7 +270,7 @@ fn last_few(named: &NamedWorld, records: &dyn Records) -> String {
 
 /// Describes an event in one line, using node IDs and unabbreviated values.
 pub(crate) fn headline(event: &Event<'_>) -> String {
-    let named = NamedWorld::anonymous().in_full();
+    let named = NamedEnvironment::anonymous().in_full();
     let line = |who: String, line: &Line| format!("{who} {} {}", line.op, line.text);
     match event {
         Event::Input { seat, input, .. } => line(named.seat(*seat), &cause(&named, input)),

@@ -6,13 +6,13 @@ use sim_core::{Duration, Time};
 use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
 
 use super::error::Problem;
-use super::explicit::let_outages_meet;
+use super::explicit::allow_overlapping_outages;
 use super::schedule_entry::{Entry, as_node};
 use super::{ScenarioErrors, Source, place, tree_of, yaml};
 
 /// An entry, and the list to which it is added.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Added {
+pub struct AddedEntry {
     /// The key of the target list, which must be one of [`LISTS`].
     pub to: &'static str,
     /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
@@ -22,7 +22,7 @@ pub struct Added {
 /// The scenario lists to which entries can be added.
 pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
 
-impl Added {
+impl AddedEntry {
     /// Creates an entry that overrides a decision.
     pub fn decision(entry: &Entry) -> Self {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
@@ -59,7 +59,7 @@ impl Added {
     }
 }
 
-impl fmt::Display for Added {
+impl fmt::Display for AddedEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let entry = self.entry.trim();
         let inside = entry.strip_prefix('{').and_then(|entry| entry.strip_suffix('}'));
@@ -78,9 +78,9 @@ impl Source {
     /// If an entry is not YAML.
     ///
     /// # Panics
-    /// If the text is not a scenario that was read before.
+    /// If the text is not a valid scenario.
     #[doc(hidden)]
-    pub fn with_added(&self, added: &[Added]) -> Result<Self, ScenarioErrors> {
+    pub fn with_added(&self, added: &[AddedEntry]) -> Result<Self, ScenarioErrors> {
         let mut tree = tree_of(&self.text);
         for one in added {
             let entry = one.read().map_err(|problem| ScenarioErrors::file(&one.entry, problem))?;
@@ -90,7 +90,7 @@ impl Source {
             }
             entries.push(entry);
             if one.to == "faults" {
-                let_outages_meet(&mut entries);
+                allow_overlapping_outages(&mut entries);
             }
             tree.set(one.to, Some(list(entries)));
         }
@@ -107,7 +107,7 @@ impl Source {
         if let Some(expect) = tree.get_mut("expect") {
             expect.set("eventually", None);
             if expect.entries().is_empty() {
-                *expect = yaml::parse("{ always: all }").expect("this is YAML");
+                *expect = yaml::parse("{ always: all }").expect("valid YAML");
             }
         }
         self.written(&tree)
@@ -135,8 +135,8 @@ mod tests {
     use super::*;
 
     fn with(text: &str, added: &[(&'static str, &str)]) -> Result<String, ScenarioErrors> {
-        let added = added.iter().map(|&(to, entry)| Added { to, entry: entry.into() });
-        let added: Vec<Added> = added.collect();
+        let added = added.iter().map(|&(to, entry)| AddedEntry { to, entry: entry.into() });
+        let added: Vec<AddedEntry> = added.collect();
         Ok(Source::new("ring.yaml", text).with_added(&added)?.text)
     }
 
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_that_is_no_map_is_refused() {
+    fn an_entry_must_be_a_map() {
         for entry in ["", "{", "{}", "crash: [A"] {
             let refused = with("protocol: raft\n", &[("faults", entry)]);
             assert!(refused.is_err(), "`{entry}` was taken: {refused:?}");

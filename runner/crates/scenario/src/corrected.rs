@@ -5,7 +5,7 @@ use std::ops::Range;
 use sim_yaml::{Node, Value};
 
 use super::error::{Problem, ScenarioErrors};
-use super::remedy::{APPENDED, Change, Edit};
+use super::remedy::{APPENDED, Edit, EditSet};
 use super::splice::{self, Splice, follow, path_to};
 use super::yaml;
 
@@ -27,7 +27,7 @@ pub fn corrected(errors: &ScenarioErrors) -> Vec<(String, Vec<Vec<String>>)> {
     problems.iter().map(after).collect()
 }
 
-fn applied(text: &str, problem: &Problem, change: &Change) -> Vec<String> {
+fn applied(text: &str, problem: &Problem, change: &EditSet) -> Vec<String> {
     if let [Edit::Choose(names)] = &change[..] {
         let written = names.iter().map(|name| vec![Edit::Write(name.clone())]);
         return written.flat_map(|change| applied(text, problem, &change)).collect();
@@ -35,7 +35,7 @@ fn applied(text: &str, problem: &Problem, change: &Change) -> Vec<String> {
     // Invalid YAML has no tree, but fixes for syntax errors do not need one.
     let tree =
         yaml::parse(text).unwrap_or(Node { value: Value::Null, span: 0..0, borrowed: false });
-    let here = Here { text, tree: &tree, span: problem.span.clone().unwrap_or(0..0) };
+    let here = ErrorLocation { text, tree: &tree, span: problem.span.clone().unwrap_or(0..0) };
     let splices: Option<Vec<Splice>> = change.iter().map(|edit| here.splice(edit)).collect();
     let Some(mut splices) = splices else { return Vec::new() };
     splices.sort_by_key(|splice| std::cmp::Reverse(splice.at.start));
@@ -43,13 +43,13 @@ fn applied(text: &str, problem: &Problem, change: &Change) -> Vec<String> {
 }
 
 /// The location of an error, against which edits are resolved.
-struct Here<'a> {
+struct ErrorLocation<'a> {
     text: &'a str,
     tree: &'a Node,
     span: Range<usize>,
 }
 
-impl Here<'_> {
+impl ErrorLocation<'_> {
     fn splice(&self, edit: &Edit) -> Option<Splice> {
         let (path, is_key) = path_to(self.text, self.tree, &self.span);
         let node = follow(self.tree, &path)?;

@@ -16,7 +16,7 @@ use sim_text::names::Names;
 /// Builds a scenario that reproduces the counterexample, based on the scenario that was searched.
 ///
 /// # Panics
-/// If the text is not a scenario that was read before.
+/// If the text is not a valid scenario.
 pub fn retell(
     text: &str,
     names: &Names,
@@ -34,8 +34,8 @@ pub fn retell(
     let beat = scalar(Counterexample::BEAT.to_string());
     tree.set("network", Some(map([("latency", beat)])));
     tree.set("script", entries(script(&tree, found)));
-    tree.set("faults", entries(found.crashes.iter().map(|it| crash(it, names)).collect()));
-    let decisions = found.decisions.iter().map(|it| decision(it, names, messages));
+    tree.set("faults", entries(found.crashes.iter().map(|entry| crash(entry, names)).collect()));
+    let decisions = found.decisions.iter().map(|entry| decision(entry, names, messages));
     tree.set("schedule", entries(decisions.collect()));
     let run = [("for", since_start(found.end)), ("seeds", scalar("0..1"))];
     tree.set("run", Some(map(run)));

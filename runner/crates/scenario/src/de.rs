@@ -1,6 +1,6 @@
 //! A serde deserializer for YAML trees that tracks source positions.
 //!
-//! Most deserializers stop at the first error. This one records any error inside an [`At`] and continues with the next
+//! Most deserializers stop at the first error. This one records any error inside an [`Spanned`] and continues with the next
 //! value. It also records and skips unknown keys, so a single pass finds every error in a file.
 
 mod marked;
@@ -16,10 +16,10 @@ use serde::de::{
 };
 use sim_yaml::{Node, Value};
 
-pub(super) use self::marked::{AT, At, Entries, ONE_OR_MORE, OneOrMore};
+pub(super) use self::marked::{Entries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
 use self::read_error::ReadError;
+use super::common_mistakes;
 use super::error::Problem;
-use super::habits;
 use super::remedy::{meant, write};
 use sim_text::suggest;
 
@@ -28,7 +28,7 @@ pub(super) fn read<'de, T: Deserialize<'de>>(
     node: &'de Node,
     problems: &mut Vec<Problem>,
 ) -> Option<T> {
-    read_as(node, Owner::Scenario, problems, |reader| T::deserialize(reader))
+    read_as(node, ParentMap::Scenario, problems, |reader| T::deserialize(reader))
 }
 
 /// Reads the value of a key whose type only the protocol knows.
@@ -38,7 +38,7 @@ pub(super) fn read_part<T>(
     problems: &mut Vec<Problem>,
     read: impl FnOnce(&mut dyn erased_serde::Deserializer<'_>) -> Result<T, erased_serde::Error>,
 ) -> Option<T> {
-    read_as(node, Owner::Key(key), problems, |reader| {
+    read_as(node, ParentMap::Key(key), problems, |reader| {
         read(&mut <dyn erased_serde::Deserializer<'_>>::erase(reader))
             .map_err(|error| reader.located(de::Error::custom(error)))
     })
@@ -46,18 +46,19 @@ pub(super) fn read_part<T>(
 
 fn read_as<'de, T>(
     node: &'de Node,
-    owner: Owner<'de>,
+    owner: ParentMap<'de>,
     problems: &mut Vec<Problem>,
-    read: impl FnOnce(Reader<'de, '_>) -> Result<T, ReadError>,
+    read: impl FnOnce(NodeDeserializer<'de, '_>) -> Result<T, ReadError>,
 ) -> Option<T> {
-    let sink = Sink { problems: RefCell::new(std::mem::take(problems)), last: Cell::default() };
-    let read = read(Reader { node, owner, sink: &sink, is_cut: false });
+    let sink =
+        ErrorSink { problems: RefCell::new(std::mem::take(problems)), last: Cell::default() };
+    let read = read(NodeDeserializer { node, owner, sink: &sink, is_cut: false });
     *problems = sink.problems.into_inner();
     read.map_err(|error| problems.push(*error.0)).ok()
 }
 
 /// The errors found so far.
-struct Sink {
+struct ErrorSink {
     problems: RefCell<Vec<Problem>>,
     /// The most recent error with a position. `erased_serde` reduces errors to strings, so this is used to recover the
     /// position.
@@ -66,23 +67,23 @@ struct Sink {
 
 /// The deserializer for one node of the tree.
 #[derive(Clone, Copy)]
-struct Reader<'de, 's> {
+struct NodeDeserializer<'de, 's> {
     node: &'de Node,
-    owner: Owner<'de>,
-    sink: &'s Sink,
+    owner: ParentMap<'de>,
+    sink: &'s ErrorSink,
     /// Whether the value was truncated at a comma. That error has already been recorded.
     is_cut: bool,
 }
 
 /// The map that contains the keys being read, as named in error messages.
 #[derive(Clone, Copy)]
-enum Owner<'de> {
+enum ParentMap<'de> {
     Scenario,
     Key(&'de str),
     EntryOf(&'de str),
 }
 
-impl fmt::Display for Owner<'_> {
+impl fmt::Display for ParentMap<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Scenario => f.write_str("the scenario"),
@@ -92,7 +93,7 @@ impl fmt::Display for Owner<'_> {
     }
 }
 
-impl<'de> Reader<'de, '_> {
+impl<'de> NodeDeserializer<'de, '_> {
     /// Attaches this node's position to an error, unless it already has a more precise one.
     fn located(self, mut error: ReadError) -> ReadError {
         if error.0.span.is_none() {
@@ -138,7 +139,7 @@ impl<'de> Reader<'de, '_> {
     }
 
     fn list<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        let items = Items { items: self.items(&visitor)?.iter(), parent: self };
+        let items = ListAccess { items: self.items(&visitor)?.iter(), parent: self };
         visitor.visit_seq(items).map_err(|error| self.located(error))
     }
 
@@ -158,7 +159,7 @@ impl<'de> Reader<'de, '_> {
         visitor: V,
     ) -> Result<V::Value, ReadError> {
         let entries = self.entries(known, &visitor)?.iter();
-        let fields = Fields { entries, value: None, known, parent: self };
+        let fields = FieldAccess { entries, value: None, known, parent: self };
         visitor.visit_map(fields).map_err(|error| self.located(error))
     }
 
@@ -192,7 +193,7 @@ macro_rules! read_by {
     };
 }
 
-impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
+impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
     type Error = ReadError;
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
@@ -251,9 +252,10 @@ impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
         visitor: V,
     ) -> Result<V::Value, ReadError> {
         match name {
-            AT => visitor.visit_seq(Placed { reader: self, step: 0 }),
+            SPANNED => visitor.visit_seq(SpannedAccess { reader: self, step: 0 }),
             ONE_OR_MORE if !matches!(self.node.value, Value::List(_) | Value::Null) => {
-                let items = Items { items: std::slice::from_ref(self.node).iter(), parent: self };
+                let items =
+                    ListAccess { items: std::slice::from_ref(self.node).iter(), parent: self };
                 visitor.visit_seq(items)
             }
             ONE_OR_MORE => self.list(visitor),
@@ -321,12 +323,12 @@ impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
 }
 
 /// The entries of a list.
-struct Items<'de, 's> {
+struct ListAccess<'de, 's> {
     items: std::slice::Iter<'de, Node>,
-    parent: Reader<'de, 's>,
+    parent: NodeDeserializer<'de, 's>,
 }
 
-impl<'de> SeqAccess<'de> for Items<'de, '_> {
+impl<'de> SeqAccess<'de> for ListAccess<'de, '_> {
     type Error = ReadError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(
@@ -334,25 +336,26 @@ impl<'de> SeqAccess<'de> for Items<'de, '_> {
         seed: T,
     ) -> Result<Option<T::Value>, ReadError> {
         let owner = match self.parent.owner {
-            Owner::Key(key) => Owner::EntryOf(key),
+            ParentMap::Key(key) => ParentMap::EntryOf(key),
             other => other,
         };
         let next = self.items.next();
-        next.map(|node| seed.deserialize(Reader { node, owner, ..self.parent })).transpose()
+        next.map(|node| seed.deserialize(NodeDeserializer { node, owner, ..self.parent }))
+            .transpose()
     }
 }
 
 /// The entries of a map, without unknown keys.
-struct Fields<'de, 's> {
+struct FieldAccess<'de, 's> {
     entries: std::slice::Iter<'de, (Node, Node)>,
-    value: Option<Reader<'de, 's>>,
+    value: Option<NodeDeserializer<'de, 's>>,
     known: Option<&'static [&'static str]>,
-    parent: Reader<'de, 's>,
+    parent: NodeDeserializer<'de, 's>,
 }
 
-impl<'de, 's> Fields<'de, 's> {
+impl<'de, 's> FieldAccess<'de, 's> {
     /// Advances to the next known key, and saves its value for `next_value_seed`.
-    fn next_known(&mut self) -> Option<Reader<'de, 's>> {
+    fn next_known(&mut self) -> Option<NodeDeserializer<'de, 's>> {
         while let Some((key, value)) = self.entries.next() {
             let text = key.text().unwrap_or_default();
             if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
@@ -363,9 +366,9 @@ impl<'de, 's> Fields<'de, 's> {
                 continue;
             }
             let is_cut = self.is_cut_by_a_comma(text, value);
-            let owner = Owner::Key(text);
-            self.value = Some(Reader { node: value, owner, is_cut, ..self.parent });
-            return Some(Reader { node: key, ..self.parent });
+            let owner = ParentMap::Key(text);
+            self.value = Some(NodeDeserializer { node: value, owner, is_cut, ..self.parent });
+            return Some(NodeDeserializer { node: key, ..self.parent });
         }
         None
     }
@@ -374,7 +377,7 @@ impl<'de, 's> Fields<'de, 's> {
     /// as keys.
     fn is_cut_by_a_comma(&mut self, key: &str, value: &Node) -> bool {
         let Value::Scalar { text, quoted: false } = &value.value else { return false };
-        if matches!(self.parent.owner, Owner::Scenario) {
+        if matches!(self.parent.owner, ParentMap::Scenario) {
             return false;
         }
         let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
@@ -404,7 +407,7 @@ impl<'de, 's> Fields<'de, 's> {
         if end == value.span.end {
             return false;
         }
-        let help = if let Some(number) = habits::of_commas(&whole) {
+        let help = if let Some(number) = common_mistakes::of_commas(&whole) {
             number
         } else if ["always", "sometimes", "violated"].contains(&key)
             || is_digits(&whole.replace([',', ' '], ""))
@@ -423,7 +426,7 @@ impl<'de, 's> Fields<'de, 's> {
     }
 }
 
-impl<'de> MapAccess<'de> for Fields<'de, '_> {
+impl<'de> MapAccess<'de> for FieldAccess<'de, '_> {
     type Error = ReadError;
 
     fn next_key_seed<K: DeserializeSeed<'de>>(
@@ -445,24 +448,24 @@ impl<'de> MapAccess<'de> for Fields<'de, '_> {
 struct Variant<'de, 's> {
     variant: &'de Node,
     value: &'de Node,
-    parent: Reader<'de, 's>,
+    parent: NodeDeserializer<'de, 's>,
 }
 
 impl<'de, 's> EnumAccess<'de> for Variant<'de, 's> {
     type Error = ReadError;
-    type Variant = Reader<'de, 's>;
+    type Variant = NodeDeserializer<'de, 's>;
 
     fn variant_seed<V: DeserializeSeed<'de>>(
         self,
         seed: V,
     ) -> Result<(V::Value, Self::Variant), ReadError> {
-        let variant = seed.deserialize(Reader { node: self.variant, ..self.parent })?;
-        let owner = Owner::Key(self.variant.text().unwrap_or_default());
-        Ok((variant, Reader { node: self.value, owner, ..self.parent }))
+        let variant = seed.deserialize(NodeDeserializer { node: self.variant, ..self.parent })?;
+        let owner = ParentMap::Key(self.variant.text().unwrap_or_default());
+        Ok((variant, NodeDeserializer { node: self.value, owner, ..self.parent }))
     }
 }
 
-impl<'de> VariantAccess<'de> for Reader<'de, '_> {
+impl<'de> VariantAccess<'de> for NodeDeserializer<'de, '_> {
     type Error = ReadError;
 
     fn unit_variant(self) -> Result<(), ReadError> {
@@ -486,13 +489,13 @@ impl<'de> VariantAccess<'de> for Reader<'de, '_> {
     }
 }
 
-/// Yields the fields of an [`At`]: the start and end of its span, then the value if it is valid.
-struct Placed<'de, 's> {
-    reader: Reader<'de, 's>,
+/// Yields the fields of an [`Spanned`]: the start and end of its span, then the value if it is valid.
+struct SpannedAccess<'de, 's> {
+    reader: NodeDeserializer<'de, 's>,
     step: usize,
 }
 
-impl<'de> SeqAccess<'de> for Placed<'de, '_> {
+impl<'de> SeqAccess<'de> for SpannedAccess<'de, '_> {
     type Error = ReadError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(

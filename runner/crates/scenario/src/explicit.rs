@@ -21,7 +21,7 @@ use sim_text::names::Names;
 /// Rewrites a scenario with the faults and settings of one seed made explicit, and adds `decisions` to its schedule.
 ///
 /// # Panics
-/// If the text is not a scenario that was read before.
+/// If the text is not a valid scenario.
 pub fn explicit(
     text: &str,
     (names, facts): (&Names, &Facts),
@@ -29,49 +29,49 @@ pub fn explicit(
     seed: u64,
     decisions: &[Entry],
 ) -> String {
-    let tree = yaml::parse(text).expect("it was read before");
+    let tree = yaml::parse(text).expect("the text has been parsed before");
     let tree = swarm_all::expanded(&tree, facts).unwrap_or(tree);
     let drawn_config = Knobs::of(&tree).drawn(seed);
-    let mut made = Made { tree, names, world };
-    let about = made.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
-    made.set("about", about);
-    made.nodes(&Keys::new(seed));
-    if made.get("swarm").is_some() {
-        made.set("swarm", None);
+    let mut builder = ScenarioBuilder { tree, names, world };
+    let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
+    builder.set("about", about);
+    builder.nodes(&Keys::new(seed));
+    if builder.get("swarm").is_some() {
+        builder.set("swarm", None);
         if !drawn_config.entries().is_empty() {
-            made.set("config", Some(merged(made.get("config"), &drawn_config)));
+            builder.set("config", Some(merged(builder.get("config"), &drawn_config)));
         }
-        made.set("disk", Some(disk(world)));
-        made.end_waiting();
-        made.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts);
-        made.workload(base, facts.operations);
-        made.core();
-        made.deadlines();
+        builder.set("disk", Some(disk(world)));
+        builder.end_waiting();
+        builder.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts);
+        builder.workload(base, facts.operations);
+        builder.core();
+        builder.deadlines();
     }
     for key in ["clock", "explore", "matrix", "measure"] {
-        made.set(key, None);
+        builder.set(key, None);
     }
-    made.schedule(decisions);
+    builder.schedule(decisions);
     let lasting = world.end.since(Time::ZERO).to_string();
     let seeds = match seed.checked_add(1) {
         Some(next) => format!("{seed}..{next}"),
         None => format!("{}..{seed}", seed - 1),
     };
-    let until = made.get("run").and_then(|run| run.get("until")).cloned();
-    let run = [Some(("for", scalar(lasting))), until.map(|it| ("until", it))];
+    let until = builder.get("run").and_then(|run| run.get("until")).cloned();
+    let run = [Some(("for", scalar(lasting))), until.map(|value| ("until", value))];
     let run = run.into_iter().flatten().chain([("seeds", scalar(seeds))]);
-    made.set("run", Some(map(run)));
-    made.expect();
-    let mut entries = made.tree.entries().to_vec();
+    builder.set("run", Some(map(run)));
+    builder.expect();
+    let mut entries = builder.tree.entries().to_vec();
     entries.sort_by_key(|(key, _)| place(key));
     document(&entries)
 }
 
 /// Converts the faults of a run into scenario entries.
 pub fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
-    let made = Made { tree: map([]), names, world };
+    let builder = ScenarioBuilder { tree: map([]), names, world };
     let spell = |fault: &Fault| {
-        let mut node = made.fault(fault);
+        let mut node = builder.fault(fault);
         node.set("regardless", (!outages(fault).is_empty()).then(|| scalar("true")));
         node
     };
@@ -90,28 +90,28 @@ const ORDER: [&str; 18] = [
 ];
 
 /// Sets `regardless` on each outage, allowing it to hit a node that is already affected by another fault.
-pub(super) fn let_outages_meet(faults: &mut [Node]) {
+pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
     for fault in faults {
         let mut kinds = fault.entries().iter().filter_map(|(key, _)| Kind::called(key.text()?));
         // Faults with `when` can always overlap.
-        let is_said = fault.get("regardless").or_else(|| fault.get("when")).is_some();
-        if kinds.any(|kind| kind.family.outage().is_some()) && !is_said {
+        let is_set = fault.get("regardless").or_else(|| fault.get("when")).is_some();
+        if kinds.any(|kind| kind.family.outage().is_some()) && !is_set {
             fault.set("regardless", Some(scalar("true")));
         }
     }
 }
 
 /// A scenario under construction.
-struct Made<'a> {
+struct ScenarioBuilder<'a> {
     tree: Node,
     names: &'a Names,
     world: &'a World,
 }
 
 /// A key and value in a YAML map.
-type Said = (&'static str, Node);
+type MapEntry = (&'static str, Node);
 
-impl Made<'_> {
+impl ScenarioBuilder<'_> {
     fn get(&self, key: &str) -> Option<&Node> {
         self.tree.get(key)
     }
@@ -131,9 +131,9 @@ impl Made<'_> {
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
             // A node with a `role` may have been reordered, so its ID can differ from its index in the list.
-            let is_it = |node: &&Node| node.get("name").unwrap_or(node).text() == Some(&name);
-            let node = written.get(index as usize).filter(is_it);
-            let node = node.or_else(|| written.iter().find(is_it));
+            let is_match = |node: &&Node| node.get("name").unwrap_or(node).text() == Some(&name);
+            let node = written.get(index as usize).filter(is_match);
+            let node = node.or_else(|| written.iter().find(is_match));
             let node = node.cloned().unwrap_or_else(|| scalar(&name));
             self.with_clock(node, &name, Seat(index), keys)
         });
@@ -182,7 +182,7 @@ impl Made<'_> {
     fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &Facts) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
-            let_outages_meet(&mut faults);
+            allow_overlapping_outages(&mut faults);
         }
         faults.extend(drawn.iter().map(|fault| self.fault(fault)));
         faults.extend(traps.iter().map(|trap| self.trap(trap, facts)));
@@ -295,13 +295,13 @@ impl Made<'_> {
         let mut entries = vec![what, ("at", since_start(fault.at))];
         entries.extend(fault.until.map(|until| ("until", since_start(until))));
         entries.extend(extras);
-        let meets = self.may_meet_another(fault);
+        let meets = self.may_overlap(fault);
         entries.extend(meets.then(|| ("regardless", scalar("true"))));
         map(entries)
     }
 
     /// Returns a fault's main entry (its type and targets) and its additional entries.
-    fn kind(&self, kind: &FaultKind) -> (Said, Vec<Said>) {
+    fn kind(&self, kind: &FaultKind) -> (MapEntry, Vec<MapEntry>) {
         let targets = match kind.targets() {
             Targets::Sides(sides) => {
                 let sides: Vec<String> = sides.iter().map(|side| self.ends(side)).collect();
@@ -312,8 +312,8 @@ impl Made<'_> {
             Targets::Site(site) => scalar(site),
             Targets::All => scalar("all"),
         };
-        let further = match kind {
-            FaultKind::Link { link, .. } => travel(link),
+        let extra_keys = match kind {
+            FaultKind::Link { link, .. } => link_entries(link),
             FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
             FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
             FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => vec![("fsync", delay(*fsync))],
@@ -321,26 +321,26 @@ impl Made<'_> {
                 vec![("place", scalar(place.to_string()))]
             }
             FaultKind::Corrupt { lie, .. } => {
-                let mut further = vec![("how", scalar(lie.how.name()))];
+                let mut extra_keys = vec![("how", scalar(lie.how.name()))];
                 if let How::Late(late) = lie.how {
-                    further.push(("late", scalar(late.to_string())));
+                    extra_keys.push(("late", scalar(late.to_string())));
                 }
                 if let Some(nodes) = &lie.towards {
                     let seats: Vec<Seat> = nodes.iter().map(|node| Seat(node.0)).collect();
-                    further.push(("towards", self.seats(&seats)));
+                    extra_keys.push(("towards", self.seats(&seats)));
                 }
-                further
+                extra_keys
             }
             FaultKind::Upgrade { .. } if !kind.is_kill() => {
                 unreachable!("no swarm draws an upgrade")
             }
             _ => Vec::new(),
         };
-        ((kind.name(), targets), further)
+        ((kind.name(), targets), extra_keys)
     }
 
     /// Whether any target may already be down, paused, removed or not yet started when this fault occurs.
-    fn may_meet_another(&self, fault: &Fault) -> bool {
+    fn may_overlap(&self, fault: &Fault) -> bool {
         let end = |fault: &Fault| fault.until.unwrap_or(Time::MAX);
         outages(fault).iter().any(|seat| {
             let meets = |other: &Fault| {
@@ -391,7 +391,7 @@ fn shift(nanos: i64) -> String {
     format!("{}{length}", if nanos < 0 { "-" } else { "+" })
 }
 
-fn travel(link: &LinkSettings) -> Vec<(&'static str, Node)> {
+fn link_entries(link: &LinkSettings) -> Vec<(&'static str, Node)> {
     vec![
         ("latency", delay(link.latency)),
         ("loss", scalar(link.loss.to_string())),

@@ -9,33 +9,33 @@ use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, Ma
 use sim_core::chance::Delay;
 
 use super::compile::{KINDS, Kind, Operand};
-use super::de::{At, OneOrMore};
-use super::schema::{All, Arrow, FaultKeys, Maybe, NodeList, Sides};
+use super::de::{OneOrMore, Spanned};
+use super::schema::{AllKeyword, FaultKeys, LinkEndpoints, NodeList, OptionalField, Sides};
 use super::shape::keys_of;
 
 /// An unvalidated fault entry. A valid one has exactly one fault type.
 pub(super) struct FaultSpec {
     /// The fault types in the entry, in source order.
-    pub(super) kinds: Vec<Named>,
+    pub(super) kinds: Vec<FaultClause>,
     pub(super) keys: FaultKeys,
 }
 
 /// A fault type and its operand, such as `crash: A`, with the operand's source position.
-pub(super) struct Named {
+pub(super) struct FaultClause {
     pub(super) kind: &'static Kind,
     pub(super) span: Range<usize>,
-    pub(super) value: Given,
+    pub(super) value: OperandValue,
 }
 
 /// The value of an [`Operand`].
-pub(super) enum Given {
-    Sides(Maybe<Sides>),
-    Link(Maybe<Arrow>),
-    Nodes(Maybe<NodeList>),
-    Sites(Maybe<OneOrMore<At<String>>>),
+pub(super) enum OperandValue {
+    Sides(OptionalField<Sides>),
+    Link(OptionalField<LinkEndpoints>),
+    Nodes(OptionalField<NodeList>),
+    Sites(OptionalField<OneOrMore<Spanned<String>>>),
     All,
-    Truth(Maybe<bool>),
-    Length(Maybe<Delay>),
+    Truth(OptionalField<bool>),
+    Length(OptionalField<Delay>),
 }
 
 impl<'de> Deserialize<'de> for FaultSpec {
@@ -57,32 +57,32 @@ impl<'de> Visitor<'de> for FaultVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FaultSpec, A::Error> {
-        let mut map = WithoutKinds { map, kinds: Vec::new() };
+        let mut map = FaultTypeExtractor { map, kinds: Vec::new() };
         let keys = FaultKeys::deserialize(MapAccessDeserializer::new(&mut map))?;
         Ok(FaultSpec { kinds: map.kinds, keys })
     }
 }
 
 /// A map adapter that extracts the fault-type keys and passes all other keys through.
-struct WithoutKinds<A> {
+struct FaultTypeExtractor<A> {
     map: A,
-    kinds: Vec<Named>,
+    kinds: Vec<FaultClause>,
 }
 
-impl<'de, A: MapAccess<'de>> WithoutKinds<A> {
+impl<'de, A: MapAccess<'de>> FaultTypeExtractor<A> {
     fn keep<T: Deserialize<'de>>(
         &mut self,
         kind: &'static Kind,
-        given: fn(Maybe<T>) -> Given,
+        given: fn(OptionalField<T>) -> OperandValue,
     ) -> Result<(), A::Error> {
-        if let Some(at) = self.map.next_value::<Maybe<T>>()? {
-            self.kinds.push(Named { kind, span: at.span.clone(), value: given(Some(at)) });
+        if let Some(at) = self.map.next_value::<OptionalField<T>>()? {
+            self.kinds.push(FaultClause { kind, span: at.span.clone(), value: given(Some(at)) });
         }
         Ok(())
     }
 }
 
-impl<'de, A: MapAccess<'de>> MapAccess<'de> for WithoutKinds<A> {
+impl<'de, A: MapAccess<'de>> MapAccess<'de> for FaultTypeExtractor<A> {
     type Error = A::Error;
 
     fn next_key_seed<K: DeserializeSeed<'de>>(
@@ -94,13 +94,13 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for WithoutKinds<A> {
                 return seed.deserialize(key.into_deserializer()).map(Some);
             };
             match kind.operand {
-                Operand::Sides => self.keep(kind, Given::Sides),
-                Operand::Link => self.keep(kind, Given::Link),
-                Operand::Nodes => self.keep(kind, Given::Nodes),
-                Operand::Sites => self.keep(kind, Given::Sites),
-                Operand::All => self.keep::<All>(kind, |_| Given::All),
-                Operand::Truth => self.keep(kind, Given::Truth),
-                Operand::Length => self.keep(kind, Given::Length),
+                Operand::Sides => self.keep(kind, OperandValue::Sides),
+                Operand::Link => self.keep(kind, OperandValue::Link),
+                Operand::Nodes => self.keep(kind, OperandValue::Nodes),
+                Operand::Sites => self.keep(kind, OperandValue::Sites),
+                Operand::All => self.keep::<AllKeyword>(kind, |_| OperandValue::All),
+                Operand::Truth => self.keep(kind, OperandValue::Truth),
+                Operand::Length => self.keep(kind, OperandValue::Length),
             }?;
         }
         Ok(None)

@@ -10,13 +10,13 @@ use sim_core::engine::{Facts, Tense, Terms};
 use super::schema::Document;
 use super::shape::{Shape, shape_of, shape_read_by};
 use super::swarm_all;
-use super::vocabulary::{ALWAYS_JUDGED, COMMON};
+use super::vocabulary::{ALWAYS_CHECKED, COMMON};
 
 /// A name and its description.
-type Word = [&'static str; 2];
+type DescribedName = [&'static str; 2];
 
 /// Builds the complete schema from the list of protocols and their protocol-specific parts.
-pub fn of_scenarios(protocols: &[Word], parts: impl Iterator<Item = Value>) -> Value {
+pub fn of_scenarios(protocols: &[DescribedName], parts: impl Iterator<Item = Value>) -> Value {
     let mut schema = of_shape(&shape_of::<Document>());
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
     schema["title"] = "A sim scenario".into();
@@ -48,25 +48,26 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
     });
     let mut config = of_shape(&config);
     let flaws = facts.flaws.iter().map(|flaw| [flaw.name, flaw.about]);
-    let flaws: Vec<Word> = flaws.chain([["none", "the correct protocol"]]).collect();
+    let flaws: Vec<DescribedName> = flaws.chain([["none", "the correct protocol"]]).collect();
     config["properties"]["flaw"] = one_of(&flaws);
     // A swarm has a list or a range of values for each key.
     let mut turned = config.clone();
     for (_, value) in turned["properties"].as_object_mut().into_iter().flatten() {
         *value = Value::Bool(true);
     }
-    let properties = |are_goals: bool| -> Vec<Word> {
+    let properties = |are_goals: bool| -> Vec<DescribedName> {
         let properties = facts.properties.iter();
-        let some = properties.filter(|it| (it.tense == Tense::Eventually) == are_goals);
-        some.map(|it| [it.name, it.about]).collect()
+        let some = properties.filter(|property| (property.tense == Tense::Eventually) == are_goals);
+        some.map(|property| [property.name, property.about]).collect()
     };
     let (invariants, goals) = (properties(false), properties(true));
-    let judged = ALWAYS_JUDGED.map(|name| [name, "checked in every run"]);
-    let always = [&invariants[..], &judged].concat();
+    let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
+    let always = [&invariants[..], &checked].concat();
     let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
-    let points: Vec<Word> = facts.points.iter().map(|point| [point.name, point.about]).collect();
+    let points: Vec<DescribedName> =
+        facts.points.iter().map(|point| [point.name, point.about]).collect();
     let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
-    let quantities: Vec<Word> = quantities.chain(COMMON).collect();
+    let quantities: Vec<DescribedName> = quantities.chain(COMMON).collect();
     let measured = [&quantities[..], &points].concat();
     let named = |what: &str| format!("{}.{what}", facts.name);
     let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
@@ -98,7 +99,7 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
     })
 }
 
-fn one_of(words: &[Word]) -> Value {
+fn one_of(words: &[DescribedName]) -> Value {
     let words = words.iter().map(|[name, about]| json!({ "const": name, "description": about }));
     json!({ "anyOf": words.collect::<Vec<_>>() })
 }
@@ -123,7 +124,7 @@ fn one_or_more(values: &[Value]) -> Value {
 }
 
 /// A map with these keys.
-fn keys(words: &[Word]) -> Value {
+fn keys(words: &[DescribedName]) -> Value {
     let keys = words.iter().map(|[name, about]| ((*name).into(), json!({ "description": about })));
     json!({ "properties": keys.collect::<Map<_, _>>(), "additionalProperties": false })
 }
@@ -143,7 +144,7 @@ fn of_shape(shape: &Shape) -> Value {
         kinds.extend(["number", "string"]);
         // `1_000` is a text to other readers of YAML.
         schema.insert("pattern".into(), "^[0-9][0-9_]*([.][0-9]+)?$".into());
-    } else if shape.is_truth {
+    } else if shape.is_bool {
         kinds.extend(["boolean", "string"]);
         schema.insert("pattern".into(), "^([Yy]es|[Nn]o|[Oo]n|[Oo]ff|YES|NO|ON|OFF)$".into());
     }

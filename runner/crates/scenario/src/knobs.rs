@@ -30,24 +30,25 @@ impl Knobs {
 
     /// One config for each value of each knob, with only that knob set.
     pub(super) fn singly(&self) -> Vec<Node> {
-        let each = self.knobs.iter().flat_map(|knob| knob.values.iter().map(move |it| (knob, it)));
+        let each =
+            self.knobs.iter().flat_map(|knob| knob.values.iter().map(move |value| (knob, value)));
         each.map(|(knob, value)| map(vec![(knob.key.clone(), value.clone())])).collect()
     }
 
     /// The number of combinations, including the one that sets none.
-    pub(super) fn ways(&self) -> usize {
-        let ways = self.knobs.iter().map(|knob| knob.values.len() + 1);
-        ways.fold(1, usize::saturating_mul)
+    pub(super) fn combinations(&self) -> usize {
+        let combinations = self.knobs.iter().map(|knob| knob.values.len() + 1);
+        combinations.fold(1, usize::saturating_mul)
     }
 
     /// The config values for the combination with this index.
-    pub(super) fn set(&self, way: usize) -> Node {
-        let mut rest = way;
+    pub(super) fn set(&self, combination: usize) -> Node {
+        let mut rest = combination;
         let mut entries = Vec::new();
         for Knob { key, values } in &self.knobs {
-            let turned = rest % (values.len() + 1);
+            let pick_value = rest % (values.len() + 1);
             rest /= values.len() + 1;
-            let value = turned.checked_sub(1).map(|place| values[place].clone());
+            let value = pick_value.checked_sub(1).map(|place| values[place].clone());
             entries.extend(value.map(|value| (key.clone(), value)));
         }
         map(entries)
@@ -55,7 +56,7 @@ impl Knobs {
 
     /// The config values that a seed sets.
     pub(crate) fn drawn(&self, seed: u64) -> Node {
-        self.set(self.way(seed))
+        self.set(self.combination(seed))
     }
 
     /// Describes the config values that a seed sets: `max_batch 1, noop false`.
@@ -70,24 +71,24 @@ impl Knobs {
 
     /// The index of the combination that a seed uses. Like any swarm setting, each knob is set with probability
     /// `keep_each`.
-    pub(crate) fn way(&self, seed: u64) -> usize {
+    pub(crate) fn combination(&self, seed: u64) -> usize {
         let keys = Keys::new(seed).swarm.about(content("config"));
-        let (mut way, mut place) = (0, 1);
+        let (mut combination, mut place) = (0, 1);
         for Knob { key, values } in &self.knobs {
-            way +=
-                place * turned(keys.about(content(key.text().unwrap_or_default())), self, values);
+            combination += place
+                * pick_value(keys.about(content(key.text().unwrap_or_default())), self, values);
             place *= values.len() + 1;
         }
-        way
+        combination
     }
 }
 
 /// Returns 0 to leave the knob unchanged, or the 1-based index of a random value.
-fn turned(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
+fn pick_value(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
     let mut draw = key.draw();
-    let is_turned = !values.is_empty() && draw.chance(knobs.keep_each);
-    let pick = |place| usize::try_from(place).expect("below a length") + 1;
-    if is_turned { pick(draw.below(values.len() as u64)) } else { 0 }
+    let is_set = !values.is_empty() && draw.chance(knobs.keep_each);
+    let pick = |place| usize::try_from(place).expect("the index fits in usize") + 1;
+    if is_set { pick(draw.below(values.len() as u64)) } else { 0 }
 }
 
 /// The values of a list, or the two ends of a range.
@@ -120,14 +121,14 @@ mod tests {
 
     fn said(config: &Node) -> Vec<String> {
         let entries = config.entries().iter();
-        let words = entries.map(|(key, value)| [key, value].map(|it| it.text().unwrap_or("?")));
+        let words = entries.map(|(key, value)| [key, value].map(|node| node.text().unwrap_or("?")));
         words.map(|words| words.join(" ")).collect()
     }
 
     #[test]
     fn a_range_is_its_ends_and_a_list_its_values() {
         let knobs = knobs();
-        assert_eq!(knobs.ways(), 9);
+        assert_eq!(knobs.combinations(), 9);
         let singly: Vec<String> = knobs.singly().iter().flat_map(said).collect();
         assert_eq!(singly, ["batch 1", "batch 64", "pace 5ms..9ms", "pace 1s"]);
         assert_eq!(said(&knobs.set(0)), [""; 0]);
@@ -135,13 +136,13 @@ mod tests {
     }
 
     #[test]
-    fn each_way_comes_about_in_its_share_of_seeds() {
+    fn combinations_have_the_expected_frequencies() {
         let knobs = knobs();
         let mut seen = [0; 9];
-        (0..1_600).for_each(|seed| seen[knobs.way(seed)] += 1);
+        (0..1_600).for_each(|seed| seen[knobs.combination(seed)] += 1);
         // Expected counts (± one sigma): 400 ± 17 with neither knob set, 200 ± 13 with one, and 100 ± 10 with both.
-        for (way, seeds) in seen.into_iter().enumerate() {
-            let expected = 400 >> u32::from(way % 3 > 0) >> u32::from(way / 3 > 0);
+        for (combination, seeds) in seen.into_iter().enumerate() {
+            let expected = 400 >> u32::from(combination % 3 > 0) >> u32::from(combination / 3 > 0);
             assert!((expected * 2 / 3..expected * 4 / 3).contains(&seeds), "{seen:?}");
         }
     }

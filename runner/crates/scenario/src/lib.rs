@@ -10,6 +10,7 @@
 
 mod added;
 mod built_in;
+mod common_mistakes;
 mod compile;
 mod corrected;
 mod counterexample;
@@ -17,7 +18,6 @@ mod de;
 mod error;
 mod explicit;
 mod fault_spec;
-mod habits;
 pub mod json_schema;
 mod knobs;
 pub mod lines;
@@ -61,7 +61,7 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{Traffic, World};
 use sim_yaml::{Node, Value};
 
-pub use self::added::{Added, LISTS};
+pub use self::added::{AddedEntry, LISTS};
 pub use self::built_in::BuiltIn;
 pub use self::compile::{Kind, Operand, Roles};
 #[doc(hidden)]
@@ -73,13 +73,13 @@ pub use self::explicit::{explicit, place, spelt_faults};
 pub use self::knobs::Knobs;
 pub use self::matrix::{Cell as MatrixCell, Matrix};
 pub use self::program_file::pinned;
-use self::quantity::Expected;
-pub use self::remedy::Remedy;
+use self::quantity::ExpectedRange;
+pub use self::remedy::Suggestion;
 use self::remedy::{choose, meant, set_at, write};
 pub use self::seeds::Seeds;
 pub use self::source::Source;
 pub use self::source::files_below;
-use self::tactics::Tactics;
+use self::tactics::SwarmTactics;
 use sim_text::names::Names;
 use sim_text::suggest;
 use sim_text::words::many;
@@ -99,7 +99,7 @@ pub struct Scenario<S: Subject> {
 }
 
 /// A type-erased scenario that is ready to run. Protocol-specific values are IDs that refer to its [`Terms`].
-pub struct Compiled {
+pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.
     pub outline: Outline,
     /// The nodes' configs, as ids.
@@ -119,7 +119,7 @@ pub struct Compiled {
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
     /// The expected values of measured quantities.
-    pub measured: Vec<Expected>,
+    pub measured: Vec<ExpectedRange>,
     /// The nodes that are exempt from random faults.
     pub spared: Vec<Seat>,
     /// The properties that are only included through `always: all`.
@@ -129,7 +129,7 @@ pub struct Compiled {
     /// Descriptions of the conditions that the swarm never varies.
     pub unvaried: Vec<String>,
     /// The additional per-seed variations of `swarm: all`.
-    pub(crate) tactics: Option<Tactics>,
+    pub(crate) tactics: Option<SwarmTactics>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -208,21 +208,21 @@ pub struct Expect {
     /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
     /// Coverage points that a minimum number or percentage of runs must reach.
-    pub often: Vec<(&'static str, Least)>,
+    pub often: Vec<(&'static str, MinimumRuns)>,
     /// Properties that at least one run must violate, in a scenario that demonstrates a failure.
     pub violated: Vec<&'static str>,
 }
 
 /// How many runs of a sweep must reach a coverage point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Least {
+pub enum MinimumRuns {
     /// A minimum number of runs.
     Runs(u32),
     /// A minimum fraction of the runs.
     Share(Chance),
 }
 
-impl Least {
+impl MinimumRuns {
     /// Whether `runs` out of `of` runs are enough.
     #[must_use]
     pub fn is_met(self, runs: u64, of: u64) -> bool {
@@ -236,7 +236,7 @@ impl Least {
     }
 }
 
-impl fmt::Display for Least {
+impl fmt::Display for MinimumRuns {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Runs(least) => f.write_str(&many(u64::from(*least), "run")),
@@ -297,7 +297,7 @@ impl<S: Subject> Scenario<S> {
     }
 }
 
-impl Compiled {
+impl CompiledScenario {
     /// Generates the environment and fault schedule for a seed.
     pub fn world_of(&self, seed: u64) -> World {
         let (base, keys) = (&self.outline.world, Keys::new(seed));
@@ -338,7 +338,7 @@ fn configs_of<'a, C>(
 ) -> &'a Configs<C> {
     match turned {
         [] => usual,
-        turned => &turned[knobs.way(seed)],
+        turned => &turned[knobs.combination(seed)],
     }
 }
 
@@ -354,12 +354,12 @@ impl<S: Subject> fmt::Debug for Scenario<S> {
 }
 
 /// A scenario that has been parsed as YAML but not yet compiled.
-pub struct Parsed<'s> {
+pub struct ParsedScenario<'s> {
     source: &'s Source,
     tree: Node,
 }
 
-impl<'s> Parsed<'s> {
+impl<'s> ParsedScenario<'s> {
     /// Parses a scenario and checks that its top level is a map.
     pub fn new(source: &'s Source) -> Result<Self, ScenarioErrors> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
@@ -421,7 +421,9 @@ impl<'s> Parsed<'s> {
 /// # Errors
 /// If the text is not YAML or names no known protocol.
 pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioErrors> {
-    Parsed::new(source)?.protocol(known, released::shipped_or(BuiltIn::NONE)).map(String::from)
+    ParsedScenario::new(source)?
+        .protocol(known, released::shipped_or(BuiltIn::NONE))
+        .map(String::from)
 }
 
 /// Finds a top-level key that looks like a misspelling of `key`.
@@ -440,11 +442,11 @@ where
     ConfigOf<S>: DeserializeOwned + Default,
 {
     let mut terms = TermsOf::<S>::default();
-    let compiled = compile(&Parsed::new(source)?, &Facts::of::<S>(), &mut terms)?;
-    let Compiled { traffic, answered_within, asks, queue, measured, .. } = &compiled;
+    let compiled = compile(&ParsedScenario::new(source)?, &Facts::of::<S>(), &mut terms)?;
+    let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();
-    let is_judged = answered_within.is_some() || !measured.is_empty();
-    if *traffic != Traffic::default() || is_judged || waits || compiled.tactics.is_some() {
+    let has_extra_checks = answered_within.is_some() || !measured.is_empty();
+    if *traffic != Traffic::default() || has_extra_checks || waits || compiled.tactics.is_some() {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
              `measured`, `queue` or `swarm: all`";
         return Err(source.errors(vec![Problem::new(what).help("run it through a `Catalogue`")]));
@@ -454,13 +456,15 @@ where
 
 /// Compiles a scenario for the protocol that `facts` describes. `terms` parses the protocol-specific values.
 pub fn compile(
-    parsed: &Parsed<'_>,
+    parsed: &ParsedScenario<'_>,
     facts: &Facts,
     terms: &mut dyn Terms,
-) -> Result<Compiled, ScenarioErrors> {
-    let Parsed { source, tree } = parsed;
-    let (mut compiled, found) = compile::scenario(&source.text, tree, facts, terms)
-        .map_err(|problems| source.errors(habits::recognized(&source.text, tree, problems)))?;
+) -> Result<CompiledScenario, ScenarioErrors> {
+    let ParsedScenario { source, tree } = parsed;
+    let (mut compiled, found) =
+        compile::scenario(&source.text, tree, facts, terms).map_err(|problems| {
+            source.errors(common_mistakes::recognized(&source.text, tree, problems))
+        })?;
     compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree));
     warnings::print(source, found);
     Ok(compiled)
@@ -469,7 +473,7 @@ pub fn compile(
 /// Parses a scenario that is already known to be valid YAML.
 ///
 /// # Panics
-/// If it is not YAML.
+/// Fails if the text is not valid YAML.
 pub fn tree_of(text: &str) -> Node {
-    yaml::parse(text).expect("it was read before")
+    yaml::parse(text).expect("the text has been parsed before")
 }

@@ -17,11 +17,11 @@ pub fn line_of(text: &str, name: &str) -> usize {
 
 /// Searches recursively for a key or value equal to `name`.
 fn find<'t>(node: &'t Node, name: &str) -> Option<&'t Node> {
-    let is_it = |node: &&Node| node.text() == Some(name);
+    let is_match = |node: &&Node| node.text() == Some(name);
     let below = || node.items().iter().find_map(|item| find(item, name));
     let entry =
-        |(key, value): &'t (Node, Node)| Some(key).filter(is_it).or_else(|| find(value, name));
-    Some(node).filter(is_it).or_else(below).or_else(|| node.entries().iter().find_map(entry))
+        |(key, value): &'t (Node, Node)| Some(key).filter(is_match).or_else(|| find(value, name));
+    Some(node).filter(is_match).or_else(below).or_else(|| node.entries().iter().find_map(entry))
 }
 
 #[cfg(test)]

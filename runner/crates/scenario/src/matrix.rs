@@ -36,7 +36,7 @@ impl Matrix {
     /// Reads a scenario's matrix, if it has one.
     ///
     /// # Errors
-    /// All errors in the grid, except those in the values of its cells.
+    /// Returns all errors in the matrix's structure. Cell values are checked later.
     pub fn of(source: &Source) -> Result<Option<Self>, ScenarioErrors> {
         // Leave syntax errors to the scenario parser, which reports them in more detail.
         let Ok(tree) = yaml::parse(&source.text) else { return Ok(None) };
@@ -52,7 +52,7 @@ impl Matrix {
     /// quadratic time.
     ///
     /// # Errors
-    /// If a value cannot be put in its place.
+    /// Fails if a value cannot be inserted at its path.
     pub fn scenarios(&self, source: &Source) -> Result<Vec<Source>, ScenarioErrors> {
         let plain = Source { text: without_grid(&source.text), ..source.clone() };
         self.cells.iter().map(|cell| cell.scenario(source, plain.clone())).collect()
@@ -63,12 +63,11 @@ impl Cell {
     fn scenario(&self, written: &Source, plain: Source) -> Result<Source, ScenarioErrors> {
         let mut source = plain;
         for (given, place) in self.overrides.iter().zip(&self.places) {
-            source.text =
-                overrides::apply(&source.text, given).map_err(|refusal| {
-                    let (overrides::Refusal::Override(problem)
-                    | overrides::Refusal::Scenario(problem)) = refusal;
-                    written.errors(vec![problem.placed(place.clone())])
-                })?;
+            source.text = overrides::apply(&source.text, given).map_err(|refusal| {
+                let (overrides::OverrideError::Override(problem)
+                | overrides::OverrideError::Scenario(problem)) = refusal;
+                written.errors(vec![problem.placed(place.clone())])
+            })?;
             source.overrides.push(given.clone());
         }
         Ok(source)
@@ -97,7 +96,7 @@ fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
     for (name, values) in grid.entries() {
         let name = name.text().unwrap_or_default();
         let choices = choices(name, values, problems);
-        if matrix.cells.len().saturating_mul(choices.len()) > MOST_CELLS {
+        if matrix.cells.len().saturating_mul(choices.len()) > MAX_CELLS {
             let what = "this matrix produces too many combinations";
             problems.push(Problem::at(grid.span.clone(), what).help("the limit is 1_000"));
             return matrix;
@@ -153,7 +152,7 @@ fn together(name: &Node, keys: &Node, problems: &mut Vec<Problem>) -> Cell {
     }
 }
 
-const MOST_CELLS: usize = 1_000;
+const MAX_CELLS: usize = 1_000;
 const EXAMPLE: &str = "list a key and its values, as in matrix: { network.loss: [0%, 5%, 10%] }";
 
 #[cfg(test)]
@@ -163,12 +162,14 @@ mod tests {
     fn cells(grid: &str) -> Result<Vec<String>, String> {
         let source = Source::new("x.yaml", format!("protocol: raft\nmatrix: {grid}\n"));
         let matrix = Matrix::of(&source).map_err(|errors| errors.to_string())?;
-        let cells = matrix.expect("it has one").cells.into_iter();
-        Ok(cells.map(|it| format!("{}: {}", it.labels.join(" "), it.overrides.join(" "))).collect())
+        let cells = matrix.expect("the scenario has a matrix").cells.into_iter();
+        Ok(cells
+            .map(|cell| format!("{}: {}", cell.labels.join(" "), cell.overrides.join(" ")))
+            .collect())
     }
 
     #[test]
-    fn each_value_meets_each_of_the_others() {
+    fn cells_form_a_cartesian_product() {
         let grid =
             "{ network.loss: [0%, 5%], danger: { none: {}, crash: { faults: [{ crash: A }] } } }";
         assert_eq!(
@@ -186,16 +187,18 @@ mod tests {
     fn a_cell_has_its_values_and_no_grid() {
         let text = "a: 1\nmatrix:\n  # both\n  a: [2, \"x\\ny\"]\nb: 2\n";
         let source = Source::new("x.yaml", text);
-        let matrix = Matrix::of(&source).expect("right").expect("it has one");
+        let matrix =
+            Matrix::of(&source).expect("the matrix is valid").expect("the scenario has a matrix");
         let scenarios = matrix.scenarios(&source).unwrap_or_else(|errors| panic!("{errors}"));
         let texts: Vec<&str> = scenarios.iter().map(|source| source.text.as_str()).collect();
         assert_eq!(texts, ["a: 2\nmatrix: ~\n\n\nb: 2\n", "a: \"x\\ny\"\nmatrix: ~\n\n\nb: 2\n"]);
     }
 
     #[test]
-    fn a_value_that_has_no_place_is_marked_in_the_grid() {
+    fn an_invalid_path_is_reported_in_the_matrix() {
         let source = Source::new("x.yaml", "a: 1\nmatrix: { a.b: [2] }\n");
-        let matrix = Matrix::of(&source).expect("right").expect("it has one");
+        let matrix =
+            Matrix::of(&source).expect("the matrix is valid").expect("the scenario has a matrix");
         let errors = matrix.scenarios(&source).expect_err("`a` has no keys").to_string();
         assert!(
             errors.starts_with(

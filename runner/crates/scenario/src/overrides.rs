@@ -9,7 +9,7 @@ use super::swarm_all::{ALL, EXTENDS};
 use super::yaml;
 
 /// The reason why an override could not be applied.
-pub(super) enum Refusal {
+pub(super) enum OverrideError {
     /// The override is invalid.
     Override(Problem),
     /// The scenario itself cannot be read.
@@ -17,8 +17,9 @@ pub(super) enum Refusal {
 }
 
 /// The text with one value replaced or added.
-pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
-    let refuse = |what: &str, help: &str| Err(Refusal::Override(Problem::new(what).help(help)));
+pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
+    let refuse =
+        |what: &str, help: &str| Err(OverrideError::Override(Problem::new(what).help(help)));
     let form = "write path=value, as in --set network.loss=2%";
     let Some((path, value)) = given.split_once('=') else {
         return refuse("missing `=` in this override", form);
@@ -49,13 +50,13 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
         let help = "write lists and maps in brackets: [1, 2], { a: 1 }";
         return refuse("the value cannot use YAML block style", help);
     };
-    let tree = yaml::parse(text).map_err(Refusal::Scenario)?;
+    let tree = yaml::parse(text).map_err(OverrideError::Scenario)?;
     if let ["swarm", _, ..] = keys[..]
         && tree.get("swarm").and_then(Node::text) == Some(ALL)
     {
         return apply(&apply(text, &format!("swarm={{ {EXTENDS}: {ALL} }}"))?, given);
     }
-    let splice = splice::set(text, &tree, &keys, &written).map_err(Refusal::Override)?;
+    let splice = splice::set(text, &tree, &keys, &written).map_err(OverrideError::Override)?;
     let changed = splice.applied_to(text);
     // Comments, anchors and block scalars can interfere with the edit, so parse the result to verify it.
     let there = yaml::parse(&changed).ok();
@@ -88,13 +89,13 @@ mod tests {
     fn set(text: &str, given: &str) -> String {
         match apply(text, given) {
             Ok(text) => text,
-            Err(Refusal::Override(problem)) => format!("override: {problem:?}"),
-            Err(Refusal::Scenario(problem)) => format!("scenario: {problem:?}"),
+            Err(OverrideError::Override(problem)) => format!("override: {problem:?}"),
+            Err(OverrideError::Scenario(problem)) => format!("scenario: {problem:?}"),
         }
     }
 
     #[test]
-    fn values_are_replaced_where_they_stand() {
+    fn values_are_replaced_in_place() {
         assert_eq!(set("a: 1 # one\nb: 2\n", "a=3"), "a: 3 # one\nb: 2\n");
         assert_eq!(set("a: { b: 1, c: [x, y] }\n", "a.c=[z]"), "a: { b: 1, c: [z] }\n");
         assert_eq!(set("a: { b: 1 } # x\n", "a=5"), "a: 5 # x\n");
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_are_missing_are_put_in() {
+    fn missing_keys_are_inserted() {
         assert_eq!(set("a: { b: 1 }\n", "a.c=2"), "a: { c: 2, b: 1 }\n");
         assert_eq!(set("a: {}\n", "a.c=2"), "a: { c: 2}\n");
         assert_eq!(set("a:\n  b: 1 # x\nd: 2\n", "a.c=2"), "a:\n  b: 1 # x\n  c: 2\nd: 2\n");
@@ -120,14 +121,14 @@ mod tests {
     }
 
     #[test]
-    fn what_would_mean_something_else_in_brackets_is_quoted() {
+    fn special_characters_are_quoted() {
         assert_eq!(set("a: { b: x }\n", "a.b=A,B | C"), "a: { b: 'A,B | C' }\n");
         assert_eq!(set("a: { b: x }\n", "a.b=-500ms"), "a: { b: -500ms }\n");
         assert_eq!(set("a: 1\n", "b=it's so"), "a: 1\nb: 'it''s so'\n");
     }
 
     #[test]
-    fn overrides_that_lead_nowhere_say_so() {
+    fn invalid_overrides_are_rejected() {
         for (text, given) in [
             ("a: 1\n", "a"),
             ("a: 1\n", "=1"),

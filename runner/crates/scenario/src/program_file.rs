@@ -28,7 +28,7 @@ mod tests {
     fn a_program_is_named_with_its_hash() {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("node.wasm");
-        std::fs::write(&file, "it").expect("it can be written");
+        std::fs::write(&file, "it").expect("the file is writable");
         let text = format!("config: {{ program: '{}', args: [] }}\n", file.display());
         let hash = content(&b"it".to_vec());
         let named = format!("config: {{ program: '{}#{hash:016x}', args: [] }}\n", file.display());

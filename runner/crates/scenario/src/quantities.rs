@@ -7,15 +7,15 @@ use sim_core::Duration;
 use sim_yaml::{Node, Value};
 
 /// Normalises every quantity in a tree. Keys are not changed.
-pub(super) fn make_plain(tree: &mut Node) {
+pub(super) fn normalise(tree: &mut Node) {
     match &mut tree.value {
         Value::Scalar { text, .. } => {
             if let Some(plain) = plain(text) {
                 *text = plain;
             }
         }
-        Value::List(items) => items.iter_mut().for_each(make_plain),
-        Value::Map(entries) => entries.iter_mut().for_each(|(_, value)| make_plain(value)),
+        Value::List(items) => items.iter_mut().for_each(normalise),
+        Value::Map(entries) => entries.iter_mut().for_each(|(_, value)| normalise(value)),
         Value::Null => {}
     }
 }
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quantities_lose_their_blanks_and_other_texts_stay() {
+    fn only_quantities_are_normalised() {
         for (typed, read) in [
             ("2 s", "2s"),
             ("10\u{a0}%", "10%"),

@@ -11,7 +11,7 @@ use super::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 
 /// The kind of a measured quantity, which determines its unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Sort {
+pub enum QuantityKind {
     /// A coverage point: the fraction of runs that reach it, and when they do.
     Point,
     /// A ratio between two counts.
@@ -22,7 +22,7 @@ pub enum Sort {
     Lengths,
 }
 
-impl Sort {
+impl QuantityKind {
     /// Looks up the kind of a coverage point or quantity by name.
     #[doc(hidden)]
     pub fn of(name: &str, facts: &Facts) -> Self {
@@ -40,7 +40,7 @@ impl Sort {
 
 /// The expected range of a quantity, which is a fraction, a number or a mean duration in seconds.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Expected {
+pub struct ExpectedRange {
     /// The name of the quantity.
     pub name: &'static str,
     /// The inclusive lower and upper bounds.
@@ -49,18 +49,18 @@ pub struct Expected {
     pub text: String,
 }
 
-impl Expected {
+impl ExpectedRange {
     /// Parses the expected range for a quantity of this kind.
     ///
     /// # Errors
-    /// The mistake and, after a semicolon, its remedy.
-    pub fn read(name: &'static str, sort: Sort, text: &str) -> Result<Self, String> {
+    /// Returns a description of the error and a suggested fix, separated by a semicolon.
+    pub fn read(name: &'static str, sort: QuantityKind, text: &str) -> Result<Self, String> {
         let ends = match sort {
-            Sort::Point => chances(text),
+            QuantityKind::Point => chances(text),
             // A ratio, such as messages per comparison, can exceed 100%.
-            Sort::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
-            Sort::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
-            Sort::Number => numbers(text, ""),
+            QuantityKind::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
+            QuantityKind::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
+            QuantityKind::Number => numbers(text, ""),
         };
         Ok(Self { name, ends: ends?, text: text.into() })
     }
@@ -110,23 +110,23 @@ mod tests {
 
     #[test]
     fn expected_values_have_the_unit_of_their_quantity() {
-        let read = |sort, text| Expected::read("x", sort, text);
-        let includes = |sort, text, value| read(sort, text).map(|it| it.includes(value));
-        assert_eq!(includes(Sort::Share, "30%..45%", 0.3), Ok(true));
-        assert_eq!(includes(Sort::Share, "90%..400%", 4.0), Ok(true));
-        assert_eq!(includes(Sort::Point, "30%..45%", 0.451), Ok(false));
-        assert_eq!(includes(Sort::Number, "4..8.5", 8.5), Ok(true));
-        assert_eq!(includes(Sort::Number, "1_000", 1_000.0), Ok(true));
-        assert_eq!(includes(Sort::Lengths, "10ms..20ms", 0.021), Ok(false));
-        assert_eq!(includes(Sort::Lengths, "300ms", 0.1 + 0.2), Ok(true));
-        assert_eq!(includes(Sort::Lengths, "300ms", 0.300_000_001), Ok(false));
+        let read = |sort, text| ExpectedRange::read("x", sort, text);
+        let includes = |sort, text, value| read(sort, text).map(|range| range.includes(value));
+        assert_eq!(includes(QuantityKind::Share, "30%..45%", 0.3), Ok(true));
+        assert_eq!(includes(QuantityKind::Share, "90%..400%", 4.0), Ok(true));
+        assert_eq!(includes(QuantityKind::Point, "30%..45%", 0.451), Ok(false));
+        assert_eq!(includes(QuantityKind::Number, "4..8.5", 8.5), Ok(true));
+        assert_eq!(includes(QuantityKind::Number, "1_000", 1_000.0), Ok(true));
+        assert_eq!(includes(QuantityKind::Lengths, "10ms..20ms", 0.021), Ok(false));
+        assert_eq!(includes(QuantityKind::Lengths, "300ms", 0.1 + 0.2), Ok(true));
+        assert_eq!(includes(QuantityKind::Lengths, "300ms", 0.300_000_001), Ok(false));
         for (sort, text) in [
-            (Sort::Share, "0.3..0.45"),
-            (Sort::Point, "400%"),
-            (Sort::Number, "30%"),
-            (Sort::Number, "8..4"),
-            (Sort::Number, "NaN"),
-            (Sort::Lengths, "10..20"),
+            (QuantityKind::Share, "0.3..0.45"),
+            (QuantityKind::Point, "400%"),
+            (QuantityKind::Number, "30%"),
+            (QuantityKind::Number, "8..4"),
+            (QuantityKind::Number, "NaN"),
+            (QuantityKind::Lengths, "10..20"),
         ] {
             assert!(read(sort, text).is_err_and(|why| why.contains("; ")), "{text}");
         }

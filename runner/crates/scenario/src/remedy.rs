@@ -10,14 +10,14 @@ use sim_text::suggest;
 
 /// A suggested fix for an error. One created from a plain string has no edits, and must be applied manually.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Remedy {
+pub struct Suggestion {
     /// Alternative changes, any one of which fixes the error.
-    changes: Vec<Change>,
+    changes: Vec<EditSet>,
     words: String,
 }
 
 /// A set of edits that must be applied together.
-pub(super) type Change = Vec<Edit>;
+pub(super) type EditSet = Vec<Edit>;
 
 /// An edit to a scenario, usually relative to the span of an error.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -43,31 +43,31 @@ pub(super) enum Edit {
 }
 
 /// Suggests replacing the highlighted text.
-pub(super) fn write(text: impl Into<String>) -> Remedy {
+pub(super) fn write(text: impl Into<String>) -> Suggestion {
     let text = text.into();
-    Remedy::new(format!("write `{text}`"), Edit::Write(text))
+    Suggestion::new(format!("write `{text}`"), Edit::Write(text))
 }
 
 /// Suggests using the maximum allowed value.
-pub(super) fn limit(value: impl Into<String>) -> Remedy {
+pub(super) fn limit(value: impl Into<String>) -> Suggestion {
     let value = value.into();
     let words = format!("the limit is `{value}`");
     write(value).in_words(words)
 }
 
 /// Suggests replacing a byte range.
-pub(super) fn replace(bytes: Range<usize>, text: &str) -> Remedy {
-    Remedy::new(format!("write `{text}`"), Edit::Splice(bytes, text.into()))
+pub(super) fn replace(bytes: Range<usize>, text: &str) -> Suggestion {
+    Suggestion::new(format!("write `{text}`"), Edit::Splice(bytes, text.into()))
 }
 
 /// Suggests setting a key in the enclosing map.
-pub(super) fn set(key: &str, value: impl Into<String>) -> Remedy {
+pub(super) fn set(key: &str, value: impl Into<String>) -> Suggestion {
     let value = value.into();
-    Remedy::new(format!("write `{key}: {value}`"), Edit::Set(key.into(), value))
+    Suggestion::new(format!("write `{key}: {value}`"), Edit::Set(key.into(), value))
 }
 
 /// Suggests setting the value at an absolute path.
-pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) -> Remedy {
+pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) -> Suggestion {
     let value = value.into();
     let mut shown = value.clone();
     for (depth, key) in path.iter().enumerate().rev() {
@@ -76,36 +76,36 @@ pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) 
             shown = format!("{{ {shown} }}");
         }
     }
-    Remedy::new(format!("write `{shown}`"), Edit::SetAt(path.map(String::from).into(), value))
+    Suggestion::new(format!("write `{shown}`"), Edit::SetAt(path.map(String::from).into(), value))
 }
 
 /// A final path segment that means "append to this list".
 pub(super) const APPENDED: &str = "-";
 
 /// Suggests removing a key from the nearest enclosing map that has it.
-pub(super) fn remove(key: &str) -> Remedy {
-    Remedy::new(format!("remove `{key}`"), Edit::Remove(key.into()))
+pub(super) fn remove(key: &str) -> Suggestion {
+    Suggestion::new(format!("remove `{key}`"), Edit::Remove(key.into()))
 }
 
 /// Suggests removing the value at an absolute path.
-pub(super) fn remove_at<const N: usize>(path: [&str; N]) -> Remedy {
+pub(super) fn remove_at<const N: usize>(path: [&str; N]) -> Suggestion {
     let last = path.last().copied().unwrap_or_default();
-    Remedy::new(format!("remove `{last}`"), Edit::RemoveAt(path.map(String::from).into()))
+    Suggestion::new(format!("remove `{last}`"), Edit::RemoveAt(path.map(String::from).into()))
 }
 
 /// Suggests removing the highlighted text.
-pub(super) fn cut() -> Remedy {
-    Remedy::new("remove it", Edit::Cut)
+pub(super) fn cut() -> Suggestion {
+    Suggestion::new("remove it", Edit::Cut)
 }
 
 /// Suggests removing the enclosing list entry.
-pub(super) fn cut_entry() -> Remedy {
-    Remedy::new("remove this entry", Edit::CutEntry)
+pub(super) fn cut_entry() -> Suggestion {
+    Suggestion::new("remove this entry", Edit::CutEntry)
 }
 
 /// Suggests choosing one of `names`. `words` is the help text, and should list them.
-pub(super) fn choose<'a>(names: impl IntoIterator<Item = &'a str>, words: String) -> Remedy {
-    Remedy::new(words, Edit::Choose(names.into_iter().map(String::from).collect()))
+pub(super) fn choose<'a>(names: impl IntoIterator<Item = &'a str>, words: String) -> Suggestion {
+    Suggestion::new(words, Edit::Choose(names.into_iter().map(String::from).collect()))
 }
 
 /// Suggests the closest match for a misspelt word, or all known names if none is close.
@@ -113,16 +113,16 @@ pub(super) fn meant<'a>(
     word: &str,
     known: impl IntoIterator<Item = &'a str> + Clone,
     what_they_are: &str,
-) -> Remedy {
+) -> Suggestion {
     let words = suggest::did_you_mean(word, known.clone(), what_they_are);
     let edit = match suggest::closest(word, known.clone()) {
         Some(meant) => Edit::Write(meant.into()),
         None => Edit::Choose(known.into_iter().map(String::from).collect()),
     };
-    Remedy::new(words, edit)
+    Suggestion::new(words, edit)
 }
 
-impl Remedy {
+impl Suggestion {
     fn new(words: impl Into<String>, edit: Edit) -> Self {
         Self { changes: vec![vec![edit]], words: words.into() }
     }
@@ -153,13 +153,13 @@ impl Remedy {
     }
 
     /// The alternative changes, any one of which fixes the error.
-    pub(super) fn changes(&self) -> &[Change] {
+    pub(super) fn changes(&self) -> &[EditSet] {
         &self.changes
     }
 
     /// Creates a fix for a syntax error from help text and byte-range edits.
     pub(super) fn of_text(words: String, edits: Vec<sim_yaml::Edit>) -> Self {
-        let change: Change = edits.into_iter().map(|(at, with)| Edit::Splice(at, with)).collect();
+        let change: EditSet = edits.into_iter().map(|(at, with)| Edit::Splice(at, with)).collect();
         let changes = if change.is_empty() { Vec::new() } else { vec![change] };
         Self { changes, words }
     }
@@ -182,19 +182,19 @@ fn joined(one: &str, and: &str, other: &str) -> String {
     }
 }
 
-impl fmt::Display for Remedy {
+impl fmt::Display for Suggestion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.words)
     }
 }
 
-impl From<&str> for Remedy {
+impl From<&str> for Suggestion {
     fn from(advice: &str) -> Self {
         Self { changes: Vec::new(), words: advice.into() }
     }
 }
 
-impl From<String> for Remedy {
+impl From<String> for Suggestion {
     fn from(advice: String) -> Self {
         Self { changes: Vec::new(), words: advice }
     }
@@ -205,8 +205,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_words_follow_from_the_edits() {
-        let said = |remedy: Remedy| remedy.to_string();
+    fn help_text_is_generated_from_the_edits() {
+        let said = |remedy: Suggestion| remedy.to_string();
         assert_eq!(
             said(set("count", "3").or(remove("clients"))),
             "write `count: 3`, or remove `clients`"
@@ -218,10 +218,10 @@ mod tests {
     }
 
     #[test]
-    fn a_text_names_the_notations_that_it_has_in_backticks() {
-        let remedy = Remedy::from_text("write `5min` or `5ms`");
+    fn examples_in_backticks_become_choices() {
+        let remedy = Suggestion::from_text("write `5min` or `5ms`");
         let notations = ["5min", "5ms"].map(String::from).into();
         assert_eq!(remedy.changes(), [vec![Edit::Choose(notations)]]);
-        assert!(Remedy::from_text("the limit is 2^64 - 1").changes().is_empty());
+        assert!(Suggestion::from_text("the limit is 2^64 - 1").changes().is_empty());
     }
 }

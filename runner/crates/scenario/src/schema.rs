@@ -1,7 +1,7 @@
 //! The scenario language: its keys, and the type of each value.
 //!
 //! Required keys, conflicting keys and names are checked in `compile`, which can give better errors than serde. Every
-//! value that can be invalid is wrapped in an [`At`].
+//! value that can be invalid is wrapped in an [`Spanned`].
 
 use std::fmt;
 
@@ -12,38 +12,38 @@ use sim_core::chance::{Chance, Delay};
 use sim_core::time::Duration;
 use sim_core::units::{Bandwidth, Between, Drift, Ppm, Rate, Shift};
 
-use super::de::{At, Entries, OneOrMore};
+use super::de::{Entries, OneOrMore, Spanned};
 use super::fault_spec::FaultSpec;
 use super::seeds::Seeds;
 
 /// An optional key, with its source position.
-pub(super) type Maybe<T> = Option<At<T>>;
+pub(super) type OptionalField<T> = Option<Spanned<T>>;
 
 /// The top level of a scenario file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Document {
-    pub(super) about: Maybe<String>,
-    pub(super) protocol: Maybe<String>,
-    pub(super) nodes: Maybe<Nodes>,
-    pub(super) groups: Maybe<Entries<NodeList>>,
-    /// Parsed separately by `config::Reader`, using the protocol's config type.
+    pub(super) about: OptionalField<String>,
+    pub(super) protocol: OptionalField<String>,
+    pub(super) nodes: OptionalField<Nodes>,
+    pub(super) groups: OptionalField<Entries<NodeList>>,
+    /// Parsed separately by `config::ConfigReader`, using the protocol's config type.
     #[serde(rename = "config")]
     _config: Option<IgnoredAny>,
-    pub(super) network: Maybe<NetworkSpec>,
-    pub(super) disk: Maybe<DiskSpec>,
-    pub(super) clock: Maybe<ClockSpec>,
-    pub(super) clients: Maybe<ClientsSpec>,
-    pub(super) script: Maybe<Vec<At<ScriptLine>>>,
-    pub(super) faults: Maybe<Vec<At<FaultSpec>>>,
-    pub(super) schedule: Maybe<Vec<At<DecisionSpec>>>,
-    pub(super) swarm: Maybe<SwarmSpec>,
-    pub(super) explore: Maybe<ExploreSpec>,
-    pub(super) run: Maybe<RunSpec>,
-    pub(super) measure: Maybe<OneOrMore<At<String>>>,
-    pub(super) ties: Maybe<String>,
-    pub(super) limits: Maybe<LimitsSpec>,
-    pub(super) expect: Maybe<ExpectSpec>,
+    pub(super) network: OptionalField<NetworkSpec>,
+    pub(super) disk: OptionalField<DiskSpec>,
+    pub(super) clock: OptionalField<ClockSpec>,
+    pub(super) clients: OptionalField<ClientsSpec>,
+    pub(super) script: OptionalField<Vec<Spanned<ScriptLine>>>,
+    pub(super) faults: OptionalField<Vec<Spanned<FaultSpec>>>,
+    pub(super) schedule: OptionalField<Vec<Spanned<DecisionSpec>>>,
+    pub(super) swarm: OptionalField<SwarmSpec>,
+    pub(super) explore: OptionalField<ExploreSpec>,
+    pub(super) run: OptionalField<RunSpec>,
+    pub(super) measure: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) ties: OptionalField<String>,
+    pub(super) limits: OptionalField<LimitsSpec>,
+    pub(super) expect: OptionalField<ExpectSpec>,
     /// Parsed separately by `Matrix`, which turns each cell into an ordinary scenario.
     #[serde(rename = "matrix")]
     _matrix: Option<IgnoredAny>,
@@ -52,91 +52,91 @@ pub(super) struct Document {
 /// The cluster: a number of nodes, or their names.
 pub(super) enum Nodes {
     Count(u32),
-    List(Vec<At<NodeSpec>>),
+    List(Vec<Spanned<NodeSpec>>),
 }
 
 /// A node: its name, or a map with its settings.
 pub(super) enum NodeSpec {
     Name(String),
-    Full(Box<FullNode>),
+    Full(Box<NodeSettings>),
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct FullNode {
-    pub(super) name: Maybe<String>,
+pub(super) struct NodeSettings {
+    pub(super) name: OptionalField<String>,
     /// Read by the `roles` pass, before node IDs are assigned.
     #[serde(rename = "role")]
-    _role: Maybe<String>,
-    pub(super) region: Maybe<String>,
-    pub(super) start: Maybe<String>,
+    _role: OptionalField<String>,
+    pub(super) region: OptionalField<String>,
+    pub(super) start: OptionalField<String>,
     #[serde(rename = "config")]
     _config: Option<IgnoredAny>,
-    pub(super) clock: Maybe<NodeClock>,
-    pub(super) spared: Maybe<bool>,
+    pub(super) clock: OptionalField<NodeClock>,
+    pub(super) spared: OptionalField<bool>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NodeClock {
-    pub(super) skew: Maybe<Shift>,
-    pub(super) drift: Maybe<Drift>,
+    pub(super) skew: OptionalField<Shift>,
+    pub(super) drift: OptionalField<Drift>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NetworkSpec {
-    pub(super) latency: Maybe<Delay>,
-    pub(super) loss: Maybe<Chance>,
-    pub(super) duplicate: Maybe<Chance>,
-    pub(super) reorder: Maybe<Chance>,
-    pub(super) links: Maybe<Entries<LinkSpec>>,
-    pub(super) regions: Maybe<Entries<Delay>>,
-    pub(super) scheduler: Maybe<Entries<Duration>>,
-    pub(super) bandwidth: Maybe<Bandwidth>,
-    pub(super) ordered: Maybe<bool>,
-    pub(super) bursts: Maybe<Duration>,
-    pub(super) resets: Maybe<Duration>,
-    pub(super) processing: Maybe<Delay>,
+    pub(super) latency: OptionalField<Delay>,
+    pub(super) loss: OptionalField<Chance>,
+    pub(super) duplicate: OptionalField<Chance>,
+    pub(super) reorder: OptionalField<Chance>,
+    pub(super) links: OptionalField<Entries<LinkSpec>>,
+    pub(super) regions: OptionalField<Entries<Delay>>,
+    pub(super) scheduler: OptionalField<Entries<Duration>>,
+    pub(super) bandwidth: OptionalField<Bandwidth>,
+    pub(super) ordered: OptionalField<bool>,
+    pub(super) bursts: OptionalField<Duration>,
+    pub(super) resets: OptionalField<Duration>,
+    pub(super) processing: OptionalField<Delay>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct LinkSpec {
-    pub(super) latency: Maybe<Delay>,
-    pub(super) loss: Maybe<Chance>,
-    pub(super) duplicate: Maybe<Chance>,
-    pub(super) reorder: Maybe<Chance>,
+    pub(super) latency: OptionalField<Delay>,
+    pub(super) loss: OptionalField<Chance>,
+    pub(super) duplicate: OptionalField<Chance>,
+    pub(super) reorder: OptionalField<Chance>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiskSpec {
-    pub(super) fsync: Maybe<Delay>,
-    pub(super) lose_unsynced: Maybe<Chance>,
-    pub(super) torn_write: Maybe<Chance>,
+    pub(super) fsync: OptionalField<Delay>,
+    pub(super) lose_unsynced: OptionalField<Chance>,
+    pub(super) torn_write: OptionalField<Chance>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClockSpec {
-    pub(super) skew: Maybe<Between<Duration>>,
-    pub(super) drift: Maybe<Between<Ppm>>,
+    pub(super) skew: OptionalField<Between<Duration>>,
+    pub(super) drift: OptionalField<Between<Ppm>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClientsSpec {
-    pub(super) count: Maybe<u32>,
-    pub(super) rate: Maybe<Rate>,
-    pub(super) think: Maybe<Delay>,
-    pub(super) timeout: Maybe<Duration>,
-    pub(super) retry: Maybe<Duration>,
-    pub(super) mix: Maybe<Entries<Share>>,
-    pub(super) keys: Maybe<u32>,
-    pub(super) from: Maybe<Duration>,
-    pub(super) until: Maybe<Duration>,
-    pub(super) queue: Maybe<bool>,
+    pub(super) count: OptionalField<u32>,
+    pub(super) rate: OptionalField<Rate>,
+    pub(super) think: OptionalField<Delay>,
+    pub(super) timeout: OptionalField<Duration>,
+    pub(super) retry: OptionalField<Duration>,
+    pub(super) mix: OptionalField<Entries<Share>>,
+    pub(super) keys: OptionalField<u32>,
+    pub(super) from: OptionalField<Duration>,
+    pub(super) until: OptionalField<Duration>,
+    pub(super) queue: OptionalField<bool>,
 }
 
 /// The share of an operation in the workload.
@@ -149,304 +149,306 @@ pub(super) enum Share {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ScriptLine {
-    pub(super) at: Maybe<Duration>,
-    pub(super) through: Maybe<String>,
-    pub(super) by: Maybe<String>,
+    pub(super) at: OptionalField<Duration>,
+    pub(super) through: OptionalField<String>,
+    pub(super) by: OptionalField<String>,
     #[serde(rename = "do")]
-    pub(super) task: Maybe<String>,
-    pub(super) expect: Maybe<String>,
+    pub(super) task: OptionalField<String>,
+    pub(super) expect: OptionalField<String>,
 }
 
 /// The keys of a fault entry other than its type. The table of fault types defines which ones each type accepts.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FaultKeys {
-    pub(super) when: Maybe<TriggerSpec>,
-    pub(super) lasting: Maybe<Delay>,
-    pub(super) at: Maybe<Duration>,
-    pub(super) until: Maybe<Duration>,
-    pub(super) mid_step: Maybe<bool>,
-    pub(super) regardless: Maybe<bool>,
-    pub(super) by: Maybe<Shift>,
-    pub(super) fsync: Maybe<Delay>,
-    pub(super) place: Maybe<Chance>,
-    pub(super) how: Maybe<String>,
-    pub(super) towards: Maybe<NodeList>,
-    pub(super) late: Maybe<Duration>,
-    /// Parsed separately by `config::Reader`, using the protocol's config type.
-    pub(super) config: Maybe<IgnoredAny>,
-    pub(super) latency: Maybe<Delay>,
-    pub(super) loss: Maybe<Chance>,
-    pub(super) duplicate: Maybe<Chance>,
-    pub(super) reorder: Maybe<Chance>,
+    pub(super) when: OptionalField<TriggerSpec>,
+    pub(super) lasting: OptionalField<Delay>,
+    pub(super) at: OptionalField<Duration>,
+    pub(super) until: OptionalField<Duration>,
+    pub(super) mid_step: OptionalField<bool>,
+    pub(super) regardless: OptionalField<bool>,
+    pub(super) by: OptionalField<Shift>,
+    pub(super) fsync: OptionalField<Delay>,
+    pub(super) place: OptionalField<Chance>,
+    pub(super) how: OptionalField<String>,
+    pub(super) towards: OptionalField<NodeList>,
+    pub(super) late: OptionalField<Duration>,
+    /// Parsed separately by `config::ConfigReader`, using the protocol's config type.
+    pub(super) config: OptionalField<IgnoredAny>,
+    pub(super) latency: OptionalField<Delay>,
+    pub(super) loss: OptionalField<Chance>,
+    pub(super) duplicate: OptionalField<Chance>,
+    pub(super) reorder: OptionalField<Chance>,
 }
 
 /// The trigger of a fault: exactly one of the first four keys, and when and how often it applies.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct TriggerSpec {
-    pub(super) role: Maybe<String>,
-    pub(super) reached: Maybe<String>,
-    pub(super) message: Maybe<String>,
-    pub(super) step: Maybe<String>,
-    pub(super) nth: Maybe<u64>,
-    pub(super) after: Maybe<Delay>,
-    pub(super) chance: Maybe<Chance>,
-    pub(super) times: Maybe<u32>,
-    pub(super) every: Maybe<Duration>,
-    pub(super) from: Maybe<Duration>,
-    pub(super) until: Maybe<Duration>,
+    pub(super) role: OptionalField<String>,
+    pub(super) reached: OptionalField<String>,
+    pub(super) message: OptionalField<String>,
+    pub(super) step: OptionalField<String>,
+    pub(super) nth: OptionalField<u64>,
+    pub(super) after: OptionalField<Delay>,
+    pub(super) chance: OptionalField<Chance>,
+    pub(super) times: OptionalField<u32>,
+    pub(super) every: OptionalField<Duration>,
+    pub(super) from: OptionalField<Duration>,
+    pub(super) until: OptionalField<Duration>,
 }
 
 /// A fixed decision: exactly one of the first five keys, and its outcome.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DecisionSpec {
-    pub(super) message: Maybe<String>,
-    pub(super) choice: Maybe<String>,
-    pub(super) sync: Maybe<String>,
-    pub(super) left: Maybe<String>,
-    pub(super) crash: Maybe<String>,
-    pub(super) delay: Maybe<Duration>,
-    pub(super) drop: Maybe<bool>,
-    pub(super) copy: Maybe<Duration>,
-    pub(super) is: Maybe<Is>,
-    pub(super) kept: Maybe<u32>,
-    pub(super) torn: Maybe<bool>,
-    pub(super) when: Maybe<WhenSpec>,
-    pub(super) lasting: Maybe<Duration>,
+    pub(super) message: OptionalField<String>,
+    pub(super) choice: OptionalField<String>,
+    pub(super) sync: OptionalField<String>,
+    pub(super) left: OptionalField<String>,
+    pub(super) crash: OptionalField<String>,
+    pub(super) delay: OptionalField<Duration>,
+    pub(super) drop: OptionalField<bool>,
+    pub(super) copy: OptionalField<Duration>,
+    pub(super) is: OptionalField<ChoiceValue>,
+    pub(super) kept: OptionalField<u32>,
+    pub(super) torn: OptionalField<bool>,
+    pub(super) when: OptionalField<WhenSpec>,
+    pub(super) lasting: OptionalField<Duration>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct WhenSpec {
-    pub(super) step: Maybe<String>,
-    pub(super) after_effect: Maybe<u32>,
+    pub(super) step: OptionalField<String>,
+    pub(super) after_effect: OptionalField<u32>,
 }
 
 /// The outcome of a choice: a duration or the index of an option.
 #[derive(Clone, Copy)]
-pub(super) enum Is {
+pub(super) enum ChoiceValue {
     Length(Duration),
     Pick(u64),
 }
 
 /// A list of node or group names. Each item may contain several names separated by commas.
-pub(super) type NodeList = OneOrMore<At<Listed>>;
+pub(super) type NodeList = OneOrMore<Spanned<CommaSeparatedNames>>;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSpec {
     /// Read by `swarm_all`, which fills in the inherited keys.
-    pub(super) extends: Maybe<String>,
-    /// Read by `Tactics`.
-    pub(super) startup: Maybe<Duration>,
-    pub(super) keep_each: Maybe<Chance>,
-    /// Read by `Knobs`. The values are parsed by `config::Reader`.
+    pub(super) extends: OptionalField<String>,
+    /// Read by `SwarmTactics`.
+    pub(super) startup: OptionalField<Duration>,
+    pub(super) keep_each: OptionalField<Chance>,
+    /// Read by `Knobs`. The values are parsed by `config::ConfigReader`.
     pub(super) config: Option<IgnoredAny>,
-    pub(super) node_count: Maybe<OneOrMore<At<u32>>>,
-    pub(super) network: Maybe<SwarmNetwork>,
-    pub(super) disk: Maybe<SwarmDisk>,
-    pub(super) clock: Maybe<ClockSpec>,
-    pub(super) clients: Maybe<SwarmClients>,
-    pub(super) priorities: Maybe<SwarmPriorities>,
-    pub(super) faults: Maybe<SwarmFaults>,
-    pub(super) majority_remains: Maybe<Chance>,
-    pub(super) beyond_budget: Maybe<Chance>,
+    pub(super) node_count: OptionalField<OneOrMore<Spanned<u32>>>,
+    pub(super) network: OptionalField<SwarmNetwork>,
+    pub(super) disk: OptionalField<SwarmDisk>,
+    pub(super) clock: OptionalField<ClockSpec>,
+    pub(super) clients: OptionalField<SwarmClients>,
+    pub(super) priorities: OptionalField<SwarmPriorities>,
+    pub(super) faults: OptionalField<SwarmFaults>,
+    pub(super) majority_remains: OptionalField<Chance>,
+    pub(super) beyond_budget: OptionalField<Chance>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmNetwork {
-    pub(super) latency: Maybe<Between<Duration>>,
-    pub(super) loss: Maybe<Between<Chance>>,
-    pub(super) duplicate: Maybe<Between<Chance>>,
-    pub(super) reorder: Maybe<Between<Chance>>,
+    pub(super) latency: OptionalField<Between<Duration>>,
+    pub(super) loss: OptionalField<Between<Chance>>,
+    pub(super) duplicate: OptionalField<Between<Chance>>,
+    pub(super) reorder: OptionalField<Between<Chance>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmDisk {
-    pub(super) fsync: Maybe<Between<Duration>>,
-    pub(super) lose_unsynced: Maybe<Between<Chance>>,
-    pub(super) torn_write: Maybe<Between<Chance>>,
+    pub(super) fsync: OptionalField<Between<Duration>>,
+    pub(super) lose_unsynced: OptionalField<Between<Chance>>,
+    pub(super) torn_write: OptionalField<Between<Chance>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmClients {
-    pub(super) think: Maybe<Between<Duration>>,
-    pub(super) keys: Maybe<OneOrMore<At<u32>>>,
-    pub(super) mix: Maybe<String>,
+    pub(super) think: OptionalField<Between<Duration>>,
+    pub(super) keys: OptionalField<OneOrMore<Spanned<u32>>>,
+    pub(super) mix: OptionalField<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmPriorities {
-    pub(super) latency: Maybe<Between<Duration>>,
-    pub(super) changes: Maybe<u32>,
+    pub(super) latency: OptionalField<Between<Duration>>,
+    pub(super) changes: OptionalField<u32>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmTraps {
-    pub(super) at: Maybe<OneOrMore<At<String>>>,
-    pub(super) count: Maybe<u32>,
-    pub(super) after: Maybe<Between<Duration>>,
-    pub(super) lasting: Maybe<Between<Duration>>,
+    pub(super) at: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) count: OptionalField<u32>,
+    pub(super) after: OptionalField<Between<Duration>>,
+    pub(super) lasting: OptionalField<Between<Duration>>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmFaults {
-    pub(super) partition: Maybe<SwarmPartition>,
-    pub(super) crash: Maybe<SwarmCrash>,
-    pub(super) pause: Maybe<SwarmPause>,
-    pub(super) clog: Maybe<SwarmClog>,
-    pub(super) clock_stops: Maybe<SwarmPause>,
-    pub(super) disk_fails: Maybe<SwarmPause>,
-    pub(super) disk_full: Maybe<SwarmPause>,
-    pub(super) disk_slow: Maybe<SwarmSlowDisk>,
-    pub(super) disk_rots: Maybe<SwarmDecay>,
-    pub(super) disk_forgets: Maybe<SwarmDecay>,
-    pub(super) buggify: Maybe<OneOrMore<At<String>>>,
-    pub(super) corrupt: Maybe<SwarmCorrupt>,
-    pub(super) traps: Maybe<SwarmTraps>,
+    pub(super) partition: OptionalField<SwarmPartition>,
+    pub(super) crash: OptionalField<SwarmCrash>,
+    pub(super) pause: OptionalField<SwarmPause>,
+    pub(super) clog: OptionalField<SwarmClog>,
+    pub(super) clock_stops: OptionalField<SwarmPause>,
+    pub(super) disk_fails: OptionalField<SwarmPause>,
+    pub(super) disk_full: OptionalField<SwarmPause>,
+    pub(super) disk_slow: OptionalField<SwarmSlowDisk>,
+    pub(super) disk_rots: OptionalField<SwarmDataLoss>,
+    pub(super) disk_forgets: OptionalField<SwarmDataLoss>,
+    pub(super) buggify: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) corrupt: OptionalField<SwarmCorrupt>,
+    pub(super) traps: OptionalField<SwarmTraps>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSlowDisk {
-    pub(super) every: Maybe<Between<Duration>>,
-    pub(super) lasting: Maybe<Between<Duration>>,
-    pub(super) at_most: Maybe<String>,
-    pub(super) fsync: Maybe<Between<Duration>>,
+    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) at_most: OptionalField<String>,
+    pub(super) fsync: OptionalField<Between<Duration>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct SwarmDecay {
-    pub(super) every: Maybe<Between<Duration>>,
-    pub(super) at_most: Maybe<String>,
+pub(super) struct SwarmDataLoss {
+    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) at_most: OptionalField<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmCorrupt {
-    pub(super) at_most: Maybe<String>,
-    pub(super) how: Maybe<OneOrMore<At<String>>>,
-    pub(super) late: Maybe<Between<Duration>>,
+    pub(super) at_most: OptionalField<String>,
+    pub(super) how: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) late: OptionalField<Between<Duration>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmPartition {
-    pub(super) every: Maybe<Between<Duration>>,
-    pub(super) lasting: Maybe<Between<Duration>>,
-    pub(super) shape: Maybe<OneOrMore<At<String>>>,
+    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) shape: OptionalField<OneOrMore<Spanned<String>>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmCrash {
-    pub(super) every: Maybe<Between<Duration>>,
-    pub(super) lasting: Maybe<Between<Duration>>,
-    pub(super) at_most: Maybe<String>,
-    pub(super) mid_step: Maybe<Chance>,
-    pub(super) aim: Maybe<OneOrMore<At<String>>>,
-    pub(super) for_ever: Maybe<Chance>,
+    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) at_most: OptionalField<String>,
+    pub(super) mid_step: OptionalField<Chance>,
+    pub(super) aim: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) for_ever: OptionalField<Chance>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmClog {
-    pub(super) every: Maybe<Between<Duration>>,
-    pub(super) lasting: Maybe<Between<Duration>>,
-    pub(super) swizzle: Maybe<Chance>,
+    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) swizzle: OptionalField<Chance>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmPause {
-    pub(super) every: Maybe<Between<Duration>>,
-    pub(super) lasting: Maybe<Between<Duration>>,
-    pub(super) at_most: Maybe<String>,
+    pub(super) every: OptionalField<Between<Duration>>,
+    pub(super) lasting: OptionalField<Between<Duration>>,
+    pub(super) at_most: OptionalField<String>,
 }
 
 /// The limits of an exhaustive search.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ExploreSpec {
-    pub(super) crashes: Maybe<u8>,
-    pub(super) copies: Maybe<u8>,
-    pub(super) timers: Maybe<Entries<u8>>,
-    pub(super) depth: Maybe<u32>,
+    pub(super) crashes: OptionalField<u8>,
+    pub(super) copies: OptionalField<u8>,
+    pub(super) timers: OptionalField<Entries<u8>>,
+    pub(super) depth: OptionalField<u32>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RunSpec {
     #[serde(rename = "for")]
-    pub(super) length: Maybe<Duration>,
-    pub(super) chaos: Maybe<Duration>,
-    pub(super) calm: Maybe<Duration>,
-    pub(super) until: Maybe<OneOrMore<At<String>>>,
-    pub(super) seeds: Maybe<Seeds>,
+    pub(super) length: OptionalField<Duration>,
+    pub(super) chaos: OptionalField<Duration>,
+    pub(super) calm: OptionalField<Duration>,
+    pub(super) until: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) seeds: OptionalField<Seeds>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct LimitsSpec {
-    pub(super) events: Maybe<u64>,
-    pub(super) events_at_one_instant: Maybe<u32>,
+    pub(super) events: OptionalField<u64>,
+    pub(super) events_at_one_instant: OptionalField<u32>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ExpectSpec {
-    pub(super) always: Maybe<OneOrMore<At<String>>>,
-    pub(super) eventually: Maybe<Entries<Duration>>,
-    pub(super) sometimes: Maybe<OneOrMore<At<String>>>,
-    pub(super) often: Maybe<Entries<Share>>,
-    pub(super) violated: Maybe<OneOrMore<At<String>>>,
-    pub(super) core: Maybe<NodeList>,
-    pub(super) answered_within: Maybe<Duration>,
-    pub(super) measured: Maybe<Entries<Values>>,
-    pub(super) schedule: Maybe<String>,
+    pub(super) always: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) eventually: OptionalField<Entries<Duration>>,
+    pub(super) sometimes: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) often: OptionalField<Entries<Share>>,
+    pub(super) violated: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) core: OptionalField<NodeList>,
+    pub(super) answered_within: OptionalField<Duration>,
+    pub(super) measured: OptionalField<Entries<ValueRange>>,
+    pub(super) schedule: OptionalField<String>,
 }
 
 /// The expected values of a quantity, in its unit: `30%..45%`, `4..8`.
-pub(super) struct Values(pub(super) String);
+pub(super) struct ValueRange(pub(super) String);
 
 /// Comma-separated node or group names, such as `A,B`.
-pub(super) struct Listed(pub(super) String);
+pub(super) struct CommaSeparatedNames(pub(super) String);
 
 /// The two sides of a link: `A,B -> C`.
-pub(super) struct Arrow(pub(super) String);
+pub(super) struct LinkEndpoints(pub(super) String);
 
 /// The sides of a partition: `A,B | C`.
 pub(super) struct Sides(pub(super) String);
 
 /// The keyword `all`. An empty value is also accepted.
-pub(super) struct All;
+pub(super) struct AllKeyword;
 
-impl<'de> Deserialize<'de> for Values {
+impl<'de> Deserialize<'de> for ValueRange {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let values = "a value or a range of values: `30%..45%`, `4..8`, `10ms..20ms`";
-        deserializer.deserialize_str(Text(values)).map(Self)
+        deserializer.deserialize_str(StringVisitor(values)).map(Self)
     }
 }
 
-impl<'de> Deserialize<'de> for Listed {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_str(Text("one or more node names: `B`, or `B,C`")).map(Self)
-    }
-}
-
-impl<'de> Deserialize<'de> for Arrow {
+impl<'de> Deserialize<'de> for CommaSeparatedNames {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer
-            .deserialize_str(Text("a link, written as text: `A -> C`, or `A,B -> C`"))
+            .deserialize_str(StringVisitor("one or more node names: `B`, or `B,C`"))
+            .map(Self)
+    }
+}
+
+impl<'de> Deserialize<'de> for LinkEndpoints {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer
+            .deserialize_str(StringVisitor("a link, written as text: `A -> C`, or `A,B -> C`"))
             .map(Self)
     }
 }
@@ -454,12 +456,12 @@ impl<'de> Deserialize<'de> for Arrow {
 impl<'de> Deserialize<'de> for Sides {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer
-            .deserialize_str(Text("the sides of a partition, without brackets: `A,B | C`"))
+            .deserialize_str(StringVisitor("the sides of a partition, without brackets: `A,B | C`"))
             .map(Self)
     }
 }
 
-impl<'de> Deserialize<'de> for All {
+impl<'de> Deserialize<'de> for AllKeyword {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(AllVisitor)
     }
@@ -468,27 +470,27 @@ impl<'de> Deserialize<'de> for All {
 struct AllVisitor;
 
 impl Visitor<'_> for AllVisitor {
-    type Value = All;
+    type Value = AllKeyword;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("`all`, which undoes every partition, cut, clog and link fault")
     }
 
-    fn visit_unit<E>(self) -> Result<All, E> {
-        Ok(All)
+    fn visit_unit<E>(self) -> Result<AllKeyword, E> {
+        Ok(AllKeyword)
     }
 
-    fn visit_str<E: Error>(self, text: &str) -> Result<All, E> {
+    fn visit_str<E: Error>(self, text: &str) -> Result<AllKeyword, E> {
         if text == "all" {
-            return Ok(All);
+            return Ok(AllKeyword);
         }
         Err(E::invalid_value(serde::de::Unexpected::Str(text), &self))
     }
 }
 
-struct Text(&'static str);
+struct StringVisitor(&'static str);
 
-impl Visitor<'_> for Text {
+impl Visitor<'_> for StringVisitor {
     type Value = String;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -502,8 +504,9 @@ impl Visitor<'_> for Text {
 
 impl<'de> Deserialize<'de> for Share {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = deserializer
-            .deserialize_str(Text("a percentage, such as `50%`, or a weight, such as `3`"))?;
+        let text = deserializer.deserialize_str(StringVisitor(
+            "a percentage, such as `50%`, or a weight, such as `3`",
+        ))?;
         match text.replace('_', "").parse::<u32>() {
             Ok(weight) => Ok(Self::Weight(weight)),
             Err(_) => text.parse().map(Self::Percent).map_err(D::Error::custom),
@@ -511,10 +514,11 @@ impl<'de> Deserialize<'de> for Share {
     }
 }
 
-impl<'de> Deserialize<'de> for Is {
+impl<'de> Deserialize<'de> for ChoiceValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = deserializer
-            .deserialize_str(Text("a duration, such as `180ms`, or a number, such as `2`"))?;
+        let text = deserializer.deserialize_str(StringVisitor(
+            "a duration, such as `180ms`, or a number, such as `2`",
+        ))?;
         match text.replace('_', "").parse::<u64>() {
             Ok(pick) => Ok(Self::Pick(pick)),
             Err(_) => text.parse().map(Self::Length).map_err(D::Error::custom),
@@ -574,7 +578,7 @@ impl<'de> Visitor<'de> for NodeVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<NodeSpec, A::Error> {
-        let node = FullNode::deserialize(MapAccessDeserializer::new(map))?;
+        let node = NodeSettings::deserialize(MapAccessDeserializer::new(map))?;
         Ok(NodeSpec::Full(Box::new(node)))
     }
 }

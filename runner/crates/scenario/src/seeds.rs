@@ -10,7 +10,7 @@ use serde::de::{Deserialize, Deserializer, Error};
 pub struct Seeds(pub Range<u64>);
 
 /// A selection of seeds, as written in a scenario or on the command line.
-pub enum Written {
+pub enum SeedSpec {
     /// A number of seeds.
     Count(u64),
     /// A range, which may be empty.
@@ -18,7 +18,7 @@ pub enum Written {
 }
 
 /// An error from parsing an unsigned integer.
-pub enum NoNumber {
+pub enum ParseNumberError {
     /// The number does not fit in 64 bits.
     TooLarge,
     /// The text is not a non-negative whole number.
@@ -26,28 +26,28 @@ pub enum NoNumber {
 }
 
 /// Parses an unsigned integer, allowing `_` as a digit separator.
-pub fn number(text: &str) -> Result<u64, NoNumber> {
+pub fn number(text: &str) -> Result<u64, ParseNumberError> {
     let looks_right = text.starts_with(|c: char| c.is_ascii_digit())
         && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_');
     match text.replace('_', "").parse() {
         Ok(number) if looks_right => Ok(number),
-        Err(_) if looks_right => Err(NoNumber::TooLarge),
-        _ => Err(NoNumber::Other),
+        Err(_) if looks_right => Err(ParseNumberError::TooLarge),
+        _ => Err(ParseNumberError::Other),
     }
 }
 
 /// Parses a count or range of seeds. Error messages end with a semicolon and a suggested fix.
-pub fn parse(text: &str) -> Result<Written, String> {
+pub fn parse(text: &str) -> Result<SeedSpec, String> {
     let number = |text: &str| {
         number(text).map_err(|wrong| match wrong {
-            NoNumber::TooLarge => {
+            ParseNumberError::TooLarge => {
                 format!("`{text}` is too large for a seed; the limit is 2^64 - 1: `18446744073709551615`")
             }
-            NoNumber::Other => format!("`{text}` is not a valid number of seeds; {FORMS}"),
+            ParseNumberError::Other => format!("`{text}` is not a valid number of seeds; {FORMS}"),
         })
     };
     let Some((from, to)) = text.split_once("..") else {
-        return number(text.trim()).map(Written::Count);
+        return number(text.trim()).map(SeedSpec::Count);
     };
     let (from, to) = (from.trim(), to.trim());
     if let Some(to) = to.strip_prefix('=') {
@@ -58,7 +58,7 @@ pub fn parse(text: &str) -> Result<Written, String> {
     if from > to {
         return Err(format!("the range {from}..{to} is reversed; write `{to}..{from}`"));
     }
-    Ok(Written::Range(from..to))
+    Ok(SeedSpec::Range(from..to))
 }
 
 impl FromStr for Seeds {
@@ -66,14 +66,14 @@ impl FromStr for Seeds {
 
     fn from_str(text: &str) -> Result<Self, String> {
         match parse(text)? {
-            Written::Count(0) => Err(format!("at least one seed is required; {FORMS}")),
-            Written::Count(count) => Ok(Self(0..count)),
-            Written::Range(range) if range.is_empty() => Err(format!(
+            SeedSpec::Count(0) => Err(format!("at least one seed is required; {FORMS}")),
+            SeedSpec::Count(count) => Ok(Self(0..count)),
+            SeedSpec::Range(range) if range.is_empty() => Err(format!(
                 "the range {0}..{0} is empty; a range excludes its end, so write `{0}..{1}`",
                 range.start,
                 range.end.saturating_add(1)
             )),
-            Written::Range(range) => Ok(Self(range)),
+            SeedSpec::Range(range) => Ok(Self(range)),
         }
     }
 }

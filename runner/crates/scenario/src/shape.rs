@@ -10,7 +10,7 @@ use serde::de::{
     self, Deserialize, DeserializeSeed, Expected, IntoDeserializer, MapAccess, SeqAccess, Visitor,
 };
 
-use super::de::{AT, ONE_OR_MORE};
+use super::de::{ONE_OR_MORE, SPANNED};
 
 /// The values that a type accepts.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -24,7 +24,7 @@ pub(super) struct Shape {
     pub(super) is_text: bool,
     pub(super) is_whole_number: bool,
     pub(super) is_number: bool,
-    pub(super) is_truth: bool,
+    pub(super) is_bool: bool,
     /// The variant names, if the type is an enum.
     pub(super) words: Vec<&'static str>,
     /// The shape of the items, if the type accepts a list.
@@ -43,13 +43,13 @@ pub(super) fn shape_of<T: for<'de> Deserialize<'de>>() -> Shape {
 /// The keys of a struct.
 pub(super) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'static str> {
     let mut shape = Shape::default();
-    drop(T::deserialize(Offer { shape: &mut shape, kinds: &[], text: "?", only: Some(0) }));
+    drop(T::deserialize(Probe { shape: &mut shape, kinds: &[], text: "?", only: Some(0) }));
     shape.keys.into_iter().map(|(key, _)| key)
 }
 
 /// Probes the erased type that `read` deserializes. Unlike the schema types, it stops at its first error, so each key
 /// is probed separately.
-pub(super) fn shape_read_by(mut read: impl FnMut(Offer<'_>)) -> Shape {
+pub(super) fn shape_read_by(mut read: impl FnMut(Probe<'_>)) -> Shape {
     let mut shape = traced(None, &mut read);
     for place in 0..shape.keys.len() {
         let alone = traced(Some(place), &mut read).keys.into_iter().nth(place);
@@ -58,7 +58,7 @@ pub(super) fn shape_read_by(mut read: impl FnMut(Offer<'_>)) -> Shape {
     shape
 }
 
-fn traced(only: Option<usize>, mut read: impl FnMut(Offer<'_>)) -> Shape {
+fn traced(only: Option<usize>, mut read: impl FnMut(Probe<'_>)) -> Shape {
     let mut shape = Shape::default();
     loop {
         let before = shape.clone();
@@ -66,7 +66,7 @@ fn traced(only: Option<usize>, mut read: impl FnMut(Offer<'_>)) -> Shape {
             for second in KINDS {
                 for third in KINDS {
                     let kinds = &[first, second, third];
-                    read(Offer { shape: &mut shape, kinds, text: "?", only });
+                    read(Probe { shape: &mut shape, kinds, text: "?", only });
                 }
             }
         }
@@ -79,40 +79,45 @@ fn traced(only: Option<usize>, mut read: impl FnMut(Offer<'_>)) -> Shape {
 
 /// A kind of value, for a type that accepts several.
 #[derive(Clone, Copy)]
-enum Kind {
+enum ValueKind {
     Text,
     Number,
     List,
     Map,
 }
 
-const KINDS: [Kind; 4] = [Kind::Text, Kind::Number, Kind::List, Kind::Map];
+const KINDS: [ValueKind; 4] = [ValueKind::Text, ValueKind::Number, ValueKind::List, ValueKind::Map];
 
 /// A deserializer that offers a sample value and records what the type asks for.
-pub(super) struct Offer<'s> {
+pub(super) struct Probe<'s> {
     /// Receives the results of the probe.
     shape: &'s mut Shape,
     /// The kind of value to offer at each nesting level, for types that accept several kinds.
-    kinds: &'s [Kind],
+    kinds: &'s [ValueKind],
     /// The text to offer.
     text: &'static str,
     /// If set, only the map key with this index is offered.
     only: Option<usize>,
 }
 
-impl<'s> Offer<'s> {
+impl<'s> Probe<'s> {
     fn describe(&mut self, expected: &dyn Expected) {
         self.shape.about.get_or_insert_with(|| expected.to_string());
     }
 
-    fn keys(self) -> Keys<'s> {
-        Keys { shape: self.shape, kinds: self.kinds, next: self.only.unwrap_or(0), only: self.only }
+    fn keys(self) -> KeyAccess<'s> {
+        KeyAccess {
+            shape: self.shape,
+            kinds: self.kinds,
+            next: self.only.unwrap_or(0),
+            only: self.only,
+        }
     }
 }
 
 macro_rules! whole_numbers {
     ($($method:ident)*) => {
-        $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+        $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
             self.shape.is_whole_number = true;
             visitor.visit_u64(1)
         })*
@@ -121,65 +126,65 @@ macro_rules! whole_numbers {
 
 macro_rules! texts {
     ($($method:ident)*) => {
-        $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+        $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
             self.shape.is_scalar = true;
             visitor.visit_str(self.text)
         })*
     };
 }
 
-impl<'de> de::Deserializer<'de> for Offer<'_> {
-    type Error = Refusal;
+impl<'de> de::Deserializer<'de> for Probe<'_> {
+    type Error = ProbeError;
 
     whole_numbers!(deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128
         deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128);
     texts!(deserialize_char deserialize_string deserialize_bytes deserialize_byte_buf
         deserialize_identifier);
 
-    fn deserialize_any<V: Visitor<'de>>(mut self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_any<V: Visitor<'de>>(mut self, visitor: V) -> Result<V::Value, ProbeError> {
         self.describe(&visitor);
-        let (kind, kinds) = self.kinds.split_first().unwrap_or((&Kind::Text, &[]));
+        let (kind, kinds) = self.kinds.split_first().unwrap_or((&ValueKind::Text, &[]));
         match kind {
-            Kind::Text => {
+            ValueKind::Text => {
                 let read = visitor.visit_str(self.text);
-                self.shape.is_text |= !matches!(read, Err(Refusal::Kind));
+                self.shape.is_text |= !matches!(read, Err(ProbeError::ValueKind));
                 read
             }
-            Kind::Number => {
+            ValueKind::Number => {
                 let read = visitor.visit_u64(1);
                 // A type may visit a number only to report that its unit is missing.
                 self.shape.is_whole_number |= read.is_ok();
                 read
             }
-            Kind::List => visitor.visit_seq(Items { shape: self.shape, kinds, left: 1 }),
-            Kind::Map => visitor.visit_map(Self { kinds, ..self }.keys()),
+            ValueKind::List => visitor.visit_seq(ListAccess { shape: self.shape, kinds, left: 1 }),
+            ValueKind::Map => visitor.visit_map(Self { kinds, ..self }.keys()),
         }
     }
 
-    fn deserialize_str<V: Visitor<'de>>(mut self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_str<V: Visitor<'de>>(mut self, visitor: V) -> Result<V::Value, ProbeError> {
         self.describe(&visitor);
         self.deserialize_string(visitor)
     }
 
-    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
-        self.shape.is_truth = true;
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
+        self.shape.is_bool = true;
         visitor.visit_bool(true)
     }
 
-    fn deserialize_f32<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_f32<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
         self.deserialize_f64(visitor)
     }
 
-    fn deserialize_f64<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_f64<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
         self.shape.is_number = true;
         visitor.visit_f64(1.0)
     }
 
-    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
         visitor.visit_some(self)
     }
 
-    fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
         visitor.visit_unit()
     }
 
@@ -187,7 +192,7 @@ impl<'de> de::Deserializer<'de> for Offer<'_> {
         self,
         _: &'static str,
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ProbeError> {
         visitor.visit_unit()
     }
 
@@ -195,21 +200,25 @@ impl<'de> de::Deserializer<'de> for Offer<'_> {
         self,
         name: &'static str,
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ProbeError> {
         match name {
-            AT => visitor.visit_seq(Placed { offer: Some(self), step: 0 }),
+            SPANNED => visitor.visit_seq(SpannedAccess { offer: Some(self), step: 0 }),
             ONE_OR_MORE => {
-                visitor.visit_seq(Items { shape: self.shape, kinds: self.kinds, left: 2 })
+                visitor.visit_seq(ListAccess { shape: self.shape, kinds: self.kinds, left: 2 })
             }
             _ => visitor.visit_newtype_struct(self),
         }
     }
 
-    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
-        visitor.visit_seq(Items { shape: self.shape, kinds: self.kinds, left: 1 })
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
+        visitor.visit_seq(ListAccess { shape: self.shape, kinds: self.kinds, left: 1 })
     }
 
-    fn deserialize_tuple<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_tuple<V: Visitor<'de>>(
+        self,
+        _: usize,
+        visitor: V,
+    ) -> Result<V::Value, ProbeError> {
         self.deserialize_seq(visitor)
     }
 
@@ -218,11 +227,11 @@ impl<'de> de::Deserializer<'de> for Offer<'_> {
         _: &'static str,
         _: usize,
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ProbeError> {
         self.deserialize_seq(visitor)
     }
 
-    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
         visitor.visit_map(self.keys())
     }
 
@@ -231,7 +240,7 @@ impl<'de> de::Deserializer<'de> for Offer<'_> {
         _: &'static str,
         fields: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ProbeError> {
         self.shape.learn(fields);
         visitor.visit_map(self.keys())
     }
@@ -241,14 +250,14 @@ impl<'de> de::Deserializer<'de> for Offer<'_> {
         _: &'static str,
         variants: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ProbeError> {
         self.shape.words = variants.to_vec();
         let first = variants.first().copied().unwrap_or_default();
-        let first: StrDeserializer<'_, Refusal> = first.into_deserializer();
+        let first: StrDeserializer<'_, ProbeError> = first.into_deserializer();
         visitor.visit_enum(first)
     }
 
-    fn deserialize_ignored_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_ignored_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
         self.shape.is_any = true;
         visitor.visit_unit()
     }
@@ -263,80 +272,83 @@ impl Shape {
 }
 
 /// Offers list items. If `left` starts at 2, the first item probes the form without brackets.
-struct Items<'s> {
+struct ListAccess<'s> {
     shape: &'s mut Shape,
-    kinds: &'s [Kind],
+    kinds: &'s [ValueKind],
     left: usize,
 }
 
-impl<'de> SeqAccess<'de> for Items<'_> {
-    type Error = Refusal;
+impl<'de> SeqAccess<'de> for ListAccess<'_> {
+    type Error = ProbeError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(
         &mut self,
         seed: T,
-    ) -> Result<Option<T::Value>, Refusal> {
+    ) -> Result<Option<T::Value>, ProbeError> {
         let shape = match self.left {
             0 => return Ok(None),
             1 => &mut **self.shape.items.get_or_insert_default(),
             _ => &mut *self.shape,
         };
         self.left -= 1;
-        seed.deserialize(Offer { shape, kinds: self.kinds, text: "?", only: None }).map(Some)
+        seed.deserialize(Probe { shape, kinds: self.kinds, text: "?", only: None }).map(Some)
     }
 }
 
 /// Offers each known key of a map, or a dummy key if none is known yet.
-struct Keys<'s> {
+struct KeyAccess<'s> {
     shape: &'s mut Shape,
-    kinds: &'s [Kind],
+    kinds: &'s [ValueKind],
     next: usize,
     only: Option<usize>,
 }
 
-impl<'de> MapAccess<'de> for Keys<'_> {
-    type Error = Refusal;
+impl<'de> MapAccess<'de> for KeyAccess<'_> {
+    type Error = ProbeError;
 
     fn next_key_seed<K: DeserializeSeed<'de>>(
         &mut self,
         seed: K,
-    ) -> Result<Option<K::Value>, Refusal> {
+    ) -> Result<Option<K::Value>, ProbeError> {
         let is_over = self.next >= self.shape.keys.len().max(1);
         if is_over || self.only.is_some_and(|only| self.next > only) {
             return Ok(None);
         }
         let text = self.shape.keys.get(self.next).map_or("?", |(key, _)| key);
         let mut key = Shape::default();
-        let read = seed.deserialize(Offer { shape: &mut key, kinds: &[], text, only: None });
-        if let Err(Refusal::Key(known)) = read {
+        let read = seed.deserialize(Probe { shape: &mut key, kinds: &[], text, only: None });
+        if let Err(ProbeError::Key(known)) = read {
             self.shape.learn(known);
         }
         read.map(Some)
     }
 
-    fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, Refusal> {
+    fn next_value_seed<T: DeserializeSeed<'de>>(
+        &mut self,
+        seed: T,
+    ) -> Result<T::Value, ProbeError> {
         let shape = match self.shape.keys.get_mut(self.next) {
             Some((_, shape)) => shape,
             None => &mut **self.shape.any_key.get_or_insert_default(),
         };
         self.next += 1;
-        seed.deserialize(Offer { shape, kinds: self.kinds, text: "?", only: None })
+        seed.deserialize(Probe { shape, kinds: self.kinds, text: "?", only: None })
     }
 }
 
-/// Offers the fields of an `At`: the start and end of its span, then the value.
-struct Placed<'s> {
-    offer: Option<Offer<'s>>,
+/// Offers the fields of an `Spanned`: the start and end of its span, then the value.
+struct SpannedAccess<'s> {
+    offer: Option<Probe<'s>>,
     step: usize,
 }
 
-impl<'de> SeqAccess<'de> for Placed<'_> {
-    type Error = Refusal;
+impl<'de> SeqAccess<'de> for SpannedAccess<'_> {
+    type Error = ProbeError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(
         &mut self,
         seed: T,
-    ) -> Result<Option<T::Value>, Refusal> {
+    ) -> Result<Option<T::Value>, ProbeError> {
         self.step += 1;
         match self.offer.take_if(|_| self.step > 2) {
             Some(offer) => Ok(seed.deserialize(offer).ok()),
@@ -348,21 +360,21 @@ impl<'de> SeqAccess<'de> for Placed<'_> {
 /// The reason why a type rejected a sample value.
 #[derive(Debug, thiserror::Error)]
 #[error("refused")]
-pub(super) enum Refusal {
+pub(super) enum ProbeError {
     /// The type does not accept this kind of value.
-    Kind,
+    ValueKind,
     /// The key is unknown. Contains the valid keys.
     Key(&'static [&'static str]),
     Other,
 }
 
-impl de::Error for Refusal {
+impl de::Error for ProbeError {
     fn custom<T: fmt::Display>(_: T) -> Self {
         Self::Other
     }
 
     fn invalid_type(_: de::Unexpected<'_>, _: &dyn Expected) -> Self {
-        Self::Kind
+        Self::ValueKind
     }
 
     fn unknown_field(_: &str, known: &'static [&'static str]) -> Self {

@@ -38,7 +38,7 @@ impl Source {
     /// `scenarios/mine.yaml`), and then among the built-in scenarios (`raft/swarm` or `scenarios/raft/swarm.yaml`).
     ///
     /// # Errors
-    /// If the file cannot be read; says why, and what to do.
+    /// Fails if the file cannot be read. The error suggests a fix.
     pub fn read(path: impl AsRef<Path>) -> Result<Self, ScenarioErrors> {
         Self::find(path, released::shipped_or(BuiltIn::NONE))
     }
@@ -50,7 +50,7 @@ impl Source {
         let named = in_scenarios(path);
         let is_name = path.is_relative() && !path.exists() && named.is_file();
         let path = if is_name { &named } else { path };
-        warnings::expect_of(path);
+        warnings::mark_as_read(path);
         if let Some((name, text)) = built_in.find(path).filter(|_| !path.exists()) {
             return Ok(Self { name: name.to_owned(), ..Self::new(path, text) });
         }
@@ -90,16 +90,16 @@ impl Source {
     /// Applies overrides of the form `path=value`.
     ///
     /// # Errors
-    /// If an override is malformed, or its path leads to no place for a value.
+    /// Fails if an override is malformed or has an invalid path.
     pub fn with_overrides(self, overrides: &[String]) -> Result<Self, ScenarioErrors> {
         let mut source = self;
         for given in overrides {
             match overrides::apply(&source.text, given) {
                 Ok(text) => source.text = text,
-                Err(overrides::Refusal::Override(problem)) => {
+                Err(overrides::OverrideError::Override(problem)) => {
                     return Err(ScenarioErrors::file(&format!("--set {given}"), problem));
                 }
-                Err(overrides::Refusal::Scenario(problem)) => {
+                Err(overrides::OverrideError::Scenario(problem)) => {
                     return Err(source.errors(vec![problem]));
                 }
             }
@@ -131,7 +131,9 @@ impl Source {
         let operations = mix.map(|(name, _)| name).chain(script.filter_map(|line| line.get("do")));
         // Deduplicate the positions, because an alias has the same position as its anchor.
         let starts: BTreeSet<usize> = operations
-            .filter(|node| node.text().and_then(|it| it.split_whitespace().next()) == Some(from))
+            .filter(|node| {
+                node.text().and_then(|text| text.split_whitespace().next()) == Some(from)
+            })
             .filter_map(|node| {
                 Some(node.span.start + self.text.get(node.span.clone())?.find(from)?)
             })
@@ -220,7 +222,7 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
     }
     let mut bytes = Vec::new();
     // Some files, such as /dev/zero, have no end.
-    let most = LARGEST + 1;
+    let most = MAX_FILE_SIZE + 1;
     match File::open(path).and_then(|file| file.take(most).read_to_end(&mut bytes)) {
         Ok(_) if bytes.len() as u64 == most => {
             let help = "the limit is 4 MB; is this the right file?";
@@ -291,12 +293,12 @@ fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem>
 
 /// Replaces lone carriage returns with line feeds, so that our line numbers agree with the YAML parser's.
 fn with_plain_lines(text: String) -> String {
-    const ELSEWHERE: &str = "\r\n";
+    const CRLF: &str = "\r\n";
     if !text.contains('\r') {
         return text;
     }
-    let lines = text.split(ELSEWHERE).map(|line| line.replace('\r', "\n"));
-    lines.collect::<Vec<_>>().join(ELSEWHERE)
+    let lines = text.split(CRLF).map(|line| line.replace('\r', "\n"));
+    lines.collect::<Vec<_>>().join(CRLF)
 }
 
 fn directory(path: &Path) -> Problem {
@@ -417,7 +419,7 @@ fn is_yaml(path: &Path) -> bool {
     path.extension().is_some_and(|ending| ending == "yaml" || ending == "yml")
 }
 
-const LARGEST: u64 = 4_000_000;
+const MAX_FILE_SIZE: u64 = 4_000_000;
 
 #[cfg(test)]
 mod tests {
@@ -453,14 +455,15 @@ mod tests {
     fn files_that_cannot_be_read_say_why() {
         let folder = tempfile::tempdir().expect("a folder");
         let at = |name: &str| folder.path().join(name);
-        let write = |name: &str, bytes: &[u8]| std::fs::write(at(name), bytes).expect("written");
+        let write =
+            |name: &str, bytes: &[u8]| std::fs::write(at(name), bytes).expect("the write succeeds");
         write("partition.yaml", b"\xef\xbb\xbfprotocol: raft\n");
         write("blank.yaml", b" \n\n");
         write("latin.yaml", b"a: 1\nb: \xe9\n");
         write("wide.yaml", b"\xff\xfea\0\x00");
         write("mac.yaml", b"a: 1\rb: 2\r\n\rc: 3\r");
         assert_eq!(refused(&at("mac.yaml")), "a: 1\nb: 2\r\n\nc: 3\n", "each where it was");
-        std::fs::remove_file(at("mac.yaml")).expect("it was there");
+        std::fs::remove_file(at("mac.yaml")).expect("the file exists");
         assert_eq!(
             refused(&at("partition.yaml")),
             "protocol: raft\n",

@@ -23,7 +23,7 @@ impl Splice {
 /// Replaces the value with this path, or adds it.
 ///
 /// # Errors
-/// If the path leads to no place for a value.
+/// Fails if the path is invalid.
 pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result<Splice, Problem> {
     let mut node = tree;
     let mut edge = extent(text, tree);
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_goes_with_what_separates_it_from_the_others() {
+    fn an_entry_is_removed_with_its_separator() {
         assert_eq!(without("a: { b: 1, c: [x, y] }\n", "a.b"), "a: { c: [x, y] }\n");
         assert_eq!(without("a: { b: 1, c: [x, y] }\n", "a.c"), "a: { b: 1 }\n");
         assert_eq!(without("a: { b: 1, c: [x, y] }\n", "a.c.0"), "a: { b: 1, c: [y] }\n");
@@ -258,11 +258,11 @@ mod tests {
     }
 
     #[test]
-    fn each_place_of_a_text_has_a_path() {
+    fn positions_map_to_key_paths() {
         let text = "a: { b: 1, c: [x, 'y z'] }\nf:\n  - g: 1\n    h:\n";
         let tree = yaml::parse(text).expect("YAML");
         let of = |part: &str| {
-            let at = text.find(part).expect("it is there");
+            let at = text.find(part).expect("the file exists");
             let (path, is_key) = path_to(text, &tree, &(at..at + part.len()));
             format!("{}{}", path.join("."), if is_key { ":" } else { "" })
         };

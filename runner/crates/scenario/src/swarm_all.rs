@@ -75,7 +75,9 @@ fn overlay(written: &mut Node, defaults: &Node) {
 /// Gives a generated value the position of the word `all`, where any error in it is reported.
 fn placed(node: Node, span: &Range<usize>) -> Node {
     let value = match node.value {
-        Value::List(items) => Value::List(items.into_iter().map(|it| placed(it, span)).collect()),
+        Value::List(items) => {
+            Value::List(items.into_iter().map(|item| placed(item, span)).collect())
+        }
         Value::Map(entries) => {
             let entry = |(key, value)| (placed(key, span), placed(value, span));
             Value::Map(entries.into_iter().map(entry).collect())
@@ -233,7 +235,9 @@ impl Defaults<'_> {
         ]);
         // The nodes outside the remaining majority are paused or cut off, as well as crashed.
         let remains = self.model.deaths == Deaths::Minority
-            && [Hazard::Partitions, Hazard::Pauses].iter().all(|it| self.model.tolerates(*it))
+            && [Hazard::Partitions, Hazard::Pauses]
+                .iter()
+                .all(|hazard| self.model.tolerates(*hazard))
             && ["partition", "pause", "crash"].iter().all(|kind| self.keeps_fault(kind));
         map_of([
             ("keep_each", Some(scalar("70%"))),
@@ -250,7 +254,8 @@ impl Defaults<'_> {
 
     /// Whether the scenario leaves this kind of fault in the swarm.
     fn keeps_fault(&self, kind: &str) -> bool {
-        let is_removed = |path| at(self.written, path).is_some_and(|it| it.value == Value::Null);
+        let is_removed =
+            |path| at(self.written, path).is_some_and(|node| node.value == Value::Null);
         !is_removed(&["swarm", "faults"]) && !is_removed(&["swarm", "faults", kind])
     }
 

@@ -33,7 +33,7 @@ const THINK_TIMES: [u64; 3] = [100, 100, 20];
 
 /// The choices that each seed of a `swarm: all` makes.
 #[derive(Clone, Debug)]
-pub(crate) struct Tactics {
+pub(crate) struct SwarmTactics {
     /// The model's longest usual latency, of which all durations here are multiples.
     latency: Duration,
     /// The time that a node needs to start.
@@ -58,7 +58,7 @@ pub(crate) struct Tactics {
     may_silence_clients: bool,
 }
 
-impl Tactics {
+impl SwarmTactics {
     /// The tactics for a scenario as it is written, before its defaults are added.
     pub(crate) fn new(written: &Node, facts: &Facts, expect: &Expect, spares_nodes: bool) -> Self {
         let model = &facts.fault_model;
@@ -71,7 +71,7 @@ impl Tactics {
             .map(|(index, _)| (index, weight(facts, index)));
         let violates_a_goal = expect.violated.iter().any(|name| expect.within(name).is_some());
         let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
-        let startup = at(written, &["swarm", "startup"]).and_then(|it| it.text()?.parse().ok());
+        let startup = at(written, &["swarm", "startup"]).and_then(|node| node.text()?.parse().ok());
         let plans = [&["script"][..], &["faults"], &["schedule"], &["clients", "from"]];
         Self {
             latency: model.latency,
@@ -283,8 +283,8 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
         scale(lasting, pick(&DURATIONS, draw).min(interval * 2));
     };
     let Swarm { partition, clog, crash, pause, clock_stops, disks, .. } = swarm;
-    partition.iter_mut().for_each(|it| pace(&mut it.every, &mut it.lasting));
-    clog.iter_mut().for_each(|it| pace(&mut it.every, &mut it.lasting));
+    partition.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
+    clog.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
     let outages = [crash, pause, clock_stops, &mut disks.fails, &mut disks.full, &mut disks.slow];
     for Outages { every, lasting, .. } in outages.into_iter().flatten() {
         pace(every, lasting);
@@ -323,6 +323,6 @@ fn kind(kinds: usize, draw: &mut Draw) -> Kind {
 }
 
 fn pick<T: Clone>(from: &[T], draw: &mut Draw) -> T {
-    let index = usize::try_from(draw.below(from.len() as u64)).expect("below a length");
+    let index = usize::try_from(draw.below(from.len() as u64)).expect("the index fits in usize");
     from[index].clone()
 }

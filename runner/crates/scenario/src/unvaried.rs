@@ -6,18 +6,18 @@ use sim_text::words::many;
 use sim_yaml::Node;
 
 use crate::Outline;
-use crate::tactics::Tactics;
+use crate::tactics::SwarmTactics;
 
 /// The maximum number of unused request types to list by name. Programs have dozens, most of which belong to other
 /// workloads.
-const MOST_LISTED: usize = 15;
+const MAX_LISTED: usize = 15;
 
 /// Describes the conditions that a swarm never varies. Returns nothing if the scenario has no swarm.
 pub(crate) fn unvaried(
     tree: &Node,
     facts: &Facts,
     outline: &Outline,
-    tactics: Option<&Tactics>,
+    tactics: Option<&SwarmTactics>,
 ) -> Vec<String> {
     let Outline { swarm: Some(swarm), world, knobs, .. } = outline else { return Vec::new() };
     let mut fixed = Vec::new();
@@ -43,7 +43,7 @@ pub(crate) fn unvaried(
     let conditions = [
         ("latency", latency_varies),
         ("clock error", clocks_differ),
-        ("the protocol's settings", knobs.ways() > 1),
+        ("the protocol's settings", knobs.combinations() > 1),
     ];
     fixed.extend(conditions.into_iter().filter(|(_, varies)| !varies).map(|(name, _)| name.into()));
     let lines = tree.get("script").map_or(&[][..], Node::items);
@@ -60,7 +60,7 @@ pub(crate) fn unvaried(
             unsent.push(format!("no `{name}` request"));
         }
     }
-    if unsent.len() > MOST_LISTED {
+    if unsent.len() > MAX_LISTED {
         unsent = vec![format!("no request of the {} other kinds", unsent.len())];
     }
     fixed.extend(unsent);

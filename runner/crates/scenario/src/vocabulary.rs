@@ -62,7 +62,7 @@ pub struct Vocabulary {
 }
 
 /// The built-in properties that are checked in every run, even if the scenario does not list them.
-pub(crate) const ALWAYS_JUDGED: [&str; 3] =
+pub(crate) const ALWAYS_CHECKED: [&str; 3] =
     [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];
 
 impl Vocabulary {
@@ -81,7 +81,7 @@ impl Vocabulary {
                 Tense::EachStep | Tense::History => always.push(property.name),
             }
         }
-        always.extend(ALWAYS_JUDGED);
+        always.extend(ALWAYS_CHECKED);
         eventually.push(builtin::REPLY);
         let names = |points: &[Point]| points.iter().map(|point| point.name).collect();
         let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();

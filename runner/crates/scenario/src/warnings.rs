@@ -17,14 +17,14 @@ use super::error::Problem;
 static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
 /// Notes that a file was read, so that its warnings are printed.
-pub(super) fn expect_of(path: &Path) {
+pub(super) fn mark_as_read(path: &Path) {
     READ.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
 }
 
 /// Prints the warnings about a scenario to standard error, unless that was done since its file was read.
 pub(super) fn print(source: &Source, warnings: Vec<Problem>) {
-    let is_news = READ.lock().unwrap_or_else(PoisonError::into_inner).remove(&source.path);
-    if is_news && !warnings.is_empty() {
+    let is_first_time = READ.lock().unwrap_or_else(PoisonError::into_inner).remove(&source.path);
+    if is_first_time && !warnings.is_empty() {
         // If standard error cannot be written to, the warning is lost.
         let _ = writeln!(io::stderr(), "{}\n", source.errors(warnings));
     }

@@ -4,17 +4,17 @@ use sim_yaml::Node;
 
 use super::error::Problem;
 use super::quantities;
-use super::remedy::Remedy;
+use super::remedy::Suggestion;
 
 /// Parses one document and normalises the quantities in it.
 pub(super) fn parse(text: &str) -> Result<Node, Problem> {
     match sim_yaml::read(text) {
         Ok(mut tree) => {
-            quantities::make_plain(&mut tree);
+            quantities::normalise(&mut tree);
             Ok(tree)
         }
         Err(wrong) => {
-            let remedy = Remedy::of_text(wrong.help, wrong.correction);
+            let remedy = Suggestion::of_text(wrong.help, wrong.correction);
             Err(Problem::at(wrong.span, wrong.error).help(remedy))
         }
     }

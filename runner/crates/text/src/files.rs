@@ -13,27 +13,27 @@ use tempfile::NamedTempFile;
 use super::paths;
 
 /// Checks that a file can be written at `path`, without creating it.
-pub fn find_room_for(path: &Path) -> anyhow::Result<()> {
+pub fn ensure_file_writable(path: &Path) -> anyhow::Result<()> {
     if path.is_dir() {
         anyhow::bail!("{} is a folder: name a file in it", path.display());
     }
     if is_device(path) {
         return Ok(());
     }
-    find_room(path.parent().unwrap_or_else(|| Path::new(".")), "")
+    check_writable(path.parent().unwrap_or_else(|| Path::new(".")), "")
 }
 
 /// Checks that files can be written to the folder of `--out`, which need not exist yet.
-pub fn find_room_in(folder: &Path) -> anyhow::Result<()> {
-    find_room(folder, "; choose another with --out DIR")
+pub fn ensure_folder_writable(folder: &Path) -> anyhow::Result<()> {
+    check_writable(folder, "; choose another with --out DIR")
 }
 
-fn find_room(folder: &Path, remedy: &str) -> anyhow::Result<()> {
+fn check_writable(folder: &Path, hint: &str) -> anyhow::Result<()> {
     let exists = |at: &&Path| fs::symlink_metadata(at).is_ok();
     let there = folder.ancestors().find(exists).unwrap_or_else(|| Path::new("."));
     let wrong = || format!("cannot write results to {}", folder.display());
     if !there.is_dir() {
-        let why = anyhow::anyhow!("{} is not a folder{remedy}", there.display());
+        let why = anyhow::anyhow!("{} is not a folder{hint}", there.display());
         return Err(why.context(wrong()));
     }
     // The temporary file is anonymous, so it cannot be left behind.
@@ -42,13 +42,13 @@ fn find_room(folder: &Path, remedy: &str) -> anyhow::Result<()> {
 }
 
 /// Writes `text` to a file atomically.
-pub fn place_text(path: &Path, text: &str) -> anyhow::Result<()> {
-    place_with(path, |file| file.write_all(text.as_bytes()))
+pub fn write_atomically(path: &Path, text: &str) -> anyhow::Result<()> {
+    write_atomically_with(path, |file| file.write_all(text.as_bytes()))
         .with_context(|| format!("cannot write {}", path.display()))
 }
 
 /// Writes a file atomically, with the contents that `write` produces.
-pub fn place_with(
+pub fn write_atomically_with(
     path: &Path,
     write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
 ) -> io::Result<()> {
@@ -84,7 +84,7 @@ fn is_device(path: &Path) -> bool {
 /// unlocked one must have been left by a killed process.
 fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
     let mut builder = tempfile::Builder::new();
-    builder.prefix(UNFINISHED.0).suffix(UNFINISHED.1);
+    builder.prefix(TEMP_AFFIXES.0).suffix(TEMP_AFFIXES.1);
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt as _;
@@ -103,7 +103,7 @@ fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
 }
 
 /// The prefix and suffix of temporary file names.
-const UNFINISHED: (&str, &str) = (".sim-", ".tmp");
+const TEMP_AFFIXES: (&str, &str) = (".sim-", ".tmp");
 
 /// Removes the incomplete files that killed processes left in a folder.
 pub fn remove_abandoned(folder: &Path) -> io::Result<()> {
@@ -111,7 +111,7 @@ pub fn remove_abandoned(folder: &Path) -> io::Result<()> {
         let entry = entry?;
         let name = entry.file_name();
         let is_unfinished =
-            |name: &str| name.starts_with(UNFINISHED.0) && name.ends_with(UNFINISHED.1);
+            |name: &str| name.starts_with(TEMP_AFFIXES.0) && name.ends_with(TEMP_AFFIXES.1);
         if !name.to_str().is_some_and(is_unfinished) {
             continue;
         }
@@ -143,37 +143,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_are_placed_whole_and_folders_made() {
+    fn writes_replace_files_and_create_folders() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("a/b/c.json");
-        place_text(&path, "a longer one\n").unwrap();
-        place_text(&path, "short\n").unwrap();
+        write_atomically(&path, "a longer one\n").unwrap();
+        write_atomically(&path, "short\n").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "short\n");
         let files = fs::read_dir(path.parent().unwrap()).unwrap().count();
         assert_eq!(files, 1, "nothing is left beside it");
     }
 
     #[test]
-    fn what_a_killed_process_left_is_removed_and_what_another_one_writes_is_not() {
+    fn only_abandoned_temporary_files_are_removed() {
         let folder = tempfile::tempdir().unwrap();
         let abandoned = folder.path().join(".sim-Abc123.tmp");
         fs::write(&abandoned, "{ \"schema\": 1, \"bui").unwrap();
         let in_use = temporary(folder.path()).unwrap();
-        place_text(&folder.path().join("a.json"), "{}\n").unwrap();
+        write_atomically(&folder.path().join("a.json"), "{}\n").unwrap();
         assert!(!abandoned.exists() && in_use.path().exists());
     }
 
     #[test]
     #[cfg(unix)]
-    fn a_link_and_a_device_stay() {
+    fn symlinks_and_devices_are_not_replaced() {
         let folder = tempfile::tempdir().unwrap();
         let [file, link] = ["file", "link"].map(|name| folder.path().join(name));
         fs::write(&file, "old").unwrap();
         std::os::unix::fs::symlink(&file, &link).unwrap();
-        place_text(&link, "new").unwrap();
+        write_atomically(&link, "new").unwrap();
         assert!(link.is_symlink());
         assert_eq!(fs::read_to_string(&file).unwrap(), "new");
-        place_text(Path::new("/dev/null"), "nothing").unwrap();
+        write_atomically(Path::new("/dev/null"), "nothing").unwrap();
         assert!(is_device(Path::new("/dev/null")));
     }
 }

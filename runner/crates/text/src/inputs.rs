@@ -33,7 +33,7 @@ pub fn collect<T>(run: impl FnOnce() -> T) -> (T, BTreeSet<PathBuf>) {
 /// A hash of the contents of a file, in hexadecimal.
 ///
 /// # Errors
-/// If it is not a regular file, or cannot be read.
+/// Fails if the path is not a readable regular file.
 pub fn hash(path: &Path) -> io::Result<String> {
     const CHUNK: u64 = 1 << 20;
     // A pipe or a device might never end.

@@ -24,7 +24,7 @@ pub fn timer(timer: &dyn fmt::Debug) -> String {
 }
 
 /// The names of the node placeholders in triggered faults.
-const STAND_INS: [(Seat, &str); 4] = [
+const PLACEHOLDERS: [(Seat, &str); 4] = [
     (trap::IT, "it"),
     (trap::RECEIVER, "receiver"),
     (trap::another(0), "another"),
@@ -84,7 +84,7 @@ impl Names {
     /// The name of a process: its node's name, followed by `'` if the process is a Byzantine twin.
     #[must_use]
     pub fn seat(&self, seat: Seat, world: &World) -> String {
-        if let Some((_, name)) = STAND_INS.iter().find(|(stand_in, _)| *stand_in == seat) {
+        if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
             return (*name).into();
         }
         let node = self.node(world.identity(seat));
@@ -129,7 +129,7 @@ impl Names {
     /// Marks the words in `text` as data that [`rename`](Self::rename) must not change.
     #[must_use]
     pub fn with_data(mut self, text: &str) -> Self {
-        self.in_data.extend(identities(text).map(|(_, node)| node));
+        self.in_data.extend(node_ids(text).map(|(_, node)| node));
         self.in_data.sort_unstable();
         self.in_data.dedup();
         self
@@ -147,7 +147,7 @@ impl Names {
     pub fn rename(&self, text: &str) -> String {
         let mut renamed = String::with_capacity(text.len());
         let (mut copied, mut scanned, mut is_quoted) = (0, 0, false);
-        for (at, node) in identities(text) {
+        for (at, node) in node_ids(text) {
             for letter in text[scanned..at.start].chars() {
                 is_quoted = letter != '\n' && is_quoted != (letter == '"');
             }
@@ -170,7 +170,7 @@ impl Names {
 }
 
 /// Finds the words in `text` that look like node IDs, with their byte ranges.
-fn identities(text: &str) -> impl Iterator<Item = (Range<usize>, NodeId)> {
+fn node_ids(text: &str) -> impl Iterator<Item = (Range<usize>, NodeId)> {
     let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     text.match_indices('n').filter_map(move |(at, _)| {
         let end = at + 1 + text[at + 1..].bytes().take_while(u8::is_ascii_digit).count();
@@ -200,13 +200,13 @@ mod tests {
     }
 
     #[test]
-    fn names_continue_where_the_scenario_ends_and_never_twice() {
+    fn default_names_avoid_duplicates() {
         let names = Names::new(vec!["D".into(), "pool1".into()]).continued(5);
         assert_eq!(names.iter().collect::<Vec<_>>(), ["D", "pool1", "C", "n3", "E"]);
     }
 
     #[test]
-    fn texts_of_the_protocol_get_the_names_of_the_scenario() {
+    fn node_ids_are_replaced_with_scenario_names() {
         let names = Names::letters(3);
         assert_eq!(names.rename("n0 and n2 both lead; {n1}"), "A and C both lead; {B}");
         assert_eq!(names.rename("n7, n01, in0, n0x and others"), "n7, n01, in0, n0x and others");

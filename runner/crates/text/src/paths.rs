@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_letter_of_a_path_is_seen() {
+    fn control_characters_are_escaped() {
         assert_eq!(visible("a\u{1b}[31m\u{202e}é.yaml"), "a\\u{1b}[31m\\u{202e}é.yaml");
     }
 

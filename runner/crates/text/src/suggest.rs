@@ -3,7 +3,7 @@
 use crate::words::clipped;
 
 /// Names longer than this are truncated in messages.
-const WIDEST: usize = 60;
+const MAX_NAME_WIDTH: usize = 60;
 
 /// Returns the candidate most similar to a misspelt word, if any is close enough.
 pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
@@ -29,7 +29,9 @@ pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
 /// The edit distance, counting insertions, deletions, substitutions and adjacent transpositions.
 pub(crate) fn distance(from: &str, to: &str) -> usize {
     let (from, to): (Vec<char>, Vec<char>) = (from.chars().collect(), to.chars().collect());
-    if from.len().abs_diff(to.len()) > MOST || from.len().max(to.len()) > LONGEST {
+    if from.len().abs_diff(to.len()) > MAX_LENGTH_DIFFERENCE
+        || from.len().max(to.len()) > MAX_LENGTH
+    {
         return usize::MAX;
     }
     let mut before_last: Vec<usize> = Vec::new();
@@ -38,11 +40,11 @@ pub(crate) fn distance(from: &str, to: &str) -> usize {
         let mut row = vec![i];
         for j in 1..=to.len() {
             let replaced = last[j - 1] + usize::from(from[i - 1] != to[j - 1]);
-            let mut least = replaced.min(last[j] + 1).min(row[j - 1] + 1);
+            let mut minimum = replaced.min(last[j] + 1).min(row[j - 1] + 1);
             if i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1] {
-                least = least.min(before_last[j - 2] + 1);
+                minimum = minimum.min(before_last[j - 2] + 1);
             }
-            row.push(least);
+            row.push(minimum);
         }
         before_last = std::mem::replace(&mut last, row);
     }
@@ -52,14 +54,14 @@ pub(crate) fn distance(from: &str, to: &str) -> usize {
 /// Joins names as in "A", "A and B" or "A, B and C". Long lists are truncated.
 pub fn list<'a>(names: impl IntoIterator<Item = &'a str>, and: &str) -> String {
     // A name may be of any length, but a message must stay readable.
-    let names: Vec<String> = names.into_iter().map(|name| clipped(name, WIDEST)).collect();
+    let names: Vec<String> = names.into_iter().map(|name| clipped(name, MAX_NAME_WIDTH)).collect();
     match &names[..] {
         [] => "none".into(),
         [one] => one.clone(),
-        [first @ .., last] if names.len() <= SHOWN => {
+        [first @ .., last] if names.len() <= MAX_LISTED => {
             format!("{} {and} {last}", first.join(", "))
         }
-        _ => format!("{}, … ({} in total)", names[..SHOWN].join(", "), names.len()),
+        _ => format!("{}, … ({} in total)", names[..MAX_LISTED].join(", "), names.len()),
     }
 }
 
@@ -82,18 +84,18 @@ pub fn did_you_mean<'a>(
 }
 
 /// Words whose lengths differ by more than this are not compared.
-const MOST: usize = 8;
+const MAX_LENGTH_DIFFERENCE: usize = 8;
 /// Words longer than this are not compared.
-const LONGEST: usize = 80;
+const MAX_LENGTH: usize = 80;
 /// The maximum number of names to list in a message.
-const SHOWN: usize = 30;
+const MAX_LISTED: usize = 30;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn slips_of_the_fingers_are_recognised() {
+    fn typos_are_recognised() {
         let known = ["latency", "loss", "duplicate", "reorder", "linearizable"];
         let meant = |word| closest(word, known);
         assert_eq!(meant("lattency"), Some("latency"));
@@ -108,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_read_as_sentences_do() {
+    fn lists_are_joined_and_truncated() {
         assert_eq!(list([], "and"), "none");
         assert_eq!(list(["A"], "and"), "A");
         assert_eq!(list(["A", "B", "C"], "or"), "A, B or C");

@@ -7,18 +7,18 @@ use anstyle::Style;
 pub struct Cell {
     text: String,
     style: Style,
-    least: usize,
+    minimum: usize,
 }
 
 impl Cell {
     /// Creates a cell with the given style.
     pub fn styled(text: impl Into<String>, style: Style) -> Self {
-        Self { text: text.into(), style, least: 0 }
+        Self { text: text.into(), style, minimum: 0 }
     }
 
     /// Makes the column at least this wide, even if all of its cells are narrower.
-    pub fn at_least(self, least: usize) -> Self {
-        Self { least, ..self }
+    pub fn at_least(self, minimum: usize) -> Self {
+        Self { minimum, ..self }
     }
 
     fn width(&self) -> usize {
@@ -38,7 +38,7 @@ pub fn aligned<R: AsRef<[Cell]>>(rows: &[R]) -> Vec<String> {
     for row in rows.iter().map(AsRef::as_ref) {
         widths.resize(widths.len().max(row.len()), 0);
         for (cell, width) in row.iter().zip(&mut widths) {
-            *width = cell.width().max(cell.least).max(*width);
+            *width = cell.width().max(cell.minimum).max(*width);
         }
     }
     rows.iter().map(|row| line(row.as_ref(), &widths)).collect()
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn columns_never_move_and_lines_end_without_blanks() {
+    fn columns_align_without_trailing_spaces() {
         let rows =
             [["a", "long", "x"], ["bcd", "", "y"], ["", "z", ""]].map(|row| row.map(Cell::from));
         assert_eq!(aligned(&rows), ["a    long  x", "bcd        y", "     z"]);

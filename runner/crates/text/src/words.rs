@@ -88,9 +88,9 @@ pub fn clipped(text: &str, width: usize) -> String {
 /// Shortens a message that may contain huge user values, by truncating each long word and then the whole message.
 pub fn readable(text: &str) -> String {
     const LONGEST_WORD: usize = 60;
-    const LONGEST: usize = 1_000;
+    const MAX_LENGTH: usize = 1_000;
     let words: Vec<String> = text.split(' ').map(|word| clipped(word, LONGEST_WORD)).collect();
-    clipped(&words.join(" "), LONGEST)
+    clipped(&words.join(" "), MAX_LENGTH)
 }
 
 /// Returns the first sentence of `text`, on a single line.
@@ -134,13 +134,13 @@ mod tests {
     }
 
     #[test]
-    fn names_stand_in_rows() {
+    fn names_are_packed_into_rows() {
         let names = ["ab", "cd", "ef", "unbreakable"].map(String::from);
         assert_eq!(in_rows(&names, 6), ["ab  cd", "ef", "unbreakable"]);
     }
 
     #[test]
-    fn a_value_of_thousands_of_letters_does_not_hide_the_rest() {
+    fn huge_values_are_truncated() {
         let long = "x".repeat(10_000);
         let text = readable(&format!("it read {long} and not 7"));
         assert!(text.starts_with("it read xxx") && text.ends_with("xxx… and not 7"), "{text}");

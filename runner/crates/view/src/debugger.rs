@@ -16,7 +16,7 @@ use std::time::Duration as RealTime;
 use anyhow::bail;
 use ratatui::crossterm::event::{self, Event};
 
-use sim_record::run::played::Playable;
+use sim_record::run::played::EditableRun;
 
 use self::keys::Action;
 use self::model::Session;
@@ -25,7 +25,7 @@ use self::screen::Screen;
 /// The settings for a debugger session.
 pub struct DebuggerOptions<'a> {
     /// The run to step through.
-    pub run: Playable<'a>,
+    pub run: EditableRun<'a>,
     /// Whether to use colours.
     pub is_colored: bool,
     /// Set by a signal that asks the process to end.
@@ -34,7 +34,7 @@ pub struct DebuggerOptions<'a> {
 
 /// How a session ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Ended {
+pub enum ExitReason {
     /// The user quit.
     Quit,
     /// Ctrl-C, or a signal that asks the process to end.
@@ -42,8 +42,8 @@ pub enum Ended {
 }
 
 /// Shows the run until the user quits.
-pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<Ended> {
-    if !Screen::is_there() {
+pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<ExitReason> {
+    if !Screen::is_available() {
         bail!("--interactive needs a terminal for input and output");
     }
     let DebuggerOptions { run, is_colored, stop } = options;
@@ -54,16 +54,16 @@ pub fn show(options: DebuggerOptions<'_>) -> anyhow::Result<Ended> {
         // Poll with a timeout so that signals are noticed promptly.
         if !event::poll(RealTime::from_millis(200))? {
             if stop.load(Ordering::Relaxed) {
-                return Ok(Ended::Interrupted);
+                return Ok(ExitReason::Interrupted);
             }
             continue;
         }
         // A resize needs no handling, because the next iteration redraws the screen.
         let Event::Key(key) = event::read()? else { continue };
         match keys::press(&mut session, key) {
-            Action::GoOn => {}
-            Action::Quit => return Ok(Ended::Quit),
-            Action::Interrupt => return Ok(Ended::Interrupted),
+            Action::Continue => {}
+            Action::Quit => return Ok(ExitReason::Quit),
+            Action::Interrupt => return Ok(ExitReason::Interrupted),
         }
     }
 }

@@ -36,7 +36,7 @@ impl Document<'_> {
         STYLES.iter().chain(self.styles).try_for_each(|style| writeln!(out, "{style}"))?;
         write!(out, "</style>\n</head>\n<body>\n{}", self.body)?;
         write!(out, r#"<script type="application/json" id="data">"#)?;
-        serde_json::to_writer(WithinScript(out), data)?;
+        serde_json::to_writer(ScriptEscaper(out), data)?;
         writeln!(out, "</script>\n<script>")?;
         SCRIPTS.iter().chain(self.scripts).try_for_each(|script| writeln!(out, "{script}"))?;
         writeln!(out, "</script>\n</body>\n</html>")
@@ -44,9 +44,9 @@ impl Document<'_> {
 }
 
 /// Escapes `<` in JSON so that it can be embedded in a script element. No other character can close the element.
-struct WithinScript<'a>(&'a mut dyn io::Write);
+struct ScriptEscaper<'a>(&'a mut dyn io::Write);
 
-impl io::Write for WithinScript<'_> {
+impl io::Write for ScriptEscaper<'_> {
     fn write(&mut self, text: &[u8]) -> io::Result<usize> {
         let plain = text.iter().position(|byte| *byte == b'<').unwrap_or(text.len());
         if plain > 0 {

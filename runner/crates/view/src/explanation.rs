@@ -17,7 +17,7 @@ use sim_text::words::{WIDTH, clipped, wrapped};
 const HEADING: Style = Style::new().bold();
 
 /// The context of an explanation.
-pub struct About<'a> {
+pub struct ExplanationContext<'a> {
     /// The scenario's file or name, as the user typed it.
     pub path: &'a str,
     /// The seed of the original run, if a shrunk version of it is explained.
@@ -34,7 +34,7 @@ pub struct About<'a> {
     pub is_interrupted: bool,
 }
 
-impl About<'_> {
+impl ExplanationContext<'_> {
     /// A title that identifies the run.
     fn title(&self, explanation: &Explanation) -> String {
         match self.shrunk_from {
@@ -53,17 +53,17 @@ impl About<'_> {
 }
 
 /// The full explanation that `sim explain --all` prints.
-pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = opening(explanation, about);
-    lines.extend(came_about(explanation, about));
+    lines.extend(causal_history(explanation, about));
     lines.extend(prevented(explanation, about));
     lines.extend(lost(explanation, about));
     lines.push(String::new());
     lines.extend(["To replay the run:".to_owned(), format!("  {}", about.replay)]);
     lines.extend(about.drawn.map(|drawn| format!("  {drawn}")));
     if about.is_interrupted {
-        let said = "the results above are incomplete";
-        lines.extend([String::new(), format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: {said}")]);
+        let paragraph = "the results above are incomplete";
+        lines.extend([String::new(), format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: {paragraph}")]);
     }
     lines
 }
@@ -73,32 +73,32 @@ fn heading(text: &str) -> Vec<String> {
 }
 
 /// Wraps and indents a paragraph.
-fn said(text: &str) -> Vec<String> {
+fn paragraph(text: &str) -> Vec<String> {
     let lines = wrapped(text, WIDTH - INDENT.len());
     lines.into_iter().map(|line| format!("{INDENT}{line}")).collect()
 }
 
 const INDENT: &str = "  ";
 
-fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+fn opening(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let Explanation { property, message, .. } = explanation;
     let mut lines = vec![about.title(explanation), String::new()];
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
     lines.extend(
         about
             .promise
-            .map(|promise| said(&format!("The property requires that {promise}.")))
+            .map(|promise| paragraph(&format!("The property requires that {promise}.")))
             .unwrap_or_default(),
     );
     if let Some(Flaw { name, about: what, .. }) = about.flaw {
-        lines.extend(said(&format!("The flaw {name} is enabled: {what}.")));
+        lines.extend(paragraph(&format!("The flaw {name} is enabled: {what}.")));
     }
     let (seen, broken) = (explanation.seen_ns, explanation.broken_ns);
     let at = match seen == broken {
         true => format!("At {}:", time(broken)),
         false => format!("At {}, detected after the run ended:", time(broken)),
     };
-    lines.extend(said(&at));
+    lines.extend(paragraph(&at));
     let message = with_short_durations(message);
     let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
     let sentence = wrapped(first, WIDTH - 2 * INDENT.len());
@@ -128,10 +128,10 @@ fn time(nanos: u64) -> Time {
     Time::from_nanos(nanos)
 }
 
-fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("How it happened");
     if explanation.chains.is_empty() && !explanation.is_complete {
-        lines.extend(said(about.why_not()));
+        lines.extend(paragraph(about.why_not()));
     }
     for Chain { to, links } in &explanation.chains {
         let title = match to.strip_prefix("the state of ") {
@@ -139,15 +139,15 @@ fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
             None if to == "the end" => String::from("Causal history of the violation:"),
             None => format!("Causal history of {to}:"),
         };
-        lines.extend(said(&title));
+        lines.extend(paragraph(&title));
         lines.extend(links.iter().flat_map(link));
     }
     if let Some(difference) = &explanation.first_difference {
-        lines.extend(said("The first step that differs when the bug is switched off:"));
+        lines.extend(paragraph("The first step that differs when the bug is switched off:"));
         lines.extend(link(difference));
     }
     if !explanation.faults.is_empty() {
-        lines.extend(said("Faults active at the time:"));
+        lines.extend(paragraph("Faults active at the time:"));
         lines.extend(explanation.faults.iter().flat_map(link));
     }
     lines
@@ -185,14 +185,14 @@ fn beside(head: &str, step: &str) -> Vec<String> {
     lines.map(|line| clipped(&line, WIDTH)).collect()
 }
 
-fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+fn prevented(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("A change that prevents it");
     let Some(sibling) = &explanation.sibling else {
         let why = match explanation.is_complete {
             true => "Changing any single random decision does not prevent it.",
             false => about.why_not(),
         };
-        lines.extend(said(why));
+        lines.extend(paragraph(why));
         return lines;
     };
     let Sibling { entry, was, is_threshold, breaks_ns, .. } = sibling;
@@ -204,14 +204,14 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
             time(*at)
         ),
     };
-    lines.extend(said(&how));
+    lines.extend(paragraph(&how));
     for (number, (key, value)) in entry.iter().enumerate() {
         let dash = if number == 0 { "- " } else { "  " };
         lines.push(format!("{INDENT}{INDENT}{dash}{key}: {value}"));
     }
     let was = outcome(was);
     let enough = if *is_threshold { " A smaller change is not enough." } else { "" };
-    lines.extend(said(&format!(
+    lines.extend(paragraph(&format!(
         "The original choice, made at {}, was {was}.{enough}",
         time(sibling.at_ns)
     )));
@@ -221,21 +221,21 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 
 fn parting(parting: &Parting) -> Vec<String> {
     let mut lines =
-        said("The first event that differs, in the original run and then in the changed one:");
+        paragraph("The first event that differs, in the original run and then in the changed one:");
     let over = || vec![format!("{INDENT}{INDENT}(the run has ended)")];
     lines.extend(parting.here.as_ref().map_or_else(over, link));
     lines.extend(parting.there.as_ref().map_or_else(over, link));
     lines
 }
 
-fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+fn lost(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("The decisive step");
     let Some(futures) = &explanation.futures else {
-        lines.extend(said(about.why_not()));
+        lines.extend(paragraph(about.why_not()));
         return lines;
     };
     let Futures { of_each, until_ns, points, lost } = futures;
-    lines.extend(said(&format!(
+    lines.extend(paragraph(&format!(
         "From each point in time below, the run was continued {of_each} times with new random \
          values. The bars show how many of these runs violate the property by {}:",
         time(*until_ns)
@@ -252,7 +252,7 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         ));
     }
     let Some(lost) = lost else {
-        lines.extend(said(match futures.all_fail() {
+        lines.extend(paragraph(match futures.all_fail() {
             true => "Random values make no difference: the scenario alone causes the violation.",
             false => "No single step was decisive.",
         }));
@@ -264,7 +264,7 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         false => " The events and random values in that interval:",
     };
     let until = time(points[lost.point].at_ns);
-    lines.extend(said(&format!(
+    lines.extend(paragraph(&format!(
         "The chance of failure rises most between {} and {until}.{and}",
         time(since)
     )));

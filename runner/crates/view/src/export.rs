@@ -31,7 +31,7 @@ use sim_record::run::prepared::Prepared;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
-pub enum Notation {
+pub enum ExportFormat {
     /// The history in Jepsen's EDN format. Knossos checks one key at a time with its cas-register model; to select
     /// key x, use `grep ':key :x,'`. For jepsen.independent, replace each value with
     /// `(independent/tuple (:key op) (:value op))`. Maelstrom workloads are written in Maelstrom's own form
@@ -58,7 +58,7 @@ fn exact(number: u64) -> Json {
     if number <= 1 << 53 { Json::from(number) } else { Json::from(number.to_string()) }
 }
 
-impl Notation {
+impl ExportFormat {
     /// The format's name on the command line.
     fn name(self) -> String {
         let value = clap::ValueEnum::to_possible_value(&self);
@@ -72,14 +72,14 @@ impl Notation {
 }
 
 /// An export that is ready to write. Event traces are streamed, because they can take gigabytes.
-pub enum Exported<'a> {
+pub enum PreparedExport<'a> {
     /// The complete text.
     Text(String),
     /// A run, and the function that writes its events one by one.
     Events(&'a Chronicle, fn(&Chronicle, &mut dyn io::Write) -> io::Result<()>),
 }
 
-impl Exported<'_> {
+impl PreparedExport<'_> {
     /// Writes the export to `out`.
     pub fn write(&self, out: &mut dyn io::Write) -> io::Result<()> {
         match self {
@@ -93,36 +93,36 @@ impl Exported<'_> {
 /// events](Notation::has_events). `models` are the user's custom models for `sim check`.
 ///
 /// # Errors
-/// Names the part of the run that a format cannot express.
+/// Fails if a format cannot express part of the run.
 pub fn exported<'a>(
-    notations: impl Iterator<Item = Notation>,
+    notations: impl Iterator<Item = ExportFormat>,
     scenario: &dyn Prepared,
     seed: u64,
     recording: Option<&Recording>,
     run: Option<&'a Chronicle>,
     models: &[Model],
-) -> Result<(Vec<Exported<'a>>, Vec<String>), String> {
+) -> Result<(Vec<PreparedExport<'a>>, Vec<String>), String> {
     // The history is recorded once, and only if a format needs it.
     let history = OnceCell::new();
     let history = || history.get_or_init(|| History::record(scenario, seed, recording, models));
     let mut notes = Vec::new();
-    let run = || run.expect("a format has the events");
+    let run = || run.expect("events were recorded for this format");
     let exported = |notation| {
         Ok(match notation {
-            Notation::Jepsen | Notation::Elle | Notation::History => {
+            ExportFormat::Jepsen | ExportFormat::Elle | ExportFormat::History => {
                 let history = history().as_ref().map_err(String::clone)?;
-                Exported::Text(history.export(notation, &mut notes)?)
+                PreparedExport::Text(history.export(notation, &mut notes)?)
             }
-            Notation::Mermaid => Exported::Text(mermaid::text(run())),
-            Notation::Perfetto => Exported::Events(run(), perfetto::write),
-            Notation::Shiviz => Exported::Events(run(), shiviz::write),
-            Notation::Events => Exported::Events(run(), events::write),
-            Notation::Trace => {
+            ExportFormat::Mermaid => PreparedExport::Text(mermaid::text(run())),
+            ExportFormat::Perfetto => PreparedExport::Events(run(), perfetto::write),
+            ExportFormat::Shiviz => PreparedExport::Events(run(), shiviz::write),
+            ExportFormat::Events => PreparedExport::Events(run(), events::write),
+            ExportFormat::Trace => {
                 let trace = scenario.trace(seed, recording);
                 let none = || {
                     format!("{} does not define a log format for its nodes", scenario.protocol())
                 };
-                Exported::Text(trace.ok_or_else(none)?)
+                PreparedExport::Text(trace.ok_or_else(none)?)
             }
         })
     };

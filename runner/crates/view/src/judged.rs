@@ -16,7 +16,7 @@ use sim_text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
 const DOUBT: Style = AnsiColor::Magenta.on_default().bold();
 
 /// A checked history, with everything that its report shows.
-pub struct Judged {
+pub struct CheckedHistory {
     /// The name of the file, as shown to the user.
     pub file: String,
     /// The history that was checked.
@@ -38,12 +38,12 @@ pub struct Judged {
     /// All anomalies, if `--anomalies` was passed.
     pub anomalies: Vec<Explanation>,
     /// The verdicts for all consistency models, if `--anomalies` was passed.
-    pub promises: Promises,
+    pub promises: ModelsByVerdict,
 }
 
 /// The names of consistency models, grouped by verdict.
 #[derive(Default)]
-pub struct Promises {
+pub struct ModelsByVerdict {
     /// The models that the history violates.
     pub ruled_out: Vec<String>,
     /// The models that the history satisfies.
@@ -52,7 +52,7 @@ pub struct Promises {
     pub unknown: Vec<String>,
 }
 
-impl Promises {
+impl ModelsByVerdict {
     /// The non-empty lists, with their headings.
     fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let lists = [
@@ -65,8 +65,8 @@ impl Promises {
 }
 
 /// Formats the verdict for a terminal, including the evidence for any violation.
-pub fn text(judged: &Judged) -> String {
-    let Judged { file, history, model, verdict, notes, keeps, anomalies, .. } = judged;
+pub fn text(judged: &CheckedHistory) -> String {
+    let CheckedHistory { file, history, model, verdict, notes, keeps, anomalies, .. } = judged;
     let operations = many(history.operations() as u64, "operation");
     let processes = match history.processes() {
         1 => "1 process".to_owned(),
@@ -154,7 +154,7 @@ fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
     for Explanation { anomaly, object, operations, because, .. } in anomalies {
         let on = object.as_ref().map_or_else(String::new, |object| format!(" on key {object}"));
         let places: Vec<String> =
-            operations.iter().map(|it| format!("{place} {}", it.line)).collect();
+            operations.iter().map(|operation| format!("{place} {}", operation.line)).collect();
         let anomaly = title(anomaly);
         lines.extend(wrapped(&format!("  {anomaly}{on}: {}", listed(&places)), WIDTH));
         for reason in because {
@@ -208,8 +208,8 @@ fn table(found: &Explanation, place: &str) -> Vec<String> {
 const SHOWN: usize = 16;
 
 /// Formats the verdict as a JSON object.
-pub fn json(judged: &Judged) -> Json {
-    let Judged { file, history, model, consistency, verdict, notes, keeps, .. } = judged;
+pub fn json(judged: &CheckedHistory) -> Json {
+    let CheckedHistory { file, history, model, consistency, verdict, notes, keeps, .. } = judged;
     let promised = match model.promise() {
         Some(_) if model.is_eventual() => "eventual".to_owned(),
         Some(_) => "invariant".to_owned(),

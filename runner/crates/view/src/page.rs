@@ -19,7 +19,7 @@ use sim_record::chronicle::{Chronicle, Excerpt};
 
 /// The metadata shown alongside a run.
 #[derive(Serialize)]
-pub struct About<'a> {
+pub struct RunMetadata<'a> {
     /// The scenario's file.
     pub(crate) scenario: String,
     pub(crate) about: &'a str,
@@ -35,7 +35,7 @@ pub struct About<'a> {
     /// The build that wrote the page.
     pub(crate) build: String,
     /// The interactive state, if the user can modify the run.
-    pub(crate) play: Option<Play>,
+    pub(crate) play: Option<InteractiveState>,
     /// The part of the run that is included.
     #[serde(skip)]
     pub(crate) excerpt: Excerpt,
@@ -43,7 +43,7 @@ pub struct About<'a> {
 
 /// The state of an interactive timeline.
 #[derive(Serialize)]
-pub(crate) struct Play {
+pub(crate) struct InteractiveState {
     /// The user's changes, as (scenario list, entry).
     pub(crate) changes: Vec<(&'static str, String)>,
     /// The reasons why any changes in the URL were rejected.
@@ -76,7 +76,7 @@ pub(crate) struct Download {
 /// Writes the HTML timeline of a run, including an explanation of its violation if one is given.
 pub fn write(
     chronicle: &Chronicle,
-    about: &About<'_>,
+    about: &RunMetadata<'_>,
     explanation: Option<&dyn erased_serde::Serialize>,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
@@ -85,7 +85,7 @@ pub fn write(
     scripts.extend(about.play.as_ref().map(|_| PLAY));
     scripts.push("const page = new Page(readData());");
     let document = Document { title: &title, styles: &STYLES, body: BODY, scripts: &scripts };
-    document.write(&data::Data::new(chronicle, about, explanation), out)
+    document.write(&data::TimelineData::new(chronicle, about, explanation), out)
 }
 
 const BODY: &str = include_str!("page/body.html");

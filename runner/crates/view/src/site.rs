@@ -4,8 +4,8 @@ use std::path::Path;
 
 use anyhow::bail;
 
-use super::page::address::Address;
-use super::page::stage::{Saver, Stage};
+use super::page::address::PageQuery;
+use super::page::stage::{SaveMethod, TimelineEditor};
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::Source;
 
@@ -13,7 +13,7 @@ use sim_scenario::Source;
 /// `scenario` (a built-in name) or `yaml` (source text). It may also contain `set` parameters, which work like `--set`.
 ///
 /// # Errors
-/// The reason why there is no such run, for people.
+/// Returns a message for the user if the run cannot be produced.
 pub fn page(catalogue: &Catalogue, query: &str) -> Result<Vec<u8>, String> {
     try_page(catalogue, query)
         .map_err(|error| anstream::adapter::strip_str(&format!("{error:#}")).to_string())
@@ -34,13 +34,13 @@ fn try_page(catalogue: &Catalogue, query: &str) -> anyhow::Result<Vec<u8>> {
     };
     let source = source.with_overrides(&all("set"))?;
     let scenario = catalogue.prepare(&source)?;
-    let stage = Stage {
+    let stage = TimelineEditor {
         catalogue,
         source: &source,
         scenario: &*scenario,
         seed: scenario.seeds().start,
         path: name.as_deref().map(Path::new),
-        saver: Saver::Browser,
+        saver: SaveMethod::Browser,
     };
-    stage.page(&Address::read(query))
+    stage.page(&PageQuery::read(query))
 }

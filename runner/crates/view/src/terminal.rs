@@ -27,12 +27,12 @@ pub enum Color {
 
 /// Buffered standard output. It strips colours when they are disabled, and ignores writes after a broken pipe or other
 /// error.
-pub struct Out {
+pub struct BufferedStdout {
     inner: Option<BufWriter<AutoStream<io::Stdout>>>,
     colored: bool,
 }
 
-impl Out {
+impl BufferedStdout {
     /// Standard output, with colours as `color` requests.
     pub fn new(color: Color) -> Self {
         let stdout = AutoStream::new(io::stdout(), choice(color));
@@ -72,7 +72,7 @@ impl Out {
     }
 }
 
-impl Write for Out {
+impl Write for BufferedStdout {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.write_all(bytes)?;
         Ok(bytes.len())

@@ -9,7 +9,7 @@ use sim_text::table::{Cell, aligned};
 use sim_text::words::grouped;
 
 /// The formatted statistics for one flaw.
-struct Figures {
+struct FlawStatistics {
     median: String,
     most: String,
     simulated: String,
@@ -35,7 +35,7 @@ fn median<T: Ord>(values: impl Iterator<Item = T>) -> Option<T> {
     values.into_iter().nth(middle)
 }
 
-impl Figures {
+impl FlawStatistics {
     fn of(results: &FlawResult, options: &ZooOptions<'_>) -> Self {
         let seeds = |searches: &[&Search], percent, most| match needed(searches, percent) {
             _ if searches.is_empty() => String::from("–"),
@@ -52,9 +52,9 @@ impl Figures {
         Self {
             median: seeds(&hunts, 50, options.most),
             most: seeds(&hunts, 95, options.most),
-            simulated: median(hunts.iter().map(|it| it.simulated()))
+            simulated: median(hunts.iter().map(|hunt| hunt.simulated()))
                 .map_or_else(String::new, rough),
-            events: median(hunts.iter().map(|it| it.events)).map_or_else(String::new, grouped),
+            events: median(hunts.iter().map(|hunt| hunt.events)).map_or_else(String::new, grouped),
             triggered: format!("{} of {}", grouped(triggered), grouped(of)),
             swarms: Strategy::ALL.map(by),
         }
@@ -66,10 +66,10 @@ impl Figures {
 pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
-        let figures = Figures::of(one, options);
+        let figures = FlawStatistics::of(one, options);
         let style = if one.wrong().is_empty() { Style::new() } else { BAD };
         let name = Cell::styled(one.flaw.name, style);
-        let Figures { median, most, simulated, events, .. } = figures;
+        let FlawStatistics { median, most, simulated, events, .. } = figures;
         rows.push([name, median.into(), most.into(), simulated.into(), events.into()]);
     }
     let mut rows = aligned(&rows).into_iter();
@@ -98,7 +98,7 @@ fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> 
     let names = Strategy::ALL.map(|strategy| strategy.name().to_owned());
     let mut rows = vec![row("seeds needed with random faults", names)];
     let searched = results.iter().filter(|one| !one.swarms.is_empty());
-    rows.extend(searched.map(|one| row(one.flaw.name, Figures::of(one, options).swarms)));
+    rows.extend(searched.map(|one| row(one.flaw.name, FlawStatistics::of(one, options).swarms)));
     if rows.len() > 1 { aligned(&rows) } else { Vec::new() }
 }
 
@@ -118,9 +118,9 @@ pub fn replies(swapped: &[Swapped]) -> Vec<String> {
 pub fn markdown(results: &[FlawResult], options: &ZooOptions<'_>) -> String {
     let mut text = heading(options);
     for one in results {
-        let figures = Figures::of(one, options);
+        let figures = FlawStatistics::of(one, options);
         let (flaw, found) = (one.flaw, one.finds().count());
-        let Figures { median, most, simulated, events, triggered, swarms } = figures;
+        let FlawStatistics { median, most, simulated, events, triggered, swarms } = figures;
         let swarms = swarms.join(" | ");
         let mut broke = vec![(flaw.breaks, one.as_named())];
         for found in one.finds().filter(|found| found.property != flaw.breaks) {

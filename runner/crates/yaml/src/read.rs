@@ -3,6 +3,8 @@
 //! The library only builds a tree with source positions, which the caller interprets. All of its errors are therefore
 //! syntax errors, which `explain` rewords for users.
 
+mod errors;
+
 use std::fmt;
 use std::ops::Range;
 use std::panic::resume_unwind;
@@ -12,7 +14,7 @@ use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_saphyr::options::{AliasLimits, NonFiniteFloatPolicy};
 use serde_saphyr::{Location, Spanned};
 
-use crate::correction;
+use self::errors::explain;
 use crate::tree::{Node, Value};
 
 /// A YAML syntax error.
@@ -63,20 +65,20 @@ fn tree(text: &str) -> Result<Node, Mistake> {
         reject_unsupported_tags: true,
         // Treat `.inf` and `.nan` as strings.
         non_finite_float_policy: NonFiniteFloatPolicy::AsString,
-        budget: serde_saphyr::budget! { max_nodes: MOST_NODES, max_depth: DEEPEST },
+        budget: serde_saphyr::budget! { max_nodes: MAX_NODES, max_depth: MAX_DEPTH },
         alias_limits: alias_limits(),
     };
-    let raw = serde_saphyr::from_str_with_options::<Spanned<Raw>>(text, options)
+    let raw = serde_saphyr::from_str_with_options::<Spanned<RawValue>>(text, options)
         .map_err(|error| explain(text, &error))?;
-    place(text, raw)
+    to_node(text, raw)
 }
 
 fn alias_limits() -> AliasLimits {
-    serde_saphyr::alias_limits! { max_total_replayed_events: MOST_NODES }
+    serde_saphyr::alias_limits! { max_total_replayed_events: MAX_NODES }
 }
 
 /// A parsed value, before the source text of its plain scalars is attached.
-enum Raw {
+enum RawValue {
     Null,
     Plain,
     Text(String),
@@ -84,28 +86,28 @@ enum Raw {
     Map(Vec<(Spanned<Self>, Spanned<Self>)>),
 }
 
-fn place(text: &str, raw: Spanned<Raw>) -> Result<Node, Mistake> {
+fn to_node(text: &str, raw: Spanned<RawValue>) -> Result<Node, Mistake> {
     let span = bytes(text, &raw.referenced);
     let written = text.get(bytes(text, &raw.defined)).unwrap_or_default();
     let value = match raw.value {
-        Raw::Null => Value::Null,
-        Raw::Plain => Value::Scalar { text: written.into(), quoted: false },
-        Raw::Text(text) => {
+        RawValue::Null => Value::Null,
+        RawValue::Plain => Value::Scalar { text: written.into(), quoted: false },
+        RawValue::Text(text) => {
             let quoted = written != text;
             Value::Scalar { text, quoted }
         }
-        Raw::List(items) => {
-            Value::List(items.into_iter().map(|item| place(text, item)).collect::<Result<_, _>>()?)
-        }
-        Raw::Map(entries) => {
+        RawValue::List(items) => Value::List(
+            items.into_iter().map(|item| to_node(text, item)).collect::<Result<_, _>>()?,
+        ),
+        RawValue::Map(entries) => {
             let mut placed = Vec::with_capacity(entries.len());
             for (key, value) in entries {
-                let key = place(text, key)?;
+                let key = to_node(text, key)?;
                 if key.text().is_none() {
                     let help = "a key must be a plain word, as in `key: value`";
                     return Err(Mistake::new(key.span, "invalid key", help));
                 }
-                placed.push((key, place(text, value)?));
+                placed.push((key, to_node(text, value)?));
             }
             Value::Map(placed)
         }
@@ -132,168 +134,12 @@ fn bytes(text: &str, location: &Location) -> Range<usize> {
     })
 }
 
-/// Rewords an error from the YAML library and adds a suggested fix.
-fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
-    let error = error.without_snippet();
-    let span = error.location().map_or(0..0, |location| bytes(text, &location));
-    let message = error.to_string();
-    let message = message.rfind(" at line ").map_or(message.as_str(), |end| &message[..end]);
-    if let serde_saphyr::Error::DuplicateMappingKey { key, .. } = error {
-        let key = key.as_deref().unwrap_or("this key");
-        let help = "keys must be unique: remove this one or the earlier one";
-        let correction = correction::without_block(text, &span);
-        return Mistake::new(span, format!("`{key}` is set twice"), help).correct(correction);
-    }
-    if message.contains("illegal placement of ':'") {
-        let help = match correction::open_brackets(&text[..span.start]).last() {
-            Some((bracket, line)) => format!("close the `{bracket}` on line {line}"),
-            None => "close the bracket that was opened earlier".into(),
-        };
-        let what = "unexpected key: an earlier bracket is still open";
-        let correction = correction::with_closed_line(text, &span);
-        return Mistake::new(span, what, help).correct(correction);
-    }
-    if message.contains("mapping values are not allowed") {
-        let line = text[..span.start].rsplit('\n').next().unwrap_or_default();
-        return if line.contains(": ") {
-            let help = "put a value that contains `: ` in quotes";
-            let correction = correction::with_quoted_value(text, &span);
-            Mistake::new(span, "unexpected second `:` on this line", help).correct(correction)
-        } else {
-            let help = "keys of the same block must start in the same column; is this line, or the one \
-                 above, indented too far?";
-            let correction = correction::indented_as_above(text, &span);
-            Mistake::new(span, "a key is not allowed here", help).correct(correction)
-        };
-    }
-    if message.contains("unexpected character") && text[span.start..].starts_with(FENCE) {
-        let help = "remove the lines with three backticks, which were probably copied from a Markdown \
-             page";
-        let correction = correction::without_lines(text, |line| line.starts_with(FENCE));
-        return Mistake::new(span, "a Markdown code fence is not allowed in a scenario", help)
-            .correct(correction);
-    }
-    let known = KNOWN.iter().find(|(part, ..)| message.contains(part));
-    match known {
-        Some((_, what, help, correct)) => {
-            let correction = correct(text, &span);
-            Mistake::new(span, *what, *help).correct(correction)
-        }
-        None => {
-            let help = "a scenario consists of YAML keys and values, as in `protocol: raft`";
-            Mistake::new(span, format!("this is not valid YAML: {message}"), help)
-        }
-    }
-}
-
-/// The delimiter of a Markdown code block.
-const FENCE: &str = "```";
-
-/// A substring of the library's message, followed by our message, help text and automatic fix.
-type Known = (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) -> Vec<Edit>);
-
-const KNOWN: [Known; 16] = [
-    (
-        "multiline quoted scalar",
-        "a quote opened on an earlier line is not closed",
-        "close it on the line where it starts",
-        correction::with_closed_quote,
-    ),
-    (
-        "tabs disallowed",
-        "tabs cannot be used for indentation",
-        "indent with spaces",
-        correction::without_tabs,
-    ),
-    (
-        "unclosed bracket",
-        "this bracket is never closed",
-        "close it with `]` or `}`",
-        correction::with_closed_brackets,
-    ),
-    (
-        "unclosed quote",
-        "this quote is never closed",
-        "close it on the same line",
-        correction::with_closed_quote,
-    ),
-    (
-        "did not find expected '-'",
-        "this line's indentation does not match the list above",
-        "align the keys of a list entry with its first key, after the `-`; align anything after \
-         the list with the list's own key",
-        correction::in_the_entry_above,
-    ),
-    (
-        "block sequence entries are not allowed",
-        "a list entry is not allowed here",
-        "each list entry must start with `- ` on a new line",
-        correction::on_a_line_of_its_own,
-    ),
-    (
-        "multiple YAML documents",
-        "a second YAML document starts here",
-        "a file can hold only one scenario: move this one to its own file, and run both with \
-         `sim run FOLDER`",
-        correction::without_second_document,
-    ),
-    (
-        "unknown anchor",
-        "this alias refers to an undefined anchor",
-        "define the anchor earlier in the file with `&name`",
-        by_hand,
-    ),
-    ("recursive references", "this alias refers to itself", "write the value out in full", by_hand),
-    (
-        "unexpected character",
-        "a value cannot start with this character",
-        "put the value in quotes",
-        correction::with_quotes,
-    ),
-    (
-        "unknown escape",
-        "this string contains an unknown escape sequence",
-        "in double quotes write \\\\ for a backslash, or use single quotes",
-        correction::with_plain_backslash,
-    ),
-    (
-        "budget breached",
-        "the scenario is too large",
-        "the limits are 20_000 values and 64 levels",
-        by_hand,
-    ),
-    ("recursion limit", "the scenario is nested too deeply", "the limit is 64 levels", by_hand),
-    (
-        "alias replay limit",
-        "the scenario is too large once its YAML aliases are expanded",
-        "the limits are 20_000 values and 64 levels",
-        by_hand,
-    ),
-    (
-        "unsupported YAML",
-        "this directive is not supported",
-        "remove the line that starts with `%`",
-        correction::without_directives,
-    ),
-    (
-        "unsupported tag",
-        "tags are not supported",
-        "remove the word that starts with `!`, or put it in quotes",
-        correction::without_tag,
-    ),
-];
-
-/// Returns no edits, for errors that cannot be fixed automatically.
-const fn by_hand(_: &str, _: &Range<usize>) -> Vec<Edit> {
-    Vec::new()
-}
-
-const MOST_NODES: usize = 20_000;
-const DEEPEST: usize = 64;
+const MAX_NODES: usize = 20_000;
+const MAX_DEPTH: usize = 64;
 /// The parser's stack size. Unoptimised builds need about 40 KB per level of nesting.
 const STACK: usize = 16 << 20;
 
-impl<'de> Deserialize<'de> for Raw {
+impl<'de> Deserialize<'de> for RawValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(RawVisitor)
     }
@@ -302,66 +148,66 @@ impl<'de> Deserialize<'de> for Raw {
 struct RawVisitor;
 
 impl<'de> Visitor<'de> for RawVisitor {
-    type Value = Raw;
+    type Value = RawValue;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("anything")
     }
 
-    fn visit_bool<E>(self, _: bool) -> Result<Raw, E> {
-        Ok(Raw::Plain)
+    fn visit_bool<E>(self, _: bool) -> Result<RawValue, E> {
+        Ok(RawValue::Plain)
     }
 
-    fn visit_i64<E>(self, _: i64) -> Result<Raw, E> {
-        Ok(Raw::Plain)
+    fn visit_i64<E>(self, _: i64) -> Result<RawValue, E> {
+        Ok(RawValue::Plain)
     }
 
-    fn visit_i128<E>(self, _: i128) -> Result<Raw, E> {
-        Ok(Raw::Plain)
+    fn visit_i128<E>(self, _: i128) -> Result<RawValue, E> {
+        Ok(RawValue::Plain)
     }
 
-    fn visit_u64<E>(self, _: u64) -> Result<Raw, E> {
-        Ok(Raw::Plain)
+    fn visit_u64<E>(self, _: u64) -> Result<RawValue, E> {
+        Ok(RawValue::Plain)
     }
 
-    fn visit_u128<E>(self, _: u128) -> Result<Raw, E> {
-        Ok(Raw::Plain)
+    fn visit_u128<E>(self, _: u128) -> Result<RawValue, E> {
+        Ok(RawValue::Plain)
     }
 
-    fn visit_f64<E>(self, _: f64) -> Result<Raw, E> {
-        Ok(Raw::Plain)
+    fn visit_f64<E>(self, _: f64) -> Result<RawValue, E> {
+        Ok(RawValue::Plain)
     }
 
-    fn visit_str<E>(self, text: &str) -> Result<Raw, E> {
-        Ok(Raw::Text(text.into()))
+    fn visit_str<E>(self, text: &str) -> Result<RawValue, E> {
+        Ok(RawValue::Text(text.into()))
     }
 
-    fn visit_unit<E>(self) -> Result<Raw, E> {
-        Ok(Raw::Null)
+    fn visit_unit<E>(self) -> Result<RawValue, E> {
+        Ok(RawValue::Null)
     }
 
-    fn visit_none<E>(self) -> Result<Raw, E> {
-        Ok(Raw::Null)
+    fn visit_none<E>(self) -> Result<RawValue, E> {
+        Ok(RawValue::Null)
     }
 
-    fn visit_some<D: Deserializer<'de>>(self, deserializer: D) -> Result<Raw, D::Error> {
+    fn visit_some<D: Deserializer<'de>>(self, deserializer: D) -> Result<RawValue, D::Error> {
         deserializer.deserialize_any(self)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Raw, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<RawValue, A::Error> {
         let mut list = Vec::new();
         while let Some(item) = items.next_element()? {
             list.push(item);
         }
-        Ok(Raw::List(list))
+        Ok(RawValue::List(list))
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Raw, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<RawValue, A::Error> {
         let mut map = Vec::new();
         while let Some(entry) = entries.next_entry()? {
             map.push(entry);
         }
-        Ok(Raw::Map(map))
+        Ok(RawValue::Map(map))
     }
 }
 
@@ -372,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_scalar_is_as_written_and_knows_its_place() {
+    fn scalars_keep_their_text_and_span() {
         let text = "\nä: [1_000, 'q'' r', 0x10, \"\\u00e4\"]\nb: >\n  two\n  lines\nc: ~\n";
         let tree = read(text).expect("YAML");
         let list = tree.get("ä").expect("a list");
@@ -400,7 +246,7 @@ mod tests {
 
     /// Another YAML parser, the official successor of `serde_yaml`, reads every scenario as the same values.
     #[test]
-    fn every_scenario_means_the_same_to_another_reader() {
+    fn another_parser_agrees_on_every_scenario() {
         let here = Path::new(env!("CARGO_MANIFEST_DIR"));
         let mut folders = vec![here.join("../../../scenarios"), here.join("../../tests/good")];
         let mut compared = 0;

@@ -47,7 +47,7 @@ fn entry(out: &mut String, key: &Node, value: &Node, column: usize) {
         return folded(out, text);
     }
     let flow = on_one_line(value);
-    let fits = column + key.len() + flow.len() + 2 <= WIDTH && !is_plan(value);
+    let fits = column + key.len() + flow.len() + 2 <= WIDTH && !is_list_of_maps(value);
     if is_scalar(value) || fits {
         out.push_str(&format!(" {flow}\n"));
         return;
@@ -69,7 +69,7 @@ fn entry(out: &mut String, key: &Node, value: &Node, column: usize) {
 const SCRIPT: &str = "script";
 
 /// Whether a value is a list of maps, such as faults or decisions: these are always blocks.
-fn is_plan(node: &Node) -> bool {
+fn is_list_of_maps(node: &Node) -> bool {
     node.items().iter().any(|item| matches!(item.value, Value::Map(_)))
 }
 
@@ -172,8 +172,8 @@ mod tests {
     use super::*;
     use crate::read::read;
 
-    fn again(text: &str) -> String {
-        let tree = read(text).expect("it is YAML");
+    fn round_trip(text: &str) -> String {
+        let tree = read(text).expect("valid YAML");
         let Value::Map(entries) = &tree.value else { panic!("{tree:?}") };
         let written = document(entries);
         let read = read(&written).unwrap_or_else(|error| panic!("{error:?}\n{written}"));
@@ -182,26 +182,29 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_says_the_same() {
-        assert_eq!(again("a: 1\nb: [x, y]\nc: { d: 5ms }\n"), "a: 1\nb: [x, y]\nc: { d: 5ms }\n");
-        assert_eq!(again("a: 'yes: no'\n"), "a: 'yes: no'\n");
-        assert_eq!(again("a: \"it's\\ntwo\"\n"), "a: \"it's\\ntwo\"\n");
+    fn documents_round_trip() {
+        assert_eq!(
+            round_trip("a: 1\nb: [x, y]\nc: { d: 5ms }\n"),
+            "a: 1\nb: [x, y]\nc: { d: 5ms }\n"
+        );
+        assert_eq!(round_trip("a: 'yes: no'\n"), "a: 'yes: no'\n");
+        assert_eq!(round_trip("a: \"it's\\ntwo\"\n"), "a: \"it's\\ntwo\"\n");
         let faults = "f:\n  - p: A,B | C\n    at: 2s\n  - heal: all\n    at: 3s\n";
-        assert_eq!(again(faults), faults);
-        assert_eq!(again("a: ~\nb: ''\nc: []\nd: {}\n"), "a: ~\nb: ''\nc: []\nd: {}\n");
+        assert_eq!(round_trip(faults), faults);
+        assert_eq!(round_trip("a: ~\nb: ''\nc: []\nd: {}\n"), "a: ~\nb: ''\nc: []\nd: {}\n");
         let aliased = "a: &x { c: 1 }\nb: *x\n";
-        assert_eq!(again(aliased), "a: { c: 1 }\nb: { c: 1 }\n");
-        again("a: {b: 'A,B | C', c: -500ms, d: '- x', e: '#', f: '7'}\n");
-        again("a: |\n  one\n  two\nb: >\n  folded\n  text\n");
+        assert_eq!(round_trip(aliased), "a: { c: 1 }\nb: { c: 1 }\n");
+        round_trip("a: {b: 'A,B | C', c: -500ms, d: '- x', e: '#', f: '7'}\n");
+        round_trip("a: |\n  one\n  two\nb: >\n  folded\n  text\n");
     }
 
     #[test]
-    fn what_is_long_is_broken_into_lines() {
+    fn long_values_are_wrapped() {
         let about = format!("about: {}\n", ["word"; 40].join(" "));
-        let written = again(&about);
+        let written = round_trip(&about);
         assert!(written.lines().all(|line| line.len() <= WIDTH), "{written}");
         let names: Vec<String> = (0..60).map(|number| format!("n{number}")).collect();
-        let written = again(&format!("nodes: [{}]\n", names.join(", ")));
+        let written = round_trip(&format!("nodes: [{}]\n", names.join(", ")));
         assert_eq!(written.lines().count(), 61);
     }
 }

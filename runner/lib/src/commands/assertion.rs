@@ -10,7 +10,7 @@ use sim_record::run::prepared::{Notes, Prepared};
 use sim_record::story_options::StoryOptions;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_search::sweep::{Plan, sweep};
-use sim_view::report::{Determinism, Difference, Ending, Word};
+use sim_view::report::{Determinism, Difference, FinalVerdict, VerdictKind};
 
 /// Runs a scenario on all its seeds, and every cell if it has a `matrix`, for use as the body of a `#[test]`.
 /// `set` overrides values in the scenario, as `--set` does. The first seed runs twice, so a protocol that is not
@@ -63,8 +63,8 @@ fn failure_of(scenario: &dyn Prepared) -> Option<String> {
     let difference = first
         .and_then(|(seed, fingerprint)| Difference::on_repetition(scenario, seed, fingerprint));
     let parting = difference.as_ref().and_then(|difference| difference.parting.clone());
-    let ending = Ending::of(&summary, Some(&Determinism { seeds: 1, difference }), false);
-    if ending.word == Word::Passed {
+    let ending = FinalVerdict::of(&summary, Some(&Determinism { seeds: 1, difference }), false);
+    if ending.word == VerdictKind::Passed {
         return None;
     }
     // Users' tests match this message with `#[should_panic = "PROPERTY was broken"]`, as `sim new` taught them to, so
@@ -79,7 +79,7 @@ fn failure_of(scenario: &dyn Prepared) -> Option<String> {
     {
         let mut story = Vec::new();
         let told = scenario.replay(shown.seed, None, &StoryOptions::default(), &mut story);
-        told.expect("a story can be written to memory");
+        told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }
     Some(report)

@@ -15,7 +15,7 @@ use anyhow::bail;
 use serde_json::{Value as Json, json};
 use sim_histories::{Verdict, Wrong};
 
-use crate::commands::args::Check;
+use crate::commands::args::CheckArgs;
 use sim_record::checklist::{Checklist, Status};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
@@ -23,30 +23,34 @@ use sim_scenario::{Problem, ScenarioErrors};
 use sim_text::files;
 use sim_text::paths::shown;
 use sim_view::judged;
-use sim_view::terminal::{Color, Out};
+use sim_view::terminal::{BufferedStdout, Color};
 
-pub(super) fn check(catalogue: &Catalogue, args: &Check, color: Color) -> anyhow::Result<u8> {
+pub(super) fn check(catalogue: &Catalogue, args: &CheckArgs, color: Color) -> anyhow::Result<u8> {
     if let Some(page) = &args.html {
         if args.files.len() > 1 {
             bail!("--html writes a report on a single history: pass only one file");
         }
-        files::find_room_for(page)?;
+        files::ensure_file_writable(page)?;
     }
-    let mut verdicts =
-        Verdicts { out: Out::new(color), color, as_json: args.json, codes: Vec::new() };
+    let mut verdicts = VerdictPrinter {
+        out: BufferedStdout::new(color),
+        color,
+        as_json: args.json,
+        codes: Vec::new(),
+    };
     if let Some(protocol) = &args.trace {
         let names: Vec<String> = args.files.iter().map(|path| name(path)).collect();
-        let _ends = signals::without_result(format!("the check of {}", names.join(", ")));
-        let sources: Result<Vec<Source>, Refused> =
+        let _ends = signals::exit_on_signal(format!("the check of {}", names.join(", ")));
+        let sources: Result<Vec<InputFile>, CheckError> =
             args.files.iter().map(|path| open(path)).collect();
         let judged = sources.and_then(|sources| {
             let judged = traced::judge(catalogue, protocol, sources);
-            judged.map_err(|(file, wrong)| Refused::new(&args.files[file], wrong))
+            judged.map_err(|(file, wrong)| CheckError::new(&args.files[file], wrong))
         });
         verdicts.add(judged.map(|judged| (judged.text(), judged.json(), judged.exit_code())))?;
     } else {
         for path in &args.files {
-            let _ends = signals::without_result(format!("the check of {}", name(path)));
+            let _ends = signals::exit_on_signal(format!("the check of {}", name(path)));
             verdicts.add(history(catalogue, args, path))?;
         }
     }
@@ -54,15 +58,19 @@ pub(super) fn check(catalogue: &Catalogue, args: &Check, color: Color) -> anyhow
 }
 
 /// A verdict as text and as JSON, with its exit code.
-type Said = (String, Json, u8);
+type RenderedVerdict = (String, Json, u8);
 
 /// Checks one history, and writes the HTML report if requested.
-fn history(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Said, Refused> {
+fn history(
+    catalogue: &Catalogue,
+    args: &CheckArgs,
+    path: &Path,
+) -> Result<RenderedVerdict, CheckError> {
     let judged = history::judge(catalogue, args, path)?;
     if let Some(page) = &args.html {
-        files::place_text(page, &judged::page::page(&judged)).map_err(|error| {
+        files::write_atomically(page, &judged::page::page(&judged)).map_err(|error| {
             let (what, help) = (error.to_string(), "pass a different path to --html".into());
-            Refused::new(path, Wrong::Whole { what, help })
+            CheckError::new(path, Wrong::Whole { what, help })
         })?;
     }
     let status = match &judged.verdict {
@@ -77,15 +85,15 @@ fn history(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Said, Ref
 }
 
 /// Prints each verdict and collects the exit codes.
-struct Verdicts {
-    out: Out,
+struct VerdictPrinter {
+    out: BufferedStdout,
     color: Color,
     as_json: bool,
     codes: Vec<u8>,
 }
 
-impl Verdicts {
-    fn add(&mut self, said: Result<Said, Refused>) -> anyhow::Result<()> {
+impl VerdictPrinter {
+    fn add(&mut self, said: Result<RenderedVerdict, CheckError>) -> anyhow::Result<()> {
         let code = match said {
             Ok((text, json, code)) => {
                 if self.as_json {
@@ -102,7 +110,7 @@ impl Verdicts {
                 }
                 self.out.flush()?;
                 super::refuse(self.color, &refused.errors().into());
-                super::WRONG
+                super::EXIT_ERROR
             }
         };
         self.codes.push(code);
@@ -122,25 +130,25 @@ fn name(path: &Path) -> String {
 }
 
 /// An input file's display name and reader.
-type Source = (String, Box<dyn Read>);
+type InputFile = (String, Box<dyn Read>);
 
-fn open(path: &Path) -> Result<Source, Refused> {
+fn open(path: &Path) -> Result<InputFile, CheckError> {
     if path == Path::new("-") {
         return Ok((name(path), Box::new(io::stdin().lock())));
     }
     match File::open(path) {
         Ok(file) => Ok((name(path), Box::new(file))),
-        Err(error) => Err(Refused::new(path, error.into())),
+        Err(error) => Err(CheckError::new(path, error.into())),
     }
 }
 
 /// An error that prevented a file from being checked.
-struct Refused {
+struct CheckError {
     name: String,
     wrong: Wrong,
 }
 
-impl Refused {
+impl CheckError {
     fn new(path: &Path, wrong: Wrong) -> Self {
         Self { name: name(path), wrong }
     }

@@ -21,8 +21,8 @@ pub(super) fn draw(
     let highlighted = with_highlights(origin, run);
     let run = highlighted.as_ref().unwrap_or(run);
     let about = origin.about(run);
-    let explanation = explanation.map(|it| it as &dyn erased_serde::Serialize);
-    files::place_with(file, |file| page::write(run, &about, explanation, file))
+    let explanation = explanation.map(|explanation| explanation as &dyn erased_serde::Serialize);
+    files::write_atomically_with(file, |file| page::write(run, &about, explanation, file))
         .with_context(|| format!("cannot write {}", file.display()))?;
     Ok(format!("{}: {}", file.display(), many(run.events.len() as u64, "event")))
 }

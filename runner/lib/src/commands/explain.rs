@@ -8,9 +8,9 @@ use anyhow::Context as _;
 use serde::Serialize;
 use sim_core::Duration;
 
-use super::failing::{self, Run};
+use super::failing::{self, FailingRun};
 use super::{drawing, shrink, threads};
-use crate::commands::args::{Explain, Format};
+use crate::commands::args::{ExplainArgs, OutputFormat};
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
@@ -23,11 +23,11 @@ use sim_text::{files, paths};
 use sim_view::explanation;
 use sim_view::invocation::Invocation;
 use sim_view::page::origin::{self, Origin};
-use sim_view::terminal::{Color, Out};
+use sim_view::terminal::{BufferedStdout, Color};
 
 /// The output of `--format json`.
 #[derive(Serialize)]
-struct Json<'a> {
+struct JsonReport<'a> {
     #[serde(flatten)]
     explanation: &'a Explanation,
     /// The short explanation shows the evidence steps whose rank is below this value.
@@ -36,13 +36,17 @@ struct Json<'a> {
     shrunk_scenario: Option<&'a str>,
 }
 
-pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> anyhow::Result<u8> {
+pub(super) fn explain(
+    catalogue: &Catalogue,
+    args: &ExplainArgs,
+    color: Color,
+) -> anyhow::Result<u8> {
     let Some(original) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
         return Ok(failing::report_none(&args.scenario, args.seed, "explain", color));
     };
     let clock = Stopwatch::start();
     let control = original.control(catalogue, &args.control)?;
-    let stop = signals::heed();
+    let stop = signals::install_handlers();
     let progress = Spinner::new(args.quiet, "initial run");
     let shrunk = match args.shrinks() {
         true => shrink_first(catalogue, args, &original, &control, &progress)?,
@@ -91,7 +95,7 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
         let Some((explanation, drawn)) = known else { return Ok(false) };
         let drawn = drawn?;
         let (named, path) = (paths::shown(named), paths::shown(path));
-        let about = explanation::About {
+        let about = explanation::ExplanationContext {
             path: &named,
             shrunk_from: shrunk.is_some().then_some(original.seed),
             promise: origin::promise(catalogue, &*scenario, run.property),
@@ -101,18 +105,18 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
             is_interrupted: stop.load(Ordering::Relaxed),
         };
         let lines = match args.format {
-            Format::Json => vec![serde_json::to_string_pretty(&Json {
+            OutputFormat::Json => vec![serde_json::to_string_pretty(&JsonReport {
                 explanation: &explanation,
                 evidence_shown: explanation::brief::steps_shown(&explanation, &about),
                 shrunk_scenario: shrunk.is_some().then_some(&path),
             })?],
-            Format::Human if args.all => explanation::lines(&explanation, &about),
-            Format::Human => explanation::brief::lines(&explanation, &about),
+            OutputFormat::Human if args.all => explanation::lines(&explanation, &about),
+            OutputFormat::Human => explanation::brief::lines(&explanation, &about),
         };
-        Out::new(color).print(lines)?;
+        BufferedStdout::new(color).print(lines)?;
         anyhow::Ok(true)
     };
-    signals::patiently(&format!("seed {}", run.seed), search, || {
+    signals::run_interruptibly(&format!("seed {}", run.seed), search, || {
         progress.over();
         show()
     });
@@ -124,34 +128,40 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
 /// original run is the better one to explain.
 fn shrink_first(
     catalogue: &Catalogue,
-    args: &Explain,
-    run: &Run,
+    args: &ExplainArgs,
+    run: &FailingRun,
     control: &Control,
     progress: &Spinner,
-) -> anyhow::Result<Option<(Run, PathBuf)>> {
-    let _ends = signals::without_result(format!("seed {}", run.seed));
+) -> anyhow::Result<Option<(FailingRun, PathBuf)>> {
+    let _ends = signals::exit_on_signal(format!("seed {}", run.seed));
     let shrunk = sim_search::shrink::shrink(&ShrinkOptions {
         jobs: threads(args.jobs),
         time: Duration::from_nanos(args.budget.as_nanos() / 2),
-        runs: MOST_RUNS,
-        ..run.shrink_options(catalogue, control, signals::heed(), progress, &Known::default())
+        runs: MAX_RUNS,
+        ..run.shrink_options(
+            catalogue,
+            control,
+            signals::install_handlers(),
+            progress,
+            &Known::default(),
+        )
     });
     let is_fair = !matches!(shrunk.control, ControlResult::Failed(_));
     if shrunk.ending == Ending::Interrupted || !is_fair || !shrunk.is_much_smaller() {
         return Ok(None);
     }
     let path = file_of(run, args.scenario.path());
-    files::find_room_for(&path)
+    files::ensure_file_writable(&path)
         .and_then(|()| shrink::write(run, &shrunk, &path, false))
         .context("cannot save the shrunk run; use --no-shrink to explain the original one")?;
     Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))
 }
 
 /// The maximum number of runs to spend on shrinking. More rarely makes a significant difference.
-const MOST_RUNS: u64 = 10_000;
+const MAX_RUNS: u64 = 10_000;
 
 /// The path for the shrunk scenario. It differs from the one that `sim shrink` uses, since the user may have edited
 /// that file.
-fn file_of(run: &Run, named: &Path) -> PathBuf {
+fn file_of(run: &FailingRun, named: &Path) -> PathBuf {
     shrink::default_path(run, named).with_extension("explained.yaml")
 }

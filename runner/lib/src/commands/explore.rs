@@ -14,7 +14,7 @@ use sim_core::explore::{Counterexample, Ending, Exploration, Explored, Found, Li
 
 use self::findings::Findings;
 use super::{cells, labelled, read, threads};
-use crate::commands::args::Explore;
+use crate::commands::args::ExploreArgs;
 use crate::commands::results;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
@@ -31,11 +31,15 @@ use sim_text::durations::spent;
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
 use sim_view::invocation::Invocation;
-use sim_view::terminal::{Color, Out, columns};
+use sim_view::terminal::{BufferedStdout, Color, columns};
 
-pub(super) fn explore(catalogue: &Catalogue, args: &Explore, color: Color) -> anyhow::Result<u8> {
+pub(super) fn explore(
+    catalogue: &Catalogue,
+    args: &ExploreArgs,
+    color: Color,
+) -> anyhow::Result<u8> {
     let source = read(catalogue, &args.scenario)?;
-    let (given, mut out) = (source.overrides.len(), Out::new(color));
+    let (given, mut out) = (source.overrides.len(), BufferedStdout::new(color));
     for (place, cell) in cells(source)?.iter().enumerate() {
         if cell.overrides.len() > given {
             out.print((place > 0).then(String::new))?;
@@ -52,9 +56,9 @@ pub(super) fn explore(catalogue: &Catalogue, args: &Explore, color: Color) -> an
 /// Explores a scenario that has no `matrix`. Returns the exit code.
 fn explore_one(
     catalogue: &Catalogue,
-    args: &Explore,
+    args: &ExploreArgs,
     source: &Source,
-    out: &mut Out,
+    out: &mut BufferedStdout,
 ) -> anyhow::Result<u8> {
     let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
     let mut findings = Findings::new(&*scenario);
@@ -67,7 +71,7 @@ fn explore_one(
         let (explored, took) = search(exploration, &limits, jobs, args.quiet)?;
         elapsed = elapsed + took;
         if let Ending::Violated(counterexample) = &explored.found.ending {
-            let example = Example { catalogue, args, source, counterexample, jobs };
+            let example = CounterexampleWriter { catalogue, args, source, counterexample, jobs };
             example.show(&*scenario, explored.found.depth, out)?;
         }
         if !findings.add(&explored) {
@@ -111,7 +115,7 @@ fn search(
     jobs: usize,
     is_quiet: bool,
 ) -> anyhow::Result<(Explored, Duration)> {
-    let stop = signals::heed();
+    let stop = signals::install_handlers();
     let mut line = StatusLine::new(is_quiet);
     // The search's own accounting omits heap data inside protocol states, so also watch the process's memory.
     let (before, mut is_full) = (used(), false);
@@ -128,7 +132,7 @@ fn search(
     let (searched, place) = panics::quietly(|| catch_unwind(AssertUnwindSafe(run)));
     let elapsed = line.over();
     let mut explored = searched.map_err(|panic| {
-        let (place, message) = (place.unwrap_or_default(), panics::said_by(&*panic));
+        let (place, message) = (place.unwrap_or_default(), panics::payload_message(&*panic));
         anyhow!("the search panicked at {place}: {message}. This is a bug in sim")
     })??;
     if is_full && explored.found.ending == Ending::Stopped {
@@ -145,21 +149,26 @@ fn progress(at: &Progress, elapsed: Duration) -> String {
 }
 
 /// Saves a counterexample and prints its trace.
-struct Example<'a> {
+struct CounterexampleWriter<'a> {
     catalogue: &'a Catalogue,
-    args: &'a Explore,
+    args: &'a ExploreArgs,
     source: &'a Source,
     counterexample: &'a Counterexample,
     jobs: usize,
 }
 
-impl Example<'_> {
+impl CounterexampleWriter<'_> {
     /// Saves the counterexample as a scenario, then runs it and prints the trace.
-    fn show(&self, scenario: &dyn Prepared, steps: u32, out: &mut Out) -> anyhow::Result<()> {
+    fn show(
+        &self,
+        scenario: &dyn Prepared,
+        steps: u32,
+        out: &mut BufferedStdout,
+    ) -> anyhow::Result<()> {
         let Counterexample { property, message, .. } = self.counterexample;
         let text = scenario.retell(&self.source.text, self.counterexample);
         let path = self.place();
-        files::find_room_for(&path)?;
+        files::ensure_file_writable(&path)?;
         let retold = self.catalogue.prepare(&Source::new(path.clone(), text.clone()))?;
         let outcome = retold.worker().run(0);
         if !matches!(&outcome.verdict, Verdict::Violated(it) if it.property == *property) {
@@ -181,7 +190,7 @@ impl Example<'_> {
             needs_faults: false,
             time: Duration::from_secs(20),
             runs: u64::MAX,
-            stop: signals::heed(),
+            stop: signals::install_handlers(),
             progress: &Spinner::new(self.args.quiet, "initial run"),
             known: &Known::default(),
         });
@@ -200,7 +209,7 @@ impl Example<'_> {
         };
         let is_lesson = self.args.lesson || scenario.expectations().violated.contains(property);
         let text = tidied.text(&opening.about(), is_lesson);
-        files::place_text(&path, &format!("{}{text}", opening.comment(&tidied)))?;
+        files::write_atomically(&path, &format!("{}{text}", opening.comment(&tidied)))?;
         let written = self.catalogue.prepare(&Source::read(&path)?)?;
         let width = columns().unwrap_or(WIDTH);
         let options = StoryOptions {

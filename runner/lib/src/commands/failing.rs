@@ -9,7 +9,7 @@ use super::{INCONCLUSIVE, change, prepare, seed_or_only};
 use crate::commands::args;
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::kept::{self, Kept};
+use sim_record::run::kept::{self, SavedFailure};
 use sim_record::run::prepared::Notes;
 use sim_record::run::signals;
 use sim_scenario::Source;
@@ -20,7 +20,7 @@ use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{Color, complain};
 
 /// A run that failed.
-pub(super) struct Run {
+pub(super) struct FailingRun {
     pub(super) source: Source,
     pub(super) seed: u64,
     /// A standalone scenario that reproduces this run.
@@ -40,57 +40,57 @@ pub(super) struct Run {
 /// Reproduces a seed or saved failure. Returns `None` if it does not fail.
 pub(super) fn find_run(
     catalogue: &Catalogue,
-    scenario: &args::Scenario,
+    scenario: &args::ScenarioArgs,
     seed: Option<u64>,
-) -> anyhow::Result<Option<Run>> {
+) -> anyhow::Result<Option<FailingRun>> {
     let path = scenario.path();
-    if !kept::is_one(path) {
+    if !kept::is_saved_failure(path) {
         let (source, prepared) = prepare(catalogue, scenario)?;
         let seed = seed_or_only(seed, &*prepared)?;
-        let _ends = signals::without_result(format!("seed {seed}"));
+        let _ends = signals::exit_on_signal(format!("seed {seed}"));
         let text = prepared.as_scenario(&source.text, seed, None);
-        return Run::of(catalogue, source, seed, text);
+        return FailingRun::of(catalogue, source, seed, text);
     }
     let kept = kept::read(path)?;
     let changed = change(kept.source.clone(), &scenario.changes)?;
     let seed = seed.unwrap_or(kept.seed);
-    let _ends = signals::without_result(format!("seed {seed}"));
+    let _ends = signals::exit_on_signal(format!("seed {seed}"));
     if seed != kept.seed || !changed.overrides.is_empty() {
         let prepared = catalogue.prepare(&changed)?;
         let text = prepared.as_scenario(&changed.text, seed, None);
-        return Run::of(catalogue, changed, seed, text);
+        return FailingRun::of(catalogue, changed, seed, text);
     }
     // Check the original scenario, because the standalone one no longer has a swarm.
     let has_drawn_faults = kept.source.has_swarm();
-    Ok(as_kept(catalogue, &kept)?.map(|run| Run { has_drawn_faults, ..run }))
+    Ok(as_kept(catalogue, &kept)?.map(|run| FailingRun { has_drawn_faults, ..run }))
 }
 
 /// Reproduces a saved failure from its seed, falling back to the recorded decisions if it no longer fails in the same
 /// way.
-fn as_kept(catalogue: &Catalogue, kept: &Kept) -> anyhow::Result<Option<Run>> {
+fn as_kept(catalogue: &Catalogue, kept: &SavedFailure) -> anyhow::Result<Option<FailingRun>> {
     let plan = kept.run.as_ref().map_or(&kept.source, |(plan, _)| plan);
     let scenario = catalogue.prepare(plan)?;
-    let is_it = |run: &Run| kept.property.as_deref().is_none_or(|was| was == run.property);
+    let is_it = |run: &FailingRun| kept.property.as_deref().is_none_or(|was| was == run.property);
     let text = scenario.as_scenario(&plan.text, kept.seed, None);
-    let drawn = Run::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_it);
+    let drawn = FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_it);
     let Some((_, recording)) = kept.run.as_ref().filter(|_| drawn.is_none()) else {
         return Ok(drawn);
     };
     let retraced = scenario.retrace(kept.seed, recording).map_err(anyhow::Error::msg)?;
     let text = scenario.as_scenario(&plan.text, kept.seed, Some(&retraced));
-    Ok(Run::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_it))
+    Ok(FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_it))
 }
 
 /// Reports that a run does not fail; returns the exit code.
 pub(super) fn report_none(
-    scenario: &args::Scenario,
+    scenario: &args::ScenarioArgs,
     seed: Option<u64>,
     to_do: &str,
     color: Color,
 ) -> u8 {
     let path = paths::shown(scenario.path());
     let text = match seed {
-        Some(seed) if kept::is_one(scenario.path()) => format!(
+        Some(seed) if kept::is_saved_failure(scenario.path()) => format!(
             "seed {seed} of {path} does not fail; omit --seed to use the seed of the saved \
              failure"
         ),
@@ -108,7 +108,7 @@ pub(super) fn report_none(
     INCONCLUSIVE
 }
 
-impl Run {
+impl FailingRun {
     /// The correct implementation to compare against, as selected on the command line.
     ///
     /// # Errors
@@ -121,7 +121,8 @@ impl Run {
         let control = args.of(&self.text);
         if let Control::Overrides(overrides) = &control {
             let source = Source::new(self.source.path.clone(), self.text.clone());
-            let prepared = source.with_overrides(overrides).and_then(|it| catalogue.prepare(&it));
+            let prepared =
+                source.with_overrides(overrides).and_then(|source| catalogue.prepare(&source));
             if let Err(errors) = prepared {
                 anyhow::ensure!(
                     !args.names_a_program() || self.source.has(&["config", "program"]),

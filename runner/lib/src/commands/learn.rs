@@ -25,8 +25,8 @@ use clap::{ArgGroup, Args};
 use sim_core::Duration;
 
 use self::course::Course;
-use self::judge::Judge;
-use self::language::{Language, Python};
+use self::judge::Grader;
+use self::language::{Language, PythonRuntime};
 use self::lesson::Lesson;
 use self::progress::Progress;
 use super::{args, threads};
@@ -34,11 +34,11 @@ use crate::assets::Assets;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::table::{Cell, aligned};
 use sim_view::invocation::Invocation;
-use sim_view::terminal::{Color, GOOD, Out};
+use sim_view::terminal::{BufferedStdout, Color, GOOD};
 
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify", "program"]))]
-pub(crate) struct Learn {
+pub(crate) struct LearnArgs {
     /// The exercise to work on. A folder with this name is created if it does not exist
     #[arg(value_name = "EXERCISE")]
     exercise: Option<String>,
@@ -49,7 +49,7 @@ pub(crate) struct Learn {
 
     /// How to run a solution in Python [default: native where that is possible, but wasi with --mark]
     #[arg(long, value_name = "RUNTIME")]
-    python: Option<Python>,
+    python: Option<PythonRuntime>,
 
     /// Show the next hint. There are four: the guarantee that was violated, a minimal failing run,
     /// the steps that led to the failure, and known mistakes that fail in the same way
@@ -111,7 +111,7 @@ pub(crate) struct Learn {
 pub(super) fn learn(
     catalogue: &Catalogue,
     assets: &Assets,
-    args: &Learn,
+    args: &LearnArgs,
     color: Color,
 ) -> anyhow::Result<u8> {
     args.refuse_unused()?;
@@ -119,7 +119,7 @@ pub(super) fn learn(
     let named = args.exercise.as_deref().map(|name| course.find(name)).transpose()?;
     let (jobs, salt) = (threads(args.jobs), args.salt.as_deref());
     let (most, python) = (args.seeds.unwrap_or(u64::MAX), args.python(catalogue)?);
-    let judge = Judge { catalogue, jobs, salt, most, python };
+    let judge = Grader { catalogue, jobs, salt, most, python };
     if let (Some(program), Some(exercise)) = (&args.program, named) {
         return isolated::print(&judge, exercise, program);
     }
@@ -155,7 +155,7 @@ pub(super) fn learn(
     if args.hint { lesson.hint_alone() } else { lesson.work(args.once) }
 }
 
-impl Learn {
+impl LearnArgs {
     /// Refuses an option that would have no effect. Clap's `requires` cannot: it is waived if the required option
     /// conflicts with one that is present.
     fn refuse_unused(&self) -> anyhow::Result<()> {
@@ -172,21 +172,23 @@ impl Learn {
     }
 
     /// How solutions in Python run. Marking runs other people's code, so it is confined by default.
-    fn python(&self, catalogue: &Catalogue) -> anyhow::Result<Python> {
+    fn python(&self, catalogue: &Catalogue) -> anyhow::Result<PythonRuntime> {
         let is_marking = !self.marked.is_empty() || self.program.is_some();
         Ok(match self.python {
-            Some(Python::Native) => {
-                judge::check_linux_programs(catalogue).map(|()| Python::Native)?
+            Some(PythonRuntime::Native) => {
+                judge::check_linux_programs(catalogue).map(|()| PythonRuntime::Native)?
             }
-            None if !is_marking && judge::check_linux_programs(catalogue).is_ok() => Python::Native,
-            Some(Python::Wasi) | None => Python::Wasi,
+            None if !is_marking && judge::check_linux_programs(catalogue).is_ok() => {
+                PythonRuntime::Native
+            }
+            Some(PythonRuntime::Wasi) | None => PythonRuntime::Wasi,
         })
     }
 
     /// The command that starts or resumes an exercise in this course.
     fn command(&self, exercise: &str) -> String {
         let line = Invocation::of_this_process().learn(exercise, self.course.as_deref());
-        if self.python == Some(Python::Wasi) { line + " --python wasi" } else { line }
+        if self.python == Some(PythonRuntime::Wasi) { line + " --python wasi" } else { line }
     }
 }
 
@@ -194,7 +196,7 @@ impl Learn {
 fn list(
     course: &Course,
     folder: &dyn Fn(&str) -> PathBuf,
-    args: &Learn,
+    args: &LearnArgs,
     color: Color,
 ) -> anyhow::Result<u8> {
     let (mut rows, mut next) = (Vec::new(), None);
@@ -202,8 +204,8 @@ fn list(
         let all = exercise.scenarios().count();
         let folder = folder(&exercise.name);
         let progress = Progress::read(&folder)?;
-        let is_outdated = progress.as_ref().is_some_and(|it| it.is_outdated(&folder));
-        let passed = progress.filter(|_| !is_outdated).map(|it| it.count(exercise));
+        let is_outdated = progress.as_ref().is_some_and(|progress| progress.is_outdated(&folder));
+        let passed = progress.filter(|_| !is_outdated).map(|progress| progress.count(exercise));
         let state = match passed {
             Some(passed) if passed == all => Cell::styled("done", GOOD),
             Some(passed) => Cell::from(format!("{passed} of {all}")),
@@ -215,7 +217,7 @@ fn list(
         let [name, kind, title] = words.map(|word| Cell::from(word.to_owned()));
         rows.push([name, kind, title, state]);
     }
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     out.print(aligned(&rows))?;
     if let Some(next) = next {
         writeln!(out, "\nStart the next exercise in Rust (or add `--in go` or `--in python`):")?;

@@ -12,7 +12,7 @@ use sim_core::adversary::How;
 use sim_core::check::builtin;
 use sim_core::subject::Point;
 
-use crate::commands::args::{List, Topic};
+use crate::commands::args::{ListArgs, Topic};
 use sim_record::run::catalogue::{Catalogue, Entry};
 use sim_scenario::vocabulary::COMMON;
 use sim_scenario::{Source, files_below, protocol_of};
@@ -20,7 +20,7 @@ use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, first_sentence, wrapped};
-use sim_view::terminal::{Color, Out, columns};
+use sim_view::terminal::{BufferedStdout, Color, columns};
 
 const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();
@@ -28,30 +28,30 @@ const BAD: Style = AnsiColor::Red.on_default();
 /// The folder of the scenarios.
 const FOLDER: &str = "scenarios";
 
-pub(super) fn list(catalogue: &Catalogue, args: &List, color: Color) -> anyhow::Result<u8> {
+pub(super) fn list(catalogue: &Catalogue, args: &ListArgs, color: Color) -> anyhow::Result<u8> {
     // Lines are wrapped to fit a terminal, but not for a file or a program.
     let width = columns().unwrap_or(usize::MAX);
     let (topic, of) = args.asked();
-    let lists = Lists { catalogue, of, width };
+    let lists = ListFormatter { catalogue, of, width };
     lists.check_name()?;
     let lines = match (topic, of) {
         (None, None) => overview::lines(&lists),
         (Some(topic), _) => lists.lines(topic),
         (None, Some(_)) => lists.all(),
     };
-    Out::new(color).print(lines)?;
+    BufferedStdout::new(color).print(lines)?;
     Ok(0)
 }
 
 /// Formats the listings for one protocol or for all of them.
-struct Lists<'a> {
+struct ListFormatter<'a> {
     catalogue: &'a Catalogue,
     /// The protocol or scenario folder to filter by.
     of: Option<&'a str>,
     width: usize,
 }
 
-impl Lists<'_> {
+impl ListFormatter<'_> {
     fn entries(&self) -> impl Iterator<Item = &dyn Entry> {
         self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.name() == of))
     }
@@ -191,7 +191,7 @@ impl Lists<'_> {
     }
 
     /// The tables of each protocol, without empty ones.
-    fn of_each(&self, blocks: impl Fn(&dyn Entry) -> Vec<Block>) -> Vec<String> {
+    fn of_each(&self, blocks: impl Fn(&dyn Entry) -> Vec<TitledTable>) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries() {
             for (headings, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
@@ -311,7 +311,7 @@ const BEHAVIOURS: Headings =
 const SCHEDULERS: Headings = Headings { title: "Schedulers", column: "WHAT THE SCHEDULER DOES" };
 
 /// A table with its headings.
-type Block = (Headings, Vec<[&'static str; 2]>);
+type TitledTable = (Headings, Vec<[&'static str; 2]>);
 
 /// The description of a scenario, or its first error, with the style to print it in.
 fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {

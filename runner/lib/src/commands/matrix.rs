@@ -5,10 +5,10 @@ use std::sync::atomic::Ordering;
 
 use sim_core::Duration;
 
-use super::planned::Planned;
+use super::planned::PlannedScenario;
 use super::run::{Task, doubt_unfinished, left_behind, plan, stopped};
-use crate::commands::args::Run;
-use crate::commands::results::{self, SoFar};
+use crate::commands::args::RunArgs;
+use crate::commands::results::{self, InterimSchedule};
 use sim_record::run::prepared::Prepared;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
@@ -18,14 +18,14 @@ use sim_search::sweep::{Detail, SweepEvent, UnderWay, taking_long, within};
 use sim_search::unfinished::Unfinished;
 use sim_text::paths;
 use sim_text::words::{listed, many};
-use sim_view::report::figures::Figures;
+use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, Row};
-use sim_view::report::scenario_report::{self, Broken, ScenarioReport};
-use sim_view::report::service::Service;
-use sim_view::report::{Ending, Report, Session, Word, human, plot};
+use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
+use sim_view::report::service::ServiceMetrics;
+use sim_view::report::{FinalVerdict, Report, Session, VerdictKind, human, plot};
 
 /// Rejects options that a matrix does not support.
-pub(super) fn check(args: &Run) -> anyhow::Result<()> {
+pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
     if args.coverage || args.verify_determinism.is_some() || args.shard.is_some() {
         anyhow::bail!(
             "--coverage, --shard and --verify-determinism cannot be used with a scenario that \
@@ -41,15 +41,16 @@ pub(super) fn run(
     matrix: &Matrix,
     cells: &[(Source, Box<dyn Prepared>)],
 ) -> anyhow::Result<()> {
-    let Task { args, planned: Planned { source, written, .. }, stop, invocation, .. } = *task;
+    let Task { args, planned: PlannedScenario { source, written, .. }, stop, invocation, .. } =
+        *task;
     let clock = Stopwatch::start();
     let path = paths::shown(&source.path);
     let mut progress = Tally::new("cell", cells.len() as u64, args.quiet);
     let name = &source.name;
     let (rows, said, broken) = (Vec::new(), Vec::new(), Vec::new());
-    let mut tables = SoFar::default();
+    let mut tables = InterimSchedule::default();
     let about_all = cells.first().map_or("", |(_, scenario)| scenario.about());
-    let mut grid = Grid {
+    let mut grid = MatrixResults {
         args,
         source,
         about: about_all,
@@ -70,7 +71,7 @@ pub(super) fn run(
         let ended = |summary: &Summary, unfinished: &Unfinished, overdue: &[UnderWay]| {
             let interrupted =
                 stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
-            let mut ending = Ending::of(summary, None, interrupted);
+            let mut ending = FinalVerdict::of(summary, None, interrupted);
             ending.why.extend(left_behind(overdue));
             doubt_unfinished(&mut ending, summary, unfinished);
             let mut report =
@@ -80,21 +81,22 @@ pub(super) fn run(
             let word = report.ending.word;
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session = Session { elapsed, jobs: plan.jobs, invocation, results };
-            let said = (word != Word::Passed)
+            let said = (word != VerdictKind::Passed)
                 .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
             let broken = scenario_report::broken(&report, &session, written);
-            let seeds = |point: &&'static str| summary.reached.get(point).map_or(0, |it| it.seeds);
+            let seeds =
+                |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
             let asked = summary.expectations.sometimes.iter();
             let reached = asked.map(|point| (*point, seeds(point))).collect();
-            let (seeds, service) = (summary.ran, Service::of(summary));
-            let figures = summary.estimates.iter().map(Figures::of).collect();
+            let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
+            let figures = summary.estimates.iter().map(EstimateReport::of).collect();
             anyhow::Ok((
                 Row { cell, ending: report.ending, seeds, service, figures, reached },
                 said,
                 broken,
             ))
         };
-        let mut so_far = SoFar::default();
+        let mut so_far = InterimSchedule::default();
         let (summary, unfinished) =
             within(budget, scenario, &plan, Detail::Totals, |summary, news| match news {
                 SweepEvent::Counted(_) => {
@@ -118,7 +120,7 @@ pub(super) fn run(
             grid.place()?;
         }
         progress.seen(&labels);
-        if grid.rows.last().is_some_and(|row| row.ending.word == Word::Interrupted) {
+        if grid.rows.last().is_some_and(|row| row.ending.word == VerdictKind::Interrupted) {
             break;
         }
     }
@@ -134,8 +136,8 @@ fn about(labels: &str, summary: &Summary, under_way: &[UnderWay]) -> String {
 }
 
 /// The results of the cells, and what is needed to print them.
-struct Grid<'a> {
-    args: &'a Run,
+struct MatrixResults<'a> {
+    args: &'a RunArgs,
     source: &'a Source,
     /// The description of the scenario.
     about: &'a str,
@@ -144,19 +146,20 @@ struct Grid<'a> {
     /// The reports for cells that did not pass.
     said: Vec<String>,
     /// The expectations that a cell did not meet, each once.
-    broken: Vec<Broken>,
+    broken: Vec<UnmetExpectation>,
     /// The seeds that the budget stopped, for each cell that has any.
     stopped: Vec<String>,
     clock: Stopwatch,
 }
 
-impl<'a> Grid<'a> {
+impl<'a> MatrixResults<'a> {
     /// Adds a cell's results, and its report if it did not pass.
-    fn add(&mut self, (row, said, broken): (Row<'a>, Option<String>, Vec<Broken>)) {
+    fn add(&mut self, (row, said, broken): (Row<'a>, Option<String>, Vec<UnmetExpectation>)) {
         for one in broken {
             if self.broken.iter().all(|known| known.line != one.line) {
                 let labels = row.cell.labels.join(", ");
-                self.broken.push(Broken { text: format!("{labels}: {}", one.text), ..one });
+                self.broken
+                    .push(UnmetExpectation { text: format!("{labels}: {}", one.text), ..one });
             }
         }
         self.rows.push(row);
@@ -178,8 +181,8 @@ impl<'a> Grid<'a> {
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
         let Self { source, matrix, rows, said, broken, stopped, clock, .. } = self;
-        let endings: Vec<&Ending> = rows.iter().map(|row| &row.ending).collect();
-        let mut ending = Ending::together(&endings, matrix.cells.len(), "cell");
+        let endings: Vec<&FinalVerdict> = rows.iter().map(|row| &row.ending).collect();
+        let mut ending = FinalVerdict::together(&endings, matrix.cells.len(), "cell");
         if !stopped.is_empty() {
             ending.why.push(format!("stopped by --budget: {}", listed(stopped)));
         }

@@ -10,22 +10,24 @@ use sim_core::Duration;
 
 use super::args::{Export, ExportParser};
 use super::reports::Reports;
-use super::run::WORTH_A_REPETITION;
+use super::run::MIN_SEEDS_FOR_REPEAT;
 use crate::commands::results;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
-use sim_record::run::shards::{self, Shard, Whole};
+use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
 use sim_record::summary::Summary;
 use sim_scenario::Source;
 use sim_view::invocation::{Invocation, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
-use sim_view::report::{Determinism, Difference, Ending, Report, Session, Word, human};
-use sim_view::terminal::{Color, Out};
+use sim_view::report::{
+    Determinism, Difference, FinalVerdict, Report, Session, VerdictKind, human,
+};
+use sim_view::terminal::{BufferedStdout, Color};
 
 #[derive(Args, Debug)]
-pub(crate) struct Merge {
+pub(crate) struct MergeArgs {
     /// The folders that contain the shards' results: their `--out` folders, or copies of them
     #[arg(value_name = "DIR", required = true)]
     folders: Vec<PathBuf>,
@@ -44,15 +46,15 @@ pub(crate) struct Merge {
     formats: Vec<Export<ReportFormat>>,
 }
 
-pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow::Result<u8> {
-    let ends = signals::without_result(String::from("the merge"));
+pub(super) fn merge(catalogue: &Catalogue, args: &MergeArgs, color: Color) -> anyhow::Result<u8> {
+    let ends = signals::exit_on_signal(String::from("the merge"));
     let reports = Reports::new(&args.formats, false, color, 1)?;
     let (sweep, files) = collect(args)?;
     let invocation = Invocation::of_this_process();
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
-        Out::new(color).print(again(&sweep, &missing, &invocation, &args.folders[0]))?;
-        return Ok(Word::Inconclusive.exit_code());
+        BufferedStdout::new(color).print(again(&sweep, &missing, &invocation, &args.folders[0]))?;
+        return Ok(VerdictKind::Inconclusive.exit_code());
     }
     results::find_room(&args.out, &sweep.scenario.name)?;
     let source = Source {
@@ -63,10 +65,10 @@ pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow
     };
     let scenario = catalogue.prepare(&source)?;
     let scenario = scenario.as_ref();
-    let Merged { summary, first, elapsed, jobs } = add_up(scenario, &sweep, files.values())?;
+    let MergedShards { summary, first, elapsed, jobs } = add_up(scenario, &sweep, files.values())?;
     let determinism = first.and_then(|fingerprint| repeated(scenario, &summary, fingerprint));
     let report = Report {
-        ending: Ending::of(&summary, determinism.as_ref(), false),
+        ending: FinalVerdict::of(&summary, determinism.as_ref(), false),
         determinism,
         ..Report::new(&sweep.scenario.path, &source, scenario, &summary)
     };
@@ -80,8 +82,8 @@ pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow
 }
 
 /// Finds the shard files and checks that they all belong to the same sweep.
-fn collect(args: &Merge) -> anyhow::Result<(Whole, BTreeMap<u64, PathBuf>)> {
-    let mut sweep: Option<(Whole, PathBuf)> = None;
+fn collect(args: &MergeArgs) -> anyhow::Result<(SweepParameters, BTreeMap<u64, PathBuf>)> {
+    let mut sweep: Option<(SweepParameters, PathBuf)> = None;
     let mut files = BTreeMap::new();
     for folder in &args.folders {
         let found = shards::find(folder);
@@ -121,7 +123,7 @@ fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
 }
 
 /// The missing shards, with the commands that run them.
-fn again(sweep: &Whole, missing: &[u64], sim: &Invocation, folder: &Path) -> Vec<String> {
+fn again(sweep: &SweepParameters, missing: &[u64], sim: &Invocation, folder: &Path) -> Vec<String> {
     let scenario = &sweep.scenario;
     let command = |&number: &u64| {
         let mut options = vec![
@@ -151,7 +153,7 @@ fn ranges(numbers: &[u64]) -> String {
 }
 
 /// The combined result of all shards.
-struct Merged {
+struct MergedShards {
     summary: Summary,
     /// The fingerprint of the first run.
     first: Option<u64>,
@@ -164,11 +166,11 @@ struct Merged {
 /// Merges the shard files, which must be in order.
 fn add_up<'a>(
     scenario: &dyn Prepared,
-    sweep: &Whole,
+    sweep: &SweepParameters,
     files: impl Iterator<Item = &'a PathBuf>,
-) -> anyhow::Result<Merged> {
+) -> anyhow::Result<MergedShards> {
     let summary = scenario.summary(sweep.seeds.clone(), sweep.remembered);
-    let mut merged = Merged { summary, first: None, elapsed: Duration::ZERO, jobs: 0 };
+    let mut merged = MergedShards { summary, first: None, elapsed: Duration::ZERO, jobs: 0 };
     for path in files {
         let (header, runs) = shards::open(path)?;
         let runs = runs.inspect(|run| {
@@ -185,7 +187,7 @@ fn add_up<'a>(
 
 /// Runs the first seed again, as `sim run` does; returns the difference, if there is one.
 fn repeated(scenario: &dyn Prepared, summary: &Summary, fingerprint: u64) -> Option<Determinism> {
-    if summary.ran < WORTH_A_REPETITION {
+    if summary.ran < MIN_SEEDS_FOR_REPEAT {
         return None;
     }
     let difference = Difference::on_repetition(scenario, summary.seeds.start, fingerprint)?;
@@ -213,7 +215,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn missing_shards_are_named_as_slurm_takes_them() {
+    fn missing_shards_use_slurm_array_syntax() {
         assert_eq!(ranges(&[3]), "3");
         assert_eq!(ranges(&[1, 2, 4, 7, 8, 9]), "1-2,4,7-9");
     }

@@ -32,13 +32,13 @@ use std::{iter, thread};
 use anyhow::bail;
 
 use crate::assets::Assets;
-use crate::commands::args::{Changes, Cli, Command, Export, Scenario};
+use crate::commands::args::{Cli, Command, Export, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
 use sim_scenario::{Matrix, ScenarioErrors, Source};
 use sim_text::words::{WIDTH, wrapped};
 use sim_text::{files, paths};
-use sim_view::terminal::{BAD, Color, Out, complain};
+use sim_view::terminal::{BAD, BufferedStdout, Color, complain};
 
 /// Runs a command; returns the exit code.
 pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
@@ -67,12 +67,12 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
 fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
     done.unwrap_or_else(|error| {
         refuse(color, &error);
-        WRONG
+        EXIT_ERROR
     })
 }
 
 /// The exit code for invalid arguments, invalid scenarios and I/O errors.
-const WRONG: u8 = 2;
+const EXIT_ERROR: u8 = 2;
 
 /// The exit code for an inconclusive result.
 const INCONCLUSIVE: u8 = 3;
@@ -80,7 +80,7 @@ const INCONCLUSIVE: u8 = 3;
 /// Reads a scenario with its overrides, and prepares it.
 fn prepare(
     catalogue: &Catalogue,
-    scenario: &Scenario,
+    scenario: &ScenarioArgs,
 ) -> Result<(Source, Box<dyn Prepared>), ScenarioErrors> {
     let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
@@ -96,7 +96,7 @@ fn cells(source: Source) -> Result<Vec<Source>, ScenarioErrors> {
 }
 
 /// The text of a scenario, with its overrides.
-fn read(catalogue: &Catalogue, scenario: &Scenario) -> Result<Source, ScenarioErrors> {
+fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<Source, ScenarioErrors> {
     change(catalogue.read(scenario.path())?, &scenario.changes)
 }
 
@@ -114,7 +114,7 @@ fn threads(jobs: Option<NonZeroUsize>) -> usize {
 }
 
 /// Applies the overrides of the command line.
-fn change(source: Source, changes: &Changes) -> Result<Source, ScenarioErrors> {
+fn change(source: Source, changes: &OverrideArgs) -> Result<Source, ScenarioErrors> {
     let mut source = source.with_overrides(changes.set())?;
     if let Some(program) = changes.program() {
         source = source.with_overrides(&[format!("config.program={program}")])?;
@@ -125,7 +125,7 @@ fn change(source: Source, changes: &Changes) -> Result<Source, ScenarioErrors> {
 }
 
 /// Prints a scenario, with the overrides in place.
-fn show(catalogue: &Catalogue, scenario: &Scenario, color: Color) -> anyhow::Result<u8> {
+fn show(catalogue: &Catalogue, scenario: &ScenarioArgs, color: Color) -> anyhow::Result<u8> {
     print(&read(catalogue, scenario)?.text, color)
 }
 
@@ -136,7 +136,7 @@ fn schema(catalogue: &Catalogue, color: Color) -> anyhow::Result<u8> {
 
 /// Prints `text` and returns exit code 0.
 fn print(text: &str, color: Color) -> anyhow::Result<u8> {
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     out.write_all(text.as_bytes())?;
     out.flush()?;
     Ok(0)
@@ -159,7 +159,7 @@ fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
         if files[..place].iter().any(is_same) {
             bail!("two formats would be written to the same file, {}", paths::shown(file));
         }
-        files::find_room_for(file)?;
+        files::ensure_file_writable(file)?;
     }
     Ok(())
 }

@@ -13,13 +13,13 @@ use anyhow::{Context as _, bail};
 
 use self::source::Source;
 use crate::assets::{Assets, File};
-use crate::commands::args::{New, Workload};
+use crate::commands::args::{NewArgs, Workload};
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
-use sim_view::terminal::{Color, Out};
+use sim_view::terminal::{BufferedStdout, Color};
 
-pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u8> {
+pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Result<u8> {
     if args.is_service {
         return service::new(assets, args, color);
     }
@@ -40,9 +40,9 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
             "Cargo.toml" => source.fill_in(&text.replacen(EXAMPLE, &name, 1)),
             _ => text,
         };
-        files::place_text(&folder.join(path), &text)?;
+        files::write_atomically(&folder.join(path), &text)?;
     }
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     writeln!(out, "Created {name} with a protocol, scenarios and tests.")?;
     writeln!(out, "It depends on sim at {}. Try it:\n", source.place())?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;

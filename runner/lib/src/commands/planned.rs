@@ -8,7 +8,7 @@ use sim_core::subject::Flaw;
 
 use super::run::seeds;
 use super::{change, refuse};
-use crate::commands::args::Run;
+use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
 use sim_scenario::{BuiltIn, Matrix, ScenarioErrors, Source, files_below};
@@ -16,31 +16,31 @@ use sim_text::paths;
 use sim_view::terminal::Color;
 
 /// A scenario that is ready to run.
-pub(super) struct Planned {
+pub(super) struct PlannedScenario {
     /// The source, with the overrides applied.
     pub(super) source: Source,
     /// The text of the file, without overrides.
     pub(super) written: String,
-    pub(super) work: Work,
+    pub(super) work: SweepPlan,
     /// The flaw that the scenario enables, if any.
     pub(super) flaw: Option<&'static Flaw>,
 }
 
 /// Either a single sweep, or one sweep per matrix cell.
-pub(super) enum Work {
+pub(super) enum SweepPlan {
     Sweep(Box<dyn Prepared>),
     Grid(Matrix, Vec<(Source, Box<dyn Prepared>)>),
 }
 
-impl Planned {
+impl PlannedScenario {
     /// Whether the scenario runs more than one seed, and so needs a share of the time budget.
-    pub(super) fn takes_time(&self, args: &Run) -> bool {
+    pub(super) fn takes_time(&self, args: &RunArgs) -> bool {
         match &self.work {
-            Work::Sweep(scenario) => {
+            SweepPlan::Sweep(scenario) => {
                 let seeds = seeds(args, scenario.as_ref());
                 seeds.end - seeds.start > 1
             }
-            Work::Grid(..) => true,
+            SweepPlan::Grid(..) => true,
         }
     }
 }
@@ -48,8 +48,12 @@ impl Planned {
 /// Loads the scenarios in command-line order. Those within a folder are sorted by path.
 ///
 /// # Errors
-/// If one of them cannot run, after the errors of all were printed.
-pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Result<Vec<Planned>> {
+/// Fails if any scenario is invalid, after printing the errors of all scenarios.
+pub(super) fn all(
+    catalogue: &Catalogue,
+    args: &RunArgs,
+    color: Color,
+) -> anyhow::Result<Vec<PlannedScenario>> {
     let (mut sources, mut seen) = (Vec::new(), BTreeSet::new());
     for path in &args.scenarios {
         for (file, folder) in files(path, catalogue.scenarios())? {
@@ -82,7 +86,7 @@ pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         bail!("{wrong} of {count} scenarios are invalid, so none were run");
     }
     let mut names = BTreeMap::new();
-    for Planned { source, .. } in &planned {
+    for PlannedScenario { source, .. } in &planned {
         let path = paths::shown(&source.path);
         if let Some(other) = names.insert(source.name.as_str(), path.clone()) {
             let name = &source.name;
@@ -111,22 +115,26 @@ fn files(path: &Path, built_in: BuiltIn) -> anyhow::Result<Vec<(PathBuf, Option<
     Ok(built_in.into_iter().map(|name| (name, None)).collect())
 }
 
-fn plan(catalogue: &Catalogue, args: &Run, source: Source) -> Result<Planned, ScenarioErrors> {
+fn plan(
+    catalogue: &Catalogue,
+    args: &RunArgs,
+    source: Source,
+) -> Result<PlannedScenario, ScenarioErrors> {
     let written = source.text.clone();
     let source = change(source, &args.changes)?;
     let work = match Matrix::of(&source)? {
-        None => Work::Sweep(catalogue.prepare(&source)?),
+        None => SweepPlan::Sweep(catalogue.prepare(&source)?),
         Some(matrix) => {
             let cells = matrix.scenarios(&source)?.into_iter().map(|source| {
                 let scenario = catalogue.prepare(&source)?;
                 Ok((source, scenario))
             });
-            Work::Grid(matrix, cells.collect::<Result<_, ScenarioErrors>>()?)
+            SweepPlan::Grid(matrix, cells.collect::<Result<_, ScenarioErrors>>()?)
         }
     };
     let flaw = match &work {
-        Work::Sweep(scenario) => catalogue.flaw_of(&**scenario, &source.text),
-        Work::Grid(..) => None,
+        SweepPlan::Sweep(scenario) => catalogue.flaw_of(&**scenario, &source.text),
+        SweepPlan::Grid(..) => None,
     };
-    Ok(Planned { source, written, work, flaw })
+    Ok(PlannedScenario { source, written, work, flaw })
 }

@@ -12,19 +12,19 @@ use anyhow::anyhow;
 use clap::Args;
 use tiny_http::Server;
 
-use self::guard::Guard;
-use super::args::{self, Scenario};
+use self::guard::AccessGuard;
+use super::args::{self, ScenarioArgs};
 use super::replay;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
-use sim_view::page::address::Address;
-use sim_view::page::stage::{Saver, Stage};
-use sim_view::terminal::{Color, Out};
+use sim_view::page::address::PageQuery;
+use sim_view::page::stage::{SaveMethod, TimelineEditor};
+use sim_view::terminal::{BufferedStdout, Color};
 
 #[derive(Args, Debug)]
-pub(crate) struct Play {
+pub(crate) struct PlayArgs {
     #[command(flatten)]
-    scenario: Scenario,
+    scenario: ScenarioArgs,
 
     /// The seed to start with [default: the scenario's first seed, or the seed of the saved
     /// failure]
@@ -40,27 +40,27 @@ pub(crate) struct Play {
     no_browser: bool,
 }
 
-pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::Result<u8> {
+pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: Color) -> anyhow::Result<u8> {
     let first = |scenario: &dyn sim_record::run::prepared::Prepared| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::check_draws(&run)?;
-    let stage = Stage {
+    let stage = TimelineEditor {
         catalogue,
         source: &run.source,
         scenario: &*run.scenario,
         seed: run.seed,
         path: Some(args.scenario.path()),
-        saver: Saver::Server,
+        saver: SaveMethod::Server,
     };
     // Render once up front, so that errors appear in the terminal rather than the browser.
-    stage.page(&Address::default())?;
+    stage.page(&PageQuery::default())?;
     let server = Server::http((Ipv4Addr::LOCALHOST, args.port)).map_err(|error| {
         anyhow!("cannot listen on port {}: {error}. Omit --port to use any free port", args.port)
     })?;
     let port = server.server_addr().to_ip().map_or(args.port, |address| address.port());
-    let guard = Guard::new(port)?;
-    let stop = signals::heed();
-    let mut out = Out::new(color);
+    let guard = AccessGuard::new(port)?;
+    let stop = signals::install_handlers();
+    let mut out = BufferedStdout::new(color);
     writeln!(out, "{}", guard.address())?;
     if std::env::var_os("SSH_CONNECTION").is_some() {
         writeln!(out, "To forward the port, run this on your own machine: {}", forward(port))?;

@@ -10,28 +10,28 @@ use anyhow::{Context as _, anyhow, bail};
 use sim_core::{Duration, Time};
 
 use super::{change, drawing, prepare};
-use crate::commands::args::{Replay, Scenario};
+use crate::commands::args::{ReplayArgs, ScenarioArgs};
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::recording::{Departure, Event, Recording, Retraced};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::kept::{self, Kept};
+use sim_record::run::kept::{self, SavedFailure};
 use sim_record::run::prepared::Prepared;
 use sim_record::run::signals;
-use sim_record::story_options::{States, StoryOptions};
+use sim_record::story_options::{StateFilter, StoryOptions};
 use sim_scenario::Source;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 use sim_text::{PROGRAM, files, inputs};
 use sim_view::page::origin::Origin;
-use sim_view::terminal::{Color, Out, columns, complain};
+use sim_view::terminal::{BufferedStdout, Color, columns, complain};
 
-pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyhow::Result<u8> {
+pub(super) fn replay(catalogue: &Catalogue, args: &ReplayArgs, color: Color) -> anyhow::Result<u8> {
     let run =
         find_run(catalogue, &args.scenario, args.seed, |scenario| Ok(scenario.seeds().start))?;
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     if args.interactive && !args.as_scenario {
         return interactive(catalogue, &run, out.is_colored());
     }
-    let _ends = signals::without_result(format!("seed {}", run.seed));
+    let _ends = signals::exit_on_signal(format!("seed {}", run.seed));
     if args.as_scenario {
         return as_scenario(&run, &mut out, color);
     }
@@ -71,15 +71,15 @@ pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyh
 const INCONCLUSIVE: u8 = 3;
 
 /// The run to replay, from either a seed or a saved failure.
-pub(super) struct Run {
+pub(super) struct ReplayTarget {
     pub(super) scenario: Box<dyn Prepared>,
     pub(super) source: Source,
     pub(super) seed: u64,
     /// The saved failure, if the run comes from one.
-    pub(super) kept: Option<Kept>,
+    pub(super) kept: Option<SavedFailure>,
 }
 
-impl Run {
+impl ReplayTarget {
     /// The recorded decisions, if there are any.
     fn recording(&self) -> Option<&Recording> {
         self.kept.as_ref()?.run.as_ref().map(|(_, recording)| recording)
@@ -88,7 +88,7 @@ impl Run {
 
 /// Checks that this build reproduces a saved run from its seed alone. Interactive changes rerun the seed without the
 /// recording.
-pub(super) fn check_draws(run: &Run) -> anyhow::Result<()> {
+pub(super) fn check_draws(run: &ReplayTarget) -> anyhow::Result<()> {
     if let (Some(kept), Some(recording)) = (&run.kept, run.recording())
         && (retrace(run, recording)?.changed > 0 || !recording.is_complete)
     {
@@ -102,7 +102,7 @@ pub(super) fn check_draws(run: &Run) -> anyhow::Result<()> {
 }
 
 #[cfg(not(feature = "debugger"))]
-fn interactive(_: &Catalogue, _: &Run, _: bool) -> anyhow::Result<u8> {
+fn interactive(_: &Catalogue, _: &ReplayTarget, _: bool) -> anyhow::Result<u8> {
     bail!(
         "this program was built without the debugger: add `features = [\"debugger\"]` to \
          sim-runner in Cargo.toml, or use the `play` command to step through the run in a browser"
@@ -111,31 +111,31 @@ fn interactive(_: &Catalogue, _: &Run, _: bool) -> anyhow::Result<u8> {
 
 /// Lets the user step through the run.
 #[cfg(feature = "debugger")]
-fn interactive(catalogue: &Catalogue, run: &Run, is_colored: bool) -> anyhow::Result<u8> {
-    use sim_record::run::played::Playable;
-    use sim_view::debugger::{self, DebuggerOptions, Ended};
+fn interactive(catalogue: &Catalogue, run: &ReplayTarget, is_colored: bool) -> anyhow::Result<u8> {
+    use sim_record::run::played::EditableRun;
+    use sim_view::debugger::{self, DebuggerOptions, ExitReason};
 
     check_draws(run)?;
-    let stop = signals::heed();
-    let run = Playable::new(catalogue, (&run.source, &*run.scenario), run.seed);
+    let stop = signals::install_handlers();
+    let run = EditableRun::new(catalogue, (&run.source, &*run.scenario), run.seed);
     Ok(match debugger::show(DebuggerOptions { run, is_colored, stop })? {
-        Ended::Quit => 0,
-        Ended::Interrupted => signals::exit_code(),
+        ExitReason::Quit => 0,
+        ExitReason::Interrupted => signals::exit_code(),
     })
 }
 
 /// Resolves a seed or saved failure. `usual` provides a scenario's default seed.
 pub(super) fn find_run(
     catalogue: &Catalogue,
-    given: &Scenario,
+    given: &ScenarioArgs,
     seed: Option<u64>,
     usual: impl Fn(&dyn Prepared) -> anyhow::Result<u64>,
-) -> anyhow::Result<Run> {
+) -> anyhow::Result<ReplayTarget> {
     let path = given.path();
-    if !kept::is_one(path) {
+    if !kept::is_saved_failure(path) {
         let (source, scenario) = prepare(catalogue, given)?;
         let seed = seed.map_or_else(|| usual(&*scenario), Ok)?;
-        return Ok(Run { scenario, source, seed, kept: None });
+        return Ok(ReplayTarget { scenario, source, seed, kept: None });
     }
     let kept = kept::read(path)?;
     let changed = change(kept.source.clone(), &given.changes)?;
@@ -147,15 +147,15 @@ pub(super) fn find_run(
         _ => changed,
     };
     let scenario = catalogue.prepare(&source)?;
-    Ok(Run { scenario, source, seed, kept: is_same.then_some(kept) })
+    Ok(ReplayTarget { scenario, source, seed, kept: is_same.then_some(kept) })
 }
 
 /// Prints the run as a scenario. For a saved failure, decisions that this build would make differently are added to the
 /// schedule where possible.
-fn as_scenario(run: &Run, out: &mut Out, color: Color) -> anyhow::Result<u8> {
+fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> anyhow::Result<u8> {
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let retraced = recording.map(|(kept, recording)| anyhow::Ok((kept, retrace(run, recording)?)));
-    let retraced: Option<(&Kept, Retraced)> = retraced.transpose()?;
+    let retraced: Option<(&SavedFailure, Retraced)> = retraced.transpose()?;
     let text = run.scenario.as_scenario(
         &run.source.text,
         run.seed,
@@ -178,12 +178,12 @@ fn as_scenario(run: &Run, out: &mut Out, color: Color) -> anyhow::Result<u8> {
     Ok(INCONCLUSIVE)
 }
 
-fn retrace(run: &Run, recording: &Recording) -> anyhow::Result<Retraced> {
+fn retrace(run: &ReplayTarget, recording: &Recording) -> anyhow::Result<Retraced> {
     let retraced = run.scenario.retrace(run.seed, recording);
     retraced.map_err(anyhow::Error::msg).context("the file is corrupt")
 }
 
-fn options(args: &Replay, out: &Out) -> StoryOptions {
+fn options(args: &ReplayArgs, out: &BufferedStdout) -> StoryOptions {
     StoryOptions {
         from: args.from.map(at),
         until: args.until.map(at),
@@ -205,12 +205,12 @@ fn at(since_start: Duration) -> Time {
 /// Writes the HTML timeline. Returns the outcome and any difference from the saved run.
 fn drawn(
     catalogue: &Catalogue,
-    run: &Run,
-    args: &Replay,
+    run: &ReplayTarget,
+    args: &ReplayArgs,
     file: &Path,
-    out: &mut Out,
+    out: &mut BufferedStdout,
 ) -> anyhow::Result<(Outcome, Option<String>)> {
-    files::find_room_for(file)?;
+    files::ensure_file_writable(file)?;
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let mut excerpt = excerpt::excerpt(args, true);
     excerpt.has_highlights = true;
@@ -235,20 +235,20 @@ fn drawn(
 
 /// Writes the text trace. Returns the outcome and any difference from the saved run.
 fn tell(
-    run: &Run,
+    run: &ReplayTarget,
     options: StoryOptions,
     out: &mut dyn io::Write,
 ) -> anyhow::Result<(Outcome, Option<String>)> {
     match &run.kept {
-        Some(kept) => tell_kept(run, kept, options, out),
+        Some(kept) => print_saved_failure(run, kept, options, out),
         None => Ok((run.scenario.replay(run.seed, None, &options, out)?, None)),
     }
 }
 
 /// Writes the text trace of a saved failure, using its recorded decisions if it has any.
-fn tell_kept(
-    run: &Run,
-    kept: &Kept,
+fn print_saved_failure(
+    run: &ReplayTarget,
+    kept: &SavedFailure,
     mut options: StoryOptions,
     out: &mut dyn io::Write,
 ) -> anyhow::Result<(Outcome, Option<String>)> {
@@ -262,7 +262,7 @@ fn tell_kept(
     if let Some(departure) = retraced.departure.as_ref().filter(|_| options.is_default()) {
         // If the run diverges, only show the events leading up to the divergence.
         let until = departure.time();
-        let from = until.as_nanos().saturating_sub(BEFORE_A_DEPARTURE.as_nanos());
+        let from = until.as_nanos().saturating_sub(CONTEXT_BEFORE_DIVERGENCE.as_nanos());
         (options.from, options.until) = (Some(Time::from_nanos(from)), Some(until));
     }
     let outcome = run.scenario.replay(run.seed, Some(recording), &options, out)?;
@@ -282,10 +282,10 @@ fn tell_kept(
 }
 
 /// How much simulated time to show before a divergence.
-const BEFORE_A_DEPARTURE: Duration = Duration::from_millis(50);
+const CONTEXT_BEFORE_DIVERGENCE: Duration = Duration::from_millis(50);
 
 /// Describes how a replay differs from the saved run, if it does.
-fn difference(kept: &Kept, retraced: &Retraced) -> Option<String> {
+fn difference(kept: &SavedFailure, retraced: &Retraced) -> Option<String> {
     if let Some(departure) = &retraced.departure {
         return Some(format!("{} {}", not_the_same(kept), parts(departure)));
     }
@@ -307,15 +307,15 @@ fn difference(kept: &Kept, retraced: &Retraced) -> Option<String> {
 }
 
 /// The nodes whose states are shown.
-fn states(given: &[String]) -> States {
+fn states(given: &[String]) -> StateFilter {
     match given {
-        [] => States::None,
-        names if names.iter().any(String::is_empty) => States::All,
-        names => States::Of(names.to_vec()),
+        [] => StateFilter::None,
+        names if names.iter().any(String::is_empty) => StateFilter::All,
+        names => StateFilter::Of(names.to_vec()),
     }
 }
 
-fn not_the_same(kept: &Kept) -> String {
+fn not_the_same(kept: &SavedFailure) -> String {
     let (name, version) = (PROGRAM, env!("CARGO_PKG_VERSION"));
     format!("NOT THE SAME RUN as the one saved by {} (this is {name} {version}).", kept.build)
 }
@@ -334,7 +334,7 @@ fn parts(departure: &Departure) -> String {
     )
 }
 
-fn another_fingerprint(kept: &Kept, outcome: &Outcome) -> String {
+fn another_fingerprint(kept: &SavedFailure, outcome: &Outcome) -> String {
     format!(
         "{} This run's fingerprint is {}, but the saved failure's is {}. A schema 1 file does \
          not record the run's decisions, so its seed may give a different run in a different \
@@ -346,7 +346,7 @@ fn another_fingerprint(kept: &Kept, outcome: &Outcome) -> String {
 }
 
 /// The decisions of the schedule that did not apply to the run.
-fn idle(run: &Run, outcome: &Outcome) -> Option<String> {
+fn idle(run: &ReplayTarget, outcome: &Outcome) -> Option<String> {
     let schedule = run.scenario.expectations().schedule;
     let idle = schedule.iter().zip(&outcome.taken).filter(|(_, taken)| !**taken);
     let idle: Vec<String> =

@@ -1,4 +1,5 @@
-//! The results of `sim run` and `sim merge`, in the formats that were asked for: printed as they come in, or written to files.
+//! The results of `sim run` and `sim merge`, in the formats that were asked for: printed as they come in, or written
+//! to files.
 
 use std::cell::RefCell;
 use std::fs;
@@ -6,12 +7,12 @@ use std::io::Write as _;
 
 use anyhow::Context as _;
 
-use super::{WRONG, check_files, print, refuse};
+use super::{EXIT_ERROR, check_files, print, refuse};
 use crate::commands::args::Export;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_search::sweep::Detail;
-use sim_text::files::place_text;
-use sim_view::report::Word;
+use sim_text::files::write_atomically;
+use sim_view::report::VerdictKind;
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::suite::Suite;
@@ -87,7 +88,7 @@ impl<'a> Reports<'a> {
     pub(super) fn end_early(&self, fail_fast: bool) -> bool {
         let reports = self.reports.borrow();
         let last = reports.last().map(|report| report.ending.word);
-        last == Some(Word::Interrupted) || fail_fast && last == Some(Word::Failed)
+        last == Some(VerdictKind::Interrupted) || fail_fast && last == Some(VerdictKind::Failed)
     }
 
     /// Prints the closing summary and writes the report files. Returns the exit code of the worst verdict.
@@ -103,7 +104,7 @@ impl<'a> Reports<'a> {
                     let file = fs::File::options().append(true).create(true).open(file);
                     file.and_then(|mut file| file.write_all(text.as_bytes())).map_err(Into::into)
                 }
-                _ => place_text(file, &text),
+                _ => write_atomically(file, &text),
             };
             if let Err(error) = written.with_context(|| format!("cannot write {}", file.display()))
             {
@@ -114,7 +115,11 @@ impl<'a> Reports<'a> {
         lost.iter().for_each(|error| refuse(self.color, error));
         printed?;
         let word = suite.ending().word;
-        Ok(if !lost.is_empty() && word != Word::Interrupted { WRONG } else { word.exit_code() })
+        Ok(if !lost.is_empty() && word != VerdictKind::Interrupted {
+            EXIT_ERROR
+        } else {
+            word.exit_code()
+        })
     }
 
     /// The format for standard output.

@@ -15,22 +15,22 @@ use anyhow::Context as _;
 use serde::Serialize;
 use sim_core::Duration;
 
-use sim_record::file_parts::{Build, Violation};
+use sim_record::file_parts::{BuildInfo, Violation};
 use sim_record::recording::Recording;
-use sim_record::run::image::Image;
-use sim_record::run::kept::{self, File};
+use sim_record::run::image::FileHashes;
+use sim_record::run::kept::{self, SavedFailureFile};
 use sim_record::run::prepared::Prepared;
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
-use sim_text::files::{find_room_in, place_text, remove_abandoned};
+use sim_text::files::{ensure_folder_writable, remove_abandoned, write_atomically};
 use sim_text::inputs;
 use sim_view::report::Report;
 use sim_view::report::json::Sweep;
 
 /// Checks in advance that the results folder is writable.
 pub(crate) fn find_room(out: &Path, name: &str) -> anyhow::Result<()> {
-    find_room_in(&folder_of(out, name))
+    ensure_folder_writable(&folder_of(out, name))
 }
 
 /// The folder of a scenario's failures.
@@ -42,16 +42,16 @@ const FAILURES: &str = "failures";
 
 /// Decides when to write interim results: after the first run, and then every few seconds.
 #[derive(Default)]
-pub(crate) struct SoFar {
+pub(crate) struct InterimSchedule {
     written: Option<Stopwatch>,
 }
 
 /// The interval between interim summaries, which limits how much is lost if the process is killed.
-const BETWEEN_SUMMARIES: Duration = Duration::from_secs(10);
+const SUMMARY_INTERVAL: Duration = Duration::from_secs(10);
 
-impl SoFar {
+impl InterimSchedule {
     pub(crate) fn is_due(&mut self) -> bool {
-        let is_due = self.written.is_none_or(|it| it.elapsed() >= BETWEEN_SUMMARIES);
+        let is_due = self.written.is_none_or(|last| last.elapsed() >= SUMMARY_INTERVAL);
         if is_due {
             self.written = Some(Stopwatch::start());
         }
@@ -79,7 +79,7 @@ pub(crate) fn write(
     if report.summary.ran == 0 {
         return Ok(None);
     }
-    let _writes = signals::concludes();
+    let _writes = signals::begin_writing_results();
     let folder = folder_of(out, report.name);
     let failures = folder.join(FAILURES);
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
@@ -93,7 +93,7 @@ pub(crate) fn write(
             let name = OsString::from(format!("{property}-{}.json", failure.seed));
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
             let (run, read) = inputs::collect(|| scenario.record(report.text, failure.seed));
-            let file = file_of(report, property, failure, run, Image::of(&read));
+            let file = file_of(report, property, failure, run, FileHashes::of(&read));
             place(&failures.join(&name), &file)?;
             kept.insert(name);
         }
@@ -110,12 +110,12 @@ fn file_of(
     property: &str,
     failure: &Failure,
     (plan, recording): (String, Recording),
-    image: Image,
-) -> File {
+    image: FileHashes,
+) -> SavedFailureFile {
     let lines = |text: &str| text.lines().map(String::from).collect();
-    File {
+    SavedFailureFile {
         schema: kept::SCHEMA,
-        build: Build::this(),
+        build: BuildInfo::this(),
         property: property.into(),
         expected: report.summary.is_lesson(property),
         violation: Violation::new(failure),
@@ -135,7 +135,7 @@ pub(crate) fn place_grid(
     files: &[(String, String)],
 ) -> anyhow::Result<PathBuf> {
     let folder = folder_of(out, name);
-    files.iter().try_for_each(|(name, text)| place_text(&folder.join(name), text))?;
+    files.iter().try_for_each(|(name, text)| write_atomically(&folder.join(name), text))?;
     Ok(folder)
 }
 
@@ -154,7 +154,7 @@ fn inside(name: &str) -> PathBuf {
 /// Writes an object as JSON.
 fn place(path: &Path, content: &impl Serialize) -> anyhow::Result<()> {
     let text = serde_json::to_string_pretty(content)?;
-    place_text(path, &format!("{text}\n"))
+    write_atomically(path, &format!("{text}\n"))
 }
 
 /// Removes the saved failures that are not in `kept`, leaving all other files alone.
@@ -192,7 +192,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_never_leads_out_of_the_folder() {
+    fn names_cannot_escape_the_folder() {
         assert_eq!(inside("raft/swarm"), Path::new("raft/swarm"));
         assert_eq!(inside("/etc/../x"), Path::new("etc/x"));
         assert_eq!(inside("../.."), Path::new("scenario"));

@@ -7,11 +7,11 @@ use sim_core::Duration;
 use sim_core::hash::content;
 use sim_core::subject::Flaw;
 
-use super::planned::{self, Planned, Work};
+use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::Reports;
 use super::{exit_code, matrix, shard, threads};
-use crate::commands::args::{Run, Seeds};
-use crate::commands::results::{self, SoFar};
+use crate::commands::args::{RunArgs, SeedSelection};
+use crate::commands::results::{self, InterimSchedule};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{Notes, Prepared};
 use sim_record::run::{panics, signals};
@@ -25,11 +25,13 @@ use sim_search::unfinished::Unfinished;
 use sim_text::paths;
 use sim_view::invocation::Invocation;
 use sim_view::report::scenario_report::ScenarioReport;
-use sim_view::report::{Determinism, Difference, Ending, Report, Session, Word, human};
+use sim_view::report::{
+    Determinism, Difference, FinalVerdict, Report, Session, VerdictKind, human,
+};
 use sim_view::terminal::Color;
 
-pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Result<u8> {
-    let range = matches!(args.seeds(), Some(Seeds::Range(_)));
+pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: Color) -> anyhow::Result<u8> {
+    let range = matches!(args.seeds(), Some(SeedSelection::Range(_)));
     if range && args.salt.is_some() {
         anyhow::bail!(
             "--salt chooses the first seed, so --seeds must be a count, such as --seeds 1000"
@@ -37,21 +39,22 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
     }
     let scenarios = planned::all(catalogue, args, color)?;
     // Validate up front, so that a long sweep does not lose its results at the end.
-    for Planned { source, work, .. } in &scenarios {
-        if matches!(work, Work::Grid(..)) {
+    for PlannedScenario { source, work, .. } in &scenarios {
+        if matches!(work, SweepPlan::Grid(..)) {
             matrix::check(args)?;
         }
         results::find_room(&args.out, &source.name)?;
     }
     if let Some(shard) = args.shard {
-        let [Planned { source, work: Work::Sweep(scenario), .. }] = &scenarios[..] else {
+        let [PlannedScenario { source, work: SweepPlan::Sweep(scenario), .. }] = &scenarios[..]
+        else {
             anyhow::bail!("--shard works on a single scenario: name only one");
         };
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
     let reports = Reports::new(&args.formats, args.quiet, color, scenarios.len())?;
     reports.announce()?;
-    let (stop, budget) = (signals::heed(), Budget::new(args.budget));
+    let (stop, budget) = (signals::install_handlers(), Budget::new(args.budget));
     let invocation = Invocation::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
         let rest = scenarios[place..].iter().filter(|planned| planned.takes_time(args));
@@ -59,8 +62,8 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         let task =
             Task { args, color, planned, reports: &reports, budget, stop, invocation: &invocation };
         match &planned.work {
-            Work::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
-            Work::Grid(grid, cells) => matrix::run(&task, grid, cells)?,
+            SweepPlan::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
+            SweepPlan::Grid(grid, cells) => matrix::run(&task, grid, cells)?,
         }
         if reports.end_early(args.fail_fast) {
             break;
@@ -71,9 +74,9 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
 
 /// A scenario and the context needed to run it.
 pub(super) struct Task<'a> {
-    pub(super) args: &'a Run,
+    pub(super) args: &'a RunArgs,
     pub(super) color: Color,
-    pub(super) planned: &'a Planned,
+    pub(super) planned: &'a PlannedScenario,
     pub(super) reports: &'a Reports<'a>,
     pub(super) budget: Budget,
     pub(super) stop: &'static AtomicBool,
@@ -83,7 +86,7 @@ pub(super) struct Task<'a> {
 impl Task<'_> {
     /// Reports the result and exits without waiting for the seeds that are still running.
     pub(super) fn leave(&self, report: anyhow::Result<ScenarioReport>) {
-        let _writes = signals::concludes();
+        let _writes = signals::begin_writing_results();
         let added = report.and_then(|report| self.reports.add(report));
         signals::exit(exit_code(added.and_then(|()| self.reports.finish()), self.color));
     }
@@ -91,16 +94,16 @@ impl Task<'_> {
 
 /// Sweeps one scenario, runs its first seeds again, and reports.
 fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
-    let Task { args, planned: Planned { source, .. }, stop, invocation, .. } = *task;
+    let Task { args, planned: PlannedScenario { source, .. }, stop, invocation, .. } = *task;
     hint_at_panics(invocation, source);
     let asked = args.verify_determinism.map(|verify| verify.0);
     let (plan, path) = (plan(args, scenario, stop), paths::shown(&source.path));
-    let sweeper = Sweeper { task, scenario, plan, path, twice: asked.unwrap_or(1) };
+    let sweeper = SweepRunner { task, scenario, plan, path, twice: asked.unwrap_or(1) };
 
     let (summary, unfinished, fingerprints, elapsed) = sweeper.first_time();
-    let swept = Swept { summary: &summary, unfinished: &unfinished, overdue: &[], elapsed };
+    let swept = SweepResult { summary: &summary, unfinished: &unfinished, overdue: &[], elapsed };
 
-    let is_compared = asked.is_some() || summary.ran >= WORTH_A_REPETITION;
+    let is_compared = asked.is_some() || summary.ran >= MIN_SEEDS_FOR_REPEAT;
     let determinism = is_compared.then(|| sweeper.second_time(&fingerprints, &swept));
     // Only report an automatic determinism check if it found a difference.
     let determinism = determinism.filter(|found| asked.is_some() || found.difference.is_some());
@@ -115,7 +118,7 @@ pub(super) fn hint_at_panics(invocation: &Invocation, source: &Source) {
 }
 
 /// Runs the phases of one scenario's sweep.
-struct Sweeper<'a> {
+struct SweepRunner<'a> {
     task: &'a Task<'a>,
     scenario: &'a dyn Prepared,
     plan: Plan<'a>,
@@ -125,18 +128,19 @@ struct Sweeper<'a> {
     twice: u64,
 }
 
-impl Sweeper<'_> {
+impl SweepRunner<'_> {
     /// Runs the sweep. Returns the summary, the seeds cut off by the budget, the first fingerprints and the elapsed
     /// time.
     fn first_time(&self) -> (Summary, Unfinished, Vec<u64>, Duration) {
-        let Task { args, reports, planned: Planned { source, .. }, budget, .. } = *self.task;
+        let Task { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
+            *self.task;
         let what = match reports.is_alone() {
             true => String::from("run"),
             false => format!("of {} ({}) run", source.name, reports.place()),
         };
         let seeds = self.plan.seeds.end - self.plan.seeds.start;
         let mut progress = Progress::new(what, seeds, args.quiet, budget);
-        let (mut fingerprints, mut so_far) = (Vec::new(), SoFar::default());
+        let (mut fingerprints, mut so_far) = (Vec::new(), InterimSchedule::default());
         let (plan, detail) = (&self.plan, reports.detail());
         let (summary, unfinished) = within(budget, self.scenario, plan, detail, |summary, news| {
             progress.update(summary, &news);
@@ -152,7 +156,7 @@ impl Sweeper<'_> {
                 }
                 SweepEvent::Overdue(overdue) => {
                     let (unfinished, elapsed) = (&Unfinished::default(), progress.over());
-                    let swept = Swept { summary, unfinished, overdue, elapsed };
+                    let swept = SweepResult { summary, unfinished, overdue, elapsed };
                     self.task.leave(self.conclude(&swept, None));
                 }
                 SweepEvent::Waits(_) => {}
@@ -163,7 +167,7 @@ impl Sweeper<'_> {
 
     /// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also
     /// finds state that leaks from one run to the next.
-    fn second_time(&self, fingerprints: &[u64], swept: &Swept<'_>) -> Determinism {
+    fn second_time(&self, fingerprints: &[u64], swept: &SweepResult<'_>) -> Determinism {
         let (from, count) = (self.plan.seeds.start, fingerprints.len() as u64);
         let (seeds, notes) = (from..from + count, Notes::default());
         let plan = Plan { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
@@ -179,7 +183,7 @@ impl Sweeper<'_> {
                 }
                 SweepEvent::Overdue(overdue) => {
                     progress.over();
-                    self.task.leave(self.conclude(&Swept { overdue, ..*swept }, None));
+                    self.task.leave(self.conclude(&SweepResult { overdue, ..*swept }, None));
                 }
                 SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
             }
@@ -193,19 +197,20 @@ impl Sweeper<'_> {
     /// Computes the verdict, writes the results and returns the report.
     fn conclude(
         &self,
-        swept: &Swept<'_>,
+        swept: &SweepResult<'_>,
         determinism: Option<Determinism>,
     ) -> anyhow::Result<ScenarioReport> {
         let Task { args, planned, reports, stop, invocation, .. } = *self.task;
-        let Planned { source, written, flaw, .. } = planned;
-        let Swept { summary, unfinished, overdue, elapsed } = *swept;
+        let PlannedScenario { source, written, flaw, .. } = planned;
+        let SweepResult { summary, unfinished, overdue, elapsed } = *swept;
         let compared = determinism.as_ref();
         let is_cut = !summary.is_complete()
             || !overdue.is_empty()
             || compared.is_some_and(|found| {
                 found.difference.is_none() && found.seeds < summary.ran.min(self.twice)
             });
-        let mut ending = Ending::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
+        let mut ending =
+            FinalVerdict::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
         ending.why.extend(left_behind(overdue));
         doubt_unfinished(&mut ending, summary, unfinished);
         if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
@@ -227,8 +232,8 @@ impl Sweeper<'_> {
 }
 
 /// If the sweep passed even though a flaw is enabled, points to the scenario that exposes the flaw.
-fn hidden(flaw: &Flaw, summary: &Summary, ending: &Ending) -> Option<String> {
-    let is_hidden = ending.word == Word::Passed && summary.broken_runs() == 0;
+fn hidden(flaw: &Flaw, summary: &Summary, ending: &FinalVerdict) -> Option<String> {
+    let is_hidden = ending.word == VerdictKind::Passed && summary.broken_runs() == 0;
     let Flaw { name, scenario, .. } = flaw;
     is_hidden.then(|| {
         format!("the flaw {name} caused no violation here; the scenario {scenario} exposes it")
@@ -236,10 +241,10 @@ fn hidden(flaw: &Flaw, summary: &Summary, ending: &Ending) -> Option<String> {
 }
 
 /// Sweeps of at least this many seeds always run the first seed twice, since the extra cost is negligible.
-pub(super) const WORTH_A_REPETITION: u64 = 100;
+pub(super) const MIN_SEEDS_FOR_REPEAT: u64 = 100;
 
 /// The result of a sweep, complete or not.
-struct Swept<'a> {
+struct SweepResult<'a> {
     summary: &'a Summary,
     unfinished: &'a Unfinished,
     /// The seeds that were still running when an interrupted sweep stopped waiting.
@@ -259,17 +264,22 @@ pub(super) fn stopped(unfinished: &Unfinished) -> Option<String> {
 }
 
 /// Makes a sweep inconclusive if the budget expired before any seed finished, or before a violation was counted.
-pub(super) fn doubt_unfinished(ending: &mut Ending, summary: &Summary, unfinished: &Unfinished) {
-    if summary.ran == 0 && ending.word != Word::Interrupted && unfinished.stopped().is_some() {
+pub(super) fn doubt_unfinished(
+    ending: &mut FinalVerdict,
+    summary: &Summary,
+    unfinished: &Unfinished,
+) {
+    if summary.ran == 0 && ending.word != VerdictKind::Interrupted && unfinished.stopped().is_some()
+    {
         let why = format!(
             "the first seed did not finish within the budget and a further {}, so raise --budget",
             Budget::GRACE
         );
-        *ending = Ending::new(Word::Inconclusive, vec![why]);
+        *ending = FinalVerdict::new(VerdictKind::Inconclusive, vec![why]);
     }
     for (seed, property) in unfinished.uncounted() {
-        if ending.word == Word::Passed {
-            *ending = Ending::new(Word::Inconclusive, Vec::new());
+        if ending.word == VerdictKind::Passed {
+            *ending = FinalVerdict::new(VerdictKind::Inconclusive, Vec::new());
         }
         ending.why.push(format!(
             "seed {seed} violated {property}, but the budget was over before it was counted, so \
@@ -279,22 +289,22 @@ pub(super) fn doubt_unfinished(ending: &mut Ending, summary: &Summary, unfinishe
 }
 
 /// The settings of the sweep.
-pub(super) fn plan<'a>(args: &Run, scenario: &dyn Prepared, stop: &'a AtomicBool) -> Plan<'a> {
+pub(super) fn plan<'a>(args: &RunArgs, scenario: &dyn Prepared, stop: &'a AtomicBool) -> Plan<'a> {
     Plan {
         seeds: seeds(args, scenario),
         jobs: threads(args.jobs),
         fail_fast: args.fail_fast,
-        remembered: args.max_failures.max(REMEMBERED),
+        remembered: args.max_failures.max(MAX_LISTED_SEEDS),
         notes: Notes { signatures: true, coverage: args.coverage },
         stop,
     }
 }
 
 /// The number of failing seeds of each property that `summary.json` lists, or more with `--max-failures`.
-const REMEMBERED: usize = 100;
+const MAX_LISTED_SEEDS: usize = 100;
 
 /// The seeds to run, from the command line or the scenario. With only a time budget, the range is unbounded.
-pub(super) fn seeds(args: &Run, scenario: &dyn Prepared) -> Range<u64> {
+pub(super) fn seeds(args: &RunArgs, scenario: &dyn Prepared) -> Range<u64> {
     let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
         Some(seeds) => seeds.starting_at(salted.start),

@@ -4,14 +4,14 @@ use std::ops::ControlFlow;
 
 use super::exit_code;
 use super::run::{hint_at_panics, left_behind, plan};
-use crate::commands::args::Run;
+use crate::commands::args::RunArgs;
 use crate::commands::results;
-use sim_record::file_parts::Build;
+use sim_record::file_parts::BuildInfo;
 use sim_record::run::prepared::Prepared;
-use sim_record::run::shards::{Shard, Whole, Writer, program};
+use sim_record::run::shards::{Shard, SweepParameters, Writer, program};
 use sim_record::run::signals;
 use sim_record::summary::Summary;
-use sim_record::summary::part::Part;
+use sim_record::summary::part::ShardSummary;
 use sim_scenario::Source;
 use sim_search::budget::Budget;
 use sim_search::progress::Progress;
@@ -20,17 +20,17 @@ use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
 use sim_view::invocation::Invocation;
-use sim_view::report::{Ending, Report, Session, human};
-use sim_view::terminal::{Color, Out};
+use sim_view::report::{FinalVerdict, Report, Session, human};
+use sim_view::terminal::{BufferedStdout, Color};
 
 /// Runs a shard. The exit code only says whether it completed, because the verdict is left to `sim merge`.
 pub(super) fn run(
-    args: &Run,
+    args: &RunArgs,
     shard: Shard,
     (source, scenario): (&Source, &dyn Prepared),
     color: Color,
 ) -> anyhow::Result<u8> {
-    let whole = plan(args, scenario, signals::heed());
+    let whole = plan(args, scenario, signals::install_handlers());
     let path = paths::shown(&source.path);
     let invocation = Invocation::of_this_process();
     hint_at_panics(&invocation, source);
@@ -39,10 +39,10 @@ pub(super) fn run(
     let mut writer = Writer::new(&folder, shard)?;
     let program = program();
     let interrupted = |summary: &Summary, overdue: &[UnderWay]| {
-        let mut ending = Ending::of(summary, None, true);
+        let mut ending = FinalVerdict::of(summary, None, true);
         ending.why.extend(left_behind(overdue));
         ending.why.push(format!("shard {shard} is incomplete and must be run again"));
-        Out::new(color).print(human::verdict(&ending))?;
+        BufferedStdout::new(color).print(human::verdict(&ending))?;
         Ok(ending.word.exit_code())
     };
     let seeds = plan.seeds.end - plan.seeds.start;
@@ -65,8 +65,8 @@ pub(super) fn run(
         return interrupted(&summary, &[]);
     }
     let report = Report::new(&path, source, scenario, &summary);
-    let sweep = Whole {
-        build: Build::this(),
+    let sweep = SweepParameters {
+        build: BuildInfo::this(),
         program,
         scenario: report.scenario(),
         text: source.text.clone(),
@@ -77,7 +77,7 @@ pub(super) fn run(
         coverage: args.coverage,
     };
     let took = (elapsed.as_nanos() / 1_000_000, plan.jobs);
-    let file = writer.finish((shard, sweep, Part::of(&summary)), took)?;
+    let file = writer.finish((shard, sweep, ShardSummary::of(&summary)), took)?;
     let mut lines = Vec::new();
     if summary.has_failed() {
         let session = Session { elapsed, jobs: plan.jobs, invocation: &invocation, results: None };
@@ -85,6 +85,6 @@ pub(super) fn run(
     }
     let seeds = format!("{} ({}..{})", many(summary.ran, "seed"), plan.seeds.start, plan.seeds.end);
     lines.push(format!("shard {shard}: {seeds} in {}, {}", spent(elapsed), file.display()));
-    Out::new(color).print(lines)?;
+    BufferedStdout::new(color).print(lines)?;
     Ok(0)
 }

@@ -7,12 +7,12 @@ use clap::CommandFactory as _;
 use clap_complete::aot::{Shell, generate};
 
 use super::print;
-use crate::commands::args::{Cli, Completions, Man};
-use sim_text::files::find_room_in;
+use crate::commands::args::{Cli, CompletionsArgs, ManArgs};
+use sim_text::files::ensure_folder_writable;
 use sim_view::terminal::Color;
 
 /// Prints the completions for a shell.
-pub(super) fn completions(args: &Completions, color: Color) -> anyhow::Result<u8> {
+pub(super) fn completions(args: &CompletionsArgs, color: Color) -> anyhow::Result<u8> {
     let mut script = Vec::new();
     generate(args.shell, &mut Cli::command(), program(), &mut script);
     let mut script = String::from_utf8(script)?;
@@ -24,8 +24,8 @@ pub(super) fn completions(args: &Completions, color: Color) -> anyhow::Result<u8
 }
 
 /// Writes a man page for each command.
-pub(super) fn man(args: &Man) -> anyhow::Result<u8> {
-    find_room_in(&args.out)?;
+pub(super) fn man(args: &ManArgs) -> anyhow::Result<u8> {
+    ensure_folder_writable(&args.out)?;
     // clap needs a `'static` name.
     let command = Cli::command().name(&*program().leak());
     let written = std::fs::create_dir_all(&args.out)

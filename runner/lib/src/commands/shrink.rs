@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use anyhow::bail;
 use sim_core::Duration;
 
-use super::failing::{self, Run};
+use super::failing::{self, FailingRun};
 use super::{labelled, threads};
-use crate::commands::args::Shrink;
+use crate::commands::args::ShrinkArgs;
 use crate::commands::results;
 use sim_record::anomaly;
 use sim_record::outcome::Verdict;
@@ -24,9 +24,9 @@ use sim_text::table::{Cell, aligned};
 use sim_text::words::many;
 use sim_text::{files, paths};
 use sim_view::invocation::Invocation;
-use sim_view::terminal::{Color, DOUBTFUL, GOOD, Out};
+use sim_view::terminal::{BufferedStdout, Color, DOUBTFUL, GOOD};
 
-pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyhow::Result<u8> {
+pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> anyhow::Result<u8> {
     let clock = Stopwatch::start();
     let Some(run) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
         return Ok(failing::report_none(&args.scenario, args.seed, "shrink", color));
@@ -38,9 +38,9 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
             paths::shown(&path)
         );
     }
-    files::find_room_for(&path)?;
+    files::ensure_file_writable(&path)?;
     let control = run.control(catalogue, &args.control)?;
-    let stop = signals::heed();
+    let stop = signals::install_handlers();
     let jobs = threads(args.jobs);
     let (known, progress) = (Known::default(), Spinner::new(args.quiet, "initial run"));
     let left = args.budget.as_nanos().saturating_sub(clock.elapsed().as_nanos());
@@ -62,14 +62,17 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
         let shown = paths::shown(&path);
         let replay = Invocation::of_this_process().replay(&shown, shrunk.seed(), &[]);
         let lines = summary(&run, (shrunk, &control), written.as_ref(), jobs, (&shown, &replay));
-        anyhow::Ok(Out::new(color).print(lines)?)
+        anyhow::Ok(BufferedStdout::new(color).print(lines)?)
     };
     let leave = || {
         progress.over();
         known.take().map_or(Ok(false), |shrunk| report(&shrunk).map(|()| true))
     };
-    let shrunk =
-        signals::patiently(&format!("seed {}", run.seed), || shrink::shrink(&options), leave);
+    let shrunk = signals::run_interruptibly(
+        &format!("seed {}", run.seed),
+        || shrink::shrink(&options),
+        leave,
+    );
     report(&shrunk)?;
     Ok(match shrunk.ending {
         Ending::Smallest | Ending::BudgetSpent => 0,
@@ -78,8 +81,8 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
 }
 
 /// Where the shrunk scenario of a run is written, given the file that the user named.
-pub(super) fn default_path(run: &Run, path: &Path) -> PathBuf {
-    if kept::is_one(path) {
+pub(super) fn default_path(run: &FailingRun, path: &Path) -> PathBuf {
+    if kept::is_saved_failure(path) {
         return path.with_extension("yaml");
     }
     results::beside_failures(Path::new("results"), &run.source.name)
@@ -88,7 +91,7 @@ pub(super) fn default_path(run: &Run, path: &Path) -> PathBuf {
 
 /// Writes the shrunk scenario, with a comment on where it came from.
 pub(super) fn write(
-    run: &Run,
+    run: &FailingRun,
     shrunk: &Shrunk,
     path: &Path,
     as_lesson: bool,
@@ -107,19 +110,19 @@ pub(super) fn write(
         replay: &Invocation::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
     };
     let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
-    files::place_text(path, &format!("{}{body}", opening.comment(shrunk)))
+    files::write_atomically(path, &format!("{}{body}", opening.comment(shrunk)))
 }
 
 /// Verifies that the written file still violates the same property.
 pub(super) fn check(
     catalogue: &Catalogue,
-    run: &Run,
+    run: &FailingRun,
     shrunk: &Shrunk,
     path: &Path,
-) -> anyhow::Result<Run> {
+) -> anyhow::Result<FailingRun> {
     let source = Source::read(path)?;
     let text = source.text.clone();
-    match Run::of(catalogue, source, shrunk.seed(), text)? {
+    match FailingRun::of(catalogue, source, shrunk.seed(), text)? {
         Some(written) if written.property == run.property => Ok(written),
         other => bail!(
             "the shrunk scenario {} violates {} instead of {}. This is a bug in sim",
@@ -131,7 +134,7 @@ pub(super) fn check(
 }
 
 /// The input of the step that violates an invariant.
-fn last_input(run: &Run) -> Option<&str> {
+fn last_input(run: &FailingRun) -> Option<&str> {
     Some(run.outcome.signature.as_ref()?.last_step()?.1)
 }
 
@@ -161,9 +164,9 @@ pub(super) fn control_report(control: &Control, result: &ControlResult) -> Strin
 }
 
 fn summary(
-    run: &Run,
+    run: &FailingRun,
     (shrunk, control): (&Shrunk, &Control),
-    written: Option<&Run>,
+    written: Option<&FailingRun>,
     jobs: usize,
     (file, replay): (&str, &str),
 ) -> Vec<String> {

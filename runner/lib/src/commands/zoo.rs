@@ -6,19 +6,19 @@ use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
 use super::{INCONCLUSIVE, threads};
-use crate::commands::args::Zoo;
+use crate::commands::args::ZooArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
 use sim_search::zoo::{self, FlawResult, Hunt, Swapped, ZooOptions};
 use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
-use sim_view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out};
+use sim_view::terminal::{BAD, BufferedStdout, Color, DOUBTFUL, GOOD};
 
 /// The number of runs per protocol in which a reply is swapped.
 const SWAPS: u64 = 200;
 
-pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Result<u8> {
-    let reads = signals::without_result(String::from("loading the scenarios"));
+pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: Color) -> anyhow::Result<u8> {
+    let reads = signals::exit_on_signal(String::from("loading the scenarios"));
     let targets = zoo::targets(catalogue, &args.flaws, &args.scenarios)?;
     let targets = if args.replies { Vec::new() } else { targets };
     let swaps = zoo::swaps(catalogue, &args.flaws, &args.scenarios)?;
@@ -27,7 +27,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Re
     // A partial or quick run must not overwrite a complete table.
     let file = (args.flaws.is_empty() && !args.fast && !args.replies).then_some(file);
     if let Some(file) = &file {
-        files::find_room_for(file)?;
+        files::ensure_file_writable(file)?;
     }
     let options = ZooOptions {
         searches: args.searches.unwrap_or(if args.fast { 8 } else { 20 }),
@@ -35,7 +35,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Re
         most: 10_000,
         swarm_most: 1_000,
         jobs: threads(args.jobs),
-        stop: signals::heed(),
+        stop: signals::install_handlers(),
         is_quiet: args.quiet,
     };
     let hunt = Hunt::new(&targets, &options);
@@ -47,7 +47,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Re
         let found = zoo::swap(&swaps, SWAPS, &options);
         *swapped() = found;
     };
-    signals::patiently("a search", run, || show().map(|_| true));
+    signals::run_interruptibly("a search", run, || show().map(|_| true));
     show()
 }
 
@@ -60,7 +60,7 @@ fn show(
     color: Color,
 ) -> anyhow::Result<u8> {
     let interrupted = options.stop.load(Ordering::Relaxed);
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     if !results.is_empty() {
         out.print(sim_view::zoo::for_people(results, options))?;
         writeln!(out)?;
@@ -73,7 +73,7 @@ fn show(
     let wrong: Vec<String> = wrong.chain(swapped.iter().filter_map(Swapped::wrong)).collect();
     out.print(wrong.iter().flat_map(|text| wrapped(text, WIDTH)))?;
     if let Some(file) = file.filter(|_| !interrupted) {
-        files::place_text(file, &sim_view::zoo::markdown(results, options))?;
+        files::write_atomically(file, &sim_view::zoo::markdown(results, options))?;
         writeln!(out, "{}", file.display())?;
     }
     let flaws = many(results.len() as u64, "flaw");

@@ -1,6 +1,6 @@
 //! Finds the short causal chains that led to a violation.
 
-use super::{Chronicle, EventId, What};
+use super::{Chronicle, EventId, EventKind};
 
 /// A chain of causes that led to an event.
 #[derive(Clone, Debug)]
@@ -12,9 +12,9 @@ pub struct Chain {
 }
 
 /// The maximum length of a chain. The most recent events are kept, because they explain the most.
-const MOST_LINKS: usize = 16;
+const MAX_LINKS: usize = 16;
 /// The maximum number of role changes, crashes and restarts to list for a node.
-const MOST_STATES: usize = 6;
+const MAX_STATES: usize = 6;
 
 impl Chronicle {
     /// The chain that led to each of the [suspects](Self::suspects).
@@ -22,8 +22,10 @@ impl Chronicle {
     pub fn chains(&self) -> Vec<Chain> {
         let mut chains: Vec<Chain> = self.restarts().into_iter().collect();
         let unanswered = |to: &str| {
-            let operation =
-                self.operations.iter().find(|it| it.is_blamed && it.id.to_string() == to);
+            let operation = self
+                .operations
+                .iter()
+                .find(|operation| operation.is_blamed && operation.id.to_string() == to);
             operation.map(|operation| self.unanswered(operation)).filter(|links| !links.is_empty())
         };
         let suspects = self.suspects().into_iter();
@@ -40,15 +42,15 @@ impl Chronicle {
         let violation = self.violation?;
         let place = self.event(violation).place?;
         let ids = (0..violation.0).map(EventId).filter(|id| self.event(*id).place == Some(place));
-        let is_crash = |id: &EventId| matches!(self.event(*id).what, What::Crash { .. });
+        let is_crash = |id: &EventId| matches!(self.event(*id).what, EventKind::Crash { .. });
         let mut links: Vec<EventId> = ids
             .filter(|id| {
                 is_crash(id)
-                    || matches!(self.event(*id).what, What::Start { .. })
+                    || matches!(self.event(*id).what, EventKind::Start { .. })
                     || self.becomes(*id).is_some()
             })
             .collect();
-        links.drain(..links.len().saturating_sub(MOST_STATES));
+        links.drain(..links.len().saturating_sub(MAX_STATES));
         let name = self.name(place);
         links.iter().any(is_crash).then(|| Chain { to: format!("the state of {name}"), links })
     }
@@ -57,16 +59,19 @@ impl Chronicle {
     fn led_to(&self, last: EventId) -> Vec<EventId> {
         let mut links = Vec::new();
         let mut at = Some(last);
-        while let Some(id) = at.filter(|_| links.len() < MOST_LINKS) {
+        while let Some(id) = at.filter(|_| links.len() < MAX_LINKS) {
             let event = self.event(id);
             // Only include a step's resumption after a flush if it changes the node's role.
-            let goes_on = matches!(event.what, What::Durable);
+            let goes_on = matches!(event.what, EventKind::Durable);
             if !goes_on || id == last || self.becomes(id).is_some() {
                 links.push(id);
             }
             let is_origin = match event.what {
-                What::Timer(_) | What::Invoked(_) | What::Start { .. } | What::Waited => id != last,
-                What::FaultBegins { .. } | What::FaultEnds { .. } => true,
+                EventKind::Timer(_)
+                | EventKind::Invoked(_)
+                | EventKind::Start { .. }
+                | EventKind::Waited => id != last,
+                EventKind::FaultBegins { .. } | EventKind::FaultEnds { .. } => true,
                 _ => false,
             };
             at = if is_origin { None } else { event.cause.or(event.before) };

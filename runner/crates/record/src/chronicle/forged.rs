@@ -7,9 +7,9 @@ use sim_core::id::NodeId;
 
 /// The messages that a Byzantine node would have sent in this step if it were honest, as (receivers, type, text).
 #[derive(Default)]
-pub(super) struct Honest(Vec<(Destination, &'static str, Rc<str>)>);
+pub(super) struct HonestMessages(Vec<(Destination, &'static str, Rc<str>)>);
 
-impl Honest {
+impl HonestMessages {
     pub(super) fn would_send(&mut self, to: Destination, kind: &'static str, text: Rc<str>) {
         self.0.push((to, kind, text));
     }

@@ -2,30 +2,30 @@
 
 use sim_core::world::Endpoint;
 
-use super::{Chronicle, Effect, End, EventId, Message, What};
+use super::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, Message};
 
 impl Chronicle {
     /// Describes an event in one line, without naming its node: `<- A Vote(term 1, granted)`.
     #[must_use]
     pub fn headline(&self, id: EventId) -> String {
         match &self.event(id).what {
-            What::Start { found: None } => String::from("starts"),
-            What::Start { found: Some(found) } => format!("restarts, {found}"),
-            What::Received(id) => {
+            EventKind::Start { found: None } => String::from("starts"),
+            EventKind::Start { found: Some(found) } => format!("restarts, {found}"),
+            EventKind::Received(id) => {
                 let message = self.message(*id);
                 format!("{} {} {}", arrow(message), self.name(message.from), self.said(message))
             }
-            What::Timer(timer) => format!("timer {timer} fires"),
-            What::Disk { text } => format!("disk: {text}"),
-            What::Durable => String::from("disk: writes are durable, the step resumes"),
-            What::Crash { cut: None } => String::from("crashes"),
-            What::Crash { cut: Some((done, of)) } => {
+            EventKind::Timer(timer) => format!("timer {timer} fires"),
+            EventKind::Disk { text } => format!("disk: {text}"),
+            EventKind::Durable => String::from("disk: writes are durable, the step resumes"),
+            EventKind::Crash { cut: None } => String::from("crashes"),
+            EventKind::Crash { cut: Some((done, of)) } => {
                 format!("crashes mid-step, after {done} of {of} effects")
             }
-            What::FaultBegins { text, .. } | What::FaultEnds { text, .. } => text.clone(),
-            What::Invoked(request) => format!("invokes {request} {}", self.asked(id)),
-            What::Waited => String::from("times out"),
-            What::Violation { property, message } => format!("VIOLATED {property}: {message}"),
+            EventKind::FaultBegins { text, .. } | EventKind::FaultEnds { text, .. } => text.clone(),
+            EventKind::Invoked(request) => format!("invokes {request} {}", self.asked(id)),
+            EventKind::Waited => String::from("times out"),
+            EventKind::Violation { property, message } => format!("VIOLATED {property}: {message}"),
         }
     }
 
@@ -94,7 +94,7 @@ const fn arrow(message: &Message) -> &'static str {
     }
 }
 
-impl End {
+impl DeliveryStatus {
     /// Why the message did not arrive, in a few words; `None` if it did.
     #[must_use]
     pub const fn trouble(self) -> Option<&'static str> {

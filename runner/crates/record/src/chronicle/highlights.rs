@@ -18,46 +18,46 @@ use sim_core::events::{Payload, Process};
 use sim_core::subject::Highlights;
 
 use super::Part;
-use crate::named_world::NamedWorld;
+use crate::named_environment::NamedEnvironment;
 use crate::state::on_one_line;
 
 /// A protocol's function that highlights the state of a process.
-pub(super) type Highlight = fn(&dyn Any, &mut dyn Highlights);
+pub(super) type HighlightFn = fn(&dyn Any, &mut dyn Highlights);
 
 /// The highlights of one process after its last step.
 #[derive(Default)]
-pub(super) struct Highlighted {
+pub(super) struct HighlightState {
     values: BTreeMap<Rc<str>, Rc<str>>,
     /// The term and the hash of each log entry.
     entries: BTreeMap<u64, (u64, u64)>,
     committed: Option<u64>,
 }
 
-impl Highlighted {
+impl HighlightState {
     /// Highlights the state after a step, and returns the parts that have changed.
     pub(super) fn update(
         &mut self,
-        highlight: Highlight,
+        highlight: HighlightFn,
         process: &Process<'_>,
-        named: &NamedWorld,
+        named: &NamedEnvironment,
     ) -> Vec<Part> {
-        let mut update = Update::of(self, named);
+        let mut update = HighlightDiff::of(self, named);
         highlight(process.state, &mut update);
         update.finish()
     }
 }
 
 /// Compares the highlights of a state with the earlier ones.
-struct Update<'a> {
-    known: &'a mut Highlighted,
-    named: &'a NamedWorld,
+struct HighlightDiff<'a> {
+    known: &'a mut HighlightState,
+    named: &'a NamedEnvironment,
     /// The previous values that this update has not reported yet. Any that remain at the end have been removed.
     unnamed: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<Part>,
 }
 
-impl<'a> Update<'a> {
-    fn of(known: &'a mut Highlighted, named: &'a NamedWorld) -> Self {
+impl<'a> HighlightDiff<'a> {
+    fn of(known: &'a mut HighlightState, named: &'a NamedEnvironment) -> Self {
         let unnamed = std::mem::take(&mut known.values);
         Self { known, named, unnamed, changed: Vec::new() }
     }
@@ -83,7 +83,7 @@ impl<'a> Update<'a> {
     }
 }
 
-impl Highlights for Update<'_> {
+impl Highlights for HighlightDiff<'_> {
     fn field(&mut self, name: &str, value: &dyn Debug) {
         let printed = self.named.names.format(format_args!("{value:#?}"));
         self.set(&format!("@field {name}"), &on_one_line(&printed));
@@ -100,11 +100,13 @@ impl Highlights for Update<'_> {
         for (name, index) in [("first", first), ("last", last)].into_iter().chain(commit) {
             self.set(&format!("@log {name}"), &index.to_string());
         }
-        while let Some(truncated) = self.known.entries.last_entry().filter(|it| *it.key() > last) {
+        while let Some(truncated) =
+            self.known.entries.last_entry().filter(|entry| *entry.key() > last)
+        {
             let (index, _) = truncated.remove_entry();
             self.set_entry(index, None);
         }
-        for index in indexes.rev().take(MOST_COMPARED) {
+        for index in indexes.rev().take(MAX_COMPARED) {
             let now = entry(index);
             let identity = now.map(|(term, content)| (term, content.content()));
             let before = match identity {
@@ -125,16 +127,16 @@ impl Highlights for Update<'_> {
 }
 
 /// The maximum number of log entries to compare per step. A Byzantine node can make a log end at an arbitrary index.
-const MOST_COMPARED: usize = 10_000;
+const MAX_COMPARED: usize = 10_000;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     /// Sets the log to entries with these terms, and returns the resulting changes.
-    fn step(known: &mut Highlighted, terms: &[u64], committed: u64) -> Vec<String> {
-        let named = NamedWorld::anonymous();
-        let mut update = Update::of(known, &named);
+    fn step(known: &mut HighlightState, terms: &[u64], committed: u64) -> Vec<String> {
+        let named = NamedEnvironment::anonymous();
+        let mut update = HighlightDiff::of(known, &named);
         update.field("vote", &Some(7));
         update.log(1..=terms.len() as u64, Some(committed), &|index| {
             Some((terms[index as usize - 1], &'x'))
@@ -145,7 +147,7 @@ mod tests {
 
     #[test]
     fn only_changes_are_recorded() {
-        let mut known = Highlighted::default();
+        let mut known = HighlightState::default();
         let all = ["@field vote: 7", "@log first: 1", "@log last: 1", "@log committed: 0"];
         assert_eq!(step(&mut known, &[1], 0), [&all[..], &["@log 1: 1 'x'"]].concat());
         assert_eq!(step(&mut known, &[1], 0), [""; 0]);
@@ -155,7 +157,7 @@ mod tests {
 
     #[test]
     fn overwritten_entries_are_recorded_even_if_they_were_committed() {
-        let mut known = Highlighted::default();
+        let mut known = HighlightState::default();
         step(&mut known, &[1, 2, 2, 2], 3);
         let overwritten = ["@log last: 3", "@log 4: gone", "@log 3: 3 'x'", "@log 2: 3 'x'"];
         assert_eq!(step(&mut known, &[1, 3, 3], 3), overwritten);

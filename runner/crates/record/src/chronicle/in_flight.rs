@@ -10,21 +10,21 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
 use super::{EventId, MessageId};
-use crate::line::{Line, Sort};
+use crate::line::{Line, LineKind};
 
 /// A message as passed to the network, before it is copied for each receiver.
 #[derive(Clone)]
-pub(super) struct Sent {
+pub(super) struct OutgoingMessage {
     pub(super) from: Endpoint,
     pub(super) kind: &'static str,
-    pub(super) sort: Sort,
+    pub(super) sort: LineKind,
     pub(super) text: Rc<str>,
     pub(super) request: Option<RequestId>,
     /// Whether this is a client's retry of an earlier request.
     pub(super) is_retry: bool,
 }
 
-impl Sent {
+impl OutgoingMessage {
     /// Creates a message from the trace line that sends or receives it.
     pub(super) fn of(from: Endpoint, kind: &'static str, line: &Line) -> Self {
         let (sort, text, request) = (line.sort, line.text.as_str().into(), line.request);
@@ -34,18 +34,18 @@ impl Sent {
 
 /// A message on its way to one receiver.
 #[derive(Clone)]
-pub(super) struct Flight {
+pub(super) struct PendingDelivery {
     pub(super) id: MessageId,
     /// The event that sent the message.
     pub(super) by: EventId,
-    pub(super) sent: Sent,
+    pub(super) sent: OutgoingMessage,
     /// Whether the message has ever been held by a clogged link.
     pub(super) was_held: bool,
 }
 
 /// All messages in flight.
 #[derive(Default)]
-pub(super) struct InFlight {
+pub(super) struct DeliveryTracker {
     links: BTreeMap<(Endpoint, Endpoint), Link>,
 }
 
@@ -53,22 +53,22 @@ pub(super) struct InFlight {
 #[derive(Default)]
 struct Link {
     /// The messages, keyed by delivery time and then by insertion order.
-    flying: BTreeMap<(Time, u64), Flight>,
+    flying: BTreeMap<(Time, u64), PendingDelivery>,
     /// The number of messages inserted so far.
     entered: u64,
     /// The messages held by a clog, oldest first.
-    held: Vec<Flight>,
+    held: Vec<PendingDelivery>,
 }
 
 impl Link {
-    fn enter(&mut self, due: Time, flight: Flight) {
+    fn enter(&mut self, due: Time, flight: PendingDelivery) {
         self.entered += 1;
         self.flying.insert((due, self.entered), flight);
     }
 }
 
-impl InFlight {
-    pub(super) fn sends(&mut self, to: Endpoint, due: Time, flight: Flight) {
+impl DeliveryTracker {
+    pub(super) fn sends(&mut self, to: Endpoint, due: Time, flight: PendingDelivery) {
         self.links.entry((to, flight.sent.from)).or_default().enter(due, flight);
     }
 
@@ -79,27 +79,33 @@ impl InFlight {
         (from, to): (Endpoint, Endpoint),
         now: Time,
         are_all_known: bool,
-        content: &Sent,
-    ) -> Option<Flight> {
+        content: &OutgoingMessage,
+    ) -> Option<PendingDelivery> {
         let flying = &mut self.links.get_mut(&(to, from))?.flying;
         let mut due = flying.range(..=(now, u64::MAX));
-        let is_it = |sent: &Sent| sent.request == content.request && sent.text == content.text;
+        let is_it =
+            |sent: &OutgoingMessage| sent.request == content.request && sent.text == content.text;
         let same = due.clone().find(|(_, flight)| is_it(&flight.sent));
         let place = *same.or_else(|| due.next().filter(|_| are_all_known))?.0;
         flying.remove(&place)
     }
 
     /// Removes and returns a message that was due now but could not be delivered.
-    pub(super) fn fails(&mut self, from: Endpoint, to: Endpoint, now: Time) -> Option<Flight> {
+    pub(super) fn fails(
+        &mut self,
+        from: Endpoint,
+        to: Endpoint,
+        now: Time,
+    ) -> Option<PendingDelivery> {
         let flying = &mut self.links.get_mut(&(to, from))?.flying;
         let place = *flying.range((now, 0)..=(now, u64::MAX)).next()?.0;
         flying.remove(&place)
     }
 
     /// Records that a clogged link is holding a message.
-    pub(super) fn holds(&mut self, to: Endpoint, flight: Flight) {
+    pub(super) fn holds(&mut self, to: Endpoint, flight: PendingDelivery) {
         let link = self.links.entry((to, flight.sent.from)).or_default();
-        link.held.push(Flight { was_held: true, ..flight });
+        link.held.push(PendingDelivery { was_held: true, ..flight });
     }
 
     /// Makes all held messages eligible for delivery. This includes links that are still clogged, because the engine

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::Location;
 
-use sim_core::events::Event as Happening;
+use sim_core::events::Event as EngineEvent;
 use sim_core::world::Endpoint;
 
 use super::EventId;
@@ -47,7 +47,7 @@ pub fn short(line: Line) -> String {
 /// dependencies. The engine and the program host are excluded even within their own workspace.
 pub fn is_own(line: Line) -> bool {
     let is_library =
-        ["sim-core", "runner/crates/programs"].iter().any(|it| line.file().starts_with(it));
+        ["sim-core", "runner/crates/programs"].iter().any(|prefix| line.file().starts_with(prefix));
     !std::path::Path::new(line.file()).is_absolute() && !is_library
 }
 
@@ -68,15 +68,15 @@ impl LineRecorder {
         due.extend(lines);
     }
 
-    pub(super) fn happens(&mut self, what: &Happening<'_>) {
+    pub(super) fn record_event(&mut self, what: &EngineEvent<'_>) {
         let place = match what {
-            Happening::Effect { seat, .. } => Endpoint::Seat(*seat),
-            Happening::Invoked { id, .. }
-            | Happening::Asked { id, .. }
-            | Happening::Completed { id, .. } => Endpoint::Client(id.client),
+            EngineEvent::Effect { seat, .. } => Endpoint::Seat(*seat),
+            EngineEvent::Invoked { id, .. }
+            | EngineEvent::Asked { id, .. }
+            | EngineEvent::Completed { id, .. } => Endpoint::Client(id.client),
             // These events belong to the message that was just sent.
-            Happening::Fate { .. } | Happening::Sprung { .. } | Happening::Tampered => return,
-            Happening::Lied { seat, .. } => {
+            EngineEvent::Fate { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => return,
+            EngineEvent::Lied { seat, .. } => {
                 self.due.remove(&Endpoint::Seat(*seat));
                 self.now = None;
                 return;

@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 use sim_core::check::Violation;
 use sim_core::engine::Facts;
-use sim_core::events::{Event as Happening, Follower, Input};
+use sim_core::events::{Event as EngineEvent, Follower, Input};
 use sim_core::id::ClientId;
 use sim_core::protocol::Tag;
 use sim_core::world::Endpoint;
@@ -23,32 +23,32 @@ use sim_core::{RequestId, Seat, Time};
 use tracing::Level;
 
 use self::clients::OpenOperation;
-use super::forged::Honest;
-use super::highlights::{Highlight, Highlighted};
-use super::in_flight::{InFlight, Sent};
+use super::forged::HonestMessages;
+use super::highlights::{HighlightFn, HighlightState};
+use super::in_flight::{DeliveryTracker, OutgoingMessage};
 use super::lines::{self, LineRecorder, Lines};
-use super::numbered::Numbered;
-use super::state_changes::State;
-use super::{Chronicle, Effect, Event, EventId, Excerpt, Message, Operation, What};
+use super::numbered::IndexedList;
+use super::state_changes::StateTracker;
+use super::{Chronicle, Effect, Event, EventId, EventKind, Excerpt, Message, Operation};
 use crate::blamed::operations_blamed;
-use crate::line::{Line, Sort, Tone};
-use crate::named_world::NamedWorld;
+use crate::line::{Line, LineKind, LineStyle};
+use crate::named_environment::NamedEnvironment;
 use crate::notes;
 use crate::outcome::{Outcome, Verdict};
 use crate::story_options::StoryOptions;
-use crate::transcript::Transcript;
+use crate::trace_buffer::TraceBuffer;
 
 /// Builds a trace from the engine's events.
 pub(crate) struct Recorder {
-    named: NamedWorld,
+    named: NamedEnvironment,
     kinds: &'static [&'static str],
-    events: Numbered<Event>,
-    messages: Numbered<Message>,
-    operations: Numbered<Operation>,
+    events: IndexedList<Event>,
+    messages: IndexedList<Message>,
+    operations: IndexedList<Operation>,
     violation: Option<EventId>,
-    transcript: Transcript,
-    in_flight: InFlight,
-    seats: Vec<SeatState>,
+    trace_buffer: TraceBuffer,
+    in_flight: DeliveryTracker,
+    seats: Vec<ProcessRecord>,
     /// The most recent event of each client.
     clients: Vec<Option<EventId>>,
     /// The number of the last completed engine event.
@@ -56,12 +56,12 @@ pub(crate) struct Recorder {
     /// The latest trace event within the current engine event. Subsequent effects are attached to it.
     now: Option<EventId>,
     /// The message that was just sent, kept until the network decides whether to deliver it.
-    sent: Option<Sent>,
+    sent: Option<OutgoingMessage>,
     open: BTreeMap<RequestId, OpenOperation>,
     lines: LineRecorder,
     excerpt: Excerpt,
     /// The protocol's function that highlights a state, if the excerpt has highlights.
-    highlight: Option<Highlight>,
+    highlight: Option<HighlightFn>,
     /// Set when the number of events exceeds the excerpt's limit.
     is_full: Rc<Cell<bool>>,
     /// The total size of the states formatted so far, in bytes.
@@ -70,15 +70,15 @@ pub(crate) struct Recorder {
 
 /// The recorder's state for one process.
 #[derive(Default)]
-struct SeatState {
+struct ProcessRecord {
     last: Option<EventId>,
     role: &'static str,
     /// Whether the disk is currently rejecting writes.
     refuses: bool,
     /// The start time of the most recent step.
     since: Time,
-    state: State,
-    highlighted: Highlighted,
+    state: StateTracker,
+    highlighted: HighlightState,
     /// The event that set each timer, keyed by timer name.
     timers: BTreeMap<Rc<str>, EventId>,
     /// The event that began each sync.
@@ -86,37 +86,46 @@ struct SeatState {
     /// The step that is waiting for a flush.
     waiting: Option<EventId>,
     /// If the node is Byzantine and deviates in this step, the messages that an honest node would have sent.
-    honest: Option<Honest>,
+    honest: Option<HonestMessages>,
 }
 
 impl Recorder {
     /// Creates a recorder for a structured trace.
-    pub(crate) fn of_chronicle(named: NamedWorld, facts: &Facts, excerpt: &Excerpt) -> Self {
+    pub(crate) fn for_causal_trace(
+        named: NamedEnvironment,
+        facts: &Facts,
+        excerpt: &Excerpt,
+    ) -> Self {
         let highlight = excerpt.has_highlights.then_some(facts.highlight);
         Self { highlight, ..Self::new(named, facts.messages, excerpt.clone(), None) }
     }
 
     /// Creates a recorder for a text trace.
-    pub(crate) fn of_transcript(named: NamedWorld, options: &StoryOptions) -> Self {
-        let transcript = Transcript::new(&named, options);
-        Self::new(named, &[], Excerpt { has_states: false, ..Excerpt::default() }, Some(transcript))
+    pub(crate) fn for_text_trace(named: NamedEnvironment, options: &StoryOptions) -> Self {
+        let trace_buffer = TraceBuffer::new(&named, options);
+        Self::new(
+            named,
+            &[],
+            Excerpt { has_states: false, ..Excerpt::default() },
+            Some(trace_buffer),
+        )
     }
 
     fn new(
-        named: NamedWorld,
+        named: NamedEnvironment,
         kinds: &'static [&'static str],
         excerpt: Excerpt,
-        transcript: Option<Transcript>,
+        trace_buffer: Option<TraceBuffer>,
     ) -> Self {
         Self {
             kinds,
-            events: Numbered::new(transcript.is_none()),
-            messages: Numbered::new(transcript.is_none()),
-            operations: Numbered::new(transcript.is_none()),
+            events: IndexedList::new(trace_buffer.is_none()),
+            messages: IndexedList::new(trace_buffer.is_none()),
+            operations: IndexedList::new(trace_buffer.is_none()),
             violation: None,
-            transcript: transcript.unwrap_or_default(),
-            in_flight: InFlight::default(),
-            seats: (0..named.world.seats()).map(|_| SeatState::default()).collect(),
+            trace_buffer: trace_buffer.unwrap_or_default(),
+            in_flight: DeliveryTracker::default(),
+            seats: (0..named.world.seats()).map(|_| ProcessRecord::default()).collect(),
             named,
             clients: Vec::new(),
             number: 0,
@@ -137,14 +146,14 @@ impl Recorder {
     }
 
     /// The text trace, and the environment needed to format it.
-    pub(crate) fn transcript(&self) -> (&Transcript, &NamedWorld) {
-        (&self.transcript, &self.named)
+    pub(crate) fn trace_buffer(&self) -> (&TraceBuffer, &NamedEnvironment) {
+        (&self.trace_buffer, &self.named)
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
     pub(crate) fn chronicle(mut self, outcome: Outcome) -> (Chronicle, Lines) {
         let mut operations =
-            std::mem::replace(&mut self.operations, Numbered::new(false)).into_vec();
+            std::mem::replace(&mut self.operations, IndexedList::new(false)).into_vec();
         if let Verdict::Violated(violation) = &outcome.verdict {
             let blamed = operations_blamed(&violation.message);
             for operation in &mut operations {
@@ -153,7 +162,7 @@ impl Recorder {
             if self.violation.is_none() {
                 // Histories are checked after the run, so attribute the violation to the completion of the last
                 // operation that it names.
-                let blamed = operations.iter().filter(|it| it.is_blamed);
+                let blamed = operations.iter().filter(|operation| operation.is_blamed);
                 self.now = blamed.filter_map(|operation| operation.completed).max();
                 self.number = violation.event.saturating_sub(1);
                 self.violated(violation.time, violation);
@@ -176,51 +185,53 @@ impl Recorder {
     }
 
     /// Whether an event should be recorded.
-    fn is_wanted(&self, time: Time, what: &Happening<'_>) -> bool {
+    fn is_wanted(&self, time: Time, what: &EngineEvent<'_>) -> bool {
         let Excerpt { from, until, .. } = self.excerpt;
         let always = matches!(
             what,
-            Happening::FaultBegins { .. }
-                | Happening::FaultEnds { .. }
-                | Happening::Crashed { .. }
-                | Happening::Input { input: Input::Start { .. }, .. }
-                | Happening::Violated { .. }
+            EngineEvent::FaultBegins { .. }
+                | EngineEvent::FaultEnds { .. }
+                | EngineEvent::Crashed { .. }
+                | EngineEvent::Input { input: Input::Start { .. }, .. }
+                | EngineEvent::Violated { .. }
         );
         always || from <= time && time <= until
     }
 
-    fn record(&mut self, time: Time, what: &Happening<'_>) {
+    fn record(&mut self, time: Time, what: &EngineEvent<'_>) {
         match what {
-            Happening::Input { seat, input, process } => self.input(time, *seat, input, process),
-            Happening::Effect { seat, effect } => self.effect(*seat, effect),
-            Happening::Fate { to, fate } => self.fate(time, *to, *fate),
-            Happening::Durable { seat } => self.durable(time, *seat),
-            Happening::Stepped { seat, process } => self.stepped(*seat, process),
-            Happening::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
-            Happening::FaultBegins { fault } => self.fault(time, fault, true),
-            Happening::FaultEnds { fault } => self.fault(time, fault, false),
-            Happening::Sprung { seat, fault } => self.sprung(time, *seat, fault),
-            Happening::Lied { seat, honest, forged } => self.deviated(*seat, honest, forged),
-            Happening::Crashed { seat, cut } => self.crashed(time, *seat, *cut),
-            Happening::DiskLost { seat, writes } => self.disk_lost(time, *seat, writes),
-            Happening::Invoked { id, asked } => self.invoked(time, *id, *asked),
-            Happening::Asked { id, request, to } => self.asked(time, *id, *request, *to),
-            Happening::Answered { from, id, answer, .. } => self.answered(time, *from, *id, answer),
-            Happening::Completed { id, asked, outcome } => {
+            EngineEvent::Input { seat, input, process } => self.input(time, *seat, input, process),
+            EngineEvent::Effect { seat, effect } => self.effect(*seat, effect),
+            EngineEvent::Fate { to, fate } => self.fate(time, *to, *fate),
+            EngineEvent::Durable { seat } => self.durable(time, *seat),
+            EngineEvent::Stepped { seat, process } => self.stepped(*seat, process),
+            EngineEvent::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
+            EngineEvent::FaultBegins { fault } => self.fault(time, fault, true),
+            EngineEvent::FaultEnds { fault } => self.fault(time, fault, false),
+            EngineEvent::Sprung { seat, fault } => self.sprung(time, *seat, fault),
+            EngineEvent::Lied { seat, honest, forged } => self.deviated(*seat, honest, forged),
+            EngineEvent::Crashed { seat, cut } => self.crashed(time, *seat, *cut),
+            EngineEvent::DiskLost { seat, writes } => self.disk_lost(time, *seat, writes),
+            EngineEvent::Invoked { id, asked } => self.invoked(time, *id, *asked),
+            EngineEvent::Asked { id, request, to } => self.asked(time, *id, *request, *to),
+            EngineEvent::Answered { from, id, answer, .. } => {
+                self.answered(time, *from, *id, answer)
+            }
+            EngineEvent::Completed { id, asked, outcome } => {
                 self.completed(time, *id, *asked, outcome);
             }
-            Happening::Violated { violation } => self.violated(time, violation),
+            EngineEvent::Violated { violation } => self.violated(time, violation),
             // Tampering needs no entry, because the `Fate` event that follows shows its result.
             _ => {}
         }
     }
 
     /// Records an event. The effects that follow belong to it.
-    fn happens(
+    fn record_event(
         &mut self,
         time: Time,
         place: Option<Endpoint>,
-        what: What,
+        what: EventKind,
         cause: Option<EventId>,
     ) -> EventId {
         let id = EventId(self.events.next());
@@ -256,13 +267,13 @@ impl Recorder {
 
     /// Starts a new block in the text trace.
     fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
-        self.transcript.begin(time, place, own_name(self.role(place)), line);
+        self.trace_buffer.begin(time, place, own_name(self.role(place)), line);
     }
 
     /// Adds a line to the current engine event's block, starting a new block if there is none.
     fn write(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
-        match self.transcript.open() {
-            Some(_) => self.transcript.add(line),
+        match self.trace_buffer.open() {
+            Some(_) => self.trace_buffer.add(line),
             None => self.write_cause(time, place, line),
         }
     }
@@ -281,7 +292,7 @@ impl Recorder {
             Endpoint::Client(client) => {
                 if self.clients.len() <= client.index() {
                     self.clients.resize(client.index() + 1, None);
-                    self.transcript.clients = client.0 + 1;
+                    self.trace_buffer.clients = client.0 + 1;
                 }
                 &mut self.clients[client.index()]
             }
@@ -290,10 +301,14 @@ impl Recorder {
 
     fn violated(&mut self, time: Time, violation: &Violation) {
         let (place, property) = (violation.seat.map(Endpoint::Seat), violation.property);
-        self.write(time, place, Line::new("VIOLATED", property, Sort::Violation, Tone::Violation));
+        self.write(
+            time,
+            place,
+            Line::new("VIOLATED", property, LineKind::Violation, LineStyle::Violation),
+        );
         let what =
-            What::Violation { property, message: self.named.names.rename(&violation.message) };
-        self.violation = Some(self.happens(time, place, what, self.now));
+            EventKind::Violation { property, message: self.named.names.rename(&violation.message) };
+        self.violation = Some(self.record_event(time, place, what, self.now));
     }
 
     /// Attaches pending log messages to the current event. If there is none, they are left for the next one.
@@ -303,13 +318,13 @@ impl Recorder {
         }
         for note in notes::take() {
             let (op, tone) = match note.level {
-                Level::ERROR => ("error", Tone::Doubt),
-                Level::WARN => ("warning", Tone::Doubt),
-                _ => ("note", Tone::Milestone),
+                Level::ERROR => ("error", LineStyle::Warning),
+                Level::WARN => ("warning", LineStyle::Warning),
+                _ => ("note", LineStyle::Milestone),
             };
             let text = note.text(&self.named.names);
             let is_detail = note.level > Level::INFO;
-            self.transcript.add(Line { is_detail, ..Line::new(op, &text, Sort::Note, tone) });
+            self.trace_buffer.add(Line { is_detail, ..Line::new(op, &text, LineKind::Note, tone) });
             self.add(Effect::Note(text));
         }
     }
@@ -321,11 +336,11 @@ fn own_name(role: &'static str) -> &'static str {
 }
 
 impl Follower for Recorder {
-    fn happened(&mut self, time: Time, what: &Happening<'_>) {
-        self.lines.happens(what);
+    fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
+        self.lines.record_event(what);
         if !self.is_wanted(time, what) {
-            if let Happening::Input { seat, process, .. } | Happening::Stepped { seat, process } =
-                what
+            if let EngineEvent::Input { seat, process, .. }
+            | EngineEvent::Stepped { seat, process } = what
             {
                 self.seats[seat.index()].role = process.role;
             }
@@ -346,7 +361,7 @@ impl Follower for Recorder {
         self.number = number;
         self.now = None;
         self.sent = None;
-        self.transcript.close(number, time);
+        self.trace_buffer.close(number, time);
         notes::clear();
     }
 }

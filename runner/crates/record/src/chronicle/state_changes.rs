@@ -16,12 +16,12 @@ pub struct Part {
 
 /// The state of one process.
 #[derive(Default)]
-pub(super) struct State {
+pub(super) struct StateTracker {
     printed: String,
     parts: BTreeMap<Rc<str>, Rc<str>>,
 }
 
-impl State {
+impl StateTracker {
     /// Updates the state from its `Debug` output, and returns the changed fields in output order.
     pub(super) fn becomes(&mut self, printed: String) -> Vec<Part> {
         if printed == self.printed {

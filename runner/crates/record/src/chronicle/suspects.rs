@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use super::{Chronicle, Effect, EventId, What};
+use super::{Chronicle, Effect, EventId, EventKind};
 
 impl Chronicle {
     /// The events that are directly involved in the violation, with labels. These are the completions of the operations
@@ -28,7 +28,7 @@ impl Chronicle {
             return ends;
         }
         let message = match &seen.what {
-            What::Violation { message, .. } => message.as_str(),
+            EventKind::Violation { message, .. } => message.as_str(),
             _ => "",
         };
         let name = seen.place.map_or_else(|| String::from("the end"), |place| self.name(place));
@@ -58,14 +58,15 @@ impl Chronicle {
             .filter(|place| matches!(place, Endpoint::Seat(_)) && seen.place != Some(**place));
         let named = others.filter_map(|place| {
             let name = self.name(*place);
-            let last = self.last_turn(*place, seen.time).filter(|_| words.contains(name.as_str()));
+            let last =
+                self.last_role_change(*place, seen.time).filter(|_| words.contains(name.as_str()));
             last.map(|last| (name, last))
         });
         named.collect()
     }
 
     /// A node's last role change up to `until`, or its last event if its role never changed.
-    fn last_turn(&self, place: Endpoint, until: Time) -> Option<EventId> {
+    fn last_role_change(&self, place: Endpoint, until: Time) -> Option<EventId> {
         let ids = (0..self.events.len()).map(EventId);
         let here =
             ids.filter(|id| self.event(*id).place == Some(place) && self.event(*id).time <= until);

@@ -10,7 +10,7 @@ use sim_scenario::Source;
 
 fn source(scenario: &str) -> Source {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
-    Source::read(&path).expect("it is there")
+    Source::read(&path).expect("the file exists")
 }
 
 fn prepared(source: &Source) -> Box<dyn Prepared> {
@@ -23,7 +23,7 @@ fn prepared(source: &Source) -> Box<dyn Prepared> {
 fn short_swarm() -> Box<dyn Prepared> {
     let source = source("../runner/tests/every_fault.yaml");
     let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
-    prepared(&source.with_overrides(&short).expect("a length"))
+    prepared(&source.with_overrides(&short).expect("the override is valid"))
 }
 
 fn chronicle(scenario: &str, seed: u64) -> Chronicle {
@@ -33,7 +33,7 @@ fn chronicle(scenario: &str, seed: u64) -> Chronicle {
 /// Runs with faults of every kind: loss, duplicates, clogs, slow disks, crashes within a step, pauses.
 fn faulty_runs() -> Vec<Chronicle> {
     let flaws = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/raft/flaws");
-    let files = std::fs::read_dir(flaws).expect("they are there");
+    let files = std::fs::read_dir(flaws).expect("the folder exists");
     let mut files: Vec<PathBuf> = files.map(|file| file.expect("a file").path()).collect();
     files.sort();
     let flaws = files.iter().map(|file| chronicle(file.to_str().expect("a name"), 0));
@@ -43,7 +43,7 @@ fn faulty_runs() -> Vec<Chronicle> {
 }
 
 #[test]
-fn an_event_is_younger_than_what_it_depends_on() {
+fn causes_precede_their_effects() {
     for chronicle in faulty_runs() {
         for (id, event) in (0..).map(EventId).zip(&chronicle.events) {
             assert!(chronicle.causes(id).all(|cause| cause < id));
@@ -55,35 +55,42 @@ fn an_event_is_younger_than_what_it_depends_on() {
 }
 
 #[test]
-fn every_message_becomes_what_the_run_counted() {
+fn delivery_statuses_match_the_counters() {
     let (mut copies, mut down, mut forgotten, mut cut) = (0, 0, 0, 0);
     for chronicle in faulty_runs() {
-        let between_nodes = || chronicle.messages.iter().filter(|it| it.request.is_none());
+        let between_nodes =
+            || chronicle.messages.iter().filter(|message| message.request.is_none());
         let count = |is: &dyn Fn(&Message) -> bool| {
-            u64::try_from(between_nodes().filter(|message| is(message)).count()).expect("few")
+            u64::try_from(between_nodes().filter(|message| is(message)).count())
+                .expect("the count fits")
         };
         let counters = &chronicle.outcome.counters;
-        assert_eq!(count(&|it| !it.is_copy), counters.sent);
-        assert_eq!(count(&|it| it.is_copy), counters.duplicated);
-        assert_eq!(count(&|it| it.end == End::Lost && it.request.is_none()), {
-            let clients = chronicle.messages.iter().filter(|it| it.request.is_some());
-            counters.lost - clients.filter(|it| it.end == End::Lost).count() as u64
-        });
+        assert_eq!(count(&|message| !message.is_copy), counters.sent);
+        assert_eq!(count(&|message| message.is_copy), counters.duplicated);
+        assert_eq!(
+            count(&|message| message.end == DeliveryStatus::Lost && message.request.is_none()),
+            {
+                let clients = chronicle.messages.iter().filter(|message| message.request.is_some());
+                counters.lost
+                    - clients.filter(|message| message.end == DeliveryStatus::Lost).count() as u64
+            }
+        );
         // Delivered messages include those that wait for a busy process and may be lost with it.
-        let received = count(&|it| matches!(it.end, End::Received(_)));
-        let lost_waiting = count(&|it| matches!(it.end, End::Forgotten(_)));
+        let received = count(&|message| matches!(message.end, DeliveryStatus::Received(_)));
+        let lost_waiting = count(&|message| matches!(message.end, DeliveryStatus::Forgotten(_)));
         let waits = |it: &Message| {
             let due = it.latency.map(|it_takes| chronicle.event(it.sent).time + it_takes);
-            it.end == End::UnderWay && due.is_some_and(|due| due <= chronicle.outcome.ended)
+            it.end == DeliveryStatus::UnderWay
+                && due.is_some_and(|due| due <= chronicle.outcome.ended)
         };
         let waiting = count(&waits);
         assert!(received + lost_waiting <= counters.delivered);
         assert!(counters.delivered <= received + lost_waiting + waiting);
-        let all = |is: &dyn Fn(&End) -> bool| {
+        let all = |is: &dyn Fn(&DeliveryStatus) -> bool| {
             chronicle.messages.iter().filter(|message| is(&message.end)).count() as u64
         };
-        assert_eq!(all(&|end| matches!(end, End::Down(_))), counters.to_the_down);
-        assert_eq!(all(&|end| matches!(end, End::Cut(_))), counters.cut);
+        assert_eq!(all(&|end| matches!(end, DeliveryStatus::Down(_))), counters.to_the_down);
+        assert_eq!(all(&|end| matches!(end, DeliveryStatus::Cut(_))), counters.cut);
         copies += counters.duplicated;
         down += counters.to_the_down;
         cut += counters.cut;
@@ -99,10 +106,10 @@ fn every_message_becomes_what_the_run_counted() {
 fn messages_arrive_at_their_receivers_after_their_latency() {
     for chronicle in faulty_runs() {
         for message in &chronicle.messages {
-            let End::Received(received) = message.end else { continue };
+            let DeliveryStatus::Received(received) = message.end else { continue };
             let (sent, received) = (chronicle.event(message.sent), chronicle.event(received));
             assert_eq!((sent.place, received.place), (Some(message.from), Some(message.to)));
-            let latency = message.latency.expect("it set out");
+            let latency = message.latency.expect("the message was sent");
             assert!(received.time >= sent.time + latency);
         }
     }
@@ -117,8 +124,8 @@ fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
         { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
     let chronicle = prepared(&Source::new("clog.yaml", scenario)).chronicle(0, None);
     assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.verdict);
-    let first = chronicle.messages.iter().find(|it| chronicle.name(it.from) == "A");
-    let End::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
+    let first = chronicle.messages.iter().find(|message| chronicle.name(message.from) == "A");
+    let DeliveryStatus::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
     assert_eq!(chronicle.event(at).time.as_nanos(), 2_000_000_000);
 }
 
@@ -127,7 +134,7 @@ fn timers_fire_because_they_were_set() {
     let mut fired = 0;
     for chronicle in faulty_runs() {
         for event in &chronicle.events {
-            let What::Timer(name) = &event.what else { continue };
+            let EventKind::Timer(name) = &event.what else { continue };
             fired += 1;
             let Some(cause) = event.cause.or(event.before) else { panic!("{name} was never set") };
             let sets =
@@ -143,7 +150,7 @@ fn the_changes_of_steps_add_up_to_the_state() {
     use std::collections::BTreeMap;
     let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
     let mut state: BTreeMap<&str, &str> = BTreeMap::new();
-    let of_a = chronicle.events.iter().filter(|it| it.place == Some(chronicle.places[0]));
+    let of_a = chronicle.events.iter().filter(|event| event.place == Some(chronicle.places[0]));
     for part in of_a.flat_map(|event| &event.changed) {
         match &part.is {
             Some(is) => state.insert(&part.path, is),
@@ -157,12 +164,20 @@ fn the_changes_of_steps_add_up_to_the_state() {
 #[test]
 fn a_stale_read_is_blamed_where_it_returned() {
     let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
-    let violation = chronicle.event(chronicle.violation.expect("it breaks what it must keep"));
-    assert!(matches!(&violation.what, What::Violation { property: "linearizable", .. }));
-    let blamed: Vec<String> =
-        chronicle.operations.iter().filter(|it| it.is_blamed).map(|it| it.id.to_string()).collect();
+    let violation = chronicle.event(chronicle.violation.expect("the run violates a property"));
+    assert!(matches!(&violation.what, EventKind::Violation { property: "linearizable", .. }));
+    let blamed: Vec<String> = chronicle
+        .operations
+        .iter()
+        .filter(|operation| operation.is_blamed)
+        .map(|operation| operation.id.to_string())
+        .collect();
     assert_eq!(blamed, ["c1#1", "c2#1"]);
-    let read = chronicle.operations.iter().max_by_key(|it| it.completed).expect("two");
+    let read = chronicle
+        .operations
+        .iter()
+        .max_by_key(|operation| operation.completed)
+        .expect("there are two operations");
     assert_eq!((read.asked.as_str(), read.told.as_deref()), ("get z", Some("absent")));
     assert_eq!(violation.cause.or(violation.before), read.completed);
     assert!(matches!(&chronicle.outcome.verdict, Verdict::Violated(_)));
@@ -177,12 +192,12 @@ fn the_chain_of_a_stale_read_begins_with_its_invocation() {
     for (Chain { to, links }, (_, end)) in chains.iter().zip(chronicle.suspects()) {
         assert!(links.is_sorted() && links.last() == Some(&end), "{links:?}");
         let begin = &chronicle.event(links[0]).what;
-        assert!(matches!(begin, What::Invoked(id) if id.to_string() == *to), "{begin:?}");
+        assert!(matches!(begin, EventKind::Invoked(id) if id.to_string() == *to), "{begin:?}");
     }
 }
 
 #[test]
-fn recording_a_chronicle_does_not_change_the_run() {
+fn recording_does_not_change_the_run() {
     for seed in 0..3 {
         let prepared = short_swarm();
         let run = prepared.worker().run(seed);
@@ -192,7 +207,7 @@ fn recording_a_chronicle_does_not_change_the_run() {
 }
 
 #[test]
-fn an_excerpt_says_of_its_time_what_the_whole_run_says() {
+fn an_excerpt_matches_the_full_trace() {
     let swarm = short_swarm();
     let [from, until] = [1, 2].map(|seconds| Time::ZERO + Duration::from_secs(seconds));
     let excerpt = Excerpt { from, until, ..Excerpt::default() };
@@ -203,7 +218,7 @@ fn an_excerpt_says_of_its_time_what_the_whole_run_says() {
             within.map(|id| format!("{} {}", run.whose(id), run.headline(id))).collect()
         };
         let whole = swarm.chronicle(seed, None);
-        let part = swarm.excerpt(seed, None, &excerpt).expect("it has no limit");
+        let part = swarm.excerpt(seed, None, &excerpt).expect("the excerpt has no size limit");
         assert!(part.events.len() * 2 < whole.events.len());
         assert_eq!(told(&part), told(&whole));
     }

@@ -2,17 +2,17 @@
 
 use sim_core::world::Endpoint;
 
-use super::{Chronicle, Effect, End, EventId, Operation, What};
+use super::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, Operation};
 
 /// The maximum number of delivery attempts to show for a retried request.
-const MOST_DELIVERIES: usize = 3;
+const MAX_DELIVERIES: usize = 3;
 
 impl Chronicle {
     /// Returns the events that explain a timeout: the last deliveries of the request, and the step whose messages were
     /// then lost. Empty if the operation was answered or refused.
     pub(super) fn unanswered(&self, operation: &Operation) -> Vec<EventId> {
         let Some(end) = operation.completed else { return Vec::new() };
-        if operation.is_ok || !matches!(self.event(end).what, What::Waited) {
+        if operation.is_ok || !matches!(self.event(end).what, EventKind::Waited) {
             return Vec::new();
         }
         let requests = self.messages.iter().filter(|message| {
@@ -20,7 +20,7 @@ impl Chronicle {
         });
         let mut deliveries: Vec<EventId> = requests
             .map(|message| match message.end {
-                End::Received(event) => event,
+                DeliveryStatus::Received(event) => event,
                 _ => message.sent,
             })
             .filter(|event| *event < end)
@@ -33,7 +33,7 @@ impl Chronicle {
             let place = self.event(got).place;
             since.filter(|id| self.event(*id).place == place).find(|id| self.lacks(*id))
         });
-        let mut links = deliveries.split_off(deliveries.len().saturating_sub(MOST_DELIVERIES));
+        let mut links = deliveries.split_off(deliveries.len().saturating_sub(MAX_DELIVERIES));
         links.extend(got.into_iter().chain(waited).chain([operation.invoked, end]));
         links.sort_unstable();
         links.dedup();

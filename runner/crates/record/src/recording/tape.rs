@@ -28,13 +28,13 @@ pub struct Decisions(BTreeMap<String, BTreeMap<String, String>>);
 
 /// Records or replays decisions during a run. It is consulted after the scenario's schedule. Scheduled crashes are part
 /// of the scenario, so they are not recorded.
-pub(crate) struct Tape {
+pub(crate) struct DecisionTape {
     names: Names,
     messages: &'static [&'static str],
-    imposes: bool,
+    is_replaying: bool,
     /// Whether recording has stopped because the run is too long.
     is_full: bool,
-    lanes: BTreeMap<Lane, Strip>,
+    lanes: BTreeMap<DecisionLane, LaneCursor>,
     /// The recorded decisions of lanes that this run has not used yet.
     wanted: BTreeMap<String, BTreeMap<String, Vec<String>>>,
     /// The number of replayed decisions that this build would have made differently.
@@ -46,7 +46,7 @@ pub(crate) struct Tape {
 }
 
 /// The outcome of a decision.
-struct Made<T> {
+struct DecisionOutcome<T> {
     is: T,
     /// The decision's 1-based index in its lane, if the replayed value differs from this build's own choice.
     instead: Option<usize>,
@@ -54,7 +54,7 @@ struct Made<T> {
 
 /// An independent sequence of decisions.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-enum Lane {
+enum DecisionLane {
     Message(Sent),
     Timer(Seat, String),
     Sync(Seat),
@@ -67,7 +67,7 @@ enum Lane {
     Stream(ClientId),
 }
 
-impl Lane {
+impl DecisionLane {
     fn is_task_delay(&self) -> bool {
         matches!(self, Self::Timer(_, timer) if timer == TASK_DELAY)
     }
@@ -75,18 +75,18 @@ impl Lane {
 
 /// The decisions of one lane, and how many of them this run has made.
 #[derive(Default)]
-struct Strip {
+struct LaneCursor {
     tokens: Vec<String>,
     next: usize,
 }
 
-impl Tape {
+impl DecisionTape {
     /// Creates an empty tape that records both random and scheduled decisions.
     pub(crate) fn blank(names: &Names, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
             messages,
-            imposes: false,
+            is_replaying: false,
             is_full: false,
             lanes: BTreeMap::new(),
             wanted: BTreeMap::new(),
@@ -97,12 +97,12 @@ impl Tape {
     }
 
     /// Switches to replaying `decisions`. When a lane runs out, its decisions become random again.
-    pub(crate) fn imposing(self, decisions: &Decisions) -> Self {
+    pub(crate) fn replaying(self, decisions: &Decisions) -> Self {
         let strips = |lanes: &BTreeMap<String, String>| {
-            lanes.iter().map(|(lane, text)| (lane.clone(), token::spread(text))).collect()
+            lanes.iter().map(|(lane, text)| (lane.clone(), token::decode(text))).collect()
         };
         let wanted = decisions.0.iter().map(|(sort, lanes)| (sort.clone(), strips(lanes)));
-        Self { imposes: true, wanted: wanted.collect(), ..self }
+        Self { is_replaying: true, wanted: wanted.collect(), ..self }
     }
 
     /// Stops recording.
@@ -131,26 +131,30 @@ impl Tape {
         for (lane, strip) in &self.lanes {
             let (sort, name) = self.name(lane);
             let lanes = decisions.0.entry(sort.into()).or_default();
-            lanes.insert(name, token::gather(&strip.tokens));
+            lanes.insert(name, token::encode(&strip.tokens));
         }
         decisions
     }
 
     /// Records a decision, or replaces it with the recorded one.
-    fn decide<T: Token + PartialEq + Copy>(&mut self, lane: &Lane, drawn: T) -> Made<T> {
-        if !self.imposes {
+    fn decide<T: Token + PartialEq + Copy>(
+        &mut self,
+        lane: &DecisionLane,
+        drawn: T,
+    ) -> DecisionOutcome<T> {
+        if !self.is_replaying {
             if !self.is_full {
                 self.lanes.entry(lane.clone()).or_default().tokens.push(drawn.print());
             }
-            return Made { is: drawn, instead: None };
+            return DecisionOutcome { is: drawn, instead: None };
         }
         if !self.lanes.contains_key(lane) {
             let (sort, name) = self.name(lane);
             let tokens = self.wanted.get_mut(sort).and_then(|lanes| lanes.remove(&name));
-            let strip = Strip { tokens: tokens.unwrap_or_default(), next: 0 };
+            let strip = LaneCursor { tokens: tokens.unwrap_or_default(), next: 0 };
             self.lanes.insert(lane.clone(), strip);
         }
-        let strip = self.lanes.get_mut(lane).expect("it was just put there");
+        let strip = self.lanes.get_mut(lane).expect("the lane was just inserted");
         let noted = strip.tokens.get(strip.next).and_then(|token| T::parse(token));
         // Earlier releases did not delay tasks, so their recordings lack that lane.
         let noted =
@@ -158,32 +162,32 @@ impl Tape {
         strip.next += 1;
         let is = noted.unwrap_or(drawn);
         self.changed += u64::from(is != drawn);
-        Made { is, instead: (is != drawn).then_some(strip.next) }
+        DecisionOutcome { is, instead: (is != drawn).then_some(strip.next) }
     }
 
     /// Like `decide`, but also saves a differing decision as a schedule entry, which `chosen` builds from its index and
     /// value.
     fn decide_as<T: Token + PartialEq + Copy>(
         &mut self,
-        lane: &Lane,
+        lane: &DecisionLane,
         drawn: T,
         chosen: impl FnOnce(u64, T) -> Option<Chosen>,
     ) -> T {
-        let Made { is, instead } = self.decide(lane, drawn);
+        let DecisionOutcome { is, instead } = self.decide(lane, drawn);
         let chosen = instead.and_then(|nth| chosen(nth as u64, is));
         self.entries.extend(chosen.map(|chosen| entry_of(&chosen, &self.names, self.messages)));
         is
     }
 
     /// The category of a lane, and its name in schedule syntax.
-    fn name(&self, lane: &Lane) -> (&'static str, String) {
+    fn name(&self, lane: &DecisionLane) -> (&'static str, String) {
         let node = |seat: &Seat| self.names.node(NodeId(seat.0));
         let end = |end: Endpoint| match end {
             Endpoint::Seat(seat) => node(&seat),
             Endpoint::Client(client) => client.to_string(),
         };
         match lane {
-            Lane::Message(Sent { from, to, what }) => {
+            DecisionLane::Message(Sent { from, to, what }) => {
                 let what = match what {
                     Parcel::Message(kind) => names::message(self.messages, *kind),
                     Parcel::Request => "request",
@@ -191,27 +195,28 @@ impl Tape {
                 };
                 ("messages", format!("{} -> {} {what}", end(*from), end(*to)))
             }
-            Lane::Timer(seat, timer) => ("timers", format!("{} {timer}", node(seat))),
-            Lane::Sync(seat) => ("syncs", node(seat)),
-            Lane::Choice(seat) => ("choices", node(seat)),
-            Lane::Entropy(seat) => ("entropy", node(seat)),
-            Lane::CrashPoint(seat) => ("crash_points", node(seat)),
-            Lane::Trap(number) => ("traps", number.to_string()),
-            Lane::Left(seat) => ("left_by_crashes", node(seat)),
-            Lane::Gap(client) => ("client_gaps", client.to_string()),
-            Lane::Stream(client) => ("client_streams", client.to_string()),
+            DecisionLane::Timer(seat, timer) => ("timers", format!("{} {timer}", node(seat))),
+            DecisionLane::Sync(seat) => ("syncs", node(seat)),
+            DecisionLane::Choice(seat) => ("choices", node(seat)),
+            DecisionLane::Entropy(seat) => ("entropy", node(seat)),
+            DecisionLane::CrashPoint(seat) => ("crash_points", node(seat)),
+            DecisionLane::Trap(number) => ("traps", number.to_string()),
+            DecisionLane::Left(seat) => ("left_by_crashes", node(seat)),
+            DecisionLane::Gap(client) => ("client_gaps", client.to_string()),
+            DecisionLane::Stream(client) => ("client_streams", client.to_string()),
         }
     }
 }
 
-impl Decider for Tape {
+impl Decider for DecisionTape {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
-        let is = self.decide_as(&Lane::Message(*sent), drawn, |nth, is| match (is, drawn) {
-            // A schedule cannot remove a cut or a duplicate.
-            (_, Fate::Cut)
-            | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
-            _ => chosen_fate(sent, nth, is),
-        });
+        let is =
+            self.decide_as(&DecisionLane::Message(*sent), drawn, |nth, is| match (is, drawn) {
+                // A schedule cannot remove a cut or a duplicate.
+                (_, Fate::Cut)
+                | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
+                _ => chosen_fate(sent, nth, is),
+            });
         // A cut is determined by the faults rather than by chance, so it is never replayed.
         if is == Fate::Cut || drawn == Fate::Cut { drawn } else { is }
     }
@@ -219,44 +224,51 @@ impl Decider for Tape {
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timer = || format!("{timer:?}");
         let chosen = |nth, is| Some(Chosen::Timer { seat, timer: timer(), nth, is });
-        let lane = Lane::Timer(seat, timer());
+        let lane = DecisionLane::Timer(seat, timer());
         let is = self.decide_as(&lane, drawn, chosen);
-        if self.imposes && lane.is_task_delay() && is == drawn && is > Duration::ZERO {
+        if self.is_replaying && lane.is_task_delay() && is == drawn && is > Duration::ZERO {
             let delay = chosen(self.lanes[&lane].next as u64, is);
-            self.task_delays.extend(delay.map(|it| entry_of(&it, &self.names, self.messages)));
+            self.task_delays
+                .extend(delay.map(|delay| entry_of(&delay, &self.names, self.messages)));
         }
         is
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        self.decide_as(&Lane::Sync(seat), drawn, |nth, is| Some(Chosen::Sync { seat, nth, is }))
+        self.decide_as(&DecisionLane::Sync(seat), drawn, |nth, is| {
+            Some(Chosen::Sync { seat, nth, is })
+        })
     }
 
     fn choice(&mut self, seat: Seat, _: u64, drawn: u64) -> u64 {
-        self.decide_as(&Lane::Choice(seat), drawn, |nth, is| Some(Chosen::Choice { seat, nth, is }))
+        self.decide_as(&DecisionLane::Choice(seat), drawn, |nth, is| {
+            Some(Chosen::Choice { seat, nth, is })
+        })
     }
 
     fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
-        self.decide(&Lane::Entropy(seat), drawn).is
+        self.decide(&DecisionLane::Entropy(seat), drawn).is
     }
 
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
-        self.decide(&Lane::Trap(trap), drawn).is
+        self.decide(&DecisionLane::Trap(trap), drawn).is
     }
 
     fn crash_point(&mut self, seat: Seat, _: usize, drawn: usize) -> usize {
-        self.decide(&Lane::CrashPoint(seat), drawn).is
+        self.decide(&DecisionLane::CrashPoint(seat), drawn).is
     }
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        self.decide_as(&Lane::Left(seat), drawn, |nth, is| Some(Chosen::Left { seat, nth, is }))
+        self.decide_as(&DecisionLane::Left(seat), drawn, |nth, is| {
+            Some(Chosen::Left { seat, nth, is })
+        })
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        self.decide(&Lane::Gap(client), drawn).is
+        self.decide(&DecisionLane::Gap(client), drawn).is
     }
 
     fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
-        self.decide(&Lane::Stream(client), drawn).is
+        self.decide(&DecisionLane::Stream(client), drawn).is
     }
 }

@@ -94,7 +94,7 @@ impl Token for Key {
 }
 
 /// Joins tokens with spaces, run-length encoding any repeats: `5 7*3`.
-pub(super) fn gather(tokens: &[String]) -> String {
+pub(super) fn encode(tokens: &[String]) -> String {
     let mut text = String::new();
     let mut rest = tokens;
     while let Some(first) = rest.first() {
@@ -111,23 +111,23 @@ pub(super) fn gather(tokens: &[String]) -> String {
     text
 }
 
-/// Decodes the output of [`gather`]. The result's length is capped, because a corrupt file could claim any repeat
+/// Decodes the output of [`encode`]. The result's length is capped, because a corrupt file could claim any repeat
 /// count.
-pub(super) fn spread(text: &str) -> Vec<String> {
+pub(super) fn decode(text: &str) -> Vec<String> {
     let mut tokens = Vec::new();
     for word in text.split_ascii_whitespace() {
         let (token, times) = match word.split_once('*') {
             Some((token, times)) => (token, times.parse().unwrap_or(1)),
             None => (word, 1),
         };
-        let room = MOST_TOKENS.saturating_sub(tokens.len());
+        let room = MAX_TOKENS.saturating_sub(tokens.len());
         tokens.extend(std::iter::repeat_n(token.to_owned(), room.min(times)));
     }
     tokens
 }
 
 /// An upper bound that no real recording reaches.
-const MOST_TOKENS: usize = 10_000_000;
+const MAX_TOKENS: usize = 10_000_000;
 
 #[cfg(test)]
 mod tests {
@@ -149,11 +149,11 @@ mod tests {
     }
 
     #[test]
-    fn a_repeated_token_stands_once() {
+    fn repeats_are_run_length_encoded() {
         let tokens = ["5", "7", "7", "7", "5"].map(String::from);
-        assert_eq!(gather(&tokens), "5 7*3 5");
-        assert_eq!(spread("5 7*3 5"), tokens);
-        assert_eq!(spread(&gather(&[])), [""; 0]);
-        assert!(spread("7*99999999999999").len() <= MOST_TOKENS);
+        assert_eq!(encode(&tokens), "5 7*3 5");
+        assert_eq!(decode("5 7*3 5"), tokens);
+        assert_eq!(decode(&encode(&[])), [""; 0]);
+        assert!(decode("7*99999999999999").len() <= MAX_TOKENS);
     }
 }

@@ -10,14 +10,14 @@ use std::rc::Rc;
 use serde::{Deserialize, Serialize};
 use sim_core::client::Answer;
 use sim_core::context::Destination;
-use sim_core::events::{Effect, Event as Happening, Follower, Input, Message, Undelivered};
-use sim_core::history::Outcome as Ending;
+use sim_core::events::{Effect, Event as EngineEvent, Follower, Input, Message, Undelivered};
+use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::DiskDone;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
-use super::tape::Tape;
+use super::tape::DecisionTape;
 use sim_text::names::{self, Names};
 
 /// A compact log of a run's events.
@@ -50,10 +50,10 @@ impl Trail {
                 trail.labels.push(event.label.clone());
                 trail.labels.len() - 1
             });
-            if place % A_LINE == 0 {
+            if place % EVENTS_PER_LINE == 0 {
                 trail.events.push(String::new());
             }
-            let line = trail.events.last_mut().expect("it was just begun");
+            let line = trail.events.last_mut().expect("an event was just pushed");
             if !line.is_empty() {
                 line.push(' ');
             }
@@ -83,7 +83,7 @@ impl Trail {
 }
 
 /// Records the events of a run.
-pub(crate) struct TrailRecorder {
+pub(crate) struct EventLogRecorder {
     names: Names,
     messages: &'static [&'static str],
     events: Vec<Event>,
@@ -91,20 +91,20 @@ pub(crate) struct TrailRecorder {
     seen: usize,
     label: String,
     /// The decision tape, which must stop recording at the same time as the event log.
-    tape: Option<Rc<RefCell<Tape>>>,
+    tape: Option<Rc<RefCell<DecisionTape>>>,
 }
 
 /// The maximum number of events to record, which gives a file of about two megabytes.
-const MOST_EVENTS: usize = 100_000;
+const MAX_EVENTS: usize = 100_000;
 
-impl TrailRecorder {
+impl EventLogRecorder {
     pub(crate) fn new(names: &Names, messages: &'static [&'static str]) -> Self {
         let (events, label) = (Vec::new(), String::new());
         Self { names: names.clone(), messages, events, seen: 0, label, tape: None }
     }
 
     /// Links the recorder to the run's decision tape.
-    pub(crate) fn with(self, tape: Rc<RefCell<Tape>>) -> Self {
+    pub(crate) fn with(self, tape: Rc<RefCell<DecisionTape>>) -> Self {
         Self { tape: Some(tape), ..self }
     }
 
@@ -190,20 +190,20 @@ impl TrailRecorder {
     }
 }
 
-impl Follower for TrailRecorder {
-    fn happened(&mut self, _: Time, what: &Happening<'_>) {
+impl Follower for EventLogRecorder {
+    fn happened(&mut self, _: Time, what: &EngineEvent<'_>) {
         match what {
-            Happening::Input { seat, input, .. } => {
+            EngineEvent::Input { seat, input, .. } => {
                 let text = format!("{} {}", self.node(*seat), self.input(input));
                 self.cause(&text);
             }
-            Happening::Effect { effect, .. } => {
+            EngineEvent::Effect { effect, .. } => {
                 if let Some(text) = self.done(effect) {
                     self.effect(&text);
                 }
             }
-            Happening::Durable { seat } => self.cause(&format!("{} durable", self.node(*seat))),
-            Happening::Undelivered { to, from, why } => {
+            EngineEvent::Durable { seat } => self.cause(&format!("{} durable", self.node(*seat))),
+            EngineEvent::Undelivered { to, from, why } => {
                 let why = match why {
                     Undelivered::Cut => "cut",
                     Undelivered::Down => "down",
@@ -212,37 +212,37 @@ impl Follower for TrailRecorder {
                 };
                 self.cause(&format!("{} -> {} {why}", self.end(*from), self.end(*to)));
             }
-            Happening::FaultBegins { fault } => {
+            EngineEvent::FaultBegins { fault } => {
                 self.cause(&format!("{} begins", fault.kind.name()));
             }
-            Happening::FaultEnds { fault } => {
+            EngineEvent::FaultEnds { fault } => {
                 self.cause(&format!("{} ends", fault.kind.name()));
             }
-            Happening::Crashed { seat, cut } => {
+            EngineEvent::Crashed { seat, cut } => {
                 let cut = cut.map(|(done, of)| format!(" after {done} of {of}"));
                 let text = format!("{} crashes{}", self.node(*seat), cut.unwrap_or_default());
                 self.cause(&text);
             }
-            Happening::Invoked { id, .. } => self.cause(&format!("{} asks", id.client)),
-            Happening::Asked { id, to, .. } => {
+            EngineEvent::Invoked { id, .. } => self.cause(&format!("{} asks", id.client)),
+            EngineEvent::Asked { id, to, .. } => {
                 let to = self.names.node(*to);
                 if self.label.is_empty() {
                     self.cause(&format!("{} asks again", id.client));
                 }
                 self.effect(&format!("=> {to}"));
             }
-            Happening::Answered { client, from, answer, .. } => {
+            EngineEvent::Answered { client, from, answer, .. } => {
                 let answer = match answer {
                     Answer::Reply(_) => "reply",
                     Answer::Redirect(_) => "redirect",
                 };
                 self.cause(&format!("{client} <= {} {answer}", self.names.node(*from)));
             }
-            Happening::Completed { id, outcome, .. } => {
+            EngineEvent::Completed { id, outcome, .. } => {
                 let outcome = match outcome {
-                    Ending::Ok(_) => "ok",
-                    Ending::Refused => "refused",
-                    Ending::Unknown => "unknown",
+                    OperationOutcome::Ok(_) => "ok",
+                    OperationOutcome::Refused => "refused",
+                    OperationOutcome::Unknown => "unknown",
                 };
                 if self.label.is_empty() {
                     self.cause(&format!("{} gives up", id.client));
@@ -259,25 +259,25 @@ impl Follower for TrailRecorder {
             label => label,
         };
         self.seen += 1;
-        if self.seen > MOST_EVENTS {
+        if self.seen > MAX_EVENTS {
             return;
         }
         self.events.push(Event { time, label });
-        if let Some(tape) = self.tape.as_ref().filter(|_| self.seen == MOST_EVENTS) {
+        if let Some(tape) = self.tape.as_ref().filter(|_| self.seen == MAX_EVENTS) {
             tape.borrow_mut().fill();
         }
     }
 }
 
 /// The number of events per line in the encoded log.
-const A_LINE: usize = 100;
+const EVENTS_PER_LINE: usize = 100;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_trail_is_read_as_it_is_written() {
+    fn the_event_log_round_trips() {
         let event =
             |nanos, label: &str| Event { time: Time::from_nanos(nanos), label: label.into() };
         let events = [event(0, "A start"), event(5, "B start"), event(5, "A start")];

@@ -8,12 +8,12 @@ use sim_core::subject::{Flaw, Point};
 use sim_histories::{Model, Specification};
 
 use crate::run::prepared::Prepared;
-use crate::run::runs::Runs;
-use sim_scenario::{BuiltIn, Parsed, ScenarioErrors, Source};
+use crate::run::runs::PreparedScenario;
+use sim_scenario::{BuiltIn, ParsedScenario, ScenarioErrors, Source};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
 pub struct Catalogue {
-    entries: Vec<Listed>,
+    entries: Vec<RegisteredProtocol>,
     models: Vec<Model>,
     scenarios: BuiltIn,
 }
@@ -34,7 +34,7 @@ impl Catalogue {
     /// Adds a protocol whose engine was instantiated in another crate.
     #[must_use]
     pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
-        self.entries.push(Listed { facts: engine.facts(), engine });
+        self.entries.push(RegisteredProtocol { facts: engine.facts(), engine });
         self
     }
 
@@ -102,7 +102,7 @@ impl Catalogue {
     /// # Errors
     /// All errors in the scenario, each with its position.
     pub fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors> {
-        let parsed = Parsed::new(source)?;
+        let parsed = ParsedScenario::new(source)?;
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
         let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
@@ -158,20 +158,20 @@ pub trait Entry: Send + Sync {
 }
 
 /// A protocol, with its engine.
-struct Listed {
+struct RegisteredProtocol {
     engine: Box<dyn Engine>,
     facts: Facts,
 }
 
-impl Listed {
-    fn compile(&self, parsed: &Parsed<'_>) -> Result<Box<dyn Prepared>, ScenarioErrors> {
+impl RegisteredProtocol {
+    fn compile(&self, parsed: &ParsedScenario<'_>) -> Result<Box<dyn Prepared>, ScenarioErrors> {
         let mut terms = self.engine.terms();
         let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
-        Ok(Box::new(Runs::new(scenario, terms, self.facts.clone())))
+        Ok(Box::new(PreparedScenario::new(scenario, terms, self.facts.clone())))
     }
 }
 
-impl Entry for Listed {
+impl Entry for RegisteredProtocol {
     fn name(&self) -> &'static str {
         self.facts.name
     }
@@ -185,7 +185,11 @@ impl Entry for Listed {
             Tense::EachStep | Tense::History => "always",
             Tense::Eventually => "eventually",
         };
-        self.facts.properties.iter().map(|it| (it.name, tense(it.tense), it.about)).collect()
+        self.facts
+            .properties
+            .iter()
+            .map(|property| (property.name, tense(property.tense), property.about))
+            .collect()
     }
 
     fn points(&self) -> &'static [Point] {
@@ -229,6 +233,6 @@ impl Entry for Listed {
     }
 
     fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors> {
-        self.compile(&Parsed::new(source)?)
+        self.compile(&ParsedScenario::new(source)?)
     }
 }

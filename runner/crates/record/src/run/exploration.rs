@@ -3,11 +3,11 @@
 use sim_core::engine::{Facts, Terms};
 use sim_core::explore::Exploration;
 
-use sim_scenario::Compiled;
+use sim_scenario::CompiledScenario;
 
 /// Sets up an exhaustive search for violations of `properties`, and returns it with its depth limit.
 pub(crate) fn exploration(
-    scenario: &Compiled,
+    scenario: &CompiledScenario,
     facts: &Facts,
     terms: &dyn Terms,
     properties: &[&'static str],

@@ -8,13 +8,13 @@ use sim_text::inputs;
 use sim_text::words::many;
 
 /// The maximum number of files to list in a message.
-const MOST_NAMED: usize = 5;
+const MAX_LISTED: usize = 5;
 
 /// The hash of each file, by path.
 #[derive(Default, Debug, Serialize, Deserialize)]
-pub struct Image(BTreeMap<String, String>);
+pub struct FileHashes(BTreeMap<String, String>);
 
-impl Image {
+impl FileHashes {
     /// Hashes the files that a run has just read.
     pub fn of(files: &BTreeSet<PathBuf>) -> Self {
         let entry = |file: &PathBuf| {
@@ -43,8 +43,8 @@ impl Image {
             let new = paths.filter(|path| !self.0.contains_key(path.as_ref()));
             changes.extend(new.map(|path| format!("{path} was not read then")));
         }
-        if changes.len() > MOST_NAMED {
-            let more = changes.split_off(MOST_NAMED).len() as u64;
+        if changes.len() > MAX_LISTED {
+            let more = changes.split_off(MAX_LISTED).len() as u64;
             changes.push(format!("and {}", many(more, "other file")));
         }
         let list = changes.join(", ");
@@ -64,8 +64,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let [a, b, c] = ["a", "b", "c"].map(|name| folder.path().join(name));
         [&a, &b, &c].iter().for_each(|file| fs::write(file, "old").unwrap());
-        let ((), read) = inputs::collect(|| [&a, &b, &a].iter().for_each(|it| inputs::note(it)));
-        let image = Image::of(&read);
+        let ((), read) =
+            inputs::collect(|| [&a, &b, &a].iter().for_each(|path| inputs::note(path)));
+        let image = FileHashes::of(&read);
         assert_eq!(image.changes(&read), None);
         let more = [a.clone(), c.clone()].into();
         assert!(
@@ -74,7 +75,11 @@ mod tests {
                 .unwrap()
                 .ends_with(&format!(": {} was not read then.", c.display()))
         );
-        assert_eq!(Image::default().changes(&more), None, "an older saved failure has no image");
+        assert_eq!(
+            FileHashes::default().changes(&more),
+            None,
+            "an older saved failure has no image"
+        );
         fs::write(&a, "new").unwrap();
         fs::remove_file(&b).unwrap();
         let expected = format!(": {} has changed, {} is missing.", a.display(), b.display());

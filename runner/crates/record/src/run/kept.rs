@@ -12,9 +12,9 @@ use anyhow::{Context as _, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::file_parts::{Build, ScenarioOf, Violation};
+use crate::file_parts::{BuildInfo, ScenarioIdentity, Violation};
 use crate::recording::Recording;
-use crate::run::image::Image;
+use crate::run::image::FileHashes;
 use sim_scenario::Source;
 use sim_text::paths::shown;
 
@@ -23,11 +23,11 @@ pub const SCHEMA: u32 = 4;
 
 /// The on-disk format of a saved failure.
 #[derive(Serialize, Deserialize)]
-pub struct File {
+pub struct SavedFailureFile {
     /// The version of the file format.
     pub schema: u32,
     /// The build that wrote the file.
-    pub build: Build,
+    pub build: BuildInfo,
     /// The violated property.
     pub property: String,
     /// Whether the scenario expects this violation.
@@ -35,7 +35,7 @@ pub struct File {
     /// The seed, time and message of the violation.
     pub violation: Violation,
     /// The scenario that was run.
-    pub scenario: ScenarioOf,
+    pub scenario: ScenarioIdentity,
     /// The command that replays the run.
     pub replay: String,
     /// The lines of the scenario, with all overrides applied.
@@ -43,23 +43,23 @@ pub struct File {
     /// The lines of a standalone scenario that makes this seed's faults and settings explicit.
     pub plan: Vec<String>,
     /// The hashes of the host files that the run read. Absent in early schema 4 files.
-    #[serde(default, skip_serializing_if = "Image::is_empty")]
-    pub image: Image,
+    #[serde(default, skip_serializing_if = "FileHashes::is_empty")]
+    pub image: FileHashes,
     /// The decisions and events of the run.
     pub recording: Recording,
 }
 
 /// The on-disk format of schema 1.
 #[derive(Deserialize)]
-struct FirstFile {
-    build: Build,
+struct SavedFailureV1 {
+    build: BuildInfo,
     violation: Violation,
     text: String,
 }
 
 /// A saved failure, loaded and migrated to the current schema.
 #[derive(Debug)]
-pub struct Kept {
+pub struct SavedFailure {
     /// The scenario, with the sweep's overrides applied.
     pub source: Source,
     /// The failing seed.
@@ -75,22 +75,22 @@ pub struct Kept {
     /// The standalone scenario and the recording. Schema 1 has neither.
     pub run: Option<(Source, Recording)>,
     /// The hashes of the host files that the run read, if recorded.
-    pub image: Image,
+    pub image: FileHashes,
 }
 
 /// Whether the path has the file extension of a saved failure.
-pub fn is_one(path: &Path) -> bool {
+pub fn is_saved_failure(path: &Path) -> bool {
     path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json"))
 }
 
 /// Reads a saved failure.
-pub fn read(path: &Path) -> anyhow::Result<Kept> {
+pub fn read(path: &Path) -> anyhow::Result<SavedFailure> {
     let shown = shown(path);
     let text = fs::read_to_string(path).with_context(|| format!("cannot read {shown}"))?;
     parse(path, &text).with_context(|| format!("{shown} is not a saved failure"))
 }
 
-fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
+fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
     let value: Value = serde_json::from_str(text).context("it is not JSON")?;
     let schema = value.get("schema").map(Value::as_u64);
     if value.get("violation").is_none() && value.get("properties").is_some() {
@@ -100,8 +100,8 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
     }
     match schema {
         Some(Some(1)) => {
-            let file: FirstFile = serde_json::from_value(value)?;
-            Ok(Kept {
+            let file: SavedFailureV1 = serde_json::from_value(value)?;
+            Ok(SavedFailure {
                 source: migrated(Source::new(path, file.text), 1),
                 seed: file.violation.seed()?,
                 property: None,
@@ -109,15 +109,15 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
                 fingerprint: file.violation.fingerprint,
                 build: file.build.to_string(),
                 run: None,
-                image: Image::default(),
+                image: FileHashes::default(),
             })
         }
         Some(Some(schema @ 2..=4)) => {
-            let file: File = serde_json::from_value(value)?;
+            let file: SavedFailureFile = serde_json::from_value(value)?;
             let source = |lines: &[String]| {
                 migrated(Source::new(path, format!("{}\n", lines.join("\n"))), schema)
             };
-            Ok(Kept {
+            Ok(SavedFailure {
                 source: source(&file.text),
                 seed: file.violation.seed()?,
                 property: Some(file.property),
@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     fn refused(text: &str) -> String {
-        let refused = parse(Path::new("x.json"), text).expect_err("it is none");
+        let refused = parse(Path::new("x.json"), text).expect_err("the file is invalid");
         format!("{refused:#}")
     }
 
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_kept_failure_says_why() {
+    fn invalid_files_are_rejected_with_a_reason() {
         assert!(refused("protocol: raft").starts_with("it is not JSON"));
         assert_eq!(refused("{}"), "it has no `schema`");
         assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");

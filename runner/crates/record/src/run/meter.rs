@@ -8,7 +8,7 @@ use crate::staleness::staleness;
 use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 
 /// Data about a finished run that the engine does not have.
-pub(crate) struct Known<'a> {
+pub(crate) struct RunMeasurements<'a> {
     /// The results of the clients' operations.
     pub(crate) asked: &'a Operations,
     /// The numerator and denominator of the mean number of round trips, if measured.
@@ -41,12 +41,12 @@ impl Meter {
     }
 
     /// Reads the quantity from a finished run.
-    pub(crate) fn read(&self, run: &dyn Simulator, known: &Known<'_>) -> Reading {
+    pub(crate) fn read(&self, run: &dyn Simulator, known: &RunMeasurements<'_>) -> Reading {
         let latencies = &known.asked.latencies;
         match self {
             Self::Point(point) => {
                 let mut reached = run.counters().reached.iter().zip(run.first_reached());
-                Reading::Reached(reached.find(|((name, _), _)| name == point).map(|it| *it.1))
+                Reading::Reached(reached.find(|((name, _), _)| name == point).map(|entry| *entry.1))
             }
             Self::Latency => Reading::Lengths(latencies.clone()),
             Self::Messages => Reading::Ratio(run.counters().sent, latencies.len() as u64),

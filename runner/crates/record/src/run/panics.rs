@@ -20,12 +20,12 @@ thread_local! {
 }
 
 /// Builds the command that replays a seed.
-static HINT: Mutex<Option<Hint>> = Mutex::new(None);
+static HINT: Mutex<Option<ReplayHint>> = Mutex::new(None);
 
 /// Called before a panic is printed, because the debugger may own the screen.
 static FIRST: OnceLock<fn()> = OnceLock::new();
 
-type Hint = Box<dyn Fn(u64) -> String + Send + Sync>;
+type ReplayHint = Box<dyn Fn(u64) -> String + Send + Sync>;
 
 /// Installs the panic hook described above.
 pub fn install() {
@@ -66,8 +66,8 @@ pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
 }
 
 /// Records that this thread is running `seed`, until the guard is dropped.
-pub(crate) fn about(seed: u64) -> About {
-    About(SEED.replace(Some(seed)))
+pub(crate) fn about(seed: u64) -> SeedGuard {
+    SeedGuard(SEED.replace(Some(seed)))
 }
 
 /// The seed that this thread is running.
@@ -76,9 +76,9 @@ pub(crate) fn seed() -> Option<u64> {
 }
 
 /// Restores the thread's previous seed when dropped.
-pub(crate) struct About(Option<u64>);
+pub(crate) struct SeedGuard(Option<u64>);
 
-impl Drop for About {
+impl Drop for SeedGuard {
     fn drop(&mut self) {
         SEED.set(self.0);
     }
@@ -97,7 +97,7 @@ fn add_hint() {
 }
 
 /// The message of a panic.
-pub fn said_by(panic: &(dyn Any + Send)) -> &str {
+pub fn payload_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("no message")
 }

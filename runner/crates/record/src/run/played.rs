@@ -9,13 +9,13 @@ use crate::chronicle::Chronicle;
 use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::Prepared;
-use sim_scenario::{Added, ScenarioErrors, Source};
+use sim_scenario::{AddedEntry, ScenarioErrors, Source};
 
 /// How long a fault lasts unless the user makes it permanent.
 pub const FAULT_DURATION: Duration = Duration::from_secs(2);
 
 /// A run that can be changed.
-pub struct Playable<'a> {
+pub struct EditableRun<'a> {
     catalogue: &'a Catalogue,
     /// The scenario, with the seed's faults and settings made explicit.
     written: Source,
@@ -26,7 +26,7 @@ pub struct Playable<'a> {
 }
 
 /// The run after some changes.
-pub struct Played {
+pub struct EditedRun {
     /// The scenario's text, with the changes applied.
     pub source: Source,
     /// The changed scenario, ready to run.
@@ -35,7 +35,7 @@ pub struct Played {
     pub has_lost_goals: bool,
 }
 
-impl<'a> Playable<'a> {
+impl<'a> EditableRun<'a> {
     /// Prepares one seed of a scenario for editing.
     pub fn new(
         catalogue: &'a Catalogue,
@@ -50,19 +50,19 @@ impl<'a> Playable<'a> {
     /// Applies `changes` to the original run.
     ///
     /// # Errors
-    /// If they cannot be made.
-    pub fn with(&self, changes: &[Added]) -> Result<Played, ScenarioErrors> {
+    /// Fails if the folders cannot be created.
+    pub fn with(&self, changes: &[AddedEntry]) -> Result<EditedRun, ScenarioErrors> {
         let source = match changes {
             [] => self.written.clone(),
             changes => self.with_time_to_recover(self.written.with_added(changes)?, changes)?,
         };
         let refused = match self.catalogue.prepare(&source) {
-            Ok(scenario) => return Ok(Played { source, scenario, has_lost_goals: false }),
+            Ok(scenario) => return Ok(EditedRun { source, scenario, has_lost_goals: false }),
             Err(refused) => refused,
         };
         let source = source.without_goals();
         match self.catalogue.prepare(&source) {
-            Ok(scenario) => Ok(Played { source, scenario, has_lost_goals: true }),
+            Ok(scenario) => Ok(EditedRun { source, scenario, has_lost_goals: true }),
             Err(_) => Err(refused),
         }
     }
@@ -73,10 +73,10 @@ impl<'a> Playable<'a> {
     /// has a bug of its own. `answered_within` must hold during faults too, so for it the fault is left out instead.
     pub fn blocking<'c>(
         &self,
-        changes: &'c [Added],
-        played: &Played,
+        changes: &'c [AddedEntry],
+        played: &EditedRun,
         verdict: &Verdict,
-    ) -> Vec<&'c Added> {
+    ) -> Vec<&'c AddedEntry> {
         let goals = played.scenario.expectations().eventually;
         let property = match verdict {
             Verdict::Violated(violation) => Some(violation.property),
@@ -88,12 +88,12 @@ impl<'a> Playable<'a> {
             None if played.has_lost_goals => false,
             Some(_) | None => return Vec::new(),
         };
-        let is_met_without = |faults: &[&Added]| {
-            let relieve = |change: &Added| match faults.contains(&change) {
+        let is_met_without = |faults: &[&AddedEntry]| {
+            let relieve = |change: &AddedEntry| match faults.contains(&change) {
                 true => ending(change).filter(|_| !is_removed),
                 false => Some(change.clone()),
             };
-            let changes: Vec<Added> = changes.iter().filter_map(relieve).collect();
+            let changes: Vec<AddedEntry> = changes.iter().filter_map(relieve).collect();
             self.with(&changes).is_ok_and(|other| {
                 let verdict = other.scenario.worker().run(self.seed).verdict;
                 let is_same =
@@ -101,17 +101,18 @@ impl<'a> Playable<'a> {
                 !other.has_lost_goals && !is_same
             })
         };
-        let is_suspect = |change: &&Added| match is_removed {
+        let is_suspect = |change: &&AddedEntry| match is_removed {
             true => change.to == "faults",
             false => ending(change).is_some(),
         };
-        let mut blamed: Vec<&Added> = changes.iter().filter(is_suspect).collect();
+        let mut blamed: Vec<&AddedEntry> = changes.iter().filter(is_suspect).collect();
         if blamed.is_empty() || !is_met_without(&blamed) {
             return Vec::new();
         }
         // The oldest faults are cleared first, so that of two that matter only together, the later one is blamed.
         for fault in blamed.clone() {
-            let others: Vec<&Added> = blamed.iter().copied().filter(|it| *it != fault).collect();
+            let others: Vec<&AddedEntry> =
+                blamed.iter().copied().filter(|other| *other != fault).collect();
             if !others.is_empty() && is_met_without(&others) {
                 blamed = others;
             }
@@ -123,7 +124,7 @@ impl<'a> Playable<'a> {
     fn with_time_to_recover(
         &self,
         source: Source,
-        changes: &[Added],
+        changes: &[AddedEntry],
     ) -> Result<Source, ScenarioErrors> {
         let last_effect = |change| {
             let entry = entry_of(change)?;
@@ -146,7 +147,7 @@ impl<'a> Playable<'a> {
 }
 
 /// Parses a change as a YAML map, if it is valid.
-fn entry_of(change: &Added) -> Option<Node> {
+fn entry_of(change: &AddedEntry) -> Option<Node> {
     sim_yaml::read(&format!("{{ {change} }}")).ok()
 }
 
@@ -156,7 +157,7 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
 }
 
 /// Adds an end time to a permanent fault. Returns `None` for any other change.
-fn ending(change: &Added) -> Option<Added> {
+fn ending(change: &AddedEntry) -> Option<AddedEntry> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
     let is_instant = |family: &Family| !family.has_an_end() && entry.get(family.name()).is_some();
     if entry.get("until").is_some() || Family::ALL.iter().any(is_instant) {
@@ -164,10 +165,10 @@ fn ending(change: &Added) -> Option<Added> {
     }
     let until = time_of(&entry, "at")?.saturating_add(FAULT_DURATION);
     entry.set("until", Some(scalar(format!("{}ns", until.as_nanos()))));
-    Some(Added { to: change.to, entry: in_brackets(&entry) })
+    Some(AddedEntry { to: change.to, entry: in_brackets(&entry) })
 }
 
-impl Played {
+impl EditedRun {
     /// Runs the modified scenario and records a structured trace.
     pub fn chronicle(&self, seed: u64) -> Chronicle {
         self.scenario.chronicle(seed, None)
@@ -181,21 +182,21 @@ mod tests {
     use super::*;
 
     /// Calls `test` with seed 0 of a shipped scenario.
-    fn play(name: &str, test: impl FnOnce(&Playable<'_>)) {
+    fn play(name: &str, test: impl FnOnce(&EditableRun<'_>)) {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
         let source = Source::read(folder.join(name).with_extension("yaml")).unwrap();
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
-        test(&Playable::new(&catalogue, (&source, &*scenario), 0));
+        test(&EditableRun::new(&catalogue, (&source, &*scenario), 0));
     }
 
     /// The property that is violated after these faults, whether liveness was checked, and the faults that are blamed.
     fn result(
-        playable: &Playable<'_>,
+        playable: &EditableRun<'_>,
         faults: &[&str],
     ) -> (Option<&'static str>, bool, Vec<String>) {
-        let added = |entry: &&str| Added { to: "faults", entry: (*entry).into() };
-        let changes: Vec<Added> = faults.iter().map(added).collect();
+        let added = |entry: &&str| AddedEntry { to: "faults", entry: (*entry).into() };
+        let changes: Vec<AddedEntry> = faults.iter().map(added).collect();
         let played = playable.with(&changes).unwrap_or_else(|errors| panic!("{errors}"));
         let verdict = played.scenario.worker().run(0).verdict;
         let blamed = playable.blocking(&changes, &played, &verdict);
@@ -203,7 +204,7 @@ mod tests {
             Verdict::Violated(violation) => Some(violation.property),
             Verdict::Passed | Verdict::Inconclusive { .. } => None,
         };
-        (property, !played.has_lost_goals, blamed.into_iter().map(Added::to_string).collect())
+        (property, !played.has_lost_goals, blamed.into_iter().map(AddedEntry::to_string).collect())
     }
 
     #[test]

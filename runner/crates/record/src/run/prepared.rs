@@ -79,7 +79,7 @@ pub trait Prepared: Send + Sync {
     /// Checks that the nodes, clients and event kinds in the trace options exist.
     ///
     /// # Errors
-    /// The name that does not exist, with those that do.
+    /// Fails if a name is unknown. The error lists the valid names.
     fn check_story(&self, options: &StoryOptions) -> Result<(), String>;
     /// Runs a seed and returns a standalone scenario for it, along with a recording of its events. `text` is this
     /// scenario's source.
@@ -103,7 +103,7 @@ pub trait Prepared: Send + Sync {
     /// Runs a seed and writes its text trace. Decisions come from `recording`, if given.
     ///
     /// # Errors
-    /// If the story cannot be written.
+    /// Fails if the trace cannot be written.
     fn replay(
         &self,
         seed: u64,
@@ -116,7 +116,7 @@ pub trait Prepared: Send + Sync {
     /// Like [`chronicle`](Self::chronicle), but much faster because it omits process states.
     fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
         let excerpt = Excerpt { has_states: false, ..Excerpt::default() };
-        self.excerpt(seed, recording, &excerpt).expect("it has no limit")
+        self.excerpt(seed, recording, &excerpt).expect("the excerpt has no size limit")
     }
     /// Records a structured trace of part of a run. Returns `None` if the event limit is exceeded.
     fn excerpt(
@@ -162,7 +162,7 @@ pub trait Prepared: Send + Sync {
     /// Sets up an exhaustive search, and returns it with its depth limit.
     ///
     /// # Errors
-    /// Why the scenario cannot be searched.
+    /// Fails if the scenario does not support exhaustive search.
     fn exploration(&self) -> Result<(Exploration, u32), String>;
     /// The properties of the scenario that an exhaustive search can check.
     #[doc(hidden)]

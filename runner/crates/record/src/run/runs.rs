@@ -23,17 +23,17 @@ use super::seed_runner::SeedRunner;
 use super::spared::spare;
 use super::{panics, watch};
 use crate::measure::{Measure, Sort};
-use crate::named_world::NamedWorld;
+use crate::named_environment::NamedEnvironment;
 use crate::outcome::Outcome;
-use crate::recording::{Tape, TrailRecorder};
-use crate::summary::Conditions;
+use crate::recording::{DecisionTape, EventLogRecorder};
+use crate::summary::VerdictContext;
 use crate::variation::Variation;
-use sim_scenario::{Compiled, Outline};
+use sim_scenario::{CompiledScenario, Outline};
 use sim_text::names::Names;
 
 /// A compiled scenario, together with the protocol-specific values that it refers to.
-pub(crate) struct Runs {
-    pub(crate) scenario: Compiled,
+pub(crate) struct PreparedScenario {
+    pub(crate) scenario: CompiledScenario,
     pub(crate) terms: Box<dyn Terms + Send + Sync>,
     pub(crate) facts: Facts,
     /// The scripted tasks of each client.
@@ -41,9 +41,9 @@ pub(crate) struct Runs {
     pub(super) warnings: Warnings,
 }
 
-impl Runs {
+impl PreparedScenario {
     pub(crate) fn new(
-        scenario: Compiled,
+        scenario: CompiledScenario,
         terms: Box<dyn Terms + Send + Sync>,
         facts: Facts,
     ) -> Self {
@@ -63,7 +63,7 @@ impl Runs {
 
     /// The most verbose log level to include in a trace. For services this defaults to `INFO`, because debug output
     /// from libraries would drown out their own messages.
-    pub(crate) fn loudest(&self, everything: bool) -> Level {
+    pub(crate) fn log_level(&self, everything: bool) -> Level {
         if self.terms.is_service() && !everything { Level::INFO } else { Level::TRACE }
     }
 
@@ -77,8 +77,8 @@ impl Runs {
     }
 
     /// Like `world_of`, but includes the node names.
-    pub(crate) fn named_world(&self, seed: u64) -> NamedWorld {
-        NamedWorld::drawn(self.names(), self.world_of(seed))
+    pub(crate) fn named_environment(&self, seed: u64) -> NamedEnvironment {
+        NamedEnvironment::drawn(self.names(), self.world_of(seed))
     }
 
     /// Creates a simulator for this scenario's protocol.
@@ -97,7 +97,7 @@ impl Runs {
             return Vec::new();
         }
         let run = || {
-            let _about = panics::about(0);
+            let _seed_guard = panics::about(0);
             let mut simulation = self.terms.simulator();
             simulation.begin(self.plan(0));
             watch::run(&mut *simulation).caveats
@@ -107,8 +107,8 @@ impl Runs {
             let mut first = run();
             if !first.is_empty() {
                 let second = run();
-                first.retain(|it| {
-                    second.iter().all(|other| subject(&other.text) != subject(&it.text))
+                first.retain(|entry| {
+                    second.iter().all(|other| subject(&other.text) != subject(&entry.text))
                 });
             }
             first
@@ -146,10 +146,10 @@ impl Runs {
     }
 
     /// Like `plan`, but applies a variation.
-    pub(crate) fn plan_otherwise(&self, seed: u64, variation: &Variation) -> Plan {
+    pub(crate) fn plan_variation(&self, seed: u64, variation: &Variation) -> Plan {
         let mut plan = self.plan(seed);
         plan.reseeds.clone_from(&variation.reseeds);
-        plan.world.end = variation.until.map_or(plan.world.end, |it| it.min(plan.world.end));
+        plan.world.end = variation.until.map_or(plan.world.end, |until| until.min(plan.world.end));
         plan
     }
 
@@ -176,26 +176,27 @@ impl Runs {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
-    pub(crate) fn trail_recorder(&self) -> TrailRecorder {
-        TrailRecorder::new(self.names(), self.facts.messages)
+    pub(crate) fn event_log_recorder(&self) -> EventLogRecorder {
+        EventLogRecorder::new(self.names(), self.facts.messages)
     }
 
     /// Creates an empty decision tape.
-    pub(crate) fn tape(&self) -> Tape {
-        Tape::blank(self.names(), self.facts.messages)
+    pub(crate) fn tape(&self) -> DecisionTape {
+        DecisionTape::blank(self.names(), self.facts.messages)
     }
 
     /// The properties of the given kind that the scenario checks.
     pub(crate) fn judged(&self, tense: Tense) -> impl Iterator<Item = &'static str> + '_ {
-        let properties = self.facts.properties.iter().filter(move |it| it.tense == tense);
+        let properties =
+            self.facts.properties.iter().filter(move |property| property.tense == tense);
         let expect = &self.outline().expect;
         properties.map(|property| property.name).filter(|property| expect.judges(property))
     }
 
     /// The scenario details that affect the verdict, other than its [`Expectations`](crate::summary::Expectations).
-    pub(crate) fn conditions(&self) -> Conditions {
+    pub(crate) fn conditions(&self) -> VerdictContext {
         let world = &self.outline().world;
-        Conditions {
+        VerdictContext {
             inapplicable: self.inapplicable(),
             warnings: self.scenario.warnings.clone(),
             run_warnings: self.warnings.clone(),
@@ -214,7 +215,7 @@ impl Runs {
 
     /// The properties that are checked against a run's history. Those expected to be violated come last, so that they
     /// cannot mask other violations.
-    pub(crate) fn judged_at_the_end(&self) -> Vec<&'static str> {
+    pub(crate) fn history_properties(&self) -> Vec<&'static str> {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
         let mut properties: Vec<&str> = self.judged(Tense::History).chain(answers).collect();
         properties.sort_by_key(|property| self.outline().expect.violated.contains(property));
@@ -222,7 +223,7 @@ impl Runs {
     }
 
     /// The properties that are checked at each step, and so hold in a run that reaches its end.
-    pub(crate) fn judged_on_the_way(&self) -> Vec<&'static str> {
+    pub(crate) fn step_properties(&self) -> Vec<&'static str> {
         let mut judged: Vec<&str> = self.judged(Tense::EachStep).collect();
         let expect = &self.outline().expect;
         let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
@@ -299,7 +300,9 @@ impl Runs {
 
     /// Whether `line` parses to an operation whose `Debug` output, with node IDs instead of names, is `printed`.
     pub(crate) fn is_read_as(&self, line: &str, printed: &str) -> bool {
-        self.terms.reprint(line, &|name| self.names().find(name)).is_some_and(|it| it == printed)
+        self.terms
+            .reprint(line, &|name| self.names().find(name))
+            .is_some_and(|parsed| parsed == printed)
     }
 
     /// Runs and checks a seed with an observer attached, and returns the outcome and the observer.
@@ -315,7 +318,7 @@ impl Runs {
         let outcome = runner.finish(seed);
         // The simulation holds the other reference.
         drop(runner);
-        let follower = Rc::into_inner(follower).expect("the only reference");
+        let follower = Rc::into_inner(follower).expect("no other reference remains");
         (outcome, follower.into_inner())
     }
 

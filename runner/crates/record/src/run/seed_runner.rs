@@ -8,19 +8,19 @@ use sim_core::check::{Judgement, Violation, builtin};
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{Plan, Simulator};
 use sim_core::events::Follower;
-use sim_core::history::Outcome as Ending;
+use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::Seat;
 use sim_core::process::host::Caveat;
 use sim_core::schedule::Schedule;
 
-use super::runs::Runs;
+use super::runs::PreparedScenario;
 use super::{answers, caveats};
+use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
-use crate::in_turn::in_turn;
 use crate::outcome::{Operations, Outcome, Served, Verdict};
-use crate::recording::{Recording, Tape};
+use crate::recording::{DecisionTape, Recording};
 use crate::round_trips::RoundTripRecorder;
-use crate::run::meter::{Known, Meter};
+use crate::run::meter::{Meter, RunMeasurements};
 use crate::run::prepared::{Notes, Worker};
 use crate::run::{panics, watch};
 use crate::signature::{Signature, SignatureRecorder};
@@ -29,7 +29,7 @@ use crate::variation::Variation;
 
 /// Runs seeds one after another, reusing its buffers.
 pub(crate) struct SeedRunner<'a> {
-    runs: &'a Runs,
+    runs: &'a PreparedScenario,
     simulation: Box<dyn Simulator + 'a>,
     /// The schedule of the current run.
     schedule: Option<Rc<RefCell<Schedule>>>,
@@ -51,7 +51,7 @@ pub(crate) struct SeedRunner<'a> {
 
 impl Worker for SeedRunner<'_> {
     fn run(&mut self, seed: u64) -> Outcome {
-        let _about = panics::about(seed);
+        let _seed_guard = panics::about(seed);
         let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
         let coverage = self.notes.coverage.then(recorder);
         let round_trips = Rc::clone(&self.round_trips);
@@ -80,13 +80,13 @@ impl Worker for SeedRunner<'_> {
     }
 
     fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome {
-        let _about = panics::about(seed);
-        self.begin_otherwise(seed, variation);
+        let _seed_guard = panics::about(seed);
+        self.begin_variation(seed, variation);
         self.finish(seed)
     }
 
     fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
-        let _about = panics::about(seed);
+        let _seed_guard = panics::about(seed);
         let mut plan = self.runs.plan(seed);
         plan.swaps_a_reply = true;
         let schedule = self.runs.schedule();
@@ -97,9 +97,9 @@ impl Worker for SeedRunner<'_> {
 }
 
 impl<'a> SeedRunner<'a> {
-    pub(crate) fn new(runs: &'a Runs) -> Self {
+    pub(crate) fn new(runs: &'a PreparedScenario) -> Self {
         let simulation = runs.simulator();
-        let (judged, kept) = (runs.judged_at_the_end(), runs.judged_on_the_way());
+        let (judged, kept) = (runs.history_properties(), runs.step_properties());
         let measure = runs.outline().measure.iter();
         let meters = measure.map(|name| Meter::of(name, &runs.facts)).collect();
         let (place, notes, round_trips) = (None, Notes::default(), Rc::default());
@@ -133,7 +133,7 @@ impl<'a> SeedRunner<'a> {
         seed: u64,
         recording: Option<&Recording>,
     ) -> &mut dyn Simulator {
-        let tape = recording.map(|recording| self.runs.tape().imposing(&recording.decisions));
+        let tape = recording.map(|recording| self.runs.tape().replaying(&recording.decisions));
         self.begin_with(seed, tape.map(|tape| Rc::new(RefCell::new(tape))))
     }
 
@@ -141,20 +141,20 @@ impl<'a> SeedRunner<'a> {
     pub(crate) fn begin_with(
         &mut self,
         seed: u64,
-        tape: Option<Rc<RefCell<Tape>>>,
+        tape: Option<Rc<RefCell<DecisionTape>>>,
     ) -> &mut dyn Simulator {
         let tape = tape.map(|tape| tape as SharedDecider);
         self.begin_plan(self.runs.plan(seed), self.runs.schedule(), tape)
     }
 
     /// Prepares a run with a variation.
-    pub(crate) fn begin_otherwise(
+    pub(crate) fn begin_variation(
         &mut self,
         seed: u64,
         variation: &Variation,
     ) -> &mut dyn Simulator {
         let schedule = self.runs.schedule_and(&variation.chosen);
-        self.begin_plan(self.runs.plan_otherwise(seed, variation), schedule, None)
+        self.begin_plan(self.runs.plan_variation(seed, variation), schedule, None)
     }
 
     /// Sets up a run from a plan. Each decision goes through `schedule` first and then `decider`.
@@ -164,7 +164,7 @@ impl<'a> SeedRunner<'a> {
         schedule: Option<Rc<RefCell<Schedule>>>,
         decider: Option<SharedDecider>,
     ) -> &mut dyn Simulator {
-        plan.decider = in_turn(schedule.clone().map(|schedule| schedule as SharedDecider), decider);
+        plan.decider = chained(schedule.clone().map(|schedule| schedule as SharedDecider), decider);
         self.schedule = schedule;
         self.simulation.begin(plan);
         &mut *self.simulation
@@ -172,7 +172,7 @@ impl<'a> SeedRunner<'a> {
 
     pub(crate) fn finish(&mut self, seed: u64) -> Outcome {
         let simulation = &mut *self.simulation;
-        let watch::Observed { place, mut caveats } = watch::run(simulation);
+        let watch::RunDiagnostics { place, mut caveats } = watch::run(simulation);
         caveats.extend_from_slice(&self.caveats);
         // Invariants only count as checked if the run reached its end. That includes runs with a liveness violation,
         // which is only detected at the end.
@@ -245,7 +245,7 @@ impl<'a> SeedRunner<'a> {
         self.place = place;
         let meters = self.meters.iter();
         let round_trips = self.round_trips.borrow().round_trips();
-        let known = Known { asked: &operations, round_trips };
+        let known = RunMeasurements { asked: &operations, round_trips };
         let readings = meters.map(|meter| meter.read(simulation, &known)).collect();
         Outcome {
             seed,
@@ -258,7 +258,10 @@ impl<'a> SeedRunner<'a> {
             counters: simulation.counters().clone(),
             operations,
             readings,
-            taken: self.schedule.as_ref().map_or_else(Vec::new, |it| it.borrow().taken().to_vec()),
+            taken: self
+                .schedule
+                .as_ref()
+                .map_or_else(Vec::new, |schedule| schedule.borrow().taken().to_vec()),
             judged,
         }
     }
@@ -288,7 +291,7 @@ const NOT_SIMULATED: &str = "sim cannot simulate ";
 
 /// Checks a run's history, and adds the properties that hold to `judged`.
 fn judge(
-    runs: &Runs,
+    runs: &PreparedScenario,
     simulation: &mut dyn Simulator,
     properties: &[&'static str],
     judged: &mut Vec<&'static str>,
@@ -306,8 +309,10 @@ fn judge(
             Ok(Some(judgement)) => judgement,
             Ok(None) => continue,
             Err(panic) => {
-                let message =
-                    format!("the checker for {property} panicked: {}", panics::said_by(&*panic));
+                let message = format!(
+                    "the checker for {property} panicked: {}",
+                    panics::payload_message(&*panic)
+                );
                 let violation = simulation.violation_at_end(builtin::NO_PANIC, message);
                 return Verdict::Violated(violation);
             }
@@ -339,7 +344,7 @@ fn operations(simulation: &dyn Simulator) -> Operations {
         let first = *first.get_or_insert(invoked);
         last = invoked;
         match (&operation.outcome, operation.ended) {
-            (Ending::Ok(_), Some(ended)) => {
+            (OperationOutcome::Ok(_), Some(ended)) => {
                 operations.latencies.push(ended.time.since(operation.arrived));
                 let answered = ended.time.as_nanos() / TENTH - first;
                 if answered != before {
@@ -347,7 +352,7 @@ fn operations(simulation: &dyn Simulator) -> Operations {
                     before = answered;
                 }
             }
-            (Ending::Refused, _) => operations.refused += 1,
+            (OperationOutcome::Refused, _) => operations.refused += 1,
             _ => operations.unknown += 1,
         }
     });
@@ -369,26 +374,26 @@ mod tests {
     use sim_core::history::History;
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftKv;
-    use sim_scenario::{Parsed, Source};
+    use sim_scenario::{ParsedScenario, Source};
 
     const SCENARIO: &str = "\
         { protocol: raft, nodes: [A, B, C], run: { for: 2s, seeds: 0..2 }, \
         clients: { count: 1, rate: 20/s, timeout: 1s, mix: { put: 1, get: 1 } }, \
         expect: { always: [linearizable] } }";
 
-    fn runs<S: Runnable>(scenario: &str) -> Runs {
+    fn runs<S: Runnable>(scenario: &str) -> PreparedScenario {
         let engine = engine::of::<S>();
         let (facts, mut terms) = (engine.facts(), engine.terms());
         let source = Source::new("x.yaml", scenario);
-        let scenario = Parsed::new(&source)
+        let scenario = ParsedScenario::new(&source)
             .and_then(|parsed| sim_scenario::compile(&parsed, &facts, &mut *terms));
-        Runs::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
+        PreparedScenario::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
     }
 
     /// Raft with a checker that panics on its first history.
-    struct Judged;
+    struct RaftWithPanickingChecker;
 
-    impl Subject for Judged {
+    impl Subject for RaftWithPanickingChecker {
         type Protocol = <RaftKv as Subject>::Protocol;
         type Client = <RaftKv as Subject>::Client;
         const NAME: &'static str = RaftKv::NAME;
@@ -409,8 +414,8 @@ mod tests {
     }
 
     #[test]
-    fn a_judge_that_panics_breaks_its_seed_and_no_other() {
-        let runs = runs::<Judged>(SCENARIO);
+    fn a_checker_panic_only_fails_its_own_seed() {
+        let runs = runs::<RaftWithPanickingChecker>(SCENARIO);
         let mut runner = SeedRunner::new(&runs);
         let broken = runner.run(0);
         let Verdict::Violated(violation) = broken.verdict else { panic!("{broken:?}") };
@@ -426,7 +431,7 @@ mod tests {
     }
 
     #[test]
-    fn a_history_in_which_nobody_asks_proves_nothing() {
+    fn an_empty_history_proves_nothing() {
         let clients = SCENARIO.find("clients:").unwrap()..SCENARIO.find("expect:").unwrap();
         let mut scenario = SCENARIO.to_owned();
         scenario.replace_range(clients, "");

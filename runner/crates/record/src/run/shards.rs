@@ -12,11 +12,11 @@ use anyhow::{Context as _, bail};
 use serde::{Deserialize, Serialize};
 use sim_core::hash::content;
 
-use crate::file_parts::{Build, ScenarioOf};
+use crate::file_parts::{BuildInfo, ScenarioIdentity};
 use crate::outcome::Outcome;
-use crate::summary::part::{InOrder, Part};
+use crate::summary::part::{OrderedRunData, ShardSummary};
 use sim_scenario::seeds;
-use sim_text::files::place_with;
+use sim_text::files::write_atomically_with;
 use sim_text::paths::shown;
 use sim_text::words::hex;
 
@@ -27,10 +27,10 @@ const SCHEMA: u32 = 2;
 const WORD: u64 = size_of::<u64>() as u64;
 
 /// The maximum length of the header line.
-const LONGEST: u64 = 1 << 30;
+const MAX_HEADER_LENGTH: u64 = 1 << 30;
 
 /// The file extension for shards.
-const ENDING: &str = "shard";
+const EXTENSION: &str = "shard";
 
 /// A shard of a sweep: `3/100` is the third of a hundred.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -43,21 +43,21 @@ pub struct Shard {
 
 impl Shard {
     /// The maximum number of shards, each of which needs its own file.
-    const MOST: u64 = 1_000_000;
+    const MAX: u64 = 1_000_000;
 
     /// The seeds in this shard. Shard sizes differ by at most one.
     pub fn seeds(self, all: &Range<u64>) -> Range<u64> {
         let length = u128::from(all.end - all.start);
         let cut = |shards: u64| {
             let before = length * u128::from(shards) / u128::from(self.of);
-            all.start + u64::try_from(before).expect("at most the length")
+            all.start + u64::try_from(before).expect("the offset is within the range")
         };
         cut(self.number - 1)..cut(self.number)
     }
 
     /// The shard's file name.
     pub(crate) fn file(self) -> String {
-        format!("{}-of-{}.{ENDING}", self.number, self.of)
+        format!("{}-of-{}.{EXTENSION}", self.number, self.of)
     }
 }
 
@@ -76,7 +76,7 @@ impl FromStr for Shard {
         let (number, of) = text.split_once('/').ok_or_else(form)?;
         let [number, of] = [number, of].map(|text| seeds::number(text).map_err(|_| form()));
         match (number?, of?) {
-            (_, of) if of > Self::MOST => Err(format!("the limit is {} shards", Self::MOST)),
+            (_, of) if of > Self::MAX => Err(format!("the limit is {} shards", Self::MAX)),
             (_, 0) => Err(form()),
             (0, of) => Err(format!("the first shard is 1/{of}")),
             (number, of) if number > of => Err(format!("the last shard is {of}/{of}")),
@@ -87,13 +87,13 @@ impl FromStr for Shard {
 
 /// The parameters of a sweep, which must be identical in all of its shards.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-pub struct Whole {
+pub struct SweepParameters {
     /// The build that ran the shard.
-    pub build: Build,
+    pub build: BuildInfo,
     /// A hash of the executable, because two builds of the same version can differ.
     pub program: String,
     /// The scenario that was run.
-    pub scenario: ScenarioOf,
+    pub scenario: ScenarioIdentity,
     /// The scenario's source, with all overrides applied.
     pub text: String,
     /// The seeds of all shards together.
@@ -108,7 +108,7 @@ pub struct Whole {
     pub coverage: bool,
 }
 
-impl Whole {
+impl SweepParameters {
     /// Explains why shards of the two sweeps cannot be merged, or returns `None` if they can.
     pub fn difference(&self, other: &Self, any_build: bool) -> Option<String> {
         let (one, two) = (&self.scenario, &other.scenario);
@@ -155,20 +155,20 @@ pub fn program() -> String {
     file.map_or_else(|_| String::new(), |file| hex(content(&file)))
 }
 
-/// The first line of the file. The data of each run follows: see [`Runs`].
+/// The first line of the file. The data of each run follows: see [`RunReader`].
 #[derive(Serialize, Deserialize)]
 pub struct Header {
     schema: u32,
     /// The number of this shard, counted from 1.
     pub shard: u64,
     /// The sweep that the shard belongs to.
-    pub sweep: Whole,
+    pub sweep: SweepParameters,
     /// The elapsed wall-clock time, in milliseconds.
     pub elapsed_ms: u64,
     /// The number of threads.
     pub jobs: usize,
     /// The totals of the shard's runs.
-    pub sums: Part,
+    pub sums: ShardSummary,
 }
 
 /// Writes a shard file. Per-run data is spooled to a temporary file to keep memory use constant.
@@ -192,7 +192,7 @@ impl Writer {
 
     /// Adds a run and returns whether it was written. Any error is reported by [`finish`](Self::finish).
     pub fn add(&mut self, outcome: &Outcome) -> bool {
-        let run = InOrder::of(outcome);
+        let run = OrderedRunData::of(outcome);
         let terms = run.terms.iter().flatten().map(|term| term.to_bits());
         let mut words = std::iter::once(run.fingerprint).chain(terms);
         if self.failed.is_ok() {
@@ -209,7 +209,7 @@ impl Writer {
     /// Writes the file; returns its path.
     pub fn finish(
         self,
-        (shard, sweep, sums): (Shard, Whole, Part),
+        (shard, sweep, sums): (Shard, SweepParameters, ShardSummary),
         (elapsed_ms, jobs): (u64, usize),
     ) -> anyhow::Result<PathBuf> {
         let Self { path, runs, failed } = self;
@@ -220,24 +220,25 @@ impl Writer {
             failed?;
             let mut runs = runs.into_inner()?;
             runs.rewind()?;
-            let mut file = Summed { file, sum: crc32fast::Hasher::new() };
+            let mut file = ChecksumWriter { file, sum: crc32fast::Hasher::new() };
             writeln!(file, "{header}")?;
             io::copy(&mut runs, &mut file)?;
-            let Summed { file, sum } = file;
+            let ChecksumWriter { file, sum } = file;
             file.write_all(&u64::from(sum.finalize()).to_le_bytes())
         };
-        place_with(&path, write).with_context(|| format!("cannot write {}", path.display()))?;
+        write_atomically_with(&path, write)
+            .with_context(|| format!("cannot write {}", path.display()))?;
         Ok(path)
     }
 }
 
 /// A writer that computes a running checksum.
-struct Summed<'a> {
+struct ChecksumWriter<'a> {
     file: &'a mut dyn io::Write,
     sum: crc32fast::Hasher,
 }
 
-impl io::Write for Summed<'_> {
+impl io::Write for ChecksumWriter<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.file.write(bytes)?;
         self.sum.update(&bytes[..written]);
@@ -260,7 +261,7 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
         // Don't follow symbolic links, which could form a cycle.
         if path.is_dir() && !path.is_symlink() {
             found.extend(find(&path)?);
-        } else if path.extension().is_some_and(|ending| ending == ENDING) {
+        } else if path.extension().is_some_and(|ending| ending == EXTENSION) {
             found.push(path);
         }
     }
@@ -269,7 +270,7 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Opens the file of a shard.
-pub fn open(path: &Path) -> anyhow::Result<(Header, Runs)> {
+pub fn open(path: &Path) -> anyhow::Result<(Header, RunReader)> {
     let open = || {
         let file = File::open(path)?;
         let length = file.metadata()?.len();
@@ -281,7 +282,7 @@ pub fn open(path: &Path) -> anyhow::Result<(Header, Runs)> {
 /// Whether the file ends with a valid checksum of its preceding contents.
 fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     let Some(length) = length.checked_sub(WORD) else { return Ok(false) };
-    let mut sum = Summed { file: &mut io::sink(), sum: crc32fast::Hasher::new() };
+    let mut sum = ChecksumWriter { file: &mut io::sink(), sum: crc32fast::Hasher::new() };
     io::copy(&mut (&mut *file).take(length), &mut sum)?;
     let mut last = [0; size_of::<u64>()];
     file.read_exact(&mut last)?;
@@ -289,7 +290,7 @@ fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     Ok(u64::from_le_bytes(last) == u64::from(sum.sum.finalize()))
 }
 
-fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
+fn read(mut file: File, length: u64) -> anyhow::Result<(Header, RunReader)> {
     #[derive(Deserialize)]
     struct Version {
         schema: u32,
@@ -297,7 +298,7 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
     let is_intact = has_checksum(&mut file, length)?;
     let mut file = BufReader::new(file);
     let mut line = Vec::new();
-    (&mut file).take(LONGEST).read_until(b'\n', &mut line)?;
+    (&mut file).take(MAX_HEADER_LENGTH).read_until(b'\n', &mut line)?;
     let schema = serde_json::from_slice(&line).map(|Version { schema }| schema);
     let checksum = match schema {
         Ok(1) => 0,
@@ -309,7 +310,7 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
         Err(error) => return Err(error.into()),
     };
     let header: Header = serde_json::from_slice(&line)?;
-    let Whole { seeds: all, of, .. } = &header.sweep;
+    let SweepParameters { seeds: all, of, .. } = &header.sweep;
     let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
     if all.start > all.end {
         bail!("its seed range {}..{} is invalid", all.start, all.end);
@@ -321,36 +322,36 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
     if ran != seeds.end - seeds.start || length != whole {
         bail!("part of it is missing: copy it again");
     }
-    Ok((header, Runs { file, quantities, left: ran }))
+    Ok((header, RunReader { file, quantities, left: ran }))
 }
 
 /// Reads the per-run data in seed order: a fingerprint, then a numerator and denominator for each measured quantity.
 /// Each value is eight bytes, little-endian.
-pub struct Runs {
+pub struct RunReader {
     file: BufReader<File>,
     quantities: usize,
     left: u64,
 }
 
-impl Runs {
+impl RunReader {
     fn word(&mut self) -> io::Result<u64> {
         let mut word = [0; size_of::<u64>()];
         self.file.read_exact(&mut word)?;
         Ok(u64::from_le_bytes(word))
     }
 
-    fn run(&mut self) -> io::Result<InOrder> {
+    fn run(&mut self) -> io::Result<OrderedRunData> {
         let fingerprint = self.word()?;
         let mut terms = Vec::with_capacity(self.quantities);
         for _ in 0..self.quantities {
             terms.push([f64::from_bits(self.word()?), f64::from_bits(self.word()?)]);
         }
-        Ok(InOrder { fingerprint, terms })
+        Ok(OrderedRunData { fingerprint, terms })
     }
 }
 
-impl Iterator for Runs {
-    type Item = anyhow::Result<InOrder>;
+impl Iterator for RunReader {
+    type Item = anyhow::Result<OrderedRunData>;
 
     fn next(&mut self) -> Option<Self::Item> {
         self.left = self.left.checked_sub(1)?;

@@ -2,7 +2,7 @@
 //!
 //! The first signal (Ctrl-C, SIGTERM or SIGHUP) stops a sweep or search and reports the partial results. A second
 //! signal exits immediately. Both list any long-running seeds. Work that has no partial results, such as a replay,
-//! exits on the first signal. Unless it is writing results, the process always exits within `LAST`.
+//! exits on the first signal. Unless it is writing results, the process always exits within `EXIT_DEADLINE`.
 
 use std::io::{self, Write as _};
 use std::panic::resume_unwind;
@@ -23,23 +23,23 @@ static STOP: AtomicBool = AtomicBool::new(false);
 static CODE: AtomicU8 = AtomicU8::new(INTERRUPTED);
 
 /// A description of the long-running seeds.
-static UNDER_WAY: Mutex<String> = Mutex::new(String::new());
+static SLOW_SEEDS: Mutex<String> = Mutex::new(String::new());
 
 /// The description and start time of work that should exit on the first signal.
 static WITHOUT_RESULT: Mutex<Option<(String, Stopwatch)>> = Mutex::new(None);
 
 /// Set while the command is writing its results.
-static CONCLUDES: AtomicBool = AtomicBool::new(false);
+static IS_WRITING: AtomicBool = AtomicBool::new(false);
 
 /// How long an interrupted command waits for running seeds before writing its results.
 pub const GRACE: Duration = Duration::from_secs(3);
 
 /// The deadline for exiting after a signal, chosen to be before CI runners and containers kill the process. Only
 /// writing results may take longer.
-const LAST: Duration = Duration::from_millis(4_500);
+const EXIT_DEADLINE: Duration = Duration::from_millis(4_500);
 
 /// How long to wait after a signal before explaining the delay.
-const SOON: Duration = Duration::from_secs(2);
+const EXPLAIN_AFTER: Duration = Duration::from_secs(2);
 
 /// The exit code after Ctrl-C.
 pub(crate) const INTERRUPTED: u8 = 130;
@@ -48,7 +48,7 @@ pub(crate) const INTERRUPTED: u8 = 130;
 const HUNG_UP: u8 = 129;
 
 /// Makes signals set the returned flag instead of ending the process.
-pub fn heed() -> &'static AtomicBool {
+pub fn install_handlers() -> &'static AtomicBool {
     static LISTENS: Once = Once::new();
     // If a handler is already installed, leave it in place.
     LISTENS.call_once(|| drop(system::listen()));
@@ -57,18 +57,18 @@ pub fn heed() -> &'static AtomicBool {
 
 /// Makes the first signal exit immediately, until the guard is dropped. Use this for work without partial results.
 /// `work` describes it in the exit message, as in `replay of seed 3`.
-pub fn without_result(work: String) -> WithoutResult {
+pub fn exit_on_signal(work: String) -> ExitOnSignalGuard {
     *WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) =
         Some((work, Stopwatch::start()));
-    heed();
-    WithoutResult
+    install_handlers();
+    ExitOnSignalGuard
 }
 
 /// While this guard exists, the first signal exits the process.
 #[must_use = "the work lasts until it is dropped"]
-pub struct WithoutResult;
+pub struct ExitOnSignalGuard;
 
-impl Drop for WithoutResult {
+impl Drop for ExitOnSignalGuard {
     fn drop(&mut self) {
         *WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
@@ -76,7 +76,7 @@ impl Drop for WithoutResult {
 
 /// Runs a search, which checks for signals between runs, on a separate thread. If it is still busy [`GRACE`] after a
 /// signal, calls `leave` to print any partial result and then exits.
-pub fn patiently<T: Send>(
+pub fn run_interruptibly<T: Send>(
     search: &str,
     work: impl FnOnce() -> T + Send,
     leave: impl FnOnce() -> anyhow::Result<bool>,
@@ -88,7 +88,7 @@ pub fn patiently<T: Send>(
             let _over = over;
             work()
         });
-        let work = work.expect("a sweep needs more threads");
+        let work = work.expect("failed to spawn a thread");
         let mut interrupted_at = None;
         while is_over.recv_timeout(real(TICK)) == Err(RecvTimeoutError::Timeout) {
             let now = clock.elapsed();
@@ -100,10 +100,10 @@ pub fn patiently<T: Send>(
             if now >= since.saturating_add(GRACE)
                 && let Some(leave) = leave.take()
             {
-                let _writes = concludes();
+                let _writes = begin_writing_results();
                 match leave() {
                     Ok(true) => {}
-                    Ok(false) => say_what_runs(search, clock),
+                    Ok(false) => report_interrupted(search, clock),
                     Err(error) => drop(writeln!(io::stderr(), "error: {error:#}")),
                 }
                 exit(exit_code());
@@ -116,7 +116,7 @@ pub fn patiently<T: Send>(
 }
 
 /// Prints what an interrupted process was doing, if it has no result.
-fn say_what_runs(work: &str, since: Stopwatch) {
+fn report_interrupted(work: &str, since: Stopwatch) {
     let since = in_seconds(since.elapsed());
     let _ = writeln!(io::stderr(), "INTERRUPTED: no result; still running: {work}, for {since}");
 }
@@ -131,18 +131,18 @@ pub fn exit(code: u8) -> ! {
 }
 
 /// Marks the command as writing its results, until the guard is dropped. Only a second signal can interrupt this.
-pub fn concludes() -> Concludes {
-    CONCLUDES.store(true, Ordering::Relaxed);
-    Concludes
+pub fn begin_writing_results() -> WritingResultsGuard {
+    IS_WRITING.store(true, Ordering::Relaxed);
+    WritingResultsGuard
 }
 
 /// Suspends the exit deadline while results are being written.
 #[must_use = "the results are written until it is dropped"]
-pub struct Concludes;
+pub struct WritingResultsGuard;
 
-impl Drop for Concludes {
+impl Drop for WritingResultsGuard {
     fn drop(&mut self) {
-        CONCLUDES.store(false, Ordering::Relaxed);
+        IS_WRITING.store(false, Ordering::Relaxed);
     }
 }
 
@@ -159,61 +159,61 @@ pub fn exit_code() -> u8 {
 /// Sets the description of the long-running seeds, such as `seed 3, 24s elapsed`. An empty string means that there are
 /// none.
 pub fn waits_for(seeds: String) {
-    *UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner) = seeds;
+    *SLOW_SEEDS.lock().unwrap_or_else(PoisonError::into_inner) = seeds;
 }
 
 /// When the first signal was received.
 static FIRST: OnceLock<Stopwatch> = OnceLock::new();
 
 /// Signals within this interval count as one, because `timeout` signals both the process and its group.
-const AT_ONCE: Duration = Duration::from_millis(200);
+const DEBOUNCE: Duration = Duration::from_millis(200);
 
 /// Handles a signal that asks this process to end.
-fn asked_to_end(code: u8) {
+fn on_signal(code: u8) {
     let first = *FIRST.get_or_init(Stopwatch::start);
     if STOP.swap(true, Ordering::Relaxed) {
         // Both the shell and the kernel send SIGHUP when a terminal closes, so a repeat is not a request to hurry.
-        if code == HUNG_UP || first.elapsed() < AT_ONCE {
+        if code == HUNG_UP || first.elapsed() < DEBOUNCE {
             return;
         }
-        let under_way = under_way(|seeds| format!("; still running: {seeds}"));
+        let slow_seeds = slow_seeds(|seeds| format!("; still running: {seeds}"));
         let _ = writeln!(
             io::stderr(),
-            "INTERRUPTED: stopped immediately by a second signal, with no result{under_way}"
+            "INTERRUPTED: stopped immediately by a second signal, with no result{slow_seeds}"
         );
         exit(code);
     }
     CODE.store(code, Ordering::Relaxed);
     if let Some((work, since)) = &*WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) {
-        say_what_runs(work, *since);
+        report_interrupted(work, *since);
         exit(code);
     }
     // Without this thread the first signal still works, but prints nothing.
-    let _ = thread::Builder::new().name("explain-wait".into()).spawn(see_it_end);
+    let _ = thread::Builder::new().name("explain-wait".into()).spawn(enforce_deadline);
 }
 
 /// Explains the delay if the process is slow to exit, and forces an exit at the deadline.
 #[expect(clippy::disallowed_methods, reason = "it is about the real time that a user waits")]
-fn see_it_end() {
-    thread::sleep(real(SOON));
-    let waits_for = under_way(|seeds| format!(" ({seeds})"));
+fn enforce_deadline() {
+    thread::sleep(real(EXPLAIN_AFTER));
+    let waits_for = slow_seeds(|seeds| format!(" ({seeds})"));
     let _ = writeln!(
         io::stderr(),
         "INTERRUPTED: waiting for running seeds{waits_for}; interrupt again to stop immediately, with \
          no result"
     );
-    thread::sleep(real(Duration::from_nanos(LAST.as_nanos() - SOON.as_nanos())));
-    if !CONCLUDES.load(Ordering::Relaxed) {
-        let under_way = under_way(|seeds| format!("; still running: {seeds}"));
-        let _ = writeln!(io::stderr(), "INTERRUPTED: no result{under_way}");
+    thread::sleep(real(Duration::from_nanos(EXIT_DEADLINE.as_nanos() - EXPLAIN_AFTER.as_nanos())));
+    if !IS_WRITING.load(Ordering::Relaxed) {
+        let slow_seeds = slow_seeds(|seeds| format!("; still running: {seeds}"));
+        let _ = writeln!(io::stderr(), "INTERRUPTED: no result{slow_seeds}");
         exit(exit_code());
     }
 }
 
-/// Formats the long-running seeds with `said`, or returns an empty string if there are none.
-fn under_way(said: impl FnOnce(&str) -> String) -> String {
-    let seeds = UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner);
-    if seeds.is_empty() { String::new() } else { said(&seeds) }
+/// Formats the long-running seeds with `describe`, or returns an empty string if there are none.
+fn slow_seeds(describe: impl FnOnce(&str) -> String) -> String {
+    let seeds = SLOW_SEEDS.lock().unwrap_or_else(PoisonError::into_inner);
+    if seeds.is_empty() { String::new() } else { describe(&seeds) }
 }
 
 pub use system::a_file_too_large_is_an_error;
@@ -234,7 +234,7 @@ mod system {
         }
         let wait = move || {
             for signal in signals.forever() {
-                super::asked_to_end(128 + u8::try_from(signal).unwrap_or(0));
+                super::on_signal(128 + u8::try_from(signal).unwrap_or(0));
             }
         };
         thread::Builder::new().name("signals".into()).spawn(wait).map(drop)
@@ -278,7 +278,7 @@ mod system {
 #[cfg(not(any(unix, target_family = "wasm")))]
 mod system {
     pub(super) fn listen() -> Result<(), ctrlc::Error> {
-        ctrlc::set_handler(|| super::asked_to_end(super::INTERRUPTED))
+        ctrlc::set_handler(|| super::on_signal(super::INTERRUPTED))
     }
 
     /// Does nothing, because this platform has no signal for a file that is too large.

@@ -38,7 +38,7 @@ mod tests {
     use sim_core::world::Endpoint;
 
     #[test]
-    fn drawn_faults_strike_the_other_nodes_alone() {
+    fn generated_faults_skip_spared_nodes() {
         let crash = |seats: &[u32]| {
             let seats = seats.iter().copied().map(Seat).collect();
             Fault { at: Time::ZERO, until: None, kind: FaultKind::Crash { seats, mid_step: false } }

@@ -28,17 +28,17 @@ pub struct Position {
     pub events: u64,
 }
 
-type Watch = Rc<dyn Fn(Position) -> ControlFlow<()>>;
+type Watcher = Rc<dyn Fn(Position) -> ControlFlow<()>>;
 
 thread_local! {
     /// The watcher for runs on this thread.
-    static WATCH: RefCell<Option<Watch>> = const { RefCell::new(None) };
+    static WATCH: RefCell<Option<Watcher>> = const { RefCell::new(None) };
     /// The adaptive batch size, set only during a call to [`closely`].
     static PACE: Cell<Option<Pace>> = const { Cell::new(None) };
 }
 
 /// The maximum number of events between calls to the watcher.
-const A_PART: u64 = 1_000;
+const MAX_BATCH: u64 = 1_000;
 
 /// The number of events between watcher calls under [`closely`]. It adapts to the run's speed, because an event takes
 /// nanoseconds in a state machine but up to a second in an interpreted program.
@@ -52,27 +52,30 @@ impl Pace {
     /// The next batch size, given how long the last batch took.
     fn after(self, took: Duration) -> Self {
         const LONG: Duration = Duration::from_millis(10);
-        if took < LONG { Self((2 * self.0).min(A_PART)) } else { Self::SLOWEST }
+        if took < LONG { Self((2 * self.0).min(MAX_BATCH)) } else { Self::SLOWEST }
     }
 }
 
 /// The panic payload used to unwind from a cancelled run.
-struct Stopped;
+struct Cancellation;
 
 /// The results of a run that are not stored in the simulation.
-pub(crate) struct Observed {
+pub(crate) struct RunDiagnostics {
     /// The source location of the panic, if there was one.
     pub(crate) place: Option<String>,
     pub(crate) caveats: Vec<Caveat>,
 }
 
 /// Runs a simulation to its end.
-pub(crate) fn run(simulation: &mut dyn Simulator) -> Observed {
+pub(crate) fn run(simulation: &mut dyn Simulator) -> RunDiagnostics {
     run_until(simulation, || false)
 }
 
 /// Like [`run`], but stops early once `is_enough` returns true.
-pub(crate) fn run_until(simulation: &mut dyn Simulator, is_enough: impl Fn() -> bool) -> Observed {
+pub(crate) fn run_until(
+    simulation: &mut dyn Simulator,
+    is_enough: impl Fn() -> bool,
+) -> RunDiagnostics {
     let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
     let (mut place, mut caveats) = (None, Vec::new());
     if simulation.is_service() {
@@ -90,18 +93,18 @@ pub(crate) fn run_until(simulation: &mut dyn Simulator, is_enough: impl Fn() -> 
         place = go(simulation, watch.as_ref(), &pace, is_enough);
     }
     PACE.set(pace.get());
-    Observed { place, caveats }
+    RunDiagnostics { place, caveats }
 }
 
 fn go(
     simulation: &mut dyn Simulator,
-    watch: Option<&Watch>,
+    watch: Option<&Watcher>,
     pace: &Cell<Option<Pace>>,
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
     loop {
         let timed = pace.get().map(|pace| (pace, Stopwatch::start()));
-        let events = timed.map_or(A_PART, |(pace, _)| pace.0);
+        let events = timed.map_or(MAX_BATCH, |(pace, _)| pace.0);
         let (goes_on, place) = panics::quietly(|| simulation.run_some(events));
         pace.set(timed.map(|(pace, clock)| pace.after(clock.elapsed())));
         if !goes_on || is_enough() {
@@ -110,7 +113,7 @@ fn go(
         let Some(watch) = watch else { continue };
         let (now, end) = (simulation.now(), simulation.world().end);
         if watch(Position { now, end, events: simulation.counters().events }).is_break() {
-            resume_unwind(Box::new(Stopped));
+            resume_unwind(Box::new(Cancellation));
         }
     }
 }
@@ -123,7 +126,7 @@ pub fn watched<T>(
 ) -> Option<T> {
     let outer = WATCH.take();
     let is_stopped_by_outer = Rc::new(Cell::new(false));
-    let both: Watch = {
+    let both: Watcher = {
         let (outer, by_outer) = (outer.clone(), Rc::clone(&is_stopped_by_outer));
         Rc::new(move |at| {
             by_outer.set(outer.as_ref().is_some_and(|outer| outer(at).is_break()));
@@ -135,7 +138,7 @@ pub fn watched<T>(
     WATCH.set(outer);
     match done {
         Ok(done) => Some(done),
-        Err(panic) if panic.is::<Stopped>() && !is_stopped_by_outer.get() => None,
+        Err(panic) if panic.is::<Cancellation>() && !is_stopped_by_outer.get() => None,
         Err(panic) => resume_unwind(panic),
     }
 }
@@ -147,13 +150,13 @@ pub fn closely<T>(
     work: impl FnOnce() -> T,
 ) -> Option<T> {
     /// Restores the previous batch size, even if an enclosing watcher cancels the work.
-    struct Outer(Option<Pace>);
-    impl Drop for Outer {
+    struct BatchSizeGuard(Option<Pace>);
+    impl Drop for BatchSizeGuard {
         fn drop(&mut self) {
             PACE.set(self.0);
         }
     }
-    let _outer = Outer(PACE.replace(Some(*pace)));
+    let _outer = BatchSizeGuard(PACE.replace(Some(*pace)));
     let done = watched(watch, work);
     *pace = PACE.get().unwrap_or(Pace::SLOWEST);
     done
@@ -177,7 +180,7 @@ mod tests {
         let fast = |pace: Pace, _| pace.after(Duration::from_micros(1));
         assert_eq!((0..3).fold(Pace::SLOWEST, fast), Pace(8));
         let fastest = (0..100).fold(Pace::SLOWEST, fast);
-        assert_eq!(fastest, Pace(A_PART));
+        assert_eq!(fastest, Pace(MAX_BATCH));
         assert_eq!(fastest.after(Duration::from_secs(1)), Pace::SLOWEST);
     }
 }

@@ -15,7 +15,7 @@ use sim_core::{Duration, Time};
 use crate::histogram::{bucket, upper_end};
 
 /// The maximum number of intervals.
-const MOST_INTERVALS: u64 = 160;
+const MAX_INTERVALS: u64 = 160;
 
 /// The smallest width in nanoseconds: 1/512 of a second, so that whole seconds lie on the boundaries of intervals.
 const NARROWEST: u64 = 1_953_125;
@@ -35,7 +35,7 @@ pub struct RunOverTime {
 
 /// The requests and faults of many runs.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct OverTime {
+pub struct TimeSeries {
     runs: u64,
     /// How often the width has doubled.
     doublings: u8,
@@ -98,8 +98,9 @@ fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
     let repairs: Vec<&Fault> = faults.iter().filter(is_repair).collect();
     let mut periods = Vec::new();
     for fault in faults.iter().filter(|fault| fault.kind.has_an_end()) {
-        let ends =
-            repairs.iter().filter(|it| it.at >= fault.at && is_ended_by(&fault.kind, &it.kind));
+        let ends = repairs
+            .iter()
+            .filter(|repair| repair.at >= fault.at && is_ended_by(&fault.kind, &repair.kind));
         let is_instant = fault.kind.family() == Family::Upgrade;
         let until = fault.until.unwrap_or(if is_instant { fault.at } else { ended });
         let until = ends.map(|repair| repair.at).fold(until.min(ended), Time::min);
@@ -117,7 +118,7 @@ fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
     periods
 }
 
-impl OverTime {
+impl TimeSeries {
     /// The number of runs.
     pub const fn runs(&self) -> u64 {
         self.runs
@@ -137,7 +138,7 @@ impl OverTime {
         self.runs += 1;
         // A request that arrives at the very end belongs to the last interval.
         let last = run.ended.as_nanos().saturating_sub(1);
-        while last / self.width().as_nanos() >= MOST_INTERVALS {
+        while last / self.width().as_nanos() >= MAX_INTERVALS {
             self.double();
         }
         let width = self.width().as_nanos();
@@ -264,8 +265,8 @@ mod tests {
         }
     }
 
-    fn sum(seeds: Range<u64>) -> OverTime {
-        let mut sum = OverTime::default();
+    fn sum(seeds: Range<u64>) -> TimeSeries {
+        let mut sum = TimeSeries::default();
         seeds.for_each(|seed| sum.add(&run(seed)));
         sum
     }
@@ -274,7 +275,10 @@ mod tests {
     fn shards_add_up_to_the_whole_in_a_bounded_number_of_intervals() {
         let whole = sum(0..60);
         assert!((80..=160).contains(&whole.intervals.len()), "{}", whole.intervals.len());
-        let requests = whole.intervals.iter().map(|it| it.answered() + it.refused + it.unknown);
+        let requests = whole
+            .intervals
+            .iter()
+            .map(|interval| interval.answered() + interval.refused + interval.unknown);
         assert_eq!(requests.sum::<u64>(), 60 * 20);
         for cut in 0..=60 {
             let mut merged = sum(cut..60);
@@ -289,7 +293,7 @@ mod tests {
         let answered = |millis| (at(5_010), Outcome::Ok(Duration::from_millis(millis)));
         let requests = (1..=100).map(answered).chain([(at(20_000), Outcome::Refused)]).collect();
         let faults = vec![(Family::Crash, at(5_100)..at(8_000))];
-        let mut sum = OverTime::default();
+        let mut sum = TimeSeries::default();
         sum.add(&RunOverTime { ended: at(20_000), requests, faults });
         assert_eq!((sum.width(), sum.intervals.len()), (Duration::from_millis(125), 160));
         let interval = &sum.intervals[40];

@@ -1,7 +1,7 @@
 //! Serializes the summary of a shard, and merges it into the summary of the preceding shards.
 //!
 //! Integer totals, the lowest seeds and the shortest failures can be merged shard by shard. The sweep's fingerprint and
-//! floating-point sums depend on the order of all runs, so they are recomputed from each run's [`InOrder`].
+//! floating-point sums depend on the order of all runs, so they are recomputed from each run's [`OrderedRunData`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -13,8 +13,8 @@ use sim_core::counters::Counters;
 use sim_core::fault::Family;
 use sim_core::time::Time;
 
-use super::over_time::OverTime;
-use super::{Failure, Summary, Way, add_way};
+use super::over_time::TimeSeries;
+use super::{Failure, Summary, Way, add_to_group};
 use crate::coverage::{Coverage, Reached};
 use crate::file_parts::Violation;
 use crate::histogram::Histogram;
@@ -23,32 +23,32 @@ use crate::signature::Signature;
 
 /// The serializable summary of one shard.
 #[derive(Serialize, Deserialize)]
-pub struct Part {
+pub struct ShardSummary {
     ran: u64,
     simulated_ns: u128,
     #[serde(with = "Totals")]
     totals: Counters,
-    reached: BTreeMap<Name, Reached>,
-    judged: BTreeMap<Name, u64>,
-    coverage: Option<Covered>,
+    reached: BTreeMap<InternedName, Reached>,
+    judged: BTreeMap<InternedName, u64>,
+    coverage: Option<StoredCoverage>,
     taken: Vec<u64>,
     lengths: Vec<Histogram>,
     latencies: Histogram,
     refused: u64,
     unknown: u64,
     served: Served,
-    failures: BTreeMap<Name, Failed>,
-    undecided: BTreeMap<Name, (u64, Vec<(u64, String)>)>,
+    failures: BTreeMap<InternedName, StoredFailures>,
+    undecided: BTreeMap<InternedName, (u64, Vec<(u64, String)>)>,
     /// Absent in shards from earlier releases.
     #[serde(default)]
-    over_time: OverTime,
+    over_time: TimeSeries,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }
 
 /// The per-run data that must be accumulated in seed order.
 #[derive(PartialEq, Debug)]
-pub struct InOrder {
+pub struct OrderedRunData {
     /// The fingerprint of the run.
     pub fingerprint: u64,
     /// The numerator and denominator of each measured quantity.
@@ -57,7 +57,7 @@ pub struct InOrder {
 
 /// An interned name, such as that of a property. Files contain few distinct names, so leaking them is harmless.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Name(&'static str);
+struct InternedName(&'static str);
 
 /// The serde definition of [`Counters`].
 #[derive(Serialize, Deserialize)]
@@ -83,16 +83,16 @@ struct Totals {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Covered {
-    handled: Vec<(Name, String, Reached)>,
-    turns: Vec<(Name, Name, String, Reached)>,
+struct StoredCoverage {
+    handled: Vec<(InternedName, String, Reached)>,
+    turns: Vec<(InternedName, InternedName, String, Reached)>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Failed {
+struct StoredFailures {
     count: u64,
     lowest: Vec<Violation>,
-    ways: Vec<(Shape, u64, Violation)>,
+    ways: Vec<(StoredSignature, u64, Violation)>,
     /// Absent in shards from earlier releases.
     #[serde(default)]
     anomalies: Vec<(String, u64, Violation)>,
@@ -101,18 +101,18 @@ struct Failed {
 /// The serializable form of [`Signature`].
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Shape {
+enum StoredSignature {
     Steps(Vec<String>),
-    Roles(Vec<Name>),
+    Roles(Vec<InternedName>),
     Panic(String),
 }
 
-impl Part {
+impl ShardSummary {
     /// Converts a summary to its serializable form.
     pub fn of(summary: &Summary) -> Self {
         let failures = summary.failures.iter().map(|(property, failures)| {
             let way = |(signature, way): (&Signature, &Way)| {
-                (Shape::of(signature), way.count, Violation::new(&way.cheapest))
+                (StoredSignature::of(signature), way.count, Violation::new(&way.cheapest))
             };
             let lowest = failures.lowest.iter().map(Violation::new).collect();
             let ways = failures.ways.iter().map(way).collect();
@@ -120,7 +120,10 @@ impl Part {
             let anomalies = anomalies
                 .map(|(name, way)| (name.clone(), way.count, Violation::new(&way.cheapest)))
                 .collect();
-            (Name(property), Failed { count: failures.count, lowest, ways, anomalies })
+            (
+                InternedName(property),
+                StoredFailures { count: failures.count, lowest, ways, anomalies },
+            )
         });
         let undecided = summary.undecided.iter();
         Self {
@@ -130,19 +133,23 @@ impl Part {
             reached: summary
                 .reached
                 .iter()
-                .map(|(&name, reached)| (Name(name), *reached))
+                .map(|(&name, reached)| (InternedName(name), *reached))
                 .collect(),
-            judged: summary.judged.iter().map(|(&name, runs)| (Name(name), *runs)).collect(),
-            coverage: summary.coverage.as_ref().map(Covered::of),
+            judged: summary
+                .judged
+                .iter()
+                .map(|(&name, runs)| (InternedName(name), *runs))
+                .collect(),
+            coverage: summary.coverage.as_ref().map(StoredCoverage::of),
             taken: summary.taken.clone(),
-            lengths: summary.estimates.iter().map(|it| it.lengths.clone()).collect(),
+            lengths: summary.estimates.iter().map(|estimate| estimate.lengths.clone()).collect(),
             latencies: summary.latencies.clone(),
             refused: summary.refused,
             unknown: summary.unknown,
             served: summary.served,
             failures: failures.collect(),
             undecided: undecided
-                .map(|(&name, found)| (Name(name), (found.count, found.lowest.clone())))
+                .map(|(&name, found)| (InternedName(name), (found.count, found.lowest.clone())))
                 .collect(),
             over_time: summary.over_time.clone(),
             warnings: summary.warnings().to_vec(),
@@ -163,10 +170,10 @@ impl Part {
     pub fn add_to(
         self,
         summary: &mut Summary,
-        runs: impl Iterator<Item = anyhow::Result<InOrder>>,
+        runs: impl Iterator<Item = anyhow::Result<OrderedRunData>>,
     ) -> anyhow::Result<()> {
         for run in runs {
-            let InOrder { fingerprint, terms } = run?;
+            let OrderedRunData { fingerprint, terms } = run?;
             summary.absorb(summary.seeds.start + summary.ran, fingerprint);
             summary.ran += 1;
             for (estimate, terms) in summary.estimates.iter_mut().zip(terms) {
@@ -175,10 +182,10 @@ impl Part {
         }
         summary.simulated_ns += self.simulated_ns;
         summary.totals.add(&self.totals);
-        for (Name(point), reached) in self.reached {
+        for (InternedName(point), reached) in self.reached {
             summary.reached.entry(point).or_default().add(reached);
         }
-        for (Name(property), runs) in self.judged {
+        for (InternedName(property), runs) in self.judged {
             *summary.judged.entry(property).or_default() += runs;
         }
         if let Some(covered) = self.coverage {
@@ -195,20 +202,20 @@ impl Part {
         summary.served.tenths += self.served.tenths;
         summary.over_time.merge(self.over_time);
         summary.warn(self.warnings);
-        for (Name(property), (count, lowest)) in self.undecided {
+        for (InternedName(property), (count, lowest)) in self.undecided {
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;
             let room = summary.remembered.saturating_sub(undecided.lowest.len());
             undecided.lowest.extend(lowest.into_iter().take(room));
         }
-        for (Name(property), failed) in self.failures {
+        for (InternedName(property), failed) in self.failures {
             failed.add_to(summary, property)?;
         }
         Ok(())
     }
 }
 
-impl Failed {
+impl StoredFailures {
     fn add_to(self, summary: &mut Summary, property: &'static str) -> anyhow::Result<()> {
         let failures = summary.failures.entry(property).or_default();
         failures.count += self.count;
@@ -218,11 +225,15 @@ impl Failed {
         }
         for (shape, count, cheapest) in self.ways {
             let cheapest = failure(property, cheapest)?;
-            add_way(&mut failures.ways, shape.signature(), Way { count, cheapest });
+            add_to_group(&mut failures.ways, shape.signature(), Way { count, cheapest });
         }
         for (name, count, cheapest) in self.anomalies {
             let cheapest = failure(property, cheapest)?;
-            add_way(summary.anomalies.entry(property).or_default(), name, Way { count, cheapest });
+            add_to_group(
+                summary.anomalies.entry(property).or_default(),
+                name,
+                Way { count, cheapest },
+            );
         }
         Ok(())
     }
@@ -244,21 +255,25 @@ fn failure(property: &'static str, violation: Violation) -> anyhow::Result<Failu
     })
 }
 
-impl InOrder {
+impl OrderedRunData {
     pub(crate) fn of(outcome: &Outcome) -> Self {
         let terms = outcome.readings.iter().map(|reading| reading.terms()).collect();
         Self { fingerprint: outcome.fingerprint, terms }
     }
 }
 
-impl Covered {
+impl StoredCoverage {
     fn of(coverage: &Coverage) -> Self {
         let handled = coverage.handled.iter();
         let turns = coverage.turns.iter();
         Self {
-            handled: handled.map(|((by, it), seen)| (Name(by), it.clone(), *seen)).collect(),
+            handled: handled
+                .map(|((by, it), seen)| (InternedName(by), it.clone(), *seen))
+                .collect(),
             turns: turns
-                .map(|((from, into, by), seen)| (Name(from), Name(into), by.clone(), *seen))
+                .map(|((from, into, by), seen)| {
+                    (InternedName(from), InternedName(into), by.clone(), *seen)
+                })
                 .collect(),
         }
     }
@@ -272,11 +287,13 @@ impl Covered {
     }
 }
 
-impl Shape {
+impl StoredSignature {
     fn of(signature: &Signature) -> Self {
         match signature {
             Signature::Steps(steps) => Self::Steps(steps.clone()),
-            Signature::Roles(roles) => Self::Roles(roles.iter().copied().map(Name).collect()),
+            Signature::Roles(roles) => {
+                Self::Roles(roles.iter().copied().map(InternedName).collect())
+            }
             Signature::Panic(place) => Self::Panic(place.clone()),
         }
     }
@@ -290,7 +307,7 @@ impl Shape {
     }
 }
 
-impl Name {
+impl InternedName {
     fn new(text: &str) -> Self {
         static KNOWN: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
         let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
@@ -302,13 +319,13 @@ impl Name {
     }
 }
 
-impl Serialize for Name {
+impl Serialize for InternedName {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.0)
     }
 }
 
-impl<'de> Deserialize<'de> for Name {
+impl<'de> Deserialize<'de> for InternedName {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         String::deserialize(deserializer).map(|text| Self::new(&text))
     }
@@ -316,7 +333,7 @@ impl<'de> Deserialize<'de> for Name {
 
 /// Serializes the coverage points in [`Counters`].
 mod points {
-    use super::{Deserialize, Deserializer, Name, Serialize, Serializer};
+    use super::{Deserialize, Deserializer, InternedName, Serialize, Serializer};
 
     pub(super) fn serialize<S: Serializer>(
         points: &[(&'static str, u64)],
@@ -328,7 +345,7 @@ mod points {
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Vec<(&'static str, u64)>, D::Error> {
-        let points = Vec::<(Name, u64)>::deserialize(deserializer)?;
+        let points = Vec::<(InternedName, u64)>::deserialize(deserializer)?;
         Ok(points.into_iter().map(|(point, times)| (point.0, times)).collect())
     }
 }
@@ -430,17 +447,19 @@ mod tests {
     fn a_part_without_anomalies_is_grouped_by_its_signatures() {
         let mut added = Summary::new(expectations(), 0..200, 5);
         let mut add = |seeds: std::ops::Range<u64>, text: &str| {
-            let runs = seeds.map(|seed| Ok(InOrder::of(&outcome(seed))));
-            let part: Part = serde_json::from_str(text).expect("a part");
-            part.add_to(&mut added, runs).expect("it fits");
+            let runs = seeds.map(|seed| Ok(OrderedRunData::of(&outcome(seed))));
+            let part: ShardSummary = serde_json::from_str(text).expect("a part");
+            part.add_to(&mut added, runs).expect("the shard matches the sweep");
         };
-        let text = |seeds| serde_json::to_string(&Part::of(&sweep(seeds))).expect("as JSON");
+        let text =
+            |seeds| serde_json::to_string(&ShardSummary::of(&sweep(seeds))).expect("as JSON");
         add(0..100, &text(0..100).replace("\"anomalies\"", "\"unknown\""));
         add(100..200, &text(100..200));
         let whole = sweep(0..200);
         assert_eq!(whole.anomalies("linearizable").len(), 2);
         assert!(added.anomalies("linearizable").is_empty());
-        let seeds = |kept: Vec<&Failure>| kept.iter().map(|it| it.seed).collect::<Vec<_>>();
+        let seeds =
+            |kept: Vec<&Failure>| kept.iter().map(|failure| failure.seed).collect::<Vec<_>>();
         let by_signature = whole.failures["linearizable"].to_keep(5);
         assert_eq!(seeds(added.to_keep("linearizable", 5)), seeds(by_signature));
     }
@@ -455,10 +474,11 @@ mod tests {
             let mut from = seeds.start;
             while from < seeds.end {
                 let to = from + draw.below(seeds.end - from + 1);
-                let text = serde_json::to_string(&Part::of(&sweep(from..to))).expect("as JSON");
-                let part: Part = serde_json::from_str(&text).expect("the same");
-                let runs = (from..to).map(|seed| Ok(InOrder::of(&outcome(seed))));
-                part.add_to(&mut added, runs).expect("it fits");
+                let text =
+                    serde_json::to_string(&ShardSummary::of(&sweep(from..to))).expect("as JSON");
+                let part: ShardSummary = serde_json::from_str(&text).expect("the JSON round-trips");
+                let runs = (from..to).map(|seed| Ok(OrderedRunData::of(&outcome(seed))));
+                part.add_to(&mut added, runs).expect("the shard matches the sweep");
                 from = to;
             }
             assert_eq!(format!("{added:?}"), format!("{whole:?}"), "case {case}");

@@ -9,16 +9,16 @@ use sim_core::id::Seat;
 use sim_core::swarm::Liars;
 use sim_core::time::Duration;
 
-use super::checker::{Checker, given, section};
+use super::diagnostics::{Diagnostics, given, section};
 use crate::Expect;
-use crate::remedy::{Remedy, meant, remove, remove_at, set, set_at, write};
+use crate::remedy::{Suggestion, meant, remove, remove_at, set, set_at, write};
 use crate::schema::{Document, FaultKeys};
 use crate::vocabulary::Vocabulary;
 use sim_text::suggest;
 
 /// Compiles the `how` key of a `corrupt` fault.
 pub(super) fn how(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     forgeries: &[&'static str],
     at: &Range<usize>,
     FaultKeys { how, late, .. }: &FaultKeys,
@@ -39,7 +39,7 @@ pub(super) fn how(
 
 /// Looks up a Byzantine behaviour by name.
 pub(super) fn named(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     forgeries: &[&'static str],
     name: &str,
     span: &Range<usize>,
@@ -69,7 +69,7 @@ pub(super) fn named(
 
 /// Compiles `swarm.faults.corrupt`. `tolerated` gives the number of Byzantine nodes tolerated at each cluster size.
 pub(super) fn drawn(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     document: &Document,
     forgeries: &[&'static str],
     tolerated: &[(u32, usize)],
@@ -125,7 +125,7 @@ fn known(forgeries: &[&'static str]) -> String {
 /// Checks that a scenario with more Byzantine nodes than the protocol tolerates lists the properties that it expects to
 /// be violated.
 pub(super) fn budget(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
     document: &Document,
     faults: &[Fault],
@@ -175,7 +175,7 @@ pub(super) fn budget(
 }
 
 /// Suggests moving an invariant to `violated`. The fix is only automatic if there is exactly one invariant.
-fn violating(expect: &Expect) -> Remedy {
+fn violating(expect: &Expect) -> Suggestion {
     let [invariant] = expect.always[..] else {
         return "list the properties that you expect to be violated: `expect: { violated: […] }`"
             .into();

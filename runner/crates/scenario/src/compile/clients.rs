@@ -9,19 +9,19 @@ use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
 use sim_core::world::{ClientSettings, Pace};
 
-use super::checker::{COUNTS_FROM_THE_BEGINNING, Checker, given, section, span};
-use super::topology::{MOST_CLIENTS, Topology};
+use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
+use super::topology::{MAX_CLIENTS, Topology};
 use crate::Ask;
-use crate::de::{At, Entries};
-use crate::remedy::{Remedy, limit, meant, remove, set, write};
-use crate::schema::{ClientsSpec, Document, Maybe, ScriptLine, Share};
+use crate::de::{Entries, Spanned};
+use crate::remedy::{Suggestion, limit, meant, remove, set, write};
+use crate::schema::{ClientsSpec, Document, OptionalField, ScriptLine, Share};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
 use sim_yaml::Node;
 
 pub(super) fn clients(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
     document: &Document,
     end: Time,
@@ -29,7 +29,7 @@ pub(super) fn clients(
     let mut settings = ClientSettings { keys: DEFAULT_KEYS, ..ClientSettings::none() };
     let Some(at) = &document.clients else { return settings };
     let Some(spec) = &at.value else { return settings };
-    let only_scripted = asks_only_by_script(document, spec);
+    let only_scripted = has_only_scripted_requests(document, spec);
     settings.count = if only_scripted { 0 } else { count(check, at, spec).unwrap_or(0) };
     let mut positive = |field, what| check.positive(field, what, write("250ms"));
     settings.timeout = positive(&spec.timeout, "`timeout`").unwrap_or(settings.timeout);
@@ -62,7 +62,7 @@ pub(super) fn clients(
     }
     let pace = if only_scripted {
         None
-    } else if has_asks(document) {
+    } else if has_client_scripts(document) {
         scripted_pace(check, spec)
     } else {
         pace(check, at, spec, settings.count)
@@ -79,8 +79,12 @@ pub(super) fn clients(
     settings
 }
 
-fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> Option<u32> {
-    let Some(At { span, value }) = &spec.count else {
+fn count(
+    check: &mut Diagnostics<'_>,
+    at: &Spanned<ClientsSpec>,
+    spec: &ClientsSpec,
+) -> Option<u32> {
+    let Some(Spanned { span, value }) = &spec.count else {
         return check.reject(
             &at.span,
             "`clients` is missing the required key `count`",
@@ -93,25 +97,25 @@ fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> O
             "`count` must be at least 1",
             set("count", "3").or(remove("clients")),
         ),
-        count @ 1..=MOST_CLIENTS => Some(count),
+        count @ 1..=MAX_CLIENTS => Some(count),
         many => check.reject(span, format!("too many clients: {many}"), limit("10_000")),
     }
 }
 
 /// Whether `clients` only sets timeouts for scripted requests, without defining a workload.
-fn asks_only_by_script(document: &Document, spec: &ClientsSpec) -> bool {
+fn has_only_scripted_requests(document: &Document, spec: &ClientsSpec) -> bool {
     let waits = spec.timeout.is_some() || spec.retry.is_some();
     let ClientsSpec { count, rate, think, mix, keys, from, until, .. } = spec;
     let workload =
         [span(count), span(rate), span(think), span(mix), span(keys), span(from), span(until)];
     waits
         && document.script.is_some()
-        && !has_asks(document)
+        && !has_client_scripts(document)
         && workload.iter().all(Option::is_none)
 }
 
 /// Whether any script line uses `by` to send its request from a workload client.
-fn has_asks(document: &Document) -> bool {
+fn has_client_scripts(document: &Document) -> bool {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     lines.iter().any(|line| line.value.as_ref().is_some_and(|line| line.by.is_some()))
 }
@@ -120,11 +124,11 @@ fn has_asks(document: &Document) -> bool {
 /// clients.
 pub(super) fn queue(document: &Document) -> bool {
     let queue = section(&document.clients).and_then(|clients| given(&clients.queue));
-    queue.unwrap_or_else(|| has_asks(document))
+    queue.unwrap_or_else(|| has_client_scripts(document))
 }
 
 /// Scripted clients are open-loop: they send each request at its scheduled time without waiting for earlier replies.
-fn scripted_pace(check: &mut Checker<'_>, spec: &ClientsSpec) -> Option<Pace> {
+fn scripted_pace(check: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<Pace> {
     let others = [
         ("rate", span(&spec.rate)),
         ("think", span(&spec.think)),
@@ -144,8 +148,8 @@ fn scripted_pace(check: &mut Checker<'_>, spec: &ClientsSpec) -> Option<Pace> {
 }
 
 fn pace(
-    check: &mut Checker<'_>,
-    at: &At<ClientsSpec>,
+    check: &mut Diagnostics<'_>,
+    at: &Spanned<ClientsSpec>,
     spec: &ClientsSpec,
     count: u32,
 ) -> Option<Pace> {
@@ -178,7 +182,11 @@ fn pace(
     }
 }
 
-fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>) -> Vec<u32> {
+fn mix(
+    check: &mut Diagnostics<'_>,
+    words: &Vocabulary,
+    mix: &OptionalField<Entries<Share>>,
+) -> Vec<u32> {
     let operations = words.operations;
     let mut weights = vec![0; operations.len()];
     let Some(at) = mix else {
@@ -234,11 +242,11 @@ fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>)
 
 /// Suggests replacing percentages with relative weights, which do not have to add up to 100.
 fn as_weights(
-    check: &Checker<'_>,
+    check: &Diagnostics<'_>,
     at: &Range<usize>,
-    entries: &[(At<String>, At<Share>)],
-) -> Remedy {
-    let weight = |(name, share): &(At<String>, At<Share>)| {
+    entries: &[(Spanned<String>, Spanned<Share>)],
+) -> Suggestion {
+    let weight = |(name, share): &(Spanned<String>, Spanned<Share>)| {
         let share = check.text.get(share.span.clone())?.strip_suffix('%')?;
         Some(format!("{}: {}", name.value.as_ref()?, share.parse::<u32>().ok()?))
     };
@@ -257,28 +265,28 @@ fn as_weights(
 /// The requests submitted directly to nodes, in chronological order.
 pub(super) type Script = Vec<Scripted<TaskId, ResultId>>;
 /// The scripted requests of each workload client, in chronological order.
-pub(super) type Asks = Vec<Vec<Ask<TaskId>>>;
+pub(super) type ClientScripts = Vec<Vec<Ask<TaskId>>>;
 
 /// Reads the requests of the script, and their expected results.
 pub(super) fn script(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     (topology, words): (&Topology, &Vocabulary),
     document: &Document,
     end: Time,
     terms: &mut dyn Terms,
-) -> (Script, Asks) {
+) -> (Script, ClientScripts) {
     let (mut script, mut asks) = (Vec::new(), Vec::new());
-    if has_asks(document) {
+    if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
     }
     let lines = section(&document.script).into_iter().flatten();
     let mut lines: Vec<_> = lines.filter_map(|line| scripted(check, topology, line, end)).collect();
     lines.sort_by_key(|line| line.at);
-    for Line { sender, at, task, expect } in lines {
-        let task = task.and_then(|task| asked(check, (topology, words), task, terms));
+    for PendingRequest { sender, at, task, expect } in lines {
+        let task = task.and_then(|task| parse_operation(check, (topology, words), task, terms));
         let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
         match sender {
-            Sender::Beside(through) => {
+            Sender::AtNode(through) => {
                 let expect = expect.and_then(|at| expected(check, words, at, terms));
                 script.push(Scripted { at, through, task, expect });
             }
@@ -301,25 +309,25 @@ pub(super) fn script(
 /// The client that sends a scripted request.
 enum Sender {
     /// The client co-located with this node.
-    Beside(NodeId),
+    AtNode(NodeId),
     /// A client of the workload.
     Client(ClientId),
 }
 
 /// A script line whose operation and result have not yet been parsed by the protocol.
-struct Line<'d> {
+struct PendingRequest<'d> {
     sender: Option<Sender>,
     at: Option<Time>,
-    task: Option<&'d At<String>>,
-    expect: Option<&'d At<String>>,
+    task: Option<&'d Spanned<String>>,
+    expect: Option<&'d Spanned<String>>,
 }
 
 fn scripted<'d>(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
-    line: &'d At<ScriptLine>,
+    line: &'d Spanned<ScriptLine>,
     end: Time,
-) -> Option<Line<'d>> {
+) -> Option<PendingRequest<'d>> {
     let spec = line.value.as_ref()?;
     let first = topology.names.iter().next().unwrap_or("A");
     let keys = [
@@ -328,7 +336,9 @@ fn scripted<'d>(
         ("do", spec.task.is_some(), "put x 1"),
     ];
     let lacking = || keys.iter().filter(|(_, is_given, _)| !is_given);
-    if let Some(help) = lacking().map(|(key, _, example)| set(key, *example)).reduce(Remedy::and) {
+    if let Some(help) =
+        lacking().map(|(key, _, example)| set(key, *example)).reduce(Suggestion::and)
+    {
         let names: Vec<String> = lacking().map(|(key, ..)| format!("`{key}`")).collect();
         let names = suggest::list(names.iter().map(String::as_str), "and");
         let noun = if lacking().count() == 1 { "key" } else { "keys" };
@@ -346,22 +356,22 @@ fn scripted<'d>(
         );
     }
     let sender = sender(check, topology, spec);
-    Some(Line { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
+    Some(PendingRequest { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
 }
 
-fn asked(
-    check: &mut Checker<'_>,
+fn parse_operation(
+    check: &mut Diagnostics<'_>,
     (topology, words): (&Topology, &Vocabulary),
-    at: &At<String>,
+    at: &Spanned<String>,
     terms: &mut dyn Terms,
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
     let what = format!("`{text}` is not a valid operation for protocol `{}`", words.protocol);
     let task = terms.task(text, &|name: &str| topology.find(name));
-    task.map_err(|help| check.error(&at.span, what, Remedy::from_text(&help))).ok()
+    task.map_err(|help| check.error(&at.span, what, Suggestion::from_text(&help))).ok()
 }
 
-fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Option<Sender> {
+fn sender(check: &mut Diagnostics<'_>, topology: &Topology, spec: &ScriptLine) -> Option<Sender> {
     match (&spec.through, &spec.by) {
         (Some(_), Some(by)) => {
             let help = remove("by").or(remove("through"));
@@ -373,7 +383,7 @@ fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Op
         }
         (Some(at), None) => {
             let word = check.word(&at.span, at.value.as_deref()?);
-            topology.node(check, &word).map(Sender::Beside)
+            topology.node(check, &word).map(Sender::AtNode)
         }
         (None, Some(at)) => {
             let word = check.word(&at.span, at.value.as_deref()?);
@@ -384,9 +394,9 @@ fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Op
 }
 
 fn expected(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
-    at: &At<String>,
+    at: &Spanned<String>,
     terms: &mut dyn Terms,
 ) -> Option<Expected<ResultId>> {
     let text = at.value.as_deref()?;
@@ -405,7 +415,7 @@ fn expected(
         format!("`{}` is not a valid result for protocol `{}`", value.trim(), words.protocol);
     match terms.result(value.trim()) {
         Ok(result) => Some(Expected::Value(result)),
-        Err(help) => check.reject(&at.span, what, Remedy::from_text(&help)),
+        Err(help) => check.reject(&at.span, what, Suggestion::from_text(&help)),
     }
 }
 
@@ -418,7 +428,7 @@ const WHOLE: u64 = 1_000_000;
 const NO_NODE: NodeId = NodeId(1 << 20);
 
 /// Registers the words in the script that look like node IDs but are data, so that `names` does not rename them.
-pub(super) fn names_beside_data(tree: &Node, names: Names, terms: &dyn Terms) -> Names {
+pub(super) fn register_script_data(tree: &Node, names: Names, terms: &dyn Terms) -> Names {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());
     let tasks = tasks.filter(|task| task.contains('n'));

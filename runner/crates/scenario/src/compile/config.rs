@@ -6,7 +6,7 @@ use sim_core::engine::{ConfigId, Terms};
 use sim_core::id::NodeId;
 use sim_yaml::{Node, Value};
 
-use super::checker::Checker;
+use super::diagnostics::Diagnostics;
 use super::faults::Upgrade;
 use crate::error::Problem;
 use crate::knobs::Knobs;
@@ -14,15 +14,15 @@ use crate::remedy::{meant, remove};
 use crate::{Configs, de};
 
 /// Parses protocol configs and validates their flaw names.
-pub(super) struct Reader<'a> {
+pub(super) struct ConfigReader<'a> {
     pub(super) terms: &'a mut dyn Terms,
     pub(super) flaws: &'a [&'static str],
 }
 
-impl Reader<'_> {
+impl ConfigReader<'_> {
     pub(super) fn configs(
         &mut self,
-        check: &mut Checker<'_>,
+        check: &mut Diagnostics<'_>,
         tree: &Node,
         upgrades: &[Upgrade],
     ) -> Option<Configs<ConfigId>> {
@@ -53,16 +53,16 @@ impl Reader<'_> {
     }
 
     /// The configs for each combination of the values that a swarm may set.
-    pub(super) fn turned(
+    pub(super) fn variants(
         &mut self,
-        check: &mut Checker<'_>,
+        check: &mut Diagnostics<'_>,
         tree: &Node,
         upgrades: &[Upgrade],
         knobs: &Knobs,
     ) -> Vec<Configs<ConfigId>> {
-        let mut turned = Vec::new();
-        if !can_be_turned(check, tree, knobs) {
-            return turned;
+        let mut variants = Vec::new();
+        if !varies_config(check, tree, knobs) {
+            return variants;
         }
         // Validate each value separately first, so that an error is not repeated for every combination.
         let mut is_right = true;
@@ -70,14 +70,18 @@ impl Reader<'_> {
             is_right &= self.configs(check, &with(tree, &drawn), upgrades).is_some();
         }
         if is_right {
-            for way in 0..knobs.ways() {
-                turned.extend(self.configs(check, &with(tree, &knobs.set(way)), upgrades));
+            for combination in 0..knobs.combinations() {
+                variants.extend(self.configs(
+                    check,
+                    &with(tree, &knobs.set(combination)),
+                    upgrades,
+                ));
             }
         }
-        turned
+        variants
     }
 
-    fn read(&mut self, check: &mut Checker<'_>, node: &Node) -> Option<ConfigId> {
+    fn read(&mut self, check: &mut Diagnostics<'_>, node: &Node) -> Option<ConfigId> {
         let mut node = known_flaw(check, node, self.flaws, self.terms)?;
         // The protocol's config type does not know about mutant flaws, so apply them separately.
         let mutant = node.get("flaw").and_then(Node::text).and_then(|flaw| self.terms.mutant(flaw));
@@ -102,17 +106,17 @@ impl Reader<'_> {
 }
 
 /// Whether the swarm varies config values. Reports an error and returns `false` if there are too many combinations.
-fn can_be_turned(check: &mut Checker<'_>, tree: &Node, knobs: &Knobs) -> bool {
+fn varies_config(check: &mut Diagnostics<'_>, tree: &Node, knobs: &Knobs) -> bool {
     let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
-    let are_too_many = knobs.ways() > MOST_WAYS;
+    let are_too_many = knobs.combinations() > MAX_COMBINATIONS;
     if are_too_many {
-        let what = format!("these values produce {} combinations", knobs.ways());
+        let what = format!("these values produce {} combinations", knobs.combinations());
         check.error(&at.span, what, "list fewer keys or values: the limit is 1_024");
     }
     !are_too_many
 }
 
-const MOST_WAYS: usize = 1_024;
+const MAX_COMBINATIONS: usize = 1_024;
 
 /// The scenario with these config values set.
 fn with(tree: &Node, drawn: &Node) -> Node {
@@ -129,7 +133,7 @@ pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
 /// Validates the config's flaw, returning `None` if it is unknown. `flaw: none` is removed, so it works with any config
 /// type. A mutant that is not in `flaws` belongs to an embedded protocol.
 fn known_flaw(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     node: &Node,
     flaws: &[&'static str],
     terms: &dyn Terms,
@@ -151,7 +155,7 @@ fn known_flaw(
 
 /// Parses each key separately to find all errors, because the protocol's deserializer stops at the first.
 fn read_each_key(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     node: &Node,
     mut read: impl FnMut(&Node, &mut Vec<Problem>),
 ) {
@@ -167,7 +171,8 @@ fn read_each_key(
 
 /// Merges `own` over `before` recursively. Keys that `own` does not set keep their previous values.
 pub(crate) fn merged(before: Option<&Node>, own: &Node) -> Node {
-    let (Some(Value::Map(usual)), Value::Map(special)) = (before.map(|it| &it.value), &own.value)
+    let (Some(Value::Map(usual)), Value::Map(special)) =
+        (before.map(|node| &node.value), &own.value)
     else {
         return own.clone();
     };

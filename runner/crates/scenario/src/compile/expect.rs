@@ -5,18 +5,18 @@ use sim_core::check::builtin;
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
 
-use super::checker::{Checker, section};
+use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
-use crate::de::{At, Entries, OneOrMore};
-use crate::remedy::{APPENDED, Remedy, choose, cut, meant, set, set_at, write};
-use crate::schema::{Document, ExpectSpec, Maybe, Share};
-use crate::vocabulary::{ALWAYS_JUDGED, Vocabulary};
-use crate::{Expect, Least};
+use crate::de::{Entries, OneOrMore, Spanned};
+use crate::remedy::{APPENDED, Suggestion, choose, cut, meant, set, set_at, write};
+use crate::schema::{Document, ExpectSpec, OptionalField, Share};
+use crate::vocabulary::{ALWAYS_CHECKED, Vocabulary};
+use crate::{Expect, MinimumRuns};
 use sim_text::suggest;
 
 /// The fault-free phase at the end of a run. A liveness property can only be checked if its time limit fits in this
 /// phase.
-pub(super) struct Calm {
+pub(super) struct CalmPhase {
     pub(super) from: Time,
     pub(super) end: Time,
     /// The line number and index of a fault that can be triggered up to the end of the run, if any.
@@ -24,10 +24,10 @@ pub(super) struct Calm {
 }
 
 pub(super) fn expect(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     document: &Document,
     words: &Vocabulary,
-    calm: Option<&Calm>,
+    calm: Option<&CalmPhase>,
 ) -> Expect {
     let mut expect = Expect::default();
     let scripted = section(&document.script).is_some_and(|lines| {
@@ -44,7 +44,7 @@ pub(super) fn expect(
     let Some(spec) = &at.value else { return expect };
     if !scripted {
         let lists = [&spec.always, &spec.violated].into_iter().filter_map(section);
-        let is_script = |name: &&At<String>| name.value.as_deref() == Some(builtin::SCRIPT);
+        let is_script = |name: &&Spanned<String>| name.value.as_deref() == Some(builtin::SCRIPT);
         for name in lists.flat_map(|list| &list.0).filter(is_script) {
             let help = cut().because("this property checks the `expect` of each line in `script`");
             check.error(
@@ -58,10 +58,10 @@ pub(super) fn expect(
     expect.sometimes = names(check, words, &spec.sometimes, "sometimes", &words.points);
     expect.often = often(check, words, &spec.often);
     expect.eventually = goals(check, words, &spec.eventually, calm);
-    let asked = document.clients.is_some() || document.script.is_some();
+    let has_requests = document.clients.is_some() || document.script.is_some();
     let reply = reply(document).map(|(name, _)| (&name.span, builtin::REPLY));
     let answered = spec.answered_within.as_ref().map(|at| (&at.span, builtin::ANSWERED_WITHIN));
-    for (span, name) in reply.into_iter().chain(answered).filter(|_| !asked) {
+    for (span, name) in reply.into_iter().chain(answered).filter(|_| !has_requests) {
         check.error(
             span,
             format!("cannot check `{name}` without client requests"),
@@ -92,7 +92,7 @@ pub(super) fn expect(
 
 /// The nodes to which liveness properties apply. An empty list means all nodes.
 pub(super) fn core(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
     document: &Document,
 ) -> Vec<NodeId> {
@@ -101,10 +101,10 @@ pub(super) fn core(
 }
 
 fn goals(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
-    entries: &Maybe<Entries<Duration>>,
-    calm: Option<&Calm>,
+    entries: &OptionalField<Entries<Duration>>,
+    calm: Option<&CalmPhase>,
 ) -> Vec<(&'static str, Duration)> {
     let mut goals = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
@@ -121,14 +121,14 @@ fn goals(
 }
 
 /// Suggests adding a workload.
-pub(super) fn some_requests() -> Remedy {
+pub(super) fn some_requests() -> Suggestion {
     set_at(["clients"], "{ count: 1, rate: 10/s }")
         .because("alternatively, send requests from a `script`")
 }
 
 /// Builds the error and suggested fix for a liveness time limit that extends past the end of the run.
-fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Remedy) {
-    let Calm { from, end, waits } = calm;
+fn too_late(check: &Diagnostics<'_>, calm: &CalmPhase, within: Duration) -> (String, Suggestion) {
+    let CalmPhase { from, end, waits } = calm;
     // Round down, so that the property gets its full time limit.
     let nanos = end.since(Time::ZERO + within).as_nanos().saturating_sub(1);
     let unit = if nanos < 1_000_000_000 { 1_000_000 } else { 1_000_000_000 };
@@ -161,15 +161,15 @@ fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Reme
 
 /// Compiles `often`: the coverage points that a minimum number or percentage of runs must reach.
 fn often(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
-    entries: &Maybe<Entries<Share>>,
-) -> Vec<(&'static str, Least)> {
+    entries: &OptionalField<Entries<Share>>,
+) -> Vec<(&'static str, MinimumRuns)> {
     let mut often = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
         let least = match at.value {
-            Some(Share::Percent(share)) if share > Chance::NEVER => Least::Share(share),
-            Some(Share::Weight(runs)) if runs > 0 => Least::Runs(runs),
+            Some(Share::Percent(share)) if share > Chance::NEVER => MinimumRuns::Share(share),
+            Some(Share::Weight(runs)) if runs > 0 => MinimumRuns::Runs(runs),
             Some(_) => {
                 let help = write("5%")
                     .or(write("10"))
@@ -186,13 +186,16 @@ fn often(
     often
 }
 
-fn reply(document: &Document) -> Option<&(At<String>, At<Duration>)> {
+fn reply(document: &Document) -> Option<&(Spanned<String>, Spanned<Duration>)> {
     let entries = section(&section(&document.expect)?.eventually)?;
     entries.0.iter().find(|(name, _)| name.value.as_deref() == Some(builtin::REPLY))
 }
 
 /// The deadline for answering every request, regardless of faults.
-pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> Option<Duration> {
+pub(super) fn answered_within(
+    check: &mut Diagnostics<'_>,
+    document: &Document,
+) -> Option<Duration> {
     let within = &section(&document.expect)?.answered_within;
     let length = check.length(within)?;
     if length.is_zero() {
@@ -206,10 +209,10 @@ pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> O
 }
 
 /// Whether a sweep can pass even if one of the schedule's decisions is never applied.
-pub(super) fn is_schedule_optional(check: &mut Checker<'_>, document: &Document) -> bool {
+pub(super) fn is_schedule_optional(check: &mut Diagnostics<'_>, document: &Document) -> bool {
     const CHOICES: [&str; 2] = ["required", "optional"];
     let schedule = section(&document.expect).and_then(|expect| expect.schedule.as_ref());
-    let Some(At { span, value: Some(text) }) = schedule else { return false };
+    let Some(Spanned { span, value: Some(text) }) = schedule else { return false };
     if !CHOICES.contains(&text.as_str()) {
         let help = meant(text, CHOICES, "The choices are");
         check.error(span, format!("`{text}` is not a valid value for `expect.schedule`"), help);
@@ -219,7 +222,7 @@ pub(super) fn is_schedule_optional(check: &mut Checker<'_>, document: &Document)
 
 /// The properties that a scenario is expected to violate.
 fn violated(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
     spec: &ExpectSpec,
     expect: &Expect,
@@ -246,9 +249,9 @@ fn violated(
 /// Compiles `always`: either a list of invariants, or `all` except those prefixed with `not`. `all` excludes the
 /// early-warning properties, which can be listed alongside it.
 fn invariants(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
-    list: &Maybe<OneOrMore<At<String>>>,
+    list: &OptionalField<OneOrMore<Spanned<String>>>,
 ) -> Vec<&'static str> {
     let entries = section(list).map_or(&[][..], |list| &list.0);
     if !entries.iter().any(|name| name.value.as_deref() == Some(ALL)) {
@@ -256,7 +259,7 @@ fn invariants(
     }
     let own =
         words.always.iter().copied().filter(|name| {
-            !ALWAYS_JUDGED.contains(name) && !builtin::EARLY_WARNINGS.contains(name)
+            !ALWAYS_CHECKED.contains(name) && !builtin::EARLY_WARNINGS.contains(name)
         });
     let mut all: Vec<&str> = own.collect();
     for name in entries {
@@ -271,7 +274,7 @@ fn invariants(
             check.error(&name.span, format!("`{text}` is already included in `all`"), help);
             continue;
         };
-        let named = At { value: Some(left_out.trim().to_owned()), span: name.span.clone() };
+        let named = Spanned { value: Some(left_out.trim().to_owned()), span: name.span.clone() };
         let left_out = find(check, words, &named, "always", &words.always);
         all.retain(|name| Some(*name) != left_out);
     }
@@ -282,7 +285,7 @@ fn invariants(
 pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str> {
     let listed = section(&document.expect).and_then(|spec| section(&spec.always));
     let has_all =
-        listed.is_some_and(|list| list.0.iter().any(|it| it.value.as_deref() == Some(ALL)));
+        listed.is_some_and(|list| list.0.iter().any(|item| item.value.as_deref() == Some(ALL)));
     let is_implied = |name: &&str| {
         has_all && *name != builtin::ANSWERED_WITHIN && !builtin::EARLY_WARNINGS.contains(name)
     };
@@ -292,20 +295,20 @@ pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str>
 const ALL: &str = "all";
 
 fn names(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
-    list: &Maybe<OneOrMore<At<String>>>,
-    tense: &str,
+    list: &OptionalField<OneOrMore<Spanned<String>>>,
+    key: &str,
     allowed: &[&'static str],
 ) -> Vec<&'static str> {
-    check.names(list, |check, name| find(check, words, name, tense, allowed))
+    check.names(list, |check, name| find(check, words, name, key, allowed))
 }
 
 fn find(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     words: &Vocabulary,
-    name: &At<String>,
-    tense: &str,
+    name: &Spanned<String>,
+    key: &str,
     allowed: &[&'static str],
 ) -> Option<&'static str> {
     let text = name.value.as_deref()?;
@@ -314,13 +317,13 @@ fn find(
         return found;
     }
     if let Some((sort, there)) = elsewhere(words, text) {
-        let what = format!("`{text}` cannot be listed under `{tense}`");
+        let what = format!("`{text}` cannot be listed under `{key}`");
         let help = format!("it is {sort}: {there}");
         return check.reject(&name.span, what, there.and(cut()).in_words(help));
     }
-    let all_of_them = (tense == "always").then_some(ALL);
+    let all_of_them = (key == "always").then_some(ALL);
     let allowed = || all_of_them.into_iter().chain(allowed.iter().copied());
-    let here = format!("`{tense}` accepts {}", suggest::list(allowed(), "and"));
+    let here = format!("`{key}` accepts {}", suggest::list(allowed(), "and"));
     let help = match suggest::closest(text, allowed()) {
         Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
         None => choose(allowed(), here),
@@ -329,7 +332,7 @@ fn find(
 }
 
 /// Describes a name that is listed under the wrong key, and suggests where to move it.
-fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Remedy)> {
+fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Suggestion)> {
     // If the list already exists, append the name to it.
     let listed =
         |key| set_at(["expect", key, APPENDED], name).in_words(format!("list it under `{key}`"));

@@ -2,18 +2,18 @@
 
 use sim_core::explore::Budget;
 
-use super::checker::{Checker, given, section, span};
+use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
 use crate::Explore;
-use crate::de::At;
+use crate::de::Spanned;
 use crate::remedy::{meant, remove, remove_at, write};
-use crate::schema::{Document, ExploreSpec, Maybe};
+use crate::schema::{Document, ExploreSpec, OptionalField};
 use crate::vocabulary::Vocabulary;
 
 pub(super) fn explore(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
     document: &Document,
 ) -> Option<Explore> {
     let spec = section(&document.explore)?;
@@ -26,12 +26,12 @@ pub(super) fn explore(
     }
     let crashes = times(check, &spec.crashes);
     let copies = times(check, &spec.copies);
-    let timers = timers(check, words, spec);
+    let timers = timers(check, vocabulary, spec);
     Some(Explore { budget: Budget { crashes, copies, timers }, depth: given(&spec.depth) })
 }
 
 /// Rejects sections that rely on times or probabilities, since an exhaustive search models neither.
-fn no_plans(check: &mut Checker<'_>, document: &Document) {
+fn no_plans(check: &mut Diagnostics<'_>, document: &Document) {
     let plans = [
         (
             "faults",
@@ -58,11 +58,11 @@ fn no_plans(check: &mut Checker<'_>, document: &Document) {
     }
 }
 
-fn times(check: &mut Checker<'_>, given: &Maybe<u8>) -> u8 {
+fn times(check: &mut Diagnostics<'_>, given: &OptionalField<u8>) -> u8 {
     given.as_ref().map_or(0, |at| one(check, at))
 }
 
-fn one(check: &mut Checker<'_>, at: &At<u8>) -> u8 {
+fn one(check: &mut Diagnostics<'_>, at: &Spanned<u8>) -> u8 {
     let times = at.value.unwrap_or(0);
     if times > Budget::MOST {
         let help = write("2").because(format!(
@@ -74,13 +74,17 @@ fn one(check: &mut Checker<'_>, at: &At<u8>) -> u8 {
     times.min(Budget::MOST)
 }
 
-fn timers(check: &mut Checker<'_>, words: &Vocabulary, spec: &ExploreSpec) -> Vec<(String, u8)> {
+fn timers(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    spec: &ExploreSpec,
+) -> Vec<(String, u8)> {
     let entries = section(&spec.timers).map_or(&[][..], |entries| &entries.0);
     let mut timers = Vec::new();
     for (name, at) in entries {
         let Some(text) = name.value.as_deref() else { continue };
-        if !words.timers.is_empty() && !words.timers.contains(&text) {
-            let help = meant(text, words.timers.iter().copied(), "The timers are");
+        if !vocabulary.timers.is_empty() && !vocabulary.timers.contains(&text) {
+            let help = meant(text, vocabulary.timers.iter().copied(), "The timers are");
             check.error(&name.span, format!("unknown timer `{text}`"), help);
         }
         timers.push((text.to_owned(), one(check, at)));

@@ -7,42 +7,42 @@ use sim_core::id::{ClientId, NodeId, Seat};
 use sim_core::trap::{self, Blow};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
-use super::checker::{Checker, LONGEST, LONGEST_TEXT, given, section, span};
-use super::kinds::Build;
+use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};
+use super::kinds::FaultBuilder;
 use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
 use super::{byzantine, sites, traps};
-use crate::fault_spec::{Given, Named};
-use crate::remedy::{Remedy, cut, cut_entry, limit, remove, set, write};
-use crate::schema::{Arrow, FaultKeys, LinkSpec, Maybe, NodeList};
+use crate::fault_spec::{FaultClause, OperandValue};
+use crate::remedy::{Suggestion, cut, cut_entry, limit, remove, set, write};
+use crate::schema::{FaultKeys, LinkEndpoints, LinkSpec, NodeList, OptionalField};
 use crate::vocabulary::Vocabulary;
 
 /// A fault entry, together with the parts of the scenario that it can refer to.
-pub(super) struct Entry<'a, 't> {
-    pub(super) check: &'a mut Checker<'t>,
+pub(super) struct FaultEntry<'a, 't> {
+    pub(super) check: &'a mut Diagnostics<'t>,
     pub(super) topology: &'a Topology,
     pub(super) network: &'a NetworkSettings,
-    pub(super) words: &'a Vocabulary,
-    pub(super) named: &'a Named,
+    pub(super) vocabulary: &'a Vocabulary,
+    pub(super) named: &'a FaultClause,
     pub(super) keys: &'a FaultKeys,
 }
 
 const OPERAND: &str = "a row reads the operand that it declares";
 
-impl Entry<'_, '_> {
+impl FaultEntry<'_, '_> {
     /// Builds the faults for a timed entry.
     pub(super) fn faults(&mut self) -> Vec<FaultKind> {
         match self.named.kind.build {
-            Build::One(build) => build(self).into_iter().collect(),
-            Build::Many(build) => build(self),
-            Build::Tamper(_) => Vec::new(),
+            FaultBuilder::One(build) => build(self).into_iter().collect(),
+            FaultBuilder::Many(build) => build(self),
+            FaultBuilder::Tamper(_) => Vec::new(),
         }
     }
 
     /// Builds the actions for a triggered entry.
-    pub(super) fn blows(&mut self) -> Vec<Blow> {
+    pub(super) fn actions(&mut self) -> Vec<Blow> {
         match self.named.kind.build {
-            Build::Tamper(build) => build(self).map(Blow::Tamper).into_iter().collect(),
+            FaultBuilder::Tamper(build) => build(self).map(Blow::Tamper).into_iter().collect(),
             _ => self.faults().into_iter().map(|fault| self.blow(fault)).collect(),
         }
     }
@@ -62,12 +62,12 @@ impl Entry<'_, '_> {
     }
 
     /// Records an error at the entry's operand, such as the `A` in `crash: A`.
-    pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<Remedy>) {
+    pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<Suggestion>) {
         self.check.error(&self.named.span, what, help);
     }
 
     /// Records an error if a required key is missing.
-    fn needs<T>(&mut self, key: &str, field: &Maybe<T>, help: impl Into<Remedy>) {
+    fn needs<T>(&mut self, key: &str, field: &OptionalField<T>, help: impl Into<Suggestion>) {
         if field.is_none() {
             self.error(
                 format!("`{}` is missing the required key `{key}`", self.named.kind.key),
@@ -77,11 +77,11 @@ impl Entry<'_, '_> {
     }
 
     pub(super) fn seats(&mut self) -> Option<Vec<Seat>> {
-        let Given::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
+        let OperandValue::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
         Some(self.nodes(list)?.into_iter().map(|node| Seat(node.0)).collect())
     }
 
-    fn nodes(&mut self, list: &Maybe<NodeList>) -> Option<Vec<NodeId>> {
+    fn nodes(&mut self, list: &OptionalField<NodeList>) -> Option<Vec<NodeId>> {
         let at = list.as_ref()?;
         let list = at.value.as_ref()?;
         if list.0.is_empty() {
@@ -95,20 +95,20 @@ impl Entry<'_, '_> {
     }
 
     pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
-        let Given::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
+        let OperandValue::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
         let word = self.check.word(&self.named.span, &section(arrow)?.0);
         self.topology.arrow(self.check, &word)
     }
 
     /// Builds one fault for each buggify site.
     pub(super) fn sites(&mut self) -> Vec<FaultKind> {
-        let Given::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
-        let named = sites::named(self.check, &self.words.sites, names, cut_entry());
+        let OperandValue::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
+        let named = sites::named(self.check, &self.vocabulary.sites, names, cut_entry());
         named.into_iter().map(|site| FaultKind::Buggify { site }).collect()
     }
 
     pub(super) fn is_true(&mut self) -> bool {
-        let Given::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
+        let OperandValue::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
         if given(truth) == Some(false) {
             self.error(
                 "this entry has no effect when set to `false`",
@@ -119,12 +119,12 @@ impl Entry<'_, '_> {
     }
 
     pub(super) fn length(&mut self) -> Option<Delay> {
-        let Given::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
-        traps::within_reach(self.check, length)
+        let OperandValue::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
+        traps::bounded_delay(self.check, length)
     }
 
     pub(super) fn partition(&mut self) -> Option<FaultKind> {
-        let Given::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
+        let OperandValue::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
         let (check, topology) = (&mut *self.check, self.topology);
         let word = check.word(&self.named.span, &section(sides)?.0);
         let sides = word.split("|");
@@ -179,8 +179,8 @@ impl Entry<'_, '_> {
         if sets_nothing(&change) {
             self.error("this fault does not change any setting of the link", link_setting());
         }
-        let is_all = |arrow| section(arrow).is_some_and(|Arrow(text)| text == "all");
-        let ends = if matches!(&named.value, Given::Link(arrow) if is_all(arrow)) {
+        let is_all = |arrow| section(arrow).is_some_and(|LinkEndpoints(text)| text == "all");
+        let ends = if matches!(&named.value, OperandValue::Link(arrow) if is_all(arrow)) {
             if topology.has("all") {
                 let what = "`all` means every link here, not the links of the node named `all`";
                 self.check.warn(&named.span, what, "write a link as `A -> B`");
@@ -255,9 +255,9 @@ impl Entry<'_, '_> {
         self.needs("by", &self.keys.by, set("by", "+2s").or(set("by", "-500ms")));
         let by = self.keys.by.as_ref()?;
         let by_nanos = by.value?.0;
-        if by_nanos.unsigned_abs() > LONGEST.as_nanos() {
+        if by_nanos.unsigned_abs() > MAX_DURATION.as_nanos() {
             let sign = if by_nanos < 0 { "-" } else { "+" };
-            let help = limit(format!("{sign}{LONGEST_TEXT}"));
+            let help = limit(format!("{sign}{MAX_DURATION_TEXT}"));
             self.check.error(&by.span, "this clock jump is too large", help);
         }
         Some(FaultKind::Jump { seats: seats?, by_nanos })
@@ -287,7 +287,7 @@ impl Entry<'_, '_> {
     /// Builds a `corrupt` fault from the Byzantine nodes, their behaviour and their victims.
     pub(super) fn corruption(&mut self) -> Option<FaultKind> {
         let (seats, keys) = (self.seats(), self.keys);
-        let how = byzantine::how(self.check, &self.words.forgeries, &self.named.span, keys);
+        let how = byzantine::how(self.check, &self.vocabulary.forgeries, &self.named.span, keys);
         let towards = self.nodes(&keys.towards).map(|nodes| nodes.into_iter().collect());
         let how = how?;
         if let (Some(span), How::Twins | How::Amnesia) = (span(&keys.towards), how) {

@@ -10,34 +10,34 @@ use sim_core::trap::Trap;
 use sim_core::world::NetworkSettings;
 use sim_yaml::Node;
 
-use super::checker::{COUNTS_FROM_THE_BEGINNING, Checker, given, section, span, span_of};
-use super::doubtful::{self, Doubtful};
-use super::fault_entry::Entry;
+use super::ambiguous::{self, AmbiguousName};
+use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
+use super::fault_entry::FaultEntry;
 use super::kinds::{KINDS, Kind};
 use super::topology::Topology;
 use super::traps;
-use crate::de::At;
-use crate::fault_spec::{FaultSpec, Given, Named};
-use crate::remedy::{Remedy, remove, set, write};
+use crate::de::Spanned;
+use crate::fault_spec::{FaultClause, FaultSpec, OperandValue};
+use crate::remedy::{Suggestion, remove, set, write};
 use crate::schema::{Document, FaultKeys};
 use crate::vocabulary::Vocabulary;
 use sim_text::suggest;
 
 /// The compiled `faults` section.
 #[derive(Default)]
-pub(super) struct Plan {
-    pub(super) faults: Vec<Placed>,
+pub(super) struct FaultPlan {
+    pub(super) faults: Vec<SpannedFault>,
     pub(super) traps: Vec<Trap>,
     /// The source entry for each element of `traps`.
-    pub(super) entries: Vec<Triggered>,
+    pub(super) entries: Vec<TriggeredEntry>,
     /// The upgrades, indexed by the `to` field of their faults.
     pub(super) upgrades: Vec<Upgrade>,
     /// Node names that shadow a role or a placeholder.
-    pub(super) doubtful: Vec<Doubtful>,
+    pub(super) ambiguous: Vec<AmbiguousName>,
 }
 
 /// The location and display name of a triggered fault.
-pub(super) struct Triggered {
+pub(super) struct TriggeredEntry {
     pub(super) line: usize,
     /// The entry's index in `faults`.
     pub(super) number: usize,
@@ -45,7 +45,7 @@ pub(super) struct Triggered {
 }
 
 /// A fault and its position in the source.
-pub(super) struct Placed {
+pub(super) struct SpannedFault {
     pub(super) fault: Fault,
     pub(super) span: Range<usize>,
     /// Whether the fault may overlap other outages of the same node.
@@ -61,32 +61,32 @@ pub(super) struct Upgrade {
 }
 
 pub(super) fn faults(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
     network: &NetworkSettings,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
     (tree, document): (&Node, &Document),
     (calm, end): (Time, Time),
-) -> Plan {
+) -> FaultPlan {
     let list = section(&document.faults).map_or(&[][..], |list| list);
     let written = tree.get("faults").map_or(&[][..], Node::items);
-    let mut plan = Plan::default();
+    let mut plan = FaultPlan::default();
     for (entry, (at, written)) in list.iter().zip(written).enumerate() {
         let Some(FaultSpec { kinds, keys }) = &at.value else { continue };
         let extent = at.span.start..list.get(entry + 1).map_or(usize::MAX, |next| next.span.start);
         let Some(named) = only_kind(check, topology, (at, kinds), &extent) else { continue };
-        let Named { kind, span, .. } = named;
-        check_further(check, kind, written);
+        let FaultClause { kind, span, .. } = named;
+        check_extra_keys(check, kind, written);
         if keys.when.is_some() && kind.family == Family::Corrupt {
             check.error(span, "`corrupt` does not support `when`", at_a_time("0ms"));
             continue;
         }
         let names = kind.family.may_wait().then(|| names_at(named));
         if let Some(names) = &names {
-            plan.doubtful.extend(doubtful::names(check, topology, names, keys.when.is_none()));
+            plan.ambiguous.extend(ambiguous::names(check, topology, names, keys.when.is_none()));
         }
         let text = check.text;
-        let triggered = |by: &str| Triggered {
+        let triggered = |by: &str| TriggeredEntry {
             line: text[..span.start.min(text.len())].matches('\n').count() + 1,
             number: entry,
             name: format!("{} {by}", kind.key),
@@ -94,42 +94,44 @@ pub(super) fn faults(
         if keys.when.is_some() {
             let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
             let topology = &topology.with_placeholders(has_receiver);
-            let trap = traps::trap(check, words, named, (at, keys), calm);
-            for blow in (Entry { check, topology, network, words, named, keys }).blows() {
+            let trap = traps::trap(check, vocabulary, named, (at, keys), calm);
+            for blow in (FaultEntry { check, topology, network, vocabulary, named, keys }).actions()
+            {
                 plan.traps.extend(trap.clone().map(|trap| Trap { blow, ..trap }));
                 plan.entries.push(triggered("when"));
             }
             continue;
         }
-        check_is_timed(check, words, named, keys);
+        check_is_timed(check, vocabulary, named, keys);
         let times = times(check, at, keys, end);
         let by_role = names.and_then(|names| topology.with_role(&text[names]));
         let topology = by_role.as_ref().map_or(topology, |(topology, _)| topology);
-        let kinds = Entry { check, topology, network, words, named, keys }.faults();
+        let kinds = FaultEntry { check, topology, network, vocabulary, named, keys }.faults();
         let Some((at, until)) = times else { continue };
         for mut kind in kinds {
             if let Some((_, role)) = by_role {
-                plan.traps.push(traps::of_who_has(role, kind, (at, until)));
+                plan.traps.push(traps::for_role(role, kind, (at, until)));
                 plan.entries.push(triggered(role));
                 continue;
             }
             if !kind.is_kill()
                 && let FaultKind::Upgrade { seat, to } = &mut kind
             {
-                *to = u32::try_from(plan.upgrades.len()).expect("a file holds fewer");
+                *to =
+                    u32::try_from(plan.upgrades.len()).expect("the number of upgrades fits in u32");
                 plan.upgrades.push(Upgrade { node: NodeId(seat.0), at, entry });
             }
             let fault = Fault { at, until, kind };
             let regardless = given(&keys.regardless).unwrap_or(false);
-            plan.faults.push(Placed { fault, span: span.clone(), regardless });
+            plan.faults.push(SpannedFault { fault, span: span.clone(), regardless });
         }
     }
     plan
 }
 
 /// The source range that covers all of a fault's target names.
-fn names_at(named: &Named) -> Range<usize> {
-    let Given::Nodes(list) = &named.value else { return named.span.clone() };
+fn names_at(named: &FaultClause) -> Range<usize> {
+    let OperandValue::Nodes(list) = &named.value else { return named.span.clone() };
     match section(list).map_or(&[][..], |list| &list.0) {
         [first, .., last] => first.span.start..last.span.end,
         [only] => only.span.clone(),
@@ -139,11 +141,11 @@ fn names_at(named: &Named) -> Range<usize> {
 
 /// Returns an entry's fault type, and reports an error unless it has exactly one.
 fn only_kind<'k>(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
-    (at, kinds): (&At<FaultSpec>, &'k [Named]),
+    (at, kinds): (&Spanned<FaultSpec>, &'k [FaultClause]),
     extent: &Range<usize>,
-) -> Option<&'k Named> {
+) -> Option<&'k FaultClause> {
     // A misspelt fault type has already been reported as an unknown key.
     if kinds.is_empty() && !check.has_error_in(extent) {
         let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
@@ -151,7 +153,7 @@ fn only_kind<'k>(
         check.error(&at.span, "this entry does not specify a fault type", help);
     }
     let (first, others) = kinds.split_first()?;
-    for Named { kind, span, .. } in others {
+    for FaultClause { kind, span, .. } in others {
         let what = format!("one entry cannot contain both {} and {}", first.kind.one(), kind.one());
         let help = format!("start a separate entry: `- {}: …`", kind.key);
         check.error(span, what, remove(kind.key).or(help));
@@ -160,7 +162,7 @@ fn only_kind<'k>(
 }
 
 /// Rejects keys that belong to another kind of fault.
-fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
+fn check_extra_keys(check: &mut Diagnostics<'_>, kind: &Kind, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
             check.error(
@@ -171,8 +173,8 @@ fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
         }
     };
     for key in written.entries().iter().filter_map(|(key, _)| key.text()) {
-        let owner = KINDS.iter().find(|owner| owner.further.contains(&key));
-        if let Some(owner) = owner.filter(|_| !kind.further.contains(&key)) {
+        let owner = KINDS.iter().find(|owner| owner.extra_keys.contains(&key));
+        if let Some(owner) = owner.filter(|_| !kind.extra_keys.contains(&key)) {
             reject(key, &format!("it only applies to {}", owner.one()));
         }
     }
@@ -186,10 +188,15 @@ fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
 }
 
 /// Rejects fault types and keys that are only valid with `when`.
-fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, keys: &FaultKeys) {
+fn check_is_timed(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    named: &FaultClause,
+    keys: &FaultKeys,
+) {
     if named.kind.tampers() {
         let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
-        let help = traps::a_message(words);
+        let help = traps::a_message(vocabulary);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
         check.error(&named.span, what, help);
     }
@@ -203,8 +210,8 @@ fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, ke
 }
 
 fn times(
-    check: &mut Checker<'_>,
-    fault: &At<FaultSpec>,
+    check: &mut Diagnostics<'_>,
+    fault: &Spanned<FaultSpec>,
     keys: &FaultKeys,
     end: Time,
 ) -> Option<(Time, Option<Time>)> {
@@ -232,6 +239,6 @@ fn times(
 }
 
 /// Suggests replacing a trigger with a fixed time.
-pub(super) fn at_a_time(at: &str) -> Remedy {
+pub(super) fn at_a_time(at: &str) -> Suggestion {
     set("at", at).and(remove("when"))
 }

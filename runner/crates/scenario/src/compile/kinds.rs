@@ -8,84 +8,96 @@ use sim_core::fault::{Ailment, Family, FaultKind};
 use sim_core::id::{Endpoint, Seat};
 use sim_core::trap::{IT, REST, Tampering};
 
-use self::Build::{Many, One, Tamper};
+use self::FaultBuilder::{Many, One, Tamper};
 use self::Operand::{All, Length, Link, Nodes, Sides, Sites, Truth};
-use super::fault_entry::Entry;
+use super::fault_entry::FaultEntry;
 use crate::remedy::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
 pub(crate) static KINDS: &[Kind] = &[
-    Kind::new(Family::Partition, Sides, One(|it| it.partition())).ends("heal {targets}"),
+    Kind::new(Family::Partition, Sides, One(|entry| entry.partition())).ends("heal {targets}"),
     Kind { key: "isolate", ..Kind::new(Family::Partition, Nodes, One(isolate)) },
-    Kind::new(Family::Cut, Link, One(|it| it.link().map(|(from, to)| FaultKind::Cut { from, to })))
-        .ends("heal {targets}"),
+    Kind::new(
+        Family::Cut,
+        Link,
+        One(|entry| entry.link().map(|(from, to)| FaultKind::Cut { from, to })),
+    )
+    .ends("heal {targets}"),
     Kind::new(
         Family::Clog,
         Link,
-        One(|it| it.link().map(|(from, to)| FaultKind::Clog { from, to })),
+        One(|entry| entry.link().map(|(from, to)| FaultKind::Clog { from, to })),
     )
     .begins("clog {targets}: messages are held")
     .ends("{targets}: no longer clogged, held messages arrive"),
-    Kind::new(Family::Link, Link, Many(|it| it.changed_links()))
+    Kind::new(Family::Link, Link, Many(|entry| entry.changed_links()))
         .with(&["latency", "loss", "duplicate", "reorder"])
         .begins("{targets}: {settings}")
         .ends("{targets}: as before"),
-    Kind::new(Family::Crash, Nodes, One(|it| it.crash()))
+    Kind::new(Family::Crash, Nodes, One(|entry| entry.crash()))
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
         .ends("restart {targets}"),
-    Kind { key: "kill", ..Kind::new(Family::Crash, Nodes, Many(|it| it.kills())) }
+    Kind { key: "kill", ..Kind::new(Family::Crash, Nodes, Many(|entry| entry.kills())) }
         .ends("restart {targets}"),
-    Kind::new(Family::Restart, Nodes, One(|it| Some(FaultKind::Restart { seats: it.seats()? }))),
-    Kind::new(Family::Upgrade, Nodes, Many(|it| it.upgrades()))
+    Kind::new(
+        Family::Restart,
+        Nodes,
+        One(|entry| Some(FaultKind::Restart { seats: entry.seats()? })),
+    ),
+    Kind::new(Family::Upgrade, Nodes, Many(|entry| entry.upgrades()))
         .with(&["config"])
         .ends("restart {targets}, upgraded"),
-    Kind::new(Family::Pause, Nodes, One(|it| Some(FaultKind::Pause { seats: it.seats()? })))
+    Kind::new(Family::Pause, Nodes, One(|entry| Some(FaultKind::Pause { seats: entry.seats()? })))
         .ends("resume {targets}"),
-    Kind::new(Family::Resume, Nodes, One(|it| Some(FaultKind::Resume { seats: it.seats()? }))),
-    Kind::new(Family::Start, Nodes, One(|it| Some(FaultKind::Start { seats: it.seats()? }))),
-    Kind::new(Family::Leave, Nodes, One(|it| Some(FaultKind::Leave { seats: it.seats()? })))
+    Kind::new(
+        Family::Resume,
+        Nodes,
+        One(|entry| Some(FaultKind::Resume { seats: entry.seats()? })),
+    ),
+    Kind::new(Family::Start, Nodes, One(|entry| Some(FaultKind::Start { seats: entry.seats()? }))),
+    Kind::new(Family::Leave, Nodes, One(|entry| Some(FaultKind::Leave { seats: entry.seats()? })))
         .begins("{targets} leaves permanently"),
-    Kind::new(Family::Jump, Nodes, One(|it| it.jump()))
+    Kind::new(Family::Jump, Nodes, One(|entry| entry.jump()))
         .with(&["by"])
         .begins("the wall clock of {targets} jumps {settings}"),
     Kind::new(
         Family::ClockStops,
         Nodes,
-        One(|it| Some(FaultKind::ClockStops { seats: it.seats()? })),
+        One(|entry| Some(FaultKind::ClockStops { seats: entry.seats()? })),
     )
     .begins("the clock of {targets} stops")
     .ends("the clock of {targets} runs again"),
-    Kind::new(Family::DiskFails, Nodes, One(|it| it.disks(|_| Some(Ailment::Fails))))
+    Kind::new(Family::DiskFails, Nodes, One(|entry| entry.disks(|_| Some(Ailment::Fails))))
         .begins("the disk of {targets} fails")
         .ends("the disk of {targets} works again"),
-    Kind::new(Family::DiskFull, Nodes, One(|it| it.disks(|_| Some(Ailment::Full))))
+    Kind::new(Family::DiskFull, Nodes, One(|entry| entry.disks(|_| Some(Ailment::Full))))
         .begins("the disk of {targets} is full")
         .ends("the disk of {targets} has free space again"),
-    Kind::new(Family::DiskSlow, Nodes, One(|it| it.disks(Entry::slowness)))
+    Kind::new(Family::DiskSlow, Nodes, One(|entry| entry.disks(FaultEntry::slowness)))
         .with(&["fsync"])
         .begins("the disk of {targets} is slow: an fsync takes {settings}")
         .ends("the disk of {targets} is back to normal speed"),
-    Kind::new(Family::DiskRots, Nodes, One(|it| it.disks(Entry::rot)))
+    Kind::new(Family::DiskRots, Nodes, One(|entry| entry.disks(FaultEntry::rot)))
         .with(&["place"])
         .begins("{settings} record on the disk of {targets} is corrupted"),
-    Kind::new(Family::DiskForgets, Nodes, One(|it| it.disks(|_| Some(Ailment::Forgets))))
+    Kind::new(Family::DiskForgets, Nodes, One(|entry| entry.disks(|_| Some(Ailment::Forgets))))
         .begins("the disk of {targets} loses all its data"),
-    Kind::new(Family::Buggify, Sites, Many(|it| it.sites()))
+    Kind::new(Family::Buggify, Sites, Many(|entry| entry.sites()))
         .begins("buggify {targets}: at random")
         .ends("buggify {targets} ends"),
-    Kind::new(Family::Corrupt, Nodes, One(|it| it.corruption()))
+    Kind::new(Family::Corrupt, Nodes, One(|entry| entry.corruption()))
         .with(&["how", "towards", "late"])
         .begins("corrupt {targets}: {settings}")
         .ends("{targets} follows its protocol again"),
     Kind::new(Family::Heal, All, One(|_| Some(FaultKind::Heal))),
-    Kind::new(Family::Drop, Truth, Tamper(|it| it.is_true().then_some(Tampering::Drop))),
-    Kind::new(Family::Delay, Length, Tamper(|it| it.length().map(Tampering::Delay))),
-    Kind::new(Family::Copy, Length, Tamper(|it| it.length().map(Tampering::Copy))),
+    Kind::new(Family::Drop, Truth, Tamper(|entry| entry.is_true().then_some(Tampering::Drop))),
+    Kind::new(Family::Delay, Length, Tamper(|entry| entry.length().map(Tampering::Delay))),
+    Kind::new(Family::Copy, Length, Tamper(|entry| entry.length().map(Tampering::Copy))),
 ];
 
 /// Builds a partition that puts each selected node on its own side, and all remaining nodes on another.
-fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
+fn isolate(entry: &mut FaultEntry<'_, '_>) -> Option<FaultKind> {
     let (seats, topology) = (entry.seats()?, entry.topology);
     let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
     let others = match topology.sizes[..] {
@@ -123,8 +135,8 @@ pub struct Kind {
     /// The type of the value under `key`.
     pub operand: Operand,
     /// The additional keys that only this fault type accepts.
-    pub(super) further: &'static [&'static str],
-    pub(super) build: Build,
+    pub(super) extra_keys: &'static [&'static str],
+    pub(super) build: FaultBuilder,
     /// The trace message for the start of the fault, with placeholders `{key}`, `{targets}` and `{settings}`.
     pub beginning: &'static str,
     /// The trace message for the end of the fault, with the same placeholders.
@@ -151,21 +163,21 @@ pub enum Operand {
 }
 
 /// A function that converts an entry into engine faults. It may return nothing after recording an error.
-pub(super) enum Build {
-    One(fn(&mut Entry<'_, '_>) -> Option<FaultKind>),
-    Many(fn(&mut Entry<'_, '_>) -> Vec<FaultKind>),
+pub(super) enum FaultBuilder {
+    One(fn(&mut FaultEntry<'_, '_>) -> Option<FaultKind>),
+    Many(fn(&mut FaultEntry<'_, '_>) -> Vec<FaultKind>),
     /// Acts on the message that triggers the fault.
-    Tamper(fn(&mut Entry<'_, '_>) -> Option<Tampering>),
+    Tamper(fn(&mut FaultEntry<'_, '_>) -> Option<Tampering>),
 }
 
 impl Kind {
-    const fn new(family: Family, operand: Operand, build: Build) -> Self {
+    const fn new(family: Family, operand: Operand, build: FaultBuilder) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
-        Self { key, family, operand, further: &[], build, beginning, end: None }
+        Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
     }
 
-    const fn with(self, further: &'static [&'static str]) -> Self {
-        Self { further, ..self }
+    const fn with(self, extra_keys: &'static [&'static str]) -> Self {
+        Self { extra_keys, ..self }
     }
 
     const fn begins(self, beginning: &'static str) -> Self {
@@ -207,7 +219,12 @@ mod tests {
             assert_eq!(Kind::called(family.name()).map(|kind| kind.family), Some(family));
         }
         for kind in KINDS {
-            assert_eq!(KINDS.iter().filter(|it| it.key == kind.key).count(), 1, "{}", kind.key);
+            assert_eq!(
+                KINDS.iter().filter(|other| other.key == kind.key).count(),
+                1,
+                "{}",
+                kind.key
+            );
         }
     }
 
@@ -218,7 +235,7 @@ mod tests {
             let begins = format!("| `{}: ", kind.key);
             let row = manual.lines().find(|line| line.starts_with(&begins));
             let row = row.unwrap_or_else(|| panic!("no row begins with {begins}"));
-            assert!(kind.further.iter().all(|key| row.contains(&format!("`{key}"))), "{row}");
+            assert!(kind.extra_keys.iter().all(|key| row.contains(&format!("`{key}"))), "{row}");
         }
     }
 }

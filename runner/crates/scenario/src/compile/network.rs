@@ -7,16 +7,16 @@ use sim_core::world::{
     ClockSettings, DiskSettings, Endpoint, LinkSettings, NetworkSettings, Regions,
 };
 
-use super::checker::{Checker, given, section};
+use super::diagnostics::{Diagnostics, given, section};
 use super::topology::Topology;
-use crate::remedy::{Remedy, cut, meant, remove, set, set_at, write};
+use crate::remedy::{Suggestion, cut, meant, remove, set, set_at, write};
 use crate::schema::{Document, LinkSpec, NetworkSpec};
 use crate::vocabulary::Vocabulary;
 
 pub(super) fn network(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
     document: &Document,
 ) -> NetworkSettings {
     let mut network = NetworkSettings::default();
@@ -38,7 +38,7 @@ pub(super) fn network(
         if sets_nothing(link) {
             check.error(&at.span, "no settings are specified for this link", link_setting());
         }
-        if from.len() * to.len() > MOST_LINKS {
+        if from.len() * to.len() > MAX_LINKS {
             let help = "list fewer links: the limit is 1_000_000";
             check.error(&arrow.span, "too many links", help);
             continue;
@@ -61,32 +61,32 @@ pub(super) fn network(
             }
         }
     }
-    network.scheduler = scheduler(check, words, spec);
+    network.scheduler = scheduler(check, vocabulary, spec);
     network
 }
 
 /// The adversarial scheduler, and by how much it delays messages.
 fn scheduler(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     spec: &NetworkSpec,
 ) -> Option<(&'static str, Duration)> {
     let at = spec.scheduler.as_ref()?;
     let [(name, late)] = &at.value.as_ref()?.0[..] else {
-        let help = match words.schedulers.first() {
+        let help = match vocabulary.schedulers.first() {
             Some(name) => write(format!("{{ {name}: 10ms }}"))
                 .because("specify the scheduler's name and its delay"),
             None => remove("scheduler")
-                .because(format!("`{}` does not define any schedulers", words.protocol)),
+                .because(format!("`{}` does not define any schedulers", vocabulary.protocol)),
         };
         return check.reject(&at.span, "`scheduler` must contain exactly one entry", help);
     };
     let text = name.value.as_deref()?;
-    let names = || words.schedulers.iter().copied();
+    let names = || vocabulary.schedulers.iter().copied();
     let Some(known) = names().find(|known| *known == text) else {
-        let help = match words.schedulers[..] {
+        let help = match vocabulary.schedulers[..] {
             [] => remove("scheduler")
-                .because(format!("`{}` does not define any schedulers", words.protocol)),
+                .because(format!("`{}` does not define any schedulers", vocabulary.protocol)),
             _ => meant(text, names(), "The schedulers are"),
         };
         return check.reject(&name.span, format!("unknown scheduler `{text}`"), help);
@@ -127,7 +127,7 @@ pub(super) const fn sets_nothing(link: &LinkSpec) -> bool {
         && link.reorder.is_none()
 }
 
-fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> Regions {
+fn regions(check: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec) -> Regions {
     let mut names: Vec<&str> = Vec::new();
     let mut regions = Regions::default();
     for (node, region, _) in &topology.regions {
@@ -206,9 +206,9 @@ pub(super) fn clocks(topology: &Topology, document: &Document) -> ClockSettings 
     settings
 }
 
-const MOST_LINKS: usize = 1_000_000;
+const MAX_LINKS: usize = 1_000_000;
 
 /// Suggests a setting for an empty link entry.
-pub(super) fn link_setting() -> Remedy {
+pub(super) fn link_setting() -> Suggestion {
     set("loss", "10%").because("a link accepts `latency`, `loss`, `duplicate` and `reorder`")
 }

@@ -12,11 +12,11 @@ use sim_core::id::{NodeId, Seat};
 use sim_core::time::Time;
 use sim_core::world::{Endpoint, World};
 
-use super::checker::{Checker, section};
+use super::diagnostics::{Diagnostics, section};
 use super::roles::Roles;
-use super::timeline::{Change, changes};
+use super::timeline::{FaultEvent, changes};
 use crate::Expect;
-use crate::de::At;
+use crate::de::Spanned;
 use crate::schema::{Document, ScriptLine};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
@@ -24,8 +24,8 @@ use sim_text::suggest;
 
 /// Checks that `needed` nodes are available for the `reply` property and for the script's expected results.
 pub(super) fn quorum(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     document: &Document,
     names: &Names,
     world: &World,
@@ -33,14 +33,14 @@ pub(super) fn quorum(
     (needed, roles): (usize, &dyn Fn() -> Roles),
 ) {
     let unplanned = document.swarm.is_some() || !world.traps.is_empty();
-    if needed <= 1 || unplanned || may_change_members(words, document, world) {
+    if needed <= 1 || unplanned || may_change_members(vocabulary, document, world) {
         return;
     }
-    let plan = Plan { world, needed };
+    let plan = QuorumCheck { world, needed };
     let nodes = world.nodes;
-    let who = words.protocol;
+    let who = vocabulary.protocol;
     let help = || {
-        let roles = (words.roles.len() > 1).then(|| roles().told(names)).flatten();
+        let roles = (vocabulary.roles.len() > 1).then(|| roles().told(names)).flatten();
         let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
         format!(
             "`{who}` requires {needed} of {nodes} nodes to answer a request{roles}; make \
@@ -56,9 +56,9 @@ pub(super) fn quorum(
             format!("only {list} are up and connected")
         }
     };
-    let is_lesson = expect.violated.contains(&builtin::REPLY);
+    let expects_violation = expect.violated.contains(&builtin::REPLY);
     let calm = world.last_fault();
-    if let Some(span) = reply(document).filter(|_| !is_lesson)
+    if let Some(span) = reply(document).filter(|_| !expects_violation)
         && let Some(group) = plan.shortfall(calm, world.end, None)
     {
         let what = format!("no request can be answered: from {calm:?} onwards, {}", shown(&group));
@@ -81,12 +81,12 @@ pub(super) fn quorum(
 
 /// Whether `needed` nodes are up and connected at some time after the last planned fault.
 pub(super) fn remains(world: &World, needed: usize) -> bool {
-    Plan { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
+    QuorumCheck { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
 }
 
 /// Whether the membership can change, because nodes join or leave or the scenario uses an administrative operation.
-fn may_change_members(words: &Vocabulary, document: &Document, world: &World) -> bool {
-    let orders = words.operations.get(words.usual_operations..).unwrap_or_default();
+fn may_change_members(vocabulary: &Vocabulary, document: &Document, world: &World) -> bool {
+    let orders = vocabulary.operations.get(vocabulary.usual_operations..).unwrap_or_default();
     let is_order = |text: &str| orders.contains(&text.split(' ').next().unwrap_or_default());
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     let tasks =
@@ -105,7 +105,7 @@ fn reply(document: &Document) -> Option<Range<usize>> {
 }
 
 /// If a script line expects a successful reply, returns the position of that expectation and the time of the request.
-fn wants_an_answer(line: &At<ScriptLine>) -> Option<(Range<usize>, Time)> {
+fn wants_an_answer(line: &Spanned<ScriptLine>) -> Option<(Range<usize>, Time)> {
     let spec = line.value.as_ref()?;
     let expect = spec.expect.as_ref()?;
     let end = expect.value.as_deref()?;
@@ -113,12 +113,12 @@ fn wants_an_answer(line: &At<ScriptLine>) -> Option<(Range<usize>, Time)> {
     (end == "ok" || end.starts_with("value ")).then(|| (expect.span.clone(), Time::ZERO + at))
 }
 
-struct Plan<'a> {
+struct QuorumCheck<'a> {
     world: &'a World,
     needed: usize,
 }
 
-impl Plan<'_> {
+impl QuorumCheck<'_> {
     /// Returns `None` if a quorum exists at any time in this range. Otherwise returns the largest connected group,
     /// preferring one that contains `of`, because a client at that node cannot reach other groups.
     fn shortfall(&self, from: Time, until: Time, of: Option<NodeId>) -> Option<Vec<NodeId>> {
@@ -131,13 +131,15 @@ impl Plan<'_> {
         let largest = |groups: &mut dyn Iterator<Item = &Vec<NodeId>>| {
             groups.max_by_key(|group| group.len()).cloned()
         };
-        let own = of.and_then(|node| largest(&mut groups.iter().filter(|it| it.contains(&node))));
+        let own =
+            of.and_then(|node| largest(&mut groups.iter().filter(|group| group.contains(&node))));
         own.or_else(|| largest(&mut groups.iter())).or_else(|| Some(Vec::new()))
     }
 
     /// The groups of connected live nodes, after applying all faults up to and including `time`.
     fn groups(&self, time: Time) -> Vec<Vec<NodeId>> {
-        let mut state = State { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
+        let mut state =
+            Connectivity { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
         for change in changes(&self.world.faults).iter().take_while(|change| change.time <= time) {
             state.apply(change);
         }
@@ -146,14 +148,14 @@ impl Plan<'_> {
 }
 
 /// Which nodes are up, and which links are blocked (with the index of the fault that blocks them).
-struct State<'a> {
+struct Connectivity<'a> {
     up: Vec<bool>,
     apart: Vec<(usize, Targets<'a>)>,
 }
 
-impl<'a> State<'a> {
-    fn apply(&mut self, change: &Change<'a>) {
-        let Change { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
+impl<'a> Connectivity<'a> {
+    fn apply(&mut self, change: &FaultEvent<'a>) {
+        let FaultEvent { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
         match (kind.family(), kind.targets()) {
             (Family::Heal, _) => self.apart.clear(),
             // A degraded link still counts as connected.

@@ -10,15 +10,15 @@ use sim_core::subject::{Finding, Remark};
 use sim_text::words::many;
 use sim_yaml::Node;
 
-use super::checker::Checker;
 use super::config::list;
+use super::diagnostics::Diagnostics;
 use super::faults::Upgrade;
 use super::topology::Topology;
 use crate::Configs;
 use crate::remedy::{remove, set, set_at, write};
 
 /// All cluster configurations that can occur in a scenario's runs.
-pub(super) struct Clusters<'a> {
+pub(super) struct ClusterVariants<'a> {
     pub(super) topology: &'a Topology,
     pub(super) regions: &'a [Option<u16>],
     pub(super) configs: &'a Configs<ConfigId>,
@@ -27,7 +27,12 @@ pub(super) struct Clusters<'a> {
     pub(super) upgrades: &'a [Upgrade],
 }
 
-pub(super) fn review(check: &mut Checker<'_>, tree: &Node, terms: &dyn Terms, all: &Clusters<'_>) {
+pub(super) fn review(
+    check: &mut Diagnostics<'_>,
+    tree: &Node,
+    terms: &dyn Terms,
+    all: &ClusterVariants<'_>,
+) {
     let mut reporter = Reporter { check, tree, topology: all.topology, seen: BTreeSet::new() };
     let of_swarm = tree.get("swarm").and_then(|swarm| swarm.get("config"));
     let variants = if all.drawn.is_empty() { std::slice::from_ref(all.configs) } else { all.drawn };
@@ -57,7 +62,7 @@ pub(super) fn review(check: &mut Checker<'_>, tree: &Node, terms: &dyn Terms, al
 
 /// Reports at most one remark per scenario value, even if many nodes share that value.
 struct Reporter<'a, 'text> {
-    check: &'a mut Checker<'text>,
+    check: &'a mut Diagnostics<'text>,
     tree: &'a Node,
     topology: &'a Topology,
     /// The source positions that have already been reported.
@@ -85,17 +90,21 @@ impl<'a> Reporter<'a, '_> {
             }
             Finding::Ignored { key } => {
                 // Only warn about a cluster-wide value if every node ignores it.
-                let by_all =
-                    || all.iter().filter(|it| it.finding == *finding).count() == size as usize;
-                let inherited =
-                    || inherited(key).filter(|it| !self.seen.contains(&it.span.start) && by_all());
-                if let Some(value) = own(key).or_else(inherited).filter(|it| self.is_new(it)) {
+                let by_all = || {
+                    all.iter().filter(|other| other.finding == *finding).count() == size as usize
+                };
+                let inherited = || {
+                    inherited(key)
+                        .filter(|value| !self.seen.contains(&value.span.start) && by_all())
+                };
+                if let Some(value) = own(key).or_else(inherited).filter(|value| self.is_new(value))
+                {
                     let what = format!("`{key}` has no effect");
                     self.check.warn(&value.span, what, remove(key).because(reason));
                 }
             }
             Finding::Differs { key } => {
-                if let Some(value) = own(key).filter(|it| self.is_new(it)) {
+                if let Some(value) = own(key).filter(|value| self.is_new(value)) {
                     let what = format!("`{key}` is not the same on all nodes");
                     let help = set_at(["config", key], value.text().unwrap_or("…"));
                     self.check.warn(&value.span, what, help.because(reason));
@@ -103,7 +112,7 @@ impl<'a> Reporter<'a, '_> {
             }
             Finding::NoRegion => {
                 if let (Some(entry), Some((_, region, _))) =
-                    (entry.filter(|it| self.is_new(it)), self.topology.regions.first())
+                    (entry.filter(|value| self.is_new(value)), self.topology.regions.first())
                 {
                     let what = "this node has no `region`, although other nodes have one";
                     self.check.warn(&entry.span, what, set("region", region).because(reason));
@@ -120,7 +129,7 @@ impl<'a> Reporter<'a, '_> {
             Finding::Unusable { key, fix } => {
                 let value =
                     own(key).or_else(|| inherited(key)).or_else(|| self.tree.get("protocol"));
-                if let Some(value) = value.filter(|it| self.is_new(it)) {
+                if let Some(value) = value.filter(|value| self.is_new(value)) {
                     self.check.error(&value.span, reason, fix.as_str());
                 }
             }

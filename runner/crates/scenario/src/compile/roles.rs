@@ -8,8 +8,8 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::World;
 use sim_yaml::{Node, Value};
 
-use super::checker::Checker;
-use super::config::{Reader, list};
+use super::config::{ConfigReader, list};
+use super::diagnostics::Diagnostics;
 use crate::remedy::{meant, remove};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
@@ -80,14 +80,14 @@ pub(super) fn arranged(
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
     wanted.iter().flatten().next()?;
     // Errors are reported when the arranged scenario is compiled.
-    let mut check = Checker {
+    let mut check = Diagnostics {
         text,
         problems: Vec::new(),
         warnings: Vec::new(),
         chaos: None,
         embedded_messages: &[],
     };
-    let mut reader = Reader { terms: &mut *terms, flaws: &words.flaws };
+    let mut reader = ConfigReader { terms: &mut *terms, flaws: &words.flaws };
     let configs = reader.configs(&mut check, tree, &[])?;
     let Roles(given) = Roles::of(terms, &configs.cluster(u32::try_from(wanted.len()).ok()?));
     let mut arranged = tree.clone();
@@ -117,7 +117,7 @@ fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
 
 /// Checks that each node starts in the role that it requests.
 pub(super) fn check(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     tree: &Node,
     (words, names): (&Vocabulary, &Names),
     roles: impl Fn() -> Roles,
@@ -128,7 +128,8 @@ pub(super) fn check(
     }
     let roles = roles();
     for (written, given) in named.into_iter().zip(&roles.0) {
-        let Some((span, role)) = written.and_then(|it| Some((&it.span, it.text()?))) else {
+        let Some((span, role)) = written.and_then(|value| Some((&value.span, value.text()?)))
+        else {
             continue;
         };
         let (protocol, distinct) = (words.protocol, roles.distinct());
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn roles_are_told_if_they_differ() {
+    fn roles_are_described_if_they_differ() {
         let told = |caches| {
             let roles = [vec![Some("database")], vec![Some("cache"); caches]].concat();
             Roles(roles).told(&Names::letters(10))

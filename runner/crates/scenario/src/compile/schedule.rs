@@ -8,18 +8,18 @@ use sim_core::protocol::Kind;
 use sim_core::schedule::{Chosen, ChosenFate, StepName};
 use sim_core::world::Endpoint;
 
-use super::checker::{Checker, Word, given, section, span};
+use super::diagnostics::{Diagnostics, Token, given, section, span};
 use super::topology::Topology;
 use crate::Decision;
-use crate::de::At;
-use crate::remedy::{Remedy, cut_entry, meant, remove, replace, set, write};
-use crate::schema::{DecisionSpec, Document, Is, WhenSpec};
+use crate::de::Spanned;
+use crate::remedy::{Suggestion, cut_entry, meant, remove, replace, set, write};
+use crate::schema::{ChoiceValue, DecisionSpec, Document, WhenSpec};
 use crate::vocabulary::Vocabulary;
 
 pub(super) fn schedule(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
     document: &Document,
 ) -> Vec<Decision> {
     let list = section(&document.schedule).map_or(&[][..], |list| list);
@@ -30,7 +30,7 @@ pub(super) fn schedule(
         check_extras(check, key, spec);
         let Some(text) = anchor.value.as_deref() else { continue };
         let (at, word) = (&anchor.span, check.word(&anchor.span, text));
-        let entry = Entry { topology, words, spec, at, word };
+        let entry = ScheduleEntry { topology, vocabulary, spec, at, word };
         let chosen = match key {
             "message" => message(check, entry),
             "choice" => choice(check, entry),
@@ -49,21 +49,21 @@ pub(super) fn schedule(
 }
 
 /// A schedule entry, together with the names that it can refer to.
-struct Entry<'a> {
+struct ScheduleEntry<'a> {
     topology: &'a Topology,
-    words: &'a Vocabulary,
+    vocabulary: &'a Vocabulary,
     spec: &'a DecisionSpec,
     /// The source position of `word`, which identifies the decision.
     at: &'a Range<usize>,
-    word: Word<'a>,
+    word: Token<'a>,
 }
 
 /// Returns the key and value that identify an entry's decision.
 fn key<'s>(
-    check: &mut Checker<'_>,
-    at: &At<DecisionSpec>,
+    check: &mut Diagnostics<'_>,
+    at: &Spanned<DecisionSpec>,
     spec: &'s DecisionSpec,
-) -> Option<(&'static str, &'s At<String>)> {
+) -> Option<(&'static str, &'s Spanned<String>)> {
     let keys = [
         ("message", &spec.message),
         ("choice", &spec.choice),
@@ -71,7 +71,7 @@ fn key<'s>(
         ("left", &spec.left),
         ("crash", &spec.crash),
     ];
-    let mut given: Vec<(&str, &At<String>)> =
+    let mut given: Vec<(&str, &Spanned<String>)> =
         keys.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
     given.sort_by_key(|(_, value)| value.span.start);
     let mut given = given.into_iter();
@@ -80,14 +80,14 @@ fn key<'s>(
             cut_entry().or("add one of the keys `message`, `choice`, `sync`, `left` or `crash`");
         return check.reject(&at.span, "this schedule entry does not say what it controls", help);
     };
-    for (key, At { span, .. }) in given {
+    for (key, Spanned { span, .. }) in given {
         let what = format!("one entry cannot contain both `{}` and `{key}`", first.0);
         check.error(span, what, remove(key).or(format!("start a separate entry: `- {key}: …`")));
     }
     Some(first)
 }
 
-fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
+fn check_extras(check: &mut Diagnostics<'_>, key: &str, spec: &DecisionSpec) {
     let extras = [
         ("delay", span(&spec.delay), "message"),
         ("drop", span(&spec.drop), "message"),
@@ -113,15 +113,15 @@ fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
     }
 }
 
-fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
-    let Entry { topology, words, spec, at, word } = entry;
+fn message(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+    let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
     let fate = fate(check, at, spec);
     let Some((from, rest)) = word.split_once("->") else {
         let what = format!("`{}` does not identify a message", word.text);
-        return check.reject(&word.span, what, a_message(topology, words));
+        return check.reject(&word.span, what, a_message(topology, vocabulary));
     };
     let Some((to, kind)) = rest.split_once(" ") else {
-        let kind = words.messages.first().copied().unwrap_or("…");
+        let kind = vocabulary.messages.first().copied().unwrap_or("…");
         let help = write(format!("{} {kind}#1", word.text));
         return check.reject(&word.span, "missing message type", help);
     };
@@ -130,12 +130,12 @@ fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let (from, to, (kind, nth)) = (from?, to?, numbered?);
     let what = match (from, to) {
         (Endpoint::Seat(_), Endpoint::Seat(_)) => {
-            Parcel::Message(message_kind(check, words, &kind)?)
+            Parcel::Message(message_kind(check, vocabulary, &kind)?)
         }
         (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => Parcel::Request,
         (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => Parcel::Reply,
         (Endpoint::Client(_), Endpoint::Client(_)) => {
-            let help = a_message(topology, words);
+            let help = a_message(topology, vocabulary);
             return check.reject(&word.span, "clients cannot send messages to each other", help);
         }
         (Endpoint::Client(_), Endpoint::Seat(_)) => {
@@ -167,7 +167,7 @@ fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     Some(Chosen::Message { sent: Sent { from, to, what }, nth, fate: fate? })
 }
 
-fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Option<ChosenFate> {
+fn fate(check: &mut Diagnostics<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Option<ChosenFate> {
     let (after, copy) = (check.length(&spec.delay), check.length(&spec.copy));
     match &spec.drop {
         Some(drop) if drop.value == Some(false) => {
@@ -178,7 +178,7 @@ fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Opti
             let others = ["delay", "copy"].into_iter();
             let given =
                 others.zip([spec.delay.is_some(), spec.copy.is_some()]).filter(|(_, given)| *given);
-            let rest = given.map(|(key, _)| remove(key)).reduce(Remedy::and);
+            let rest = given.map(|(key, _)| remove(key)).reduce(Suggestion::and);
             check.reject(&drop.span, what, remove("drop").or(rest.unwrap_or_default()))
         }
         Some(drop) => drop.value.map(|_| ChosenFate::Lost),
@@ -190,8 +190,8 @@ fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Opti
     }
 }
 
-fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
-    let Entry { topology, words, spec, at, word } = entry;
+fn choice(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+    let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
     let Some(is) = &spec.is else {
         let is_timer = word.text.contains(' ');
         let help = set("is", if is_timer { "180ms" } else { "0" });
@@ -200,7 +200,7 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Some((node, timer)) = word.split_once(" ") else {
         let (node, nth) = numbered(check, &word)?;
         let seat = seat(check, topology, &node)?;
-        let Is::Pick(is) = is_a(check, is, "0")? else {
+        let ChoiceValue::Pick(is) = is_a(check, is, "0")? else {
             let help = write("1")
                 .because("options are numbered from 0; for a yes-or-no choice, 1 means yes");
             return check.reject(&is.span, "`is` must be a number here, not a duration", help);
@@ -209,10 +209,12 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     };
     let seat = seat(check, topology, &node);
     let (timer, nth) = numbered(check, &timer)?;
-    check_timer(check, words, &timer)?;
+    check_timer(check, vocabulary, &timer)?;
     match is_a(check, is, "180ms")? {
-        Is::Length(is) => Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is }),
-        Is::Pick(_) => check.reject(
+        ChoiceValue::Length(is) => {
+            Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is })
+        }
+        ChoiceValue::Pick(_) => check.reject(
             &is.span,
             "the duration of a timer must include a unit",
             in_milliseconds(check, is),
@@ -220,8 +222,8 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     }
 }
 
-fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
-    let Entry { topology, spec, at, word, .. } = entry;
+fn sync(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+    let ScheduleEntry { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
         let help = set("is", "20ms").because("`is` sets how long the sync takes");
         return check.reject(at, "this `sync` entry needs a duration (the key `is`)", help);
@@ -229,8 +231,8 @@ fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
     match is_a(check, is, "20ms")? {
-        Is::Length(is) => Some(Chosen::Sync { seat, nth, is }),
-        Is::Pick(_) => check.reject(
+        ChoiceValue::Length(is) => Some(Chosen::Sync { seat, nth, is }),
+        ChoiceValue::Pick(_) => check.reject(
             &is.span,
             "the duration of a sync must include a unit",
             in_milliseconds(check, is),
@@ -239,8 +241,8 @@ fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
 }
 
 /// Compiles a `left` entry, which sets how many unsynced writes survive a crash.
-fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
-    let Entry { topology, spec, at, word, .. } = entry;
+fn left(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+    let ScheduleEntry { topology, spec, at, word, .. } = entry;
     let Some(kept) = &spec.kept else {
         let help = set("kept", "0");
         let help = help.because(
@@ -255,16 +257,16 @@ fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     Some(Chosen::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
 }
 
-fn crash(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
-    let Entry { topology, words, spec, at, word } = entry;
+fn crash(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+    let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
     let seat = seat(check, topology, &word);
     let lasting = check.length(&spec.lasting);
     let Some(when) = &spec.when else {
-        let step = words.messages.first().copied().unwrap_or("start");
+        let step = vocabulary.messages.first().copied().unwrap_or("start");
         let help = set("when", format!("{{ step: {step}#1, after_effect: 1 }}"));
         return check.reject(at, "`crash` is missing the required key `when`", help);
     };
-    let (step, nth) = step(check, words, when)?;
+    let (step, nth) = step(check, vocabulary, when)?;
     let Some(after) = &when.value.as_ref()?.after_effect else {
         let help = set("after_effect", "1")
             .because("with 0, the node crashes before the step's first effect");
@@ -274,10 +276,14 @@ fn crash(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     Some(Chosen::Crash { seat: seat?, step, nth, crash: MidStepCrash { after, lasting } })
 }
 
-fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Option<(StepName, u64)> {
+fn step(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    at: &Spanned<WhenSpec>,
+) -> Option<(StepName, u64)> {
     let spec = at.value.as_ref()?;
     let Some(step) = &spec.step else {
-        let step = words.messages.first().copied().unwrap_or("start");
+        let step = vocabulary.messages.first().copied().unwrap_or("start");
         return check.reject(
             &at.span,
             "`when` is missing the required key `step`",
@@ -286,18 +292,18 @@ fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Optio
     };
     let word = check.word(&step.span, step.value.as_deref()?);
     let (name, nth) = numbered(check, &word)?;
-    Some((step_name(check, words, &name, &[])?, nth))
+    Some((step_name(check, vocabulary, &name, &[])?, nth))
 }
 
 /// Looks up a step by name. `others` are extra candidates for spelling suggestions. If a message and a timer share a
 /// name, the bare name refers to the message and `timer NAME` to the timer.
 pub(super) fn step_name(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
-    name: &Word<'_>,
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    name: &Token<'_>,
     others: &[&str],
 ) -> Option<StepName> {
-    let message = words.messages.iter().position(|known| *known == name.text);
+    let message = vocabulary.messages.iter().position(|known| *known == name.text);
     let message = message.and_then(|kind| u8::try_from(kind).ok());
     let timer = name.text.strip_prefix("timer ").unwrap_or(name.text);
     match (name.text, message) {
@@ -305,12 +311,12 @@ pub(super) fn step_name(
         ("start", _) => Some(StepName::Start),
         ("request", _) => Some(StepName::Request),
         ("disk", _) => Some(StepName::Disk),
-        _ if words.timers.is_empty() || words.timers.contains(&head(timer)) => {
+        _ if vocabulary.timers.is_empty() || vocabulary.timers.contains(&head(timer)) => {
             Some(StepName::Timer(timer.into()))
         }
         (unknown, _) => {
             let others_too = ["start", "request", "disk"];
-            let all = words.messages.iter().chain(words.timers).chain(others).copied();
+            let all = vocabulary.messages.iter().chain(vocabulary.timers).chain(others).copied();
             let all = all.chain(others_too);
             let help = meant(unknown, all, "The steps are");
             check.reject(&name.span, format!("unknown step `{unknown}`"), help)
@@ -319,7 +325,7 @@ pub(super) fn step_name(
 }
 
 /// Splits a reference such as `AppendEntries#3` into its name and number.
-fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u64)> {
+fn numbered<'w>(check: &mut Diagnostics<'_>, word: &Token<'w>) -> Option<(Token<'w>, u64)> {
     // The name may contain a number too: `Doubt(c1#1)#2`.
     let Some((name, number)) = word.rsplit_once("#") else {
         let behind = check.text.get(word.span.end..).unwrap_or_default();
@@ -349,7 +355,7 @@ fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u
     }
 }
 
-fn one_end(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Option<Endpoint> {
+fn one_end(check: &mut Diagnostics<'_>, topology: &Topology, word: &Token<'_>) -> Option<Endpoint> {
     let ends = topology.endpoints(check, word);
     match ends[..] {
         [] => None,
@@ -361,17 +367,17 @@ fn one_end(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Opt
     }
 }
 
-fn seat(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Option<Seat> {
+fn seat(check: &mut Diagnostics<'_>, topology: &Topology, word: &Token<'_>) -> Option<Seat> {
     topology.node(check, word).map(|node| Seat(node.0))
 }
 
 pub(super) fn message_kind(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
-    word: &Word<'_>,
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    word: &Token<'_>,
 ) -> Option<Kind> {
-    let Some(kind) = words.messages.iter().position(|known| *known == word.text) else {
-        let help = meant(word.text, words.messages.iter().copied(), "The message types are");
+    let Some(kind) = vocabulary.messages.iter().position(|known| *known == word.text) else {
+        let help = meant(word.text, vocabulary.messages.iter().copied(), "The message types are");
         return check.reject(&word.span, format!("unknown message type `{}`", word.text), help);
     };
     u8::try_from(kind).ok().map(Kind)
@@ -379,11 +385,15 @@ pub(super) fn message_kind(
 
 /// Rejects an unknown timer. If the protocol does not list its timers, any name is accepted here and checked during the
 /// run.
-fn check_timer(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> Option<()> {
-    if words.timers.is_empty() || words.timers.contains(&head(word.text)) {
+fn check_timer(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    word: &Token<'_>,
+) -> Option<()> {
+    if vocabulary.timers.is_empty() || vocabulary.timers.contains(&head(word.text)) {
         return Some(());
     }
-    let help = meant(word.text, words.timers.iter().copied(), "The timers are");
+    let help = meant(word.text, vocabulary.timers.iter().copied(), "The timers are");
     check.reject(&word.span, format!("unknown timer `{}`", word.text), help)
 }
 
@@ -392,7 +402,11 @@ fn head(timer: &str) -> &str {
     timer.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next().unwrap_or(timer)
 }
 
-fn is_a(check: &mut Checker<'_>, at: &At<Is>, example: &str) -> Option<Is> {
+fn is_a(
+    check: &mut Diagnostics<'_>,
+    at: &Spanned<ChoiceValue>,
+    example: &str,
+) -> Option<ChoiceValue> {
     if at.value.is_none() && !check.has_error_in(&at.span) {
         check.error(&at.span, "missing value for `is`", write(example));
     }
@@ -429,15 +443,15 @@ fn written(key: &str, value: &str, spec: &DecisionSpec) -> String {
 }
 
 /// Suggests an example of a valid message reference.
-fn a_message(topology: &Topology, words: &Vocabulary) -> Remedy {
+fn a_message(topology: &Topology, vocabulary: &Vocabulary) -> Suggestion {
     let mut names = topology.names.iter();
     let (from, to) = (names.next().unwrap_or("A"), names.next().unwrap_or("B"));
-    let kind = words.messages.first().copied().unwrap_or("…");
+    let kind = vocabulary.messages.first().copied().unwrap_or("…");
     let others = "clients send `request#1` and receive `reply#1`";
     write(format!("{from} -> {to} {kind}#1")).because(others)
 }
 
 /// Suggests appending `ms` to a bare number.
-fn in_milliseconds(check: &Checker<'_>, at: &At<Is>) -> Remedy {
+fn in_milliseconds(check: &Diagnostics<'_>, at: &Spanned<ChoiceValue>) -> Suggestion {
     write(format!("{}ms", &check.text[at.span.clone()]))
 }

@@ -1,13 +1,13 @@
 //! Resolves `buggify` sites, where a protocol can take a legal but unlikely path.
 
-use super::checker::Checker;
-use crate::de::{At, OneOrMore};
-use crate::remedy::{Remedy, meant, remove, write};
-use crate::schema::{Maybe, SwarmFaults};
+use super::diagnostics::Diagnostics;
+use crate::de::{OneOrMore, Spanned};
+use crate::remedy::{Suggestion, meant, remove, write};
+use crate::schema::{OptionalField, SwarmFaults};
 
 /// The sites that a swarm may enable, given as a list of names or as `all`.
 pub(super) fn drawn(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     sites: &[&'static str],
     faults: Option<&SwarmFaults>,
 ) -> Vec<&'static str> {
@@ -21,12 +21,12 @@ pub(super) fn drawn(
 
 /// Resolves a list of site names. `without` is the fix to suggest if the protocol has no sites.
 pub(super) fn named(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     sites: &[&'static str],
-    field: &Maybe<OneOrMore<At<String>>>,
-    without: Remedy,
+    field: &OptionalField<OneOrMore<Spanned<String>>>,
+    without: Suggestion,
 ) -> Vec<&'static str> {
-    if let Some(At { span, value: Some(names) }) = field
+    if let Some(Spanned { span, value: Some(names) }) = field
         && names.0.is_empty()
     {
         let help = sites.first().map_or_else(|| "remove it".into(), |site| write(*site));

@@ -8,19 +8,19 @@ use sim_core::time::{Duration, Time};
 use sim_core::units::Between;
 use sim_yaml::Node;
 
-use super::checker::{Checker, given, section, span_of};
-use crate::de::{At, OneOrMore};
+use super::diagnostics::{Diagnostics, given, section, span_of};
+use crate::de::{OneOrMore, Spanned};
 use crate::error::Problem;
 use crate::remedy::{meant, remove_at, set, set_at, write};
 use crate::schema::{
-    Document, Maybe, SwarmClients, SwarmDecay, SwarmDisk, SwarmFaults, SwarmPause, SwarmPriorities,
-    SwarmSpec,
+    Document, OptionalField, SwarmClients, SwarmDataLoss, SwarmDisk, SwarmFaults, SwarmPause,
+    SwarmPriorities, SwarmSpec,
 };
 use crate::shape::keys_of;
 use crate::swarm_all::{ALL, EXTENDS};
 
 pub(super) fn swarm(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     (tree, document): (&Node, &Document),
     corrupt: Option<Liars>,
     chaos: Option<Time>,
@@ -58,7 +58,7 @@ pub(super) fn swarm(
         disks: disks(check, section(&spec.disk), faults, chaos),
         corrupt,
         traps: None,
-        priorities: section(&spec.priorities).and_then(|it| priorities(check, spec, it)),
+        priorities: section(&spec.priorities).and_then(|value| priorities(check, spec, value)),
         think: section(&spec.clients).and_then(|clients| think(check, document, clients)),
         keys: section(&spec.clients).map_or_else(Vec::new, |clients| keys(check, clients)),
         some_operations: section(&spec.clients).is_some_and(|clients| mix(check, clients)),
@@ -84,7 +84,7 @@ pub(super) fn unknown_name(tree: &Node) -> Option<Problem> {
     Some(Problem::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
 }
 
-fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> Chance {
+fn keep_each(check: &mut Diagnostics<'_>, at: &Spanned<SwarmSpec>, spec: &SwarmSpec) -> Chance {
     match &spec.keep_each {
         None => {
             let help = set("keep_each", "50%").because(
@@ -116,10 +116,14 @@ fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
     faults_too && strengths
 }
 
-fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Partitions> {
+fn partitions(
+    check: &mut Diagnostics<'_>,
+    faults: &SwarmFaults,
+    chaos: Time,
+) -> Option<Partitions> {
     let at = faults.partition.as_ref()?;
     let spec = at.value.as_ref()?;
-    let rhythm = rhythm(check, "partition", at, (&spec.every, &spec.lasting), chaos);
+    let timing = timing(check, "partition", at, (&spec.every, &spec.lasting), chaos);
     if spec.shape.is_none() {
         check.error(
             &at.span,
@@ -129,19 +133,19 @@ fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Opt
     }
     let unknown = |text: &str| format!("unknown partition shape `{text}`");
     let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
-    let (every, lasting) = rhythm?;
+    let (every, lasting) = timing?;
     Some(Partitions { every, lasting, shapes })
 }
 
 /// Resolves a list of names, which must not be empty.
 fn choices<T: Copy>(
-    check: &mut Checker<'_>,
-    (key, list): (&str, &Maybe<OneOrMore<At<String>>>),
+    check: &mut Diagnostics<'_>,
+    (key, list): (&str, &OptionalField<OneOrMore<Spanned<String>>>),
     all: &[(&'static str, T)],
     they_are: &str,
     unknown: impl Fn(&str) -> String,
 ) -> Vec<T> {
-    let Some(At { span, value: Some(OneOrMore(names)) }) = list else { return Vec::new() };
+    let Some(Spanned { span, value: Some(OneOrMore(names)) }) = list else { return Vec::new() };
     if names.is_empty() {
         check.error(span, format!("`{key}` must not be empty"), write(listed(all)));
     }
@@ -155,8 +159,8 @@ fn listed<T>(all: &[(&str, T)]) -> String {
 
 /// Looks up a name in a table, and reports an error if it is unknown.
 fn named<T: Copy>(
-    check: &mut Checker<'_>,
-    name: &At<String>,
+    check: &mut Diagnostics<'_>,
+    name: &Spanned<String>,
     all: &[(&'static str, T)],
     they_are: &str,
     unknown: impl Fn(&str) -> String,
@@ -170,7 +174,7 @@ fn named<T: Copy>(
     known.map(|(_, meant)| *meant)
 }
 
-fn crashes(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Outages> {
+fn crashes(check: &mut Diagnostics<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Outages> {
     let at = faults.crash.as_ref()?;
     let spec = at.value.as_ref()?;
     let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
@@ -182,7 +186,7 @@ fn crashes(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option
 }
 
 fn disks(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     disk: Option<&SwarmDisk>,
     faults: &SwarmFaults,
     chaos: Time,
@@ -196,9 +200,9 @@ fn disks(
         forgets: decay(check, "disk_forgets", &faults.disk_forgets, chaos),
         ..Disks::healthy()
     };
-    if let Some(at @ At { value: Some(spec), .. }) = &faults.disk_slow {
-        let rhythm = (&spec.every, &spec.lasting);
-        disks.slow = outages(check, "disk_slow", at, rhythm, &spec.at_most, chaos);
+    if let Some(at @ Spanned { value: Some(spec), .. }) = &faults.disk_slow {
+        let timing = (&spec.every, &spec.lasting);
+        disks.slow = outages(check, "disk_slow", at, timing, &spec.at_most, chaos);
         if spec.fsync.is_none() {
             check.error(
                 &at.span,
@@ -212,9 +216,9 @@ fn disks(
 }
 
 fn decay(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     what: &str,
-    field: &Maybe<SwarmDecay>,
+    field: &OptionalField<SwarmDataLoss>,
     chaos: Time,
 ) -> Option<Decay> {
     let (at, spec) = (field.as_ref()?, section(field)?);
@@ -223,16 +227,16 @@ fn decay(
     Some(Decay { every: every?, at_most: at_most? })
 }
 
-fn clogs(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Clogs> {
+fn clogs(check: &mut Diagnostics<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Clogs> {
     let at = faults.clog.as_ref()?;
     let spec = at.value.as_ref()?;
-    let (every, lasting) = rhythm(check, "clog", at, (&spec.every, &spec.lasting), chaos)?;
+    let (every, lasting) = timing(check, "clog", at, (&spec.every, &spec.lasting), chaos)?;
     let swizzle = given(&spec.swizzle).unwrap_or(Chance::NEVER);
     Some(Clogs { every, lasting, swizzle })
 }
 
 fn priorities(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     spec: &SwarmSpec,
     priorities: &SwarmPriorities,
 ) -> Option<Priorities> {
@@ -249,20 +253,20 @@ fn priorities(
         check.error(&at.span, "`priorities` is missing the required key `changes`", help);
         return None;
     };
-    if changes.value.is_some_and(|changes| changes > MOST_CHANGES) {
+    if changes.value.is_some_and(|changes| changes > MAX_CHANGES) {
         let help = write("10")
-            .because(format!("the limit is {MOST_CHANGES}, and a small number is usually enough"));
+            .because(format!("the limit is {MAX_CHANGES}, and a small number is usually enough"));
         check.error(&changes.span, "`changes` is too large", help);
         return None;
     }
     Some(Priorities { latency: span(latency)?, changes: changes.value? })
 }
 
-const MOST_CHANGES: u32 = 1_000;
+const MAX_CHANGES: u32 = 1_000;
 
 /// The range of the clients' think time, if they have one.
 fn think(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     document: &Document,
     spec: &SwarmClients,
 ) -> Option<Span<Duration>> {
@@ -275,7 +279,7 @@ fn think(
 }
 
 /// The possible sizes of the clients' key space.
-fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
+fn keys(check: &mut Diagnostics<'_>, spec: &SwarmClients) -> Vec<u32> {
     let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
     for zero in list.iter().filter(|count| count.value == Some(0)) {
         check.error(&zero.span, "`keys` must be at least 1", write("1"));
@@ -284,7 +288,7 @@ fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
 }
 
 /// Whether each seed uses a random subset of the operations.
-fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
+fn mix(check: &mut Diagnostics<'_>, spec: &SwarmClients) -> bool {
     let unknown = |text: &str| format!("`{text}` is not a valid value for `mix` in a swarm");
     let mix = spec.mix.as_ref();
     mix.and_then(|mix| named(check, mix, &[("some", true)], "The only choice is", unknown))
@@ -293,9 +297,9 @@ fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
 
 /// Compiles outages that have no extra settings: pauses, stopped clocks and temporary disk failures.
 fn pauses(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     what: &str,
-    field: &Maybe<SwarmPause>,
+    field: &OptionalField<SwarmPause>,
     chaos: Time,
 ) -> Option<Outages> {
     let SwarmPause { every, lasting, at_most } = section(field)?;
@@ -303,20 +307,24 @@ fn pauses(
 }
 
 fn outages<T>(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     what: &str,
-    at: &At<T>,
-    times: Rhythm<'_>,
-    most: &Maybe<String>,
+    at: &Spanned<T>,
+    times: FaultTiming<'_>,
+    most: &OptionalField<String>,
     chaos: Time,
 ) -> Option<Outages> {
-    let (rhythm, at_most) = (rhythm(check, what, at, times, chaos), at_most(check, at, most));
-    let (every, lasting) = rhythm?;
+    let (timing, at_most) = (timing(check, what, at, times, chaos), at_most(check, at, most));
+    let (every, lasting) = timing?;
     let (aims, mid_step, for_ever) = (Vec::new(), Chance::NEVER, Chance::NEVER);
     Some(Outages { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
 }
 
-fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Option<AtMost> {
+fn at_most<T>(
+    check: &mut Diagnostics<'_>,
+    at: &Spanned<T>,
+    field: &OptionalField<String>,
+) -> Option<AtMost> {
     let Some(given) = field else {
         let help = set("at_most", "minority").or(set("at_most", "any"));
         check.error(
@@ -330,14 +338,14 @@ fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Opt
     named(check, given, &AtMost::ALL, "The choices are", unknown)
 }
 
-type Rhythm<'a> = (&'a Maybe<Between<Duration>>, &'a Maybe<Between<Duration>>);
+type FaultTiming<'a> = (&'a OptionalField<Between<Duration>>, &'a OptionalField<Between<Duration>>);
 
 /// Compiles the interval between faults and the duration of each.
-fn rhythm<T>(
-    check: &mut Checker<'_>,
+fn timing<T>(
+    check: &mut Diagnostics<'_>,
     what: &str,
-    at: &At<T>,
-    (every, lasting): Rhythm<'_>,
+    at: &Spanned<T>,
+    (every, lasting): FaultTiming<'_>,
     chaos: Time,
 ) -> Option<(Span<Duration>, Span<Duration>)> {
     let every = how_often(check, what, at, every, chaos);
@@ -354,10 +362,10 @@ fn rhythm<T>(
 /// Compiles the interval between faults. Tiny intervals are rejected, because generating that many faults would exhaust
 /// memory.
 fn how_often<T>(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     what: &str,
-    at: &At<T>,
-    every: &Maybe<Between<Duration>>,
+    at: &Spanned<T>,
+    every: &OptionalField<Between<Duration>>,
     chaos: Time,
 ) -> Option<Span<Duration>> {
     let Some(field) = every else {
@@ -369,7 +377,7 @@ fn how_often<T>(
         return None;
     };
     let range = field.value?;
-    let most = range.from.as_nanos().saturating_mul(MOST_FAULTS);
+    let most = range.from.as_nanos().saturating_mul(MAX_FAULTS);
     if most < chaos.as_nanos() || range.from.is_zero() {
         let what =
             format!("a fault every {} would produce too many faults in {chaos:?}", range.from);
@@ -383,8 +391,8 @@ fn how_often<T>(
     Some((range.from, range.to))
 }
 
-pub(super) fn span<T: Copy>(field: &Maybe<Between<T>>) -> Option<Span<T>> {
+pub(super) fn span<T: Copy>(field: &OptionalField<Between<T>>) -> Option<Span<T>> {
     given(field).map(|range| (range.from, range.to))
 }
 
-const MOST_FAULTS: u64 = 100_000;
+const MAX_FAULTS: u64 = 100_000;

@@ -5,14 +5,14 @@ use sim_core::fault::{Family, Fault, FaultKind};
 use sim_core::id::{NodeId, Seat};
 use sim_core::time::Time;
 
-use super::checker::Checker;
-use super::faults::Placed;
+use super::diagnostics::Diagnostics;
+use super::faults::SpannedFault;
 use super::topology::Topology;
-use crate::remedy::{APPENDED, Remedy, cut_entry, set, set_at};
+use crate::remedy::{APPENDED, Suggestion, cut_entry, set, set_at};
 
 /// The state of a node according to the fault schedule.
 #[derive(Clone, Copy)]
-enum State {
+enum NodeState {
     NotStarted,
     Up,
     Paused(Option<Time>),
@@ -21,7 +21,7 @@ enum State {
 }
 
 /// The beginning or end of a fault.
-pub(super) struct Change<'a> {
+pub(super) struct FaultEvent<'a> {
     pub(super) time: Time,
     pub(super) begins: bool,
     /// The index of the fault.
@@ -30,11 +30,11 @@ pub(super) struct Change<'a> {
 }
 
 /// The start and end of each fault in chronological order. At equal times, ends come first.
-pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Change<'a>> {
+pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<FaultEvent<'a>> {
     let mut changes = Vec::new();
     for (number, fault) in faults.into_iter().enumerate() {
-        changes.push(Change { time: fault.at, begins: true, number, fault });
-        changes.extend(fault.until.map(|time| Change { time, begins: false, number, fault }));
+        changes.push(FaultEvent { time: fault.at, begins: true, number, fault });
+        changes.extend(fault.until.map(|time| FaultEvent { time, begins: false, number, fault }));
     }
     changes.sort_by_key(|change| (change.time, change.begins));
     changes
@@ -43,19 +43,19 @@ pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Ch
 /// Checks the fault schedule. If a swarm or a failing disk can also stop nodes (`unplanned`), a restart or resume does
 /// not need a matching earlier fault.
 pub(super) fn timeline(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     topology: &Topology,
-    faults: &[Placed],
+    faults: &[SpannedFault],
     unplanned: bool,
 ) {
-    let refuses = |placed: &Placed| matches!(placed.fault.kind, FaultKind::Disk { ails, .. } if ails.may_refuse());
+    let refuses = |placed: &SpannedFault| matches!(placed.fault.kind, FaultKind::Disk { ails, .. } if ails.may_refuse());
     let unplanned = unplanned || faults.iter().any(refuses);
-    let mut states = vec![State::Up; topology.names.len()];
+    let mut states = vec![NodeState::Up; topology.names.len()];
     for late in &topology.late {
-        states[late.index()] = State::NotStarted;
+        states[late.index()] = NodeState::NotStarted;
     }
     for change in changes(faults.iter().map(|placed| &placed.fault)) {
-        let Placed { fault, span, regardless } = &faults[change.number];
+        let SpannedFault { fault, span, regardless } = &faults[change.number];
         for seat in fault.kind.seats() {
             let Some(state) = states.get_mut(seat.index()) else { continue };
             let next = if change.begins {
@@ -76,8 +76,8 @@ pub(super) fn timeline(
         }
     }
     let started = |node: NodeId| {
-        let mut starts = faults.iter().filter(|it| it.fault.kind.family() == Family::Start);
-        starts.any(|it| it.fault.kind.seats().contains(&Seat(node.0)))
+        let mut starts = faults.iter().filter(|start| start.fault.kind.family() == Family::Start);
+        starts.any(|start| start.fault.kind.seats().contains(&Seat(node.0)))
     };
     for &late in topology.late.iter().filter(|late| !started(**late)) {
         let name = topology.names.node(late);
@@ -103,61 +103,65 @@ const fn verb(family: Family) -> &'static str {
 }
 
 /// The state of a node after a fault has begun, or why it cannot begin.
-fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String, Remedy)> {
+fn begin(
+    state: NodeState,
+    fault: &Fault,
+    unplanned: bool,
+) -> Result<NodeState, (String, Suggestion)> {
     let wrong = |what: &str, or: &str| Err((what.to_owned(), cut_entry().because(or)));
     let overlap =
         || set("regardless", "true").because("this allows outages of the same node to overlap");
     match (state, fault.kind.family()) {
-        (State::Gone(when), _) => Err((
+        (NodeState::Gone(when), _) => Err((
             format!("left the cluster at {when:?}"),
             cut_entry().because("a node that has left the cluster cannot rejoin it"),
         )),
-        (State::NotStarted, Family::Start) => Ok(State::Up),
-        (State::NotStarted, _) => {
+        (NodeState::NotStarted, Family::Start) => Ok(NodeState::Up),
+        (NodeState::NotStarted, _) => {
             wrong("has not started yet", "alternatively, start the node earlier")
         }
         (_, Family::Start) => {
             wrong("is already up", "only a node with `start: later` in `nodes` can be started")
         }
         // A node that is down picks up its new config when it restarts.
-        (State::Down(_), Family::Upgrade) if fault.until.is_none() => Ok(state),
-        (_, Family::Upgrade) if fault.until.is_none() => Ok(State::Up),
-        (State::Down(until), Family::Crash | Family::Upgrade | Family::Pause) => {
+        (NodeState::Down(_), Family::Upgrade) if fault.until.is_none() => Ok(state),
+        (_, Family::Upgrade) if fault.until.is_none() => Ok(NodeState::Up),
+        (NodeState::Down(until), Family::Crash | Family::Upgrade | Family::Pause) => {
             Err((format!("is already down{}", until_when(until)), overlap()))
         }
-        (State::Paused(until), Family::Pause) => {
+        (NodeState::Paused(until), Family::Pause) => {
             Err((format!("is already paused{}", until_when(until)), overlap()))
         }
-        (_, Family::Crash | Family::Upgrade) => Ok(State::Down(fault.until)),
-        (_, Family::Pause) => Ok(State::Paused(fault.until)),
-        (State::Down(Some(until)), Family::Restart) => Err((
+        (_, Family::Crash | Family::Upgrade) => Ok(NodeState::Down(fault.until)),
+        (_, Family::Pause) => Ok(NodeState::Paused(fault.until)),
+        (NodeState::Down(Some(until)), Family::Restart) => Err((
             format!("is already scheduled to restart at {until:?}"),
             cut_entry().or("remove `until` from the earlier fault"),
         )),
-        (State::Down(None), Family::Restart) => Ok(State::Up),
+        (NodeState::Down(None), Family::Restart) => Ok(NodeState::Up),
         (_, Family::Restart) if !unplanned => {
             wrong("is not down", "alternatively, add an earlier `crash` without `until`")
         }
-        (State::Paused(Some(until)), Family::Resume) => Err((
+        (NodeState::Paused(Some(until)), Family::Resume) => Err((
             format!("is already scheduled to resume at {until:?}"),
             cut_entry().or("remove `until` from the earlier fault"),
         )),
-        (State::Paused(None), Family::Resume) => Ok(State::Up),
+        (NodeState::Paused(None), Family::Resume) => Ok(NodeState::Up),
         (_, Family::Resume) if !unplanned => {
             wrong("is not paused", "alternatively, add an earlier `pause` without `until`")
         }
-        (_, Family::Leave) => Ok(State::Gone(fault.at)),
+        (_, Family::Leave) => Ok(NodeState::Gone(fault.at)),
         (state, _) => Ok(state),
     }
 }
 
-fn end(state: State, change: &Change<'_>) -> State {
+fn end(state: NodeState, change: &FaultEvent<'_>) -> NodeState {
     match (state, change.fault.kind.family()) {
-        (State::Down(until), Family::Crash | Family::Upgrade)
-        | (State::Paused(until), Family::Pause)
+        (NodeState::Down(until), Family::Crash | Family::Upgrade)
+        | (NodeState::Paused(until), Family::Pause)
             if until == Some(change.time) =>
         {
-            State::Up
+            NodeState::Up
         }
         (state, _) => state,
     }

@@ -8,10 +8,10 @@ use sim_core::id::{ClientId, NodeId, Seat};
 use sim_core::trap;
 use sim_core::world::{ClockError, Endpoint};
 
-use super::checker::{Checker, Word, given, section, span};
-use crate::de::At;
-use crate::remedy::{Remedy, choose, cut, limit, meant, set, set_at, write};
-use crate::schema::{Document, FullNode, Listed, NodeList, NodeSpec, Nodes};
+use super::diagnostics::{Diagnostics, Token, given, section, span};
+use crate::de::Spanned;
+use crate::remedy::{Suggestion, choose, cut, limit, meant, set, set_at, write};
+use crate::schema::{CommaSeparatedNames, Document, NodeList, NodeSettings, NodeSpec, Nodes};
 use crate::vocabulary::Vocabulary;
 use sim_text::names::Names;
 use sim_text::suggest;
@@ -54,7 +54,11 @@ struct Placeholders {
 }
 
 impl Topology {
-    pub(super) fn new(check: &mut Checker<'_>, words: &Vocabulary, document: &Document) -> Self {
+    pub(super) fn new(
+        check: &mut Diagnostics<'_>,
+        words: &Vocabulary,
+        document: &Document,
+    ) -> Self {
         let mut topology = Self {
             names: Names::new(Vec::new()),
             count: 0,
@@ -80,7 +84,7 @@ impl Topology {
         topology
     }
 
-    fn add_nodes(&mut self, check: &mut Checker<'_>, document: &Document) {
+    fn add_nodes(&mut self, check: &mut Diagnostics<'_>, document: &Document) {
         let Some(nodes) = &document.nodes else {
             let help = set_at(["nodes"], "[A, B, C]").or(set_at(["nodes"], "3"));
             return check.missing("missing required key `nodes`", help);
@@ -90,7 +94,7 @@ impl Topology {
             Some(Nodes::Count(0)) => {
                 check.error(&nodes.span, "a cluster must contain at least one node", write("3"));
             }
-            Some(Nodes::Count(count)) if *count > MOST_NODES => {
+            Some(Nodes::Count(count)) if *count > MAX_NODES => {
                 check.error(&nodes.span, format!("too many nodes: {count}"), most_nodes());
             }
             Some(Nodes::Count(count)) => {
@@ -108,7 +112,7 @@ impl Topology {
         }
     }
 
-    fn add_named(&mut self, check: &mut Checker<'_>, list: &[At<NodeSpec>]) {
+    fn add_named(&mut self, check: &mut Diagnostics<'_>, list: &[Spanned<NodeSpec>]) {
         let mut names: Vec<String> = Vec::new();
         for (node, index) in list.iter().zip(0..) {
             // An invalid node gets an empty name, so that later nodes keep their indices.
@@ -122,9 +126,9 @@ impl Topology {
     /// Records a node's settings. Returns its name, unless that is missing or a duplicate.
     fn add_node<'n>(
         &mut self,
-        check: &mut Checker<'_>,
+        check: &mut Diagnostics<'_>,
         id: NodeId,
-        node: &'n At<NodeSpec>,
+        node: &'n Spanned<NodeSpec>,
         before: &[String],
     ) -> Option<&'n str> {
         let (name, span) = match node.value.as_ref()? {
@@ -153,8 +157,8 @@ impl Topology {
         Some(name)
     }
 
-    fn add_details(&mut self, check: &mut Checker<'_>, node: NodeId, full: &FullNode) {
-        if let Some(At { span, value: Some(text) }) = &full.start {
+    fn add_details(&mut self, check: &mut Diagnostics<'_>, node: NodeId, full: &NodeSettings) {
+        if let Some(Spanned { span, value: Some(text) }) = &full.start {
             if text == "later" {
                 self.late.push(node);
             } else {
@@ -163,7 +167,7 @@ impl Topology {
                 check.error(span, what, help);
             }
         }
-        if let Some(At { span, value: Some(region) }) = &full.region {
+        if let Some(Spanned { span, value: Some(region) }) = &full.region {
             self.regions.push((node, region.clone(), span.clone()));
         }
         if given(&full.spared) == Some(true) {
@@ -178,7 +182,7 @@ impl Topology {
         }
     }
 
-    fn add_groups(&mut self, check: &mut Checker<'_>, document: &Document) {
+    fn add_groups(&mut self, check: &mut Diagnostics<'_>, document: &Document) {
         for (name, members) in section(&document.groups).map_or(&[][..], |entries| &entries.0) {
             let Some(text) = name.value.as_deref() else { continue };
             check_name(check, text, &name.span);
@@ -236,10 +240,10 @@ impl Topology {
     }
 
     /// Resolves a list of nodes and reports duplicates.
-    pub(super) fn nodes(&self, check: &mut Checker<'_>, list: &NodeList) -> Vec<NodeId> {
+    pub(super) fn nodes(&self, check: &mut Diagnostics<'_>, list: &NodeList) -> Vec<NodeId> {
         let mut nodes = Vec::new();
         for item in &list.0 {
-            let Some(Listed(text)) = &item.value else { continue };
+            let Some(CommaSeparatedNames(text)) = &item.value else { continue };
             for word in check.word(&item.span, text).split(",") {
                 let Some(ends) = self.ends(check, &word) else { continue };
                 for end in ends {
@@ -262,7 +266,7 @@ impl Topology {
     }
 
     /// Resolves a name that must refer to exactly one node.
-    pub(super) fn node(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<NodeId> {
+    pub(super) fn node(&self, check: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<NodeId> {
         let ends = if word.text.contains(',') { Vec::new() } else { self.ends(check, word)? };
         match ends[..] {
             [Endpoint::Seat(seat)] => Some(NodeId(seat.0)),
@@ -274,7 +278,7 @@ impl Topology {
     }
 
     /// Resolves the name of a workload client.
-    pub(super) fn client(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<ClientId> {
+    pub(super) fn client(&self, check: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<ClientId> {
         let number = client_number(word.text).filter(|number| (1..=self.workload).contains(number));
         if number.is_none() {
             let help = match self.workload {
@@ -293,7 +297,7 @@ impl Topology {
     }
 
     /// Resolves a comma-separated list of nodes and clients, and reports duplicates.
-    pub(super) fn endpoints(&self, check: &mut Checker<'_>, list: &Word<'_>) -> Vec<Endpoint> {
+    pub(super) fn endpoints(&self, check: &mut Diagnostics<'_>, list: &Token<'_>) -> Vec<Endpoint> {
         let mut all = Vec::new();
         for word in list.split(",") {
             for end in self.ends(check, &word).unwrap_or_default() {
@@ -311,8 +315,8 @@ impl Topology {
     /// Resolves both ends of a link such as `A,B -> C`.
     pub(super) fn arrow(
         &self,
-        check: &mut Checker<'_>,
-        word: &Word<'_>,
+        check: &mut Diagnostics<'_>,
+        word: &Token<'_>,
     ) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let sides = word.split("->");
         let [from, to] = &sides[..] else {
@@ -342,7 +346,7 @@ impl Topology {
         (!from.is_empty() && !to.is_empty()).then_some((from, to))
     }
 
-    fn ends(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<Vec<Endpoint>> {
+    fn ends(&self, check: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<Vec<Endpoint>> {
         if word.text.is_empty() {
             return check.reject(&word.span, "expected a node name here", self.known());
         }
@@ -388,7 +392,7 @@ impl Topology {
     }
 
     /// Rejects a node that a swarm's smallest cluster does not have.
-    fn check_exists(&self, check: &mut Checker<'_>, word: &Word<'_>, node: NodeId) -> bool {
+    fn check_exists(&self, check: &mut Diagnostics<'_>, word: &Token<'_>, node: NodeId) -> bool {
         let exists = node.0 < self.fewest;
         if !exists {
             let name = self.names.node(node);
@@ -423,18 +427,18 @@ impl Topology {
     }
 
     /// A comma-separated list of all nodes except those in `named`.
-    pub(super) fn others(&self, named: &[Word<'_>]) -> String {
+    pub(super) fn others(&self, named: &[Token<'_>]) -> String {
         let is_named = |name: &&str| named.iter().any(|word| word.text == *name);
         let others: Vec<&str> =
             self.named().take(self.count as usize).filter(|name| !is_named(name)).collect();
         if others.is_empty() { self.first().into() } else { others.join(",") }
     }
 
-    fn known(&self) -> Remedy {
+    fn known(&self) -> Suggestion {
         choose(self.named(), format!("the nodes are {}", suggest::list(self.named(), "and")))
     }
 
-    fn meant(&self, word: &str) -> Remedy {
+    fn meant(&self, word: &str) -> Suggestion {
         let words = ["it", "another", "rest", "receiver"];
         if self.roles.contains(&word) && self.placeholders.is_some() {
             let help = format!(
@@ -477,7 +481,7 @@ impl Topology {
 }
 
 /// The cluster sizes that a swarm may draw.
-fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
+fn drawn_counts(check: &mut Diagnostics<'_>, document: &Document) -> Vec<u32> {
     let Some(swarm) = section(&document.swarm) else { return Vec::new() };
     let counts = section(&swarm.node_count).map_or(&[][..], |counts| &counts.0);
     let mut drawn = Vec::new();
@@ -486,7 +490,7 @@ fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
             Some(0) => {
                 check.error(&count.span, "a cluster must contain at least one node", write("3"))
             }
-            Some(many) if many > MOST_NODES => {
+            Some(many) if many > MAX_NODES => {
                 check.error(&count.span, format!("too many nodes: {many}"), most_nodes());
             }
             Some(number) => drawn.push(number),
@@ -504,7 +508,7 @@ fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
 fn workload(document: &Document) -> u32 {
     let count = section(&document.clients).and_then(|clients| given(&clients.count)).unwrap_or(0);
     // A larger count is rejected where it is read. The bound here avoids allocating for it.
-    count.min(MOST_CLIENTS)
+    count.min(MAX_CLIENTS)
 }
 
 fn clients(document: &Document) -> u32 {
@@ -514,7 +518,7 @@ fn clients(document: &Document) -> u32 {
     workload(document).saturating_add(u32::try_from(through.len()).unwrap_or(u32::MAX))
 }
 
-fn check_name(check: &mut Checker<'_>, name: &str, span: &Range<usize>) {
+fn check_name(check: &mut Diagnostics<'_>, name: &str, span: &Range<usize>) {
     let letter = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
     if name.is_empty() || !name.chars().all(letter) || name.starts_with('-') {
         let parts: Vec<&str> = name.split(|c| !letter(c)).filter(|part| !part.is_empty()).collect();
@@ -540,7 +544,7 @@ fn unused(names: &[String]) -> String {
     letter.unwrap_or_else(|| format!("node{}", names.len()))
 }
 
-fn one_client(count: u32) -> Remedy {
+fn one_client(count: u32) -> Suggestion {
     let known = if count == 1 {
         "the only client is c1".into()
     } else {
@@ -549,7 +553,7 @@ fn one_client(count: u32) -> Remedy {
     choose(["c1"], known)
 }
 
-fn most_nodes() -> Remedy {
+fn most_nodes() -> Suggestion {
     limit("100_000")
 }
 
@@ -559,6 +563,6 @@ fn client_number(word: &str) -> Option<u32> {
     number.then(|| digits.parse().unwrap_or(u32::MAX))
 }
 
-const MOST_NODES: u32 = 100_000;
-pub(super) const MOST_CLIENTS: u32 = 10_000;
+const MAX_NODES: u32 = 100_000;
+pub(super) const MAX_CLIENTS: u32 = 10_000;
 const LONGEST_NAME: usize = 20;

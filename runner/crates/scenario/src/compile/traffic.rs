@@ -4,11 +4,11 @@ use sim_core::chance::Chance;
 use sim_core::fault::FaultKind;
 use sim_core::world::{Traffic, World};
 
-use super::checker::{Checker, given, section, span};
+use super::diagnostics::{Diagnostics, given, section, span};
 use crate::remedy::{remove, set, write};
 use crate::schema::Document;
 
-pub(super) fn traffic(check: &mut Checker<'_>, document: &Document, world: &World) -> Traffic {
+pub(super) fn traffic(check: &mut Diagnostics<'_>, document: &Document, world: &World) -> Traffic {
     let mut traffic = Traffic::default();
     let Some(spec) = section(&document.network) else { return traffic };
     traffic.bandwidth = given(&spec.bandwidth);

@@ -8,23 +8,24 @@ use sim_core::swarm::Traps;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{Blow, MOST_TIMES, Trap, Trigger};
 
-use super::checker::{
-    COUNTS_FROM_THE_BEGINNING, Checker, LONGEST, LONGEST_TEXT, Word, given, section, span,
+use super::diagnostics::{
+    COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, Token, given, section,
+    span,
 };
 use super::faults::at_a_time;
 use super::{schedule, swarm};
-use crate::de::At;
-use crate::fault_spec::{FaultSpec, Named};
-use crate::remedy::{Remedy, limit, meant, remove, set, write};
-use crate::schema::{FaultKeys, Maybe, SwarmFaults, SwarmTraps, TriggerSpec};
+use crate::de::Spanned;
+use crate::fault_spec::{FaultClause, FaultSpec};
+use crate::remedy::{Suggestion, limit, meant, remove, set, write};
+use crate::schema::{FaultKeys, OptionalField, SwarmFaults, SwarmTraps, TriggerSpec};
 use crate::vocabulary::Vocabulary;
 
 /// Builds the trap for a fault with `when`. The caller fills in its action.
 pub(super) fn trap(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
-    named: &Named,
-    (fault, keys): (&At<FaultSpec>, &FaultKeys),
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    named: &FaultClause,
+    (fault, keys): (&Spanned<FaultSpec>, &FaultKeys),
     end: Time,
 ) -> Option<Trap> {
     if let Some(span) = span(&keys.regardless) {
@@ -50,16 +51,16 @@ pub(super) fn trap(
         let what = format!("{} does not accept the key `lasting`", kind.one());
         check.error(&span, what, remove("lasting").because("this fault is instantaneous"));
     }
-    let trigger = trigger(check, words, at, when);
+    let trigger = trigger(check, vocabulary, at, when);
     if kind.tampers() {
-        check_tampering(check, words, named, when);
+        check_tampering(check, vocabulary, named, when);
     }
     let nth = nth(check, when);
     let chance = chance(check, when);
     let times = times(check, when);
     let (from, until) = window(check, fault, when, end)?;
     let rest = check.length(&when.every).unwrap_or(Duration::ZERO);
-    let (after, lasting) = (within_reach(check, &when.after), within_reach(check, &keys.lasting));
+    let (after, lasting) = (bounded_delay(check, &when.after), bounded_delay(check, &keys.lasting));
     let after = after.unwrap_or(Delay::NONE);
     warn_if_cut_short(check, when, (from, until), after, (&keys.lasting, lasting));
     // A placeholder that the caller replaces.
@@ -68,12 +69,12 @@ pub(super) fn trap(
 }
 
 /// The maximum number of traps per run. Every trap is checked at every step.
-const MOST: u32 = 100;
+const MAX_TRAPS: u32 = 100;
 
 /// Compiles `swarm.faults.traps`.
 pub(super) fn drawn(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
     faults: &SwarmFaults,
 ) -> Option<Traps> {
     let at = faults.traps.as_ref()?;
@@ -103,43 +104,47 @@ pub(super) fn drawn(
         let help = set(key, example).because(why);
         check.error(&at.span, format!("`traps` is missing the required key `{key}`"), help);
     }
-    if let Some(At { value: Some(number), span }) = count {
+    if let Some(Spanned { value: Some(number), span }) = count {
         match *number {
             0 => check.error(span, "`traps.count` must be at least 1", write("1")),
-            1..=MOST => {}
+            1..=MAX_TRAPS => {}
             many => {
-                let help = limit(MOST.to_string());
+                let help = limit(MAX_TRAPS.to_string());
                 check.error(span, format!("`traps.count` is too large: {many}"), help);
             }
         }
     }
     let names = section(moments).map_or(&[][..], |names| &names.0);
     let moments: Vec<Vec<Trigger>> =
-        names.iter().map(|name| moments_of(check, words, name)).collect();
+        names.iter().map(|name| triggers_for(check, vocabulary, name)).collect();
     // Make each name equally likely, regardless of how many triggers it expands to.
     let most = moments.iter().map(Vec::len).max().unwrap_or_default();
     let at: Vec<Trigger> =
         moments.iter().flat_map(|moments| moments.iter().cycle().take(most).cloned()).collect();
-    let count = given(count).filter(|count| (1..=MOST).contains(count))?;
+    let count = given(count).filter(|count| (1..=MAX_TRAPS).contains(count))?;
     let (after, lasting) = (swarm::span(after)?, swarm::span(lasting)?);
     (!at.is_empty()).then_some(Traps { at, count, after, lasting })
 }
 
 /// Expands a name into triggers: a role, a coverage point, or one trigger per message type.
-fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) -> Vec<Trigger> {
+fn triggers_for(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    name: &Spanned<String>,
+) -> Vec<Trigger> {
     let Some(text) = name.value.as_deref() else { return Vec::new() };
     if text == MESSAGES {
         return (0..)
             .map(Kind)
-            .zip(words.messages)
+            .zip(vocabulary.messages)
             .map(|(kind, _)| Trigger::Message(kind))
             .collect();
     }
-    let role = words.roles.iter().find(|role| **role == text).map(|role| Trigger::Role(role));
-    let point = words.points.iter().find(|point| **point == text);
+    let role = vocabulary.roles.iter().find(|role| **role == text).map(|role| Trigger::Role(role));
+    let point = vocabulary.points.iter().find(|point| **point == text);
     let known = role.or_else(|| point.map(|point| Trigger::Reached(point)));
     if known.is_none() {
-        let all = words.roles.iter().chain(&words.points).copied().chain([MESSAGES]);
+        let all = vocabulary.roles.iter().chain(&vocabulary.points).copied().chain([MESSAGES]);
         let help = meant(text, all, "The possible triggers are");
         check.error(&name.span, format!("unknown role or coverage point `{text}`"), help);
     }
@@ -151,7 +156,7 @@ const MESSAGES: &str = "messages";
 
 /// Builds the trap for a fault that targets a role. It hits the node that holds the role at `at`, or else the next node
 /// to take the role before `until` (or within a second, if the fault has no end).
-pub(super) fn of_who_has(
+pub(super) fn for_role(
     role: &'static str,
     kind: FaultKind,
     (at, until): (Time, Option<Time>),
@@ -165,17 +170,22 @@ pub(super) fn of_who_has(
 }
 
 /// Suggests an example of a message trigger.
-pub(super) fn a_message(words: &Vocabulary) -> Remedy {
-    let message = words.messages.first().copied().unwrap_or("…");
+pub(super) fn a_message(vocabulary: &Vocabulary) -> Suggestion {
+    let message = vocabulary.messages.first().copied().unwrap_or("…");
     set("when", format!("{{ message: {message}, nth: 3 }}"))
 }
 
-fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, when: &TriggerSpec) {
+fn check_tampering(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    named: &FaultClause,
+    when: &TriggerSpec,
+) {
     if when.message.is_none() {
         check.error(
             &named.span,
             format!("`{}` requires `when` with a `message` key", named.kind.key),
-            a_message(words),
+            a_message(vocabulary),
         );
     }
     if let Some(span) = span(&when.after) {
@@ -189,9 +199,9 @@ fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, w
 }
 
 fn trigger(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
-    at: &At<TriggerSpec>,
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    at: &Spanned<TriggerSpec>,
     spec: &TriggerSpec,
 ) -> Option<Trigger> {
     let keys = [
@@ -203,7 +213,7 @@ fn trigger(
     let mut said = keys.into_iter().filter_map(|(key, field)| Some((key, field.as_ref()?)));
     let Some((key, field)) = said.next() else {
         if !check.has_error_in(&at.span) {
-            let role = words.roles.first().copied().unwrap_or("…");
+            let role = vocabulary.roles.first().copied().unwrap_or("…");
             let help = set("role", role).or("add `reached`, `message` or `step`");
             check.error(&at.span, "`when` does not specify a trigger", help);
         }
@@ -216,13 +226,13 @@ fn trigger(
     let text = field.value.as_deref()?;
     let word = check.word(&field.span, text);
     match key {
-        "role" => named(check, field, text, words.roles, "role").map(Trigger::Role),
+        "role" => named(check, field, text, vocabulary.roles, "role").map(Trigger::Role),
         "reached" => {
-            named(check, field, text, &words.points, "coverage point").map(Trigger::Reached)
+            named(check, field, text, &vocabulary.points, "coverage point").map(Trigger::Reached)
         }
-        "message" => message_kind(check, words, &word).map(Trigger::Message),
+        "message" => message_kind(check, vocabulary, &word).map(Trigger::Message),
         _ if text == "persisted" => Some(Trigger::Persisted),
-        _ => match schedule::step_name(check, words, &word, &["persisted"])? {
+        _ => match schedule::step_name(check, vocabulary, &word, &["persisted"])? {
             StepName::Timer(name) => Some(Trigger::Step(StepName::Timer(name))),
             step => Some(Trigger::Step(step)),
         },
@@ -230,9 +240,13 @@ fn trigger(
 }
 
 /// Resolves a message type, which may belong to an embedded protocol.
-fn message_kind(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> Option<Kind> {
+fn message_kind(
+    check: &mut Diagnostics<'_>,
+    vocabulary: &Vocabulary,
+    word: &Token<'_>,
+) -> Option<Kind> {
     let embedded = check.embedded_messages.iter().map(String::as_str);
-    let names = words.messages.iter().copied().chain(embedded);
+    let names = vocabulary.messages.iter().copied().chain(embedded);
     let Some(kind) = names.clone().position(|known| known == word.text) else {
         let help = meant(word.text, names, "The message types are");
         return check.reject(&word.span, format!("unknown message type `{}`", word.text), help);
@@ -242,8 +256,8 @@ fn message_kind(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) ->
 
 /// Finds `text` in `known`, and reports an error if it is not there.
 fn named(
-    check: &mut Checker<'_>,
-    field: &At<String>,
+    check: &mut Diagnostics<'_>,
+    field: &Spanned<String>,
     text: &str,
     known: &[&'static str],
     what: &str,
@@ -256,7 +270,7 @@ fn named(
     found
 }
 
-fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
+fn nth(check: &mut Diagnostics<'_>, when: &TriggerSpec) -> Option<u64> {
     let at = when.nth.as_ref()?;
     if at.value == Some(0) {
         check.error(&at.span, "`nth` must be at least 1", write("1"));
@@ -268,7 +282,7 @@ fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
     at.value
 }
 
-fn chance(check: &mut Checker<'_>, when: &TriggerSpec) -> Chance {
+fn chance(check: &mut Diagnostics<'_>, when: &TriggerSpec) -> Chance {
     let Some(at) = &when.chance else { return Chance::ALWAYS };
     if at.value.is_some_and(Chance::is_never) {
         check.error(&at.span, "`chance` must be greater than 0%", write("80%"));
@@ -276,7 +290,7 @@ fn chance(check: &mut Checker<'_>, when: &TriggerSpec) -> Chance {
     at.value.unwrap_or(Chance::ALWAYS)
 }
 
-fn times(check: &mut Checker<'_>, when: &TriggerSpec) -> u32 {
+fn times(check: &mut Diagnostics<'_>, when: &TriggerSpec) -> u32 {
     let Some(at) = &when.times else { return MOST_TIMES };
     match at.value {
         Some(0) => check.error(&at.span, "`times` must be at least 1", write("1")),
@@ -290,8 +304,8 @@ fn times(check: &mut Checker<'_>, when: &TriggerSpec) -> u32 {
 
 /// The interval during which a trap is armed. By default it lasts from the start of the run until the calm phase.
 fn window(
-    check: &mut Checker<'_>,
-    fault: &At<FaultSpec>,
+    check: &mut Diagnostics<'_>,
+    fault: &Spanned<FaultSpec>,
     when: &TriggerSpec,
     end: Time,
 ) -> Option<(Time, Time)> {
@@ -317,11 +331,11 @@ fn window(
 
 /// Warns if `until`, which also ends a trap's active faults, always comes before `lasting` has elapsed.
 fn warn_if_cut_short(
-    check: &mut Checker<'_>,
+    check: &mut Diagnostics<'_>,
     when: &TriggerSpec,
     (from, until): (Time, Time),
     after: Delay,
-    (field, lasting): (&Maybe<Delay>, Option<Delay>),
+    (field, lasting): (&OptionalField<Delay>, Option<Delay>),
 ) {
     let (Some(at), Some(lasting), Some(_)) = (field, lasting, &when.until) else { return };
     let ends = from + after.shortest() + lasting.shortest();
@@ -334,10 +348,13 @@ fn warn_if_cut_short(
     }
 }
 
-pub(super) fn within_reach(check: &mut Checker<'_>, field: &Maybe<Delay>) -> Option<Delay> {
+pub(super) fn bounded_delay(
+    check: &mut Diagnostics<'_>,
+    field: &OptionalField<Delay>,
+) -> Option<Delay> {
     let delay = given(field)?;
-    if let Some(at) = field.as_ref().filter(|_| delay.longest() > LONGEST) {
-        check.error(&at.span, "this duration is too long", limit(LONGEST_TEXT));
+    if let Some(at) = field.as_ref().filter(|_| delay.longest() > MAX_DURATION) {
+        check.error(&at.span, "this duration is too long", limit(MAX_DURATION_TEXT));
     }
     Some(delay)
 }

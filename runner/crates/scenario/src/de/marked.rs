@@ -9,7 +9,7 @@ use serde::de::{self, Deserialize, MapAccess, SeqAccess, Visitor};
 
 /// A value and its source position. The value is `None` if it is invalid, in which case an error has been recorded.
 #[derive(Clone, Debug)]
-pub(crate) struct At<T> {
+pub(crate) struct Spanned<T> {
     pub(crate) span: Range<usize>,
     pub(crate) value: Option<T>,
 }
@@ -20,27 +20,27 @@ pub(crate) struct OneOrMore<T>(pub(crate) Vec<T>);
 
 /// The entries of a map with arbitrary keys, in source order.
 #[derive(Clone, Debug)]
-pub(crate) struct Entries<T>(pub(crate) Vec<(At<String>, At<T>)>);
+pub(crate) struct Entries<T>(pub(crate) Vec<(Spanned<String>, Spanned<T>)>);
 
-impl<'de, T: Deserialize<'de>> Deserialize<'de> for At<T> {
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for Spanned<T> {
     fn deserialize<D: de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct AtVisitor<T>(PhantomData<T>);
+        struct SpannedVisitor<T>(PhantomData<T>);
 
-        impl<'de, T: Deserialize<'de>> Visitor<'de> for AtVisitor<T> {
-            type Value = At<T>;
+        impl<'de, T: Deserialize<'de>> Visitor<'de> for SpannedVisitor<T> {
+            type Value = Spanned<T>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("a value")
             }
 
-            fn visit_seq<A: SeqAccess<'de>>(self, mut parts: A) -> Result<At<T>, A::Error> {
+            fn visit_seq<A: SeqAccess<'de>>(self, mut parts: A) -> Result<Spanned<T>, A::Error> {
                 let start = parts.next_element()?.unwrap_or_default();
                 let end = parts.next_element()?.unwrap_or_default();
-                Ok(At { span: start..end, value: parts.next_element()? })
+                Ok(Spanned { span: start..end, value: parts.next_element()? })
             }
         }
 
-        deserializer.deserialize_newtype_struct(AT, AtVisitor(PhantomData))
+        deserializer.deserialize_newtype_struct(SPANNED, SpannedVisitor(PhantomData))
     }
 }
 
@@ -88,5 +88,5 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for Entries<T> {
     }
 }
 
-pub(crate) const AT: &str = "$at";
+pub(crate) const SPANNED: &str = "$at";
 pub(crate) const ONE_OR_MORE: &str = "$one_or_more";

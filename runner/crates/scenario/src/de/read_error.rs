@@ -5,9 +5,9 @@ use std::fmt;
 use serde::de::{self, Expected, Unexpected};
 
 use crate::error::Problem;
-use crate::remedy::{Remedy, meant};
+use crate::remedy::{Suggestion, meant};
 
-/// An error that propagates to the enclosing [`At`](super::At), where it is recorded. Its `Display` output can be
+/// An error that propagates to the enclosing [`Spanned`](super::Spanned), where it is recorded. Its `Display` output can be
 /// parsed by [`Problem::from_text`].
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.text())]
@@ -30,7 +30,7 @@ impl de::Error for ReadError {
             Unexpected::Float(number) => format!("`{number}` is not a valid value here"),
             other => format!("{other} is not allowed here"),
         };
-        let help = Remedy::from_text(&format!("expected {}", in_words(expected)));
+        let help = Suggestion::from_text(&format!("expected {}", in_words(expected)));
         Self(Box::new(Problem::new(found).help(help)))
     }
 

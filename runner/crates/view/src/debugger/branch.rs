@@ -21,7 +21,7 @@ pub(super) fn hint(decision: &Decision) -> String {
 /// Parses the user's input as a new outcome for a decision.
 ///
 /// # Errors
-/// Names the possible values.
+/// Fails if the value is invalid. The error lists the valid ones.
 pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> {
     let typed = typed.trim();
     let length = || typed.parse::<Duration>().map_err(|_| format!("enter {}", hint(decision)));
@@ -51,7 +51,7 @@ pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> 
 /// Writes the run as a scenario, with its changes.
 ///
 /// # Errors
-/// If it cannot be written there.
+/// Fails if the location is not writable.
 pub(super) fn write(session: &Session<'_>, typed: &str) -> anyhow::Result<String> {
     let path = Path::new(typed.trim());
     if typed.trim().is_empty() {
@@ -61,7 +61,7 @@ pub(super) fn write(session: &Session<'_>, typed: &str) -> anyhow::Result<String
     if paths::absolute(path) == paths::absolute(&source.path) {
         anyhow::bail!("{} is the original scenario: choose another file name", paths::shown(path));
     }
-    files::find_room_for(path)?;
-    files::place_text(path, &source.text)?;
+    files::ensure_file_writable(path)?;
+    files::write_atomically(path, &source.text)?;
     Ok(format!("saved to {}", paths::shown(path)))
 }

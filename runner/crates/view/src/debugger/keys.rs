@@ -3,14 +3,14 @@
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::branch;
-use super::model::{Prompt, Question, Session};
+use super::model::{Prompt, PromptKind, Session};
 use sim_record::chronicle::EventId;
-use sim_scenario::Added;
+use sim_scenario::AddedEntry;
 
 /// What the main loop should do after a key press.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Action {
-    GoOn,
+    Continue,
     Quit,
     Interrupt,
 }
@@ -20,7 +20,7 @@ const PAGE: isize = 10;
 
 pub(super) fn press(session: &mut Session<'_>, key: KeyEvent) -> Action {
     if key.kind == KeyEventKind::Release {
-        return Action::GoOn;
+        return Action::Continue;
     }
     if key.modifiers.contains(KeyModifiers::CONTROL) && key.code == KeyCode::Char('c') {
         return Action::Interrupt;
@@ -30,7 +30,7 @@ pub(super) fn press(session: &mut Session<'_>, key: KeyEvent) -> Action {
         Some(prompt) => answer(session, prompt, key.code),
         None => return command(session, key.code),
     }
-    Action::GoOn
+    Action::Continue
 }
 
 fn command(session: &mut Session<'_>, key: KeyCode) -> Action {
@@ -46,7 +46,7 @@ fn command(session: &mut Session<'_>, key: KeyCode) -> Action {
         KeyCode::Up | KeyCode::BackTab => choose_place(session, -1),
         KeyCode::Char('n') => seek_place(session, true),
         KeyCode::Char('N') => seek_place(session, false),
-        KeyCode::Char('/') => ask(session, Question::Seek),
+        KeyCode::Char('/') => ask(session, PromptKind::Search),
         KeyCode::Char('.') => seek_again(session, true),
         KeyCode::Char(',') => seek_again(session, false),
         KeyCode::Char('v') => match session.run.violation {
@@ -59,36 +59,36 @@ fn command(session: &mut Session<'_>, key: KeyCode) -> Action {
             if decisions.is_empty() {
                 session.status = String::from("this event has no random decision to change");
             } else {
-                ask(session, Question::Which { decisions, marked: 0 });
+                ask(session, PromptKind::Decision { decisions, marked: 0 });
             }
         }
         KeyCode::Char('f') => {
             let node = session.node_or_first();
-            ask_for(session, Question::Entry("faults"), format!("crash: {node}"));
+            ask_for(session, PromptKind::Entry("faults"), format!("crash: {node}"));
         }
         KeyCode::Char('r') => {
             let node = session.node_or_first();
-            ask_for(session, Question::Entry("script"), format!("through: {node}, do: "));
+            ask_for(session, PromptKind::Entry("script"), format!("through: {node}, do: "));
         }
         KeyCode::Char('u') => session.undo(),
-        KeyCode::Char('w') => ask(session, Question::Where),
+        KeyCode::Char('w') => ask(session, PromptKind::FileName),
         _ => {}
     }
-    Action::GoOn
+    Action::Continue
 }
 
-fn ask(session: &mut Session<'_>, question: Question) {
+fn ask(session: &mut Session<'_>, question: PromptKind) {
     ask_for(session, question, String::new());
 }
 
 /// Opens a prompt with some text already filled in.
-fn ask_for(session: &mut Session<'_>, question: Question, typed: String) {
+fn ask_for(session: &mut Session<'_>, question: PromptKind, typed: String) {
     session.prompt = Some(Prompt { question, typed });
 }
 
 /// Formats a decision as a one-line schedule entry.
-pub(super) fn said(session: &Session<'_>, chosen: &sim_core::schedule::Chosen) -> String {
-    Added::decision(&session.played.scenario.entry(chosen)).to_string()
+pub(super) fn describe(session: &Session<'_>, chosen: &sim_core::schedule::Chosen) -> String {
+    AddedEntry::decision(&session.played.scenario.entry(chosen)).to_string()
 }
 
 fn choose_place(session: &mut Session<'_>, by: isize) {
@@ -117,10 +117,10 @@ fn answer(session: &mut Session<'_>, mut prompt: Prompt, key: KeyCode) {
     match (key, &mut prompt.question) {
         (KeyCode::Esc, _) => return,
         (KeyCode::Enter, _) => return answered(session, prompt),
-        (KeyCode::Down | KeyCode::Tab, Question::Which { decisions, marked }) => {
+        (KeyCode::Down | KeyCode::Tab, PromptKind::Decision { decisions, marked }) => {
             *marked = (*marked + 1).min(decisions.len() - 1);
         }
-        (KeyCode::Up | KeyCode::BackTab, Question::Which { marked, .. }) => {
+        (KeyCode::Up | KeyCode::BackTab, PromptKind::Decision { marked, .. }) => {
             *marked = marked.saturating_sub(1);
         }
         (KeyCode::Backspace, _) => drop(prompt.typed.pop()),
@@ -133,34 +133,34 @@ fn answer(session: &mut Session<'_>, mut prompt: Prompt, key: KeyCode) {
 fn answered(session: &mut Session<'_>, prompt: Prompt) {
     let Prompt { question, typed } = prompt;
     match question {
-        Question::Seek => {
+        PromptKind::Search => {
             if !typed.is_empty() {
                 session.query = typed;
             }
             seek_again(session, true);
         }
-        Question::Which { mut decisions, marked } => {
+        PromptKind::Decision { mut decisions, marked } => {
             let decision = decisions.swap_remove(marked);
-            ask(session, Question::How(decision));
+            ask(session, PromptKind::NewValue(decision));
         }
-        Question::How(decision) => {
+        PromptKind::NewValue(decision) => {
             let chosen = branch::parse(&decision, &typed);
             let changed = chosen.and_then(|chosen| {
                 let entry = session.played.scenario.entry(&chosen);
-                session.change(Added::decision(&entry))
+                session.change(AddedEntry::decision(&entry))
             });
-            if let Err(wrong) = changed {
-                session.status = wrong;
-                ask_for(session, Question::How(decision), typed);
+            if let Err(error) = changed {
+                session.status = error;
+                ask_for(session, PromptKind::NewValue(decision), typed);
             }
         }
-        Question::Entry(to) => {
-            if let Err(wrong) = session.change(Added::typed(to, &typed, session.now())) {
-                session.status = wrong;
-                ask_for(session, Question::Entry(to), typed);
+        PromptKind::Entry(to) => {
+            if let Err(error) = session.change(AddedEntry::typed(to, &typed, session.now())) {
+                session.status = error;
+                ask_for(session, PromptKind::Entry(to), typed);
             }
         }
-        Question::Where => {
+        PromptKind::FileName => {
             let written = branch::write(session, &typed);
             session.status = written.unwrap_or_else(|error| format!("{error:#}"));
         }

@@ -6,18 +6,18 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, Effect, End, EventId, Message, What};
-use sim_record::run::played::{Playable, Played};
+use sim_record::chronicle::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, Message};
+use sim_record::run::played::{EditableRun, EditedRun};
 use sim_record::variation::{Decision, Variation};
-use sim_scenario::Added;
+use sim_scenario::AddedEntry;
 
 /// A debugger session.
 pub(super) struct Session<'a> {
-    pub(super) playable: Playable<'a>,
+    pub(super) playable: EditableRun<'a>,
     /// The user's changes, oldest first.
-    changes: Vec<Added>,
+    changes: Vec<AddedEntry>,
     /// The scenario with the changes.
-    pub(super) played: Played,
+    pub(super) played: EditedRun,
     pub(super) run: Chronicle,
     /// The current event: the last one that has happened.
     pub(super) at: EventId,
@@ -35,33 +35,33 @@ pub(super) struct Session<'a> {
 
 /// A question to the user, with the text typed so far.
 pub(super) struct Prompt {
-    pub(super) question: Question,
+    pub(super) question: PromptKind,
     pub(super) typed: String,
 }
 
 /// The input that a prompt asks for.
-pub(super) enum Question {
+pub(super) enum PromptKind {
     /// The text to search for.
-    Seek,
+    Search,
     /// Which decision to change. `marked` is the index of the highlighted one.
-    Which { decisions: Vec<Decision>, marked: usize },
+    Decision { decisions: Vec<Decision>, marked: usize },
     /// The new value of this decision.
-    How(Decision),
+    NewValue(Decision),
     /// The entry to add to this list of the scenario.
     Entry(&'static str),
     /// The file name under which to save the scenario.
-    Where,
+    FileName,
 }
 
 /// A message in flight or a timer that has not fired yet.
-pub(super) struct Pending {
+pub(super) struct PendingEvent {
     /// The delivery or expiry time, if known.
     pub(super) due: Option<Time>,
     pub(super) what: String,
 }
 
 impl<'a> Session<'a> {
-    pub(super) fn new(playable: Playable<'a>) -> anyhow::Result<Self> {
+    pub(super) fn new(playable: EditableRun<'a>) -> anyhow::Result<Self> {
         let played = playable.with(&[])?;
         let run = played.chronicle(playable.seed);
         Ok(Self {
@@ -98,12 +98,16 @@ impl<'a> Session<'a> {
     }
 
     /// Moves to the next or the previous event that matches; returns whether there is one.
-    pub(super) fn seek(&mut self, is_ahead: bool, is_it: impl Fn(&Self, EventId) -> bool) -> bool {
+    pub(super) fn seek(
+        &mut self,
+        is_ahead: bool,
+        is_match: impl Fn(&Self, EventId) -> bool,
+    ) -> bool {
         let ahead = (self.at.0 + 1..self.run.events.len()).map(EventId);
         let back = (0..self.at.0).rev().map(EventId);
         let found = match is_ahead {
-            true => ahead.into_iter().find(|id| is_it(self, *id)),
-            false => back.into_iter().find(|id| is_it(self, *id)),
+            true => ahead.into_iter().find(|id| is_match(self, *id)),
+            false => back.into_iter().find(|id| is_match(self, *id)),
         };
         self.at = found.unwrap_or(self.at);
         found.is_some()
@@ -114,7 +118,9 @@ impl<'a> Session<'a> {
         let text = format!("{} {}", self.run.whose(id), self.run.headline(id)).to_lowercase();
         let says = text.contains(&query.to_lowercase());
         let is_kind = match &self.run.event(id).what {
-            What::Received(message) => self.run.message(*message).kind.eq_ignore_ascii_case(query),
+            EventKind::Received(message) => {
+                self.run.message(*message).kind.eq_ignore_ascii_case(query)
+            }
             _ => false,
         };
         let becomes = |effect: &Effect| match effect {
@@ -149,7 +155,7 @@ impl<'a> Session<'a> {
                 continue;
             }
             last = id;
-            if matches!(event.what, What::Crash { .. } | What::Start { .. }) {
+            if matches!(event.what, EventKind::Crash { .. } | EventKind::Start { .. }) {
                 parts.clear();
             }
             for part in &event.changed {
@@ -163,14 +169,14 @@ impl<'a> Session<'a> {
     }
 
     /// The pending messages and timers in chronological order. Those with an unknown time come last.
-    pub(super) fn queue(&self) -> Vec<Pending> {
-        let messages = self.run.messages.iter().filter(|message| self.is_under_way(message));
-        let mut queue: Vec<Pending> = messages
+    pub(super) fn queue(&self) -> Vec<PendingEvent> {
+        let messages = self.run.messages.iter().filter(|message| self.is_in_flight(message));
+        let mut queue: Vec<PendingEvent> = messages
             .map(|message| {
                 let sent = self.run.event(message.sent).time;
                 let due = message.latency.map(|latency| sent.saturating_add(latency));
                 let (from, to) = (self.run.name(message.from), self.run.name(message.to));
-                Pending { due, what: format!("{from} -> {to} {}", self.run.said(message)) }
+                PendingEvent { due, what: format!("{from} -> {to} {}", self.run.said(message)) }
             })
             .collect();
         queue.extend(self.timers());
@@ -178,24 +184,26 @@ impl<'a> Session<'a> {
         queue
     }
 
-    fn is_under_way(&self, message: &Message) -> bool {
+    fn is_in_flight(&self, message: &Message) -> bool {
         let now = self.now();
         let ends_later = match message.end {
-            End::Received(event) => event > self.at,
-            End::Lost | End::Cut(None) => false,
-            End::Cut(Some(time)) | End::Down(time) | End::Forgotten(time) => time > now,
-            End::Held(_) | End::UnderWay => true,
+            DeliveryStatus::Received(event) => event > self.at,
+            DeliveryStatus::Lost | DeliveryStatus::Cut(None) => false,
+            DeliveryStatus::Cut(Some(time))
+            | DeliveryStatus::Down(time)
+            | DeliveryStatus::Forgotten(time) => time > now,
+            DeliveryStatus::Held(_) | DeliveryStatus::UnderWay => true,
         };
         message.sent <= self.at && ends_later
     }
 
-    fn timers(&self) -> Vec<Pending> {
+    fn timers(&self) -> Vec<PendingEvent> {
         let mut set: BTreeMap<(Endpoint, Rc<str>), EventId> = BTreeMap::new();
         for (id, event) in (0..).map(EventId).zip(&self.run.events).take(self.at.0 + 1) {
             let Some(place) = event.place else { continue };
             match &event.what {
-                What::Crash { .. } => set.retain(|(of, _), _| *of != place),
-                What::Timer(timer) => drop(set.remove(&(place, Rc::clone(timer)))),
+                EventKind::Crash { .. } => set.retain(|(of, _), _| *of != place),
+                EventKind::Timer(timer) => drop(set.remove(&(place, Rc::clone(timer)))),
                 _ => {}
             }
             for effect in &event.effects {
@@ -210,15 +218,16 @@ impl<'a> Session<'a> {
         }
         // Look ahead to find when each timer fires. One that is reset first has no firing time.
         let later = (0..).map(EventId).zip(&self.run.events).skip(self.at.0 + 1);
-        let mut rings: BTreeMap<(EventId, Rc<str>), Time> = BTreeMap::new();
+        let mut fires: BTreeMap<(EventId, Rc<str>), Time> = BTreeMap::new();
         for (_, event) in later {
-            if let (What::Timer(timer), Some(setting)) = (&event.what, event.cause.or(event.before))
+            if let (EventKind::Timer(timer), Some(setting)) =
+                (&event.what, event.cause.or(event.before))
             {
-                rings.entry((setting, Rc::clone(timer))).or_insert(event.time);
+                fires.entry((setting, Rc::clone(timer))).or_insert(event.time);
             }
         }
-        let pending = set.into_iter().map(|((place, timer), setting)| Pending {
-            due: rings.get(&(setting, Rc::clone(&timer))).copied(),
+        let pending = set.into_iter().map(|((place, timer), setting)| PendingEvent {
+            due: fires.get(&(setting, Rc::clone(&timer))).copied(),
             what: format!("{} timer {timer}", self.run.name(place)),
         });
         pending.collect()
@@ -231,15 +240,15 @@ impl<'a> Session<'a> {
         made.into_iter().filter(|decision| decision.event == event.number).collect()
     }
 
-    pub(super) fn changes(&self) -> &[Added] {
+    pub(super) fn changes(&self) -> &[AddedEntry] {
         &self.changes
     }
 
     /// Applies a change and reruns the scenario.
     ///
     /// # Errors
-    /// Why it cannot be made.
-    pub(super) fn change(&mut self, change: Added) -> Result<(), String> {
+    /// Returns a message that explains the failure.
+    pub(super) fn change(&mut self, change: AddedEntry) -> Result<(), String> {
         let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
         self.run_with(changes)?;
         let lost = if self.played.has_lost_goals { "; liveness is no longer checked" } else { "" };
@@ -260,7 +269,7 @@ impl<'a> Session<'a> {
     }
 
     /// Reruns the scenario with these changes, keeping the current position.
-    fn run_with(&mut self, changes: Vec<Added>) -> Result<(), String> {
+    fn run_with(&mut self, changes: Vec<AddedEntry>) -> Result<(), String> {
         self.played = self.playable.with(&changes).map_err(|errors| errors.first())?;
         self.run = self.played.chronicle(self.playable.seed);
         self.changes = changes;

@@ -19,7 +19,7 @@ pub(super) struct Screen {
 
 impl Screen {
     /// Whether there is a terminal to read from and to write to.
-    pub(super) fn is_there() -> bool {
+    pub(super) fn is_available() -> bool {
         io::stdin().is_terminal() && io::stdout().is_terminal()
     }
 

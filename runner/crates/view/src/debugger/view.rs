@@ -7,9 +7,9 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Paragraph};
 
 use super::branch;
-use super::keys::said;
-use super::model::{Question, Session};
-use sim_record::chronicle::{Chronicle, EventId, What};
+use super::keys::describe;
+use super::model::{PromptKind, Session};
+use sim_record::chronicle::{Chronicle, EventId, EventKind};
 use sim_text::words::wrapped;
 
 /// The minimum terminal size, as (columns, rows).
@@ -26,7 +26,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, session: &Session<'_>, is_colored: boo
         let paragraph = Paragraph::new(text).wrap(ratatui::widgets::Wrap { trim: true });
         return frame.render_widget(paragraph, area);
     }
-    let pen = Pen { is_colored };
+    let theme = Theme { is_colored };
     let [head, body, status, keys] = Layout::vertical([
         Constraint::Length(1),
         Constraint::Min(0),
@@ -34,18 +34,18 @@ pub(super) fn draw(frame: &mut Frame<'_>, session: &Session<'_>, is_colored: boo
         Constraint::Length(2),
     ])
     .areas(area);
-    frame.render_widget(Paragraph::new(title(session, pen)), head);
+    frame.render_widget(Paragraph::new(title(session, theme)), head);
     let [left, right] =
         Layout::horizontal([Constraint::Percentage(36), Constraint::Min(0)]).areas(body);
     let places = u16::try_from(session.run.places.len()).unwrap_or(u16::MAX).saturating_add(2);
     let [above, below] =
         Layout::vertical([Constraint::Length(places.min(body.height / 2)), Constraint::Min(0)])
             .areas(left);
-    frame.render_widget(panel("nodes", nodes(session, pen)), above);
+    frame.render_widget(panel("nodes", nodes(session, theme)), above);
     frame.render_widget(panel("pending", queue(session)), below);
-    draw_right(frame, session, pen, right);
-    frame.render_widget(Paragraph::new(status_line(session, pen)), status);
-    frame.render_widget(Paragraph::new(KEYS).style(pen.dim()), keys);
+    draw_right(frame, session, theme, right);
+    frame.render_widget(Paragraph::new(status_line(session, theme)), status);
+    frame.render_widget(Paragraph::new(KEYS).style(theme.dim()), keys);
 }
 
 const KEYS: &str = "\
@@ -54,11 +54,11 @@ b change a decision  f add fault  r send request  u undo  w save  q quit";
 
 /// The text styles. Without colours, only attributes such as bold are used.
 #[derive(Clone, Copy)]
-struct Pen {
+struct Theme {
     is_colored: bool,
 }
 
-impl Pen {
+impl Theme {
     fn with(self, color: Color, else_with: Modifier) -> Style {
         match self.is_colored {
             true => Style::new().fg(color),
@@ -91,28 +91,29 @@ fn panel<'a>(title: &'a str, lines: Vec<Line<'a>>) -> Paragraph<'a> {
     Paragraph::new(lines).block(Block::bordered().title(title))
 }
 
-fn title(session: &Session<'_>, pen: Pen) -> Line<'static> {
+fn title(session: &Session<'_>, theme: Theme) -> Line<'static> {
     let Session { run, at, played, playable, .. } = session;
     let place = format!("position {} of {}  {}  ", at.0 + 1, run.events.len(), session.now());
     let violated = run.violation.map(|id| &run.event(id).what);
     let end = match violated {
-        Some(What::Violation { property, .. }) => {
-            Span::styled(format!("VIOLATED: {property}"), pen.bad())
+        Some(EventKind::Violation { property, .. }) => {
+            Span::styled(format!("VIOLATED: {property}"), theme.bad())
         }
         _ => Span::raw("no violation"),
     };
     let scenario = format!("  {}, seed {}", played.source.name, playable.seed);
-    Line::from(vec![Span::styled(place, pen.strong()), end, Span::raw(scenario)])
+    Line::from(vec![Span::styled(place, theme.strong()), end, Span::raw(scenario)])
 }
 
-fn nodes(session: &Session<'_>, pen: Pen) -> Vec<Line<'static>> {
+fn nodes(session: &Session<'_>, theme: Theme) -> Vec<Line<'static>> {
     let places = session.run.places.iter().enumerate();
     let lines = places.map(|(number, place)| {
         let line = format!("{:<6} {}", session.run.name(*place), session.role(*place));
-        let acts = session.run.events.get(session.at.0).is_some_and(|it| it.place == Some(*place));
-        let mut style = if acts { pen.strong() } else { Style::new() };
+        let acts =
+            session.run.events.get(session.at.0).is_some_and(|event| event.place == Some(*place));
+        let mut style = if acts { theme.strong() } else { Style::new() };
         if number == session.place {
-            style = style.patch(pen.marked());
+            style = style.patch(theme.marked());
         }
         Line::styled(line, style)
     });
@@ -127,33 +128,33 @@ fn queue(session: &Session<'_>) -> Vec<Line<'static>> {
     pending.collect()
 }
 
-fn draw_right(frame: &mut Frame<'_>, session: &Session<'_>, pen: Pen, area: Rect) {
+fn draw_right(frame: &mut Frame<'_>, session: &Session<'_>, theme: Theme, area: Rect) {
     if let Some(prompt) = &session.prompt
-        && let Question::Which { decisions, marked } = &prompt.question
+        && let PromptKind::Decision { decisions, marked } = &prompt.question
     {
         let lines = decisions.iter().enumerate().map(|(number, decision)| {
-            let style = if number == *marked { pen.marked() } else { Style::new() };
-            Line::styled(said(session, &decision.chosen), style)
+            let style = if number == *marked { theme.marked() } else { Style::new() };
+            Line::styled(describe(session, &decision.chosen), style)
         });
         return frame.render_widget(panel("which decision?", lines.collect()), area);
     }
     if !session.shows_state {
-        return frame.render_widget(panel("events", events(session, pen, area)), area);
+        return frame.render_widget(panel("events", events(session, theme, area)), area);
     }
     let [above, below] =
         Layout::vertical([Constraint::Percentage(50), Constraint::Min(0)]).areas(area);
-    frame.render_widget(panel("events", events(session, pen, above)), above);
+    frame.render_widget(panel("events", events(session, theme, above)), above);
     let name = session.run.places.get(session.place).map(|place| session.run.name(*place));
     let title = format!("state of {}", name.unwrap_or_default());
     let state = session.state().into_iter().map(|(path, is, is_new)| {
-        let style = if is_new { pen.turn().patch(pen.strong()) } else { Style::new() };
+        let style = if is_new { theme.turn().patch(theme.strong()) } else { Style::new() };
         Line::styled(format!("{path}: {is}"), style)
     });
     frame.render_widget(panel(&title, state.collect()), below);
 }
 
 /// Renders the current event and its effects, preceded by as many earlier events as fit.
-fn events(session: &Session<'_>, pen: Pen, area: Rect) -> Vec<Line<'static>> {
+fn events(session: &Session<'_>, theme: Theme, area: Rect) -> Vec<Line<'static>> {
     let run = &session.run;
     let Some(event) = run.events.get(session.at.0) else { return Vec::new() };
     let (rows, columns) = (area.height.saturating_sub(2), area.width.saturating_sub(2));
@@ -166,15 +167,15 @@ fn events(session: &Session<'_>, pen: Pen, area: Rect) -> Vec<Line<'static>> {
         )
     };
     let style = match event.what {
-        What::Violation { .. } => pen.bad(),
-        _ => pen.strong(),
+        EventKind::Violation { .. } => theme.bad(),
+        _ => theme.strong(),
     };
     let mut lines: Vec<Line<'static>> = Vec::new();
     let before = session.at.0.saturating_sub(rows)..session.at.0;
     lines.extend(before.map(EventId).map(|id| {
         let headline = run.headline(id);
         let headline = headline.lines().next().unwrap_or_default();
-        Line::styled(format!("{}{headline}", whose(id)), pen.dim())
+        Line::styled(format!("{}{headline}", whose(id)), theme.dim())
     }));
     let first = lines.len();
     let margin = whose(session.at).chars().count();
@@ -191,30 +192,30 @@ fn events(session: &Session<'_>, pen: Pen, area: Rect) -> Vec<Line<'static>> {
     lines.split_off(hidden)
 }
 
-fn status_line(session: &Session<'_>, pen: Pen) -> Line<'static> {
+fn status_line(session: &Session<'_>, theme: Theme) -> Line<'static> {
     let Some(prompt) = &session.prompt else {
         let text = match (session.status.as_str(), session.changes().len()) {
             ("", 0) => String::new(),
             ("", changes) => format!("changes: {changes}"),
             (status, _) => status.to_owned(),
         };
-        return Line::styled(text, pen.turn());
+        return Line::styled(text, theme.turn());
     };
     let question = match &prompt.question {
-        Question::Seek => String::from("find (message type, property or any text): "),
-        Question::Which { .. } => String::from("choose with ↑↓ and Enter, or cancel with Esc"),
-        Question::How(decision) => format!("new value ({}): ", branch::hint(decision)),
-        Question::Entry("script") => String::from("request (for example `do: get x`): "),
-        Question::Entry(_) => String::from("fault (for example `cut: A -> B`): "),
-        Question::Where => String::from("save the scenario as: "),
+        PromptKind::Search => String::from("find (message type, property or any text): "),
+        PromptKind::Decision { .. } => String::from("choose with ↑↓ and Enter, or cancel with Esc"),
+        PromptKind::NewValue(decision) => format!("new value ({}): ", branch::hint(decision)),
+        PromptKind::Entry("script") => String::from("request (for example `do: get x`): "),
+        PromptKind::Entry(_) => String::from("fault (for example `cut: A -> B`): "),
+        PromptKind::FileName => String::from("save the scenario as: "),
     };
     // Show any error from the previous input in front of the prompt.
-    let wrong = match session.status.as_str() {
+    let error = match session.status.as_str() {
         "" => String::new(),
         status => format!("{status}  "),
     };
     Line::from(vec![
-        Span::styled(wrong, pen.turn()),
-        Span::styled(format!("{question}{}", prompt.typed), pen.strong()),
+        Span::styled(error, theme.turn()),
+        Span::styled(format!("{question}{}", prompt.typed), theme.strong()),
     ])
 }

@@ -3,7 +3,7 @@
 
 // Helpers that all documents share.
 
-/** The data of the document. */
+/** Parses the JSON data embedded in the document. */
 function readData() {
   return JSON.parse(byId("data").textContent ?? "");
 }
@@ -61,7 +61,7 @@ function tiles(figures) {
     make("div", {}, make("dt", {}, label), make("dd", {}, value))));
 }
 
-/** A time as `1:20:37`, with this many decimals of a second. @param {number} nanos @param {number} digits */
+/** Formats a time as `1:20:37`, with `digits` decimal places. @param {number} nanos @param {number} digits */
 function dial(nanos, digits) {
   const two = (/** @type {number} */ number) => String(number).padStart(2, "0");
   const whole = Math.floor(nanos / 1e9), rest = Math.floor((nanos % 1e9) / 10 ** (9 - digits));
@@ -93,7 +93,7 @@ function counted(number, noun) {
   return grouped(number) + " " + noun + (number === 1 ? "" : "s");
 }
 
-/** A share that is rounded to 0% or 100% only if it is exactly that. @param {number} part @param {number} whole */
+/** Formats a percentage. Only exact values are shown as 0% or 100%. @param {number} part @param {number} whole */
 function percent(part, whole) {
   const share = (100 * part) / whole;
   if (part > 0 && share < 0.1) return "<0.1%";

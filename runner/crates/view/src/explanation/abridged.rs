@@ -14,7 +14,7 @@ const LONGEST_SET: usize = 5;
 /// The maximum number of words in a delivery status.
 const LONGEST_FATE: usize = 5;
 /// The maximum number of fields that are marked as decisive.
-const MOST_DECISIVE: usize = 2;
+const MAX_DECISIVE: usize = 2;
 
 /// A value with its label: `term 3,` or `y = 17 (28/A)`.
 struct Field {
@@ -60,7 +60,7 @@ impl Fields {
             from = to;
         }
         named.sort_by(|one, other| other.0.total_cmp(&one.0));
-        named.iter().take(MOST_DECISIVE).for_each(|(_, place)| fields[*place].is_decisive = true);
+        named.iter().take(MAX_DECISIVE).for_each(|(_, place)| fields[*place].is_decisive = true);
         Self(fields)
     }
 
@@ -103,7 +103,8 @@ impl Fields {
         if fit(&all) {
             return all;
         }
-        let mut kept: Vec<bool> = self.0.iter().map(|it| it.importance.is_infinite()).collect();
+        let mut kept: Vec<bool> =
+            self.0.iter().map(|field| field.importance.is_infinite()).collect();
         let mut optional: Vec<usize> = (0..kept.len()).filter(|place| !kept[*place]).collect();
         optional.sort_by(|one, other| {
             let (one, other) = (&self.0[*one], &self.0[*other]);
@@ -212,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn no_text_is_too_strange() {
+    fn malformed_text_stays_within_the_width() {
         for text in
             ["", " ", "(", "()", "a ()", "a (", "f( (x)", "{ [ = (", "ä ö(ü (é)", "a  b,  c"]
         {

@@ -3,26 +3,26 @@
 
 use super::abridged::Fields;
 use super::arrows::spelt_out;
-use super::{About, BAD, DOUBTFUL, INDENT, outcome, time, with_short_durations};
+use super::{BAD, DOUBTFUL, ExplanationContext, INDENT, outcome, time, with_short_durations};
 use sim_search::explain::{Explanation, Sibling, Step};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
 /// The target height of the output. A long violation message can exceed it.
-const MOST_LINES: usize = 20;
+const MAX_LINES: usize = 20;
 /// The empty lines above and below the evidence.
 const BLANK_LINES: usize = 2;
 /// The minimum number of lines reserved for steps.
-const FEWEST_STEPS: usize = 6;
+const MIN_STEPS: usize = 6;
 /// The maximum number of lines for the violation's first sentence. `--all` shows the rest.
-const MOST_LINES_OF_VIOLATION: usize = 3;
+const MAX_VIOLATION_LINES: usize = 3;
 /// The maximum number of dependencies to show for a transaction cycle.
-const MOST_REASONS: usize = 3;
+const MAX_REASONS: usize = 3;
 
 /// The steps that are shown, each with its lines.
 type Rows<'a> = Vec<(&'a Step, Vec<String>)>;
 
 /// The short explanation that `sim explain` prints by default.
-pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let rows = rows(explanation, about);
     let legend = has_mark(&rows)
         .then(|| "* This line of code is not executed in the most similar run that passes.".into());
@@ -37,15 +37,15 @@ pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 }
 
 /// The number of steps in the short explanation, which are those with the lowest ranks.
-pub fn steps_shown(explanation: &Explanation, about: &About<'_>) -> usize {
+pub fn steps_shown(explanation: &Explanation, about: &ExplanationContext<'_>) -> usize {
     rows(explanation, about).len()
 }
 
 /// The evidence that fits between the other parts.
-fn rows<'a>(explanation: &'a Explanation, about: &About<'_>) -> Rows<'a> {
+fn rows<'a>(explanation: &'a Explanation, about: &ExplanationContext<'_>) -> Rows<'a> {
     let parts = [verdict(explanation, about), decided(explanation), further(explanation, about)];
     let taken = parts.iter().map(Vec::len).sum::<usize>() + BLANK_LINES;
-    let room = MOST_LINES.saturating_sub(taken).max(FEWEST_STEPS);
+    let room = MAX_LINES.saturating_sub(taken).max(MIN_STEPS);
     let rows = evidence(&explanation.evidence, room);
     if has_mark(&rows) { evidence(&explanation.evidence, room - 1) } else { rows }
 }
@@ -55,7 +55,7 @@ fn has_mark(rows: &Rows<'_>) -> bool {
 }
 
 /// Formats the violation, omitting operations that its message only mentions for comparison.
-fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+fn verdict(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let Explanation { property, message, seen_ns, broken_ns, .. } = explanation;
     let mut lines = vec![about.title(explanation)];
     let message = with_short_durations(message);
@@ -64,15 +64,15 @@ fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
     let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
     let mut sentence = wrapped(first, WIDTH - INDENT.len());
-    if sentence.len() > MOST_LINES_OF_VIOLATION {
+    if sentence.len() > MAX_VIOLATION_LINES {
         // The rest is clipped below, like any line that is too long.
-        let rest = sentence.split_off(MOST_LINES_OF_VIOLATION - 1).join(" ");
+        let rest = sentence.split_off(MAX_VIOLATION_LINES - 1).join(" ");
         sentence.push(rest);
     }
     lines.extend(sentence);
     lines.extend(rest.lines().take_while(|line| line.starts_with(' ')).map(String::from));
     let reasons = rest.lines().skip_while(|line| *line != "because").skip(1);
-    lines.extend(reasons.take(MOST_REASONS).map(|reason| reason.trim_start().to_owned()));
+    lines.extend(reasons.take(MAX_REASONS).map(|reason| reason.trim_start().to_owned()));
     for line in &mut lines[2..] {
         *line = clipped(&format!("{INDENT}{line}"), WIDTH);
     }
@@ -87,10 +87,10 @@ fn evidence(steps: &[Step], room: usize) -> Rows<'_> {
     let who = best().map(|step| step.who.chars().count()).max().unwrap_or_default().min(NAME);
     let indent = at + 1 + who + 1;
     let mut with_changes: Vec<usize> =
-        best().filter(|it| !it.changes.is_empty()).map(|it| it.rank).collect();
+        best().filter(|step| !step.changes.is_empty()).map(|step| step.rank).collect();
     with_changes.sort_unstable();
     with_changes.truncate(WITH_CHANGES);
-    let (mut folds, mut marks_difference) = (MOST_FOLDS, true);
+    let (mut folds, mut marks_difference) = (MAX_WRAPPED, true);
     let mut row = |step: &Step, left: usize| {
         let code = code(step);
         let width = WIDTH - indent - code.chars().count();
@@ -164,7 +164,7 @@ fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
 /// The number of top-ranked steps whose state changes are shown.
 const WITH_CHANGES: usize = 2;
 /// The maximum number of steps that can wrap onto a second line to show their decisive values.
-const MOST_FOLDS: usize = 2;
+const MAX_WRAPPED: usize = 2;
 /// The maximum widths of a node name and a source location.
 const NAME: usize = 11;
 const CODE: usize = 26;
@@ -177,7 +177,7 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
         _ => "",
     };
     let (new, old) = (outcome(entry), outcome(was));
-    let [delay, old_delay] = [&new, &old].map(|it| it.trim_start_matches("delay "));
+    let [delay, old_delay] = [&new, &old].map(|text| text.trim_start_matches("delay "));
     match (key(entry), key(was)) {
         ("drop", _) => format!("{what} is dropped"),
         ("delay", "drop") => format!("{what} takes {delay} instead of being dropped"),
@@ -196,7 +196,7 @@ fn decided(explanation: &Explanation) -> Vec<String> {
 }
 
 /// Suggests what to do next.
-fn further(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+fn further(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let advice = match about.shrunk_from {
         _ if !explanation.is_complete => format!("{} To replay the run:", about.why_not()),
         Some(_) => String::from(

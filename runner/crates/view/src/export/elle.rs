@@ -10,15 +10,16 @@ use sim_core::history::Access;
 
 use super::edn::Edn;
 use super::histories::quoted;
-use super::jepsen::{Lines, Words};
+use super::jepsen::{HistoryWriter, JepsenOperation};
 use sim_record::history::Operation;
 
 /// Formats the history. The `reading` field of every operation must be set.
 ///
 /// # Errors
-/// The first operation that cannot be expressed as accesses: if it wrote, Elle would check another history without it.
+/// Returns the first operation that cannot be expressed as reads and writes. Omitting it could change Elle's verdict.
 pub(super) fn text(history: &[Operation]) -> Result<String, String> {
-    let is_other = |it: &&Operation| it.reading.as_ref().is_some_and(|it| it.accesses.is_none());
+    let is_other =
+        |it: &&Operation| it.reading.as_ref().is_some_and(|reading| reading.accesses.is_none());
     if let Some(operation) = history.iter().find(is_other) {
         return Err(format!(
             "Elle supports reads, writes and appends of single values, but not {}. Restrict the \
@@ -26,26 +27,26 @@ pub(super) fn text(history: &[Operation]) -> Result<String, String> {
             quoted(operation)
         ));
     }
-    let mut lines = Lines::default();
+    let mut lines = HistoryWriter::default();
     lines.extend(history, words);
     Ok(lines.text)
 }
 
 /// Converts an operation into a transaction.
-pub(super) fn words(operation: &Operation) -> Words {
+pub(super) fn words(operation: &Operation) -> JepsenOperation {
     let reading = operation.reading.as_ref();
     let accesses = reading.and_then(|reading| reading.accesses.as_deref()).unwrap_or_default();
     let transaction =
         |access: fn(&Access) -> Edn| Edn::Vector(accesses.iter().map(access).collect());
     let invoked = transaction(|access| written(access, false));
-    Words::new("txn", None, invoked, transaction(|access| written(access, true)))
+    JepsenOperation::new("txn", None, invoked, transaction(|access| written(access, true)))
 }
 
 /// Formats an access such as `[:r :x 7]`. A read has no value until it returns.
-fn written(access: &Access, is_told: bool) -> Edn {
+fn written(access: &Access, has_returned: bool) -> Edn {
     let (function, object, value) = match access {
         Access::Read { object, found } => {
-            ("r", object, Edn::or_nil(found.as_ref().filter(|_| is_told)))
+            ("r", object, Edn::or_nil(found.as_ref().filter(|_| has_returned)))
         }
         Access::Write { object, value } => ("w", object, Edn::from(value)),
         Access::Append { object, value } => ("append", object, Edn::from(value)),

@@ -7,10 +7,10 @@ use serde::Serialize;
 use serde_json::{Value as Json, json};
 
 use super::exact;
-use sim_record::chronicle::{Chronicle, Effect, End, EventId, What};
+use sim_record::chronicle::{Chronicle, DeliveryStatus, Effect, EventId, EventKind};
 
 #[derive(Serialize)]
-struct Line<'a> {
+struct EventRecord<'a> {
     #[serde(rename = "type")]
     kind: &'static str,
     id: usize,
@@ -39,10 +39,10 @@ fn line(object: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
     out.write_all(b"\n")
 }
 
-fn event(run: &Chronicle, id: EventId) -> Line<'_> {
+fn event(run: &Chronicle, id: EventId) -> EventRecord<'_> {
     let event = run.event(id);
     let changed = |part: &sim_record::chronicle::Part| json!({ "path": &*part.path, "is": part.is.as_deref() });
-    Line {
+    EventRecord {
         kind: "event",
         id: id.0,
         number: event.number,
@@ -51,7 +51,7 @@ fn event(run: &Chronicle, id: EventId) -> Line<'_> {
         what: word(&event.what),
         text: run.headline(id),
         message: match event.what {
-            What::Received(message) => Some(message.0),
+            EventKind::Received(message) => Some(message.0),
             _ => None,
         },
         cause: event.cause.map(|cause| cause.0),
@@ -63,19 +63,19 @@ fn event(run: &Chronicle, id: EventId) -> Line<'_> {
 }
 
 /// The JSON name of an event kind.
-const fn word(what: &What) -> &'static str {
+const fn word(what: &EventKind) -> &'static str {
     match what {
-        What::Start { .. } => "start",
-        What::Received(_) => "received",
-        What::Timer(_) => "timer",
-        What::Disk { .. } => "synced",
-        What::Durable => "durable",
-        What::Crash { .. } => "crash",
-        What::FaultBegins { .. } => "fault_begins",
-        What::FaultEnds { .. } => "fault_ends",
-        What::Invoked(_) => "invoked",
-        What::Waited => "waited",
-        What::Violation { .. } => "violation",
+        EventKind::Start { .. } => "start",
+        EventKind::Received(_) => "received",
+        EventKind::Timer(_) => "timer",
+        EventKind::Disk { .. } => "synced",
+        EventKind::Durable => "durable",
+        EventKind::Crash { .. } => "crash",
+        EventKind::FaultBegins { .. } => "fault_begins",
+        EventKind::FaultEnds { .. } => "fault_ends",
+        EventKind::Invoked(_) => "invoked",
+        EventKind::Waited => "waited",
+        EventKind::Violation { .. } => "violation",
     }
 }
 
@@ -102,13 +102,13 @@ fn effect(effect: &Effect) -> Json {
 fn message(run: &Chronicle, id: usize) -> Json {
     let message = &run.messages[id];
     let (end, at) = match message.end {
-        End::Received(event) => ("received", Some(run.event(event).time)),
-        End::Lost => ("lost", None),
-        End::Cut(at) => ("cut", at),
-        End::Down(at) => ("down", Some(at)),
-        End::Forgotten(at) => ("forgotten", Some(at)),
-        End::Held(at) => ("held", Some(at)),
-        End::UnderWay => ("under_way", None),
+        DeliveryStatus::Received(event) => ("received", Some(run.event(event).time)),
+        DeliveryStatus::Lost => ("lost", None),
+        DeliveryStatus::Cut(at) => ("cut", at),
+        DeliveryStatus::Down(at) => ("down", Some(at)),
+        DeliveryStatus::Forgotten(at) => ("forgotten", Some(at)),
+        DeliveryStatus::Held(at) => ("held", Some(at)),
+        DeliveryStatus::UnderWay => ("under_way", None),
     };
     json!({
         "type": "message",

@@ -7,8 +7,8 @@
 use sim_histories::{Model, NO_CHECK};
 
 use super::read_back::{self, Comparison};
-use super::{Notation, elle, jepsen, lines, maelstrom};
-use sim_record::history::{How, Operation};
+use super::{ExportFormat, elle, jepsen, lines, maelstrom};
+use sim_record::history::{Operation, OperationStatus};
 use sim_record::outcome::Outcome;
 use sim_record::recording::Recording;
 use sim_record::run::prepared::Prepared;
@@ -57,19 +57,22 @@ impl<'a> History<'a> {
     /// Formats the history, and adds any caveats for the user to `notes`.
     ///
     /// # Errors
-    /// Why a checker could not use the export, and what to use instead.
+    /// Fails if a checker could not use the export. The error suggests an alternative.
     pub(super) fn export(
         &self,
-        notation: Notation,
+        notation: ExportFormat,
         notes: &mut Vec<String>,
     ) -> Result<String, String> {
-        let is_data = notation == Notation::History;
+        let is_data = notation == ExportFormat::History;
         let format = notation.name();
         let refusal = |why: String| format!("cannot export this run as {format}: {why}");
-        let (known, unknown): (Vec<Operation>, Vec<Operation>) =
-            self.operations.iter().cloned().partition(|it| self.expresses(notation, it));
+        let (known, unknown): (Vec<Operation>, Vec<Operation>) = self
+            .operations
+            .iter()
+            .cloned()
+            .partition(|operation| self.expresses(notation, operation));
         // A custom model can parse the printed form of operations that have no structured representation.
-        if notation == Notation::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
+        if notation == ExportFormat::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
             let text = jepsen::text(&self.operations);
             if read_back::has_own_model(&text, self.models) {
                 return Ok(text);
@@ -83,7 +86,7 @@ impl<'a> History<'a> {
             }
         };
         let text = match (notation, &nothing_to_check) {
-            (Notation::History, _) => lines::history(&self.operations, self.is_maelstrom),
+            (ExportFormat::History, _) => lines::history(&self.operations, self.is_maelstrom),
             (_, Some(why)) if unknown.is_empty() => {
                 return Err(refusal(format!("{why}. Use --export events for the whole run")));
             }
@@ -131,19 +134,20 @@ impl<'a> History<'a> {
     }
 
     /// Whether a format can express an operation in a way that a checker understands.
-    fn expresses(&self, notation: Notation, operation: &Operation) -> bool {
+    fn expresses(&self, notation: ExportFormat, operation: &Operation) -> bool {
         operation.reading.as_ref().is_some_and(|reading| {
             // A read that returns several siblings has no single value. In EDN it would seem to have returned nil.
-            let lacks_value =
-                operation.how == How::Ok && reading.function == "read" && reading.found.is_none();
-            !lacks_value || notation == Notation::History || self.is_maelstrom
+            let lacks_value = operation.how == OperationStatus::Ok
+                && reading.function == "read"
+                && reading.found.is_none();
+            !lacks_value || notation == ExportFormat::History || self.is_maelstrom
         })
     }
 
     /// Formats structured operations in one of the EDN formats.
-    fn edn(&self, notation: Notation, operations: Vec<Operation>) -> Result<String, String> {
+    fn edn(&self, notation: ExportFormat, operations: Vec<Operation>) -> Result<String, String> {
         match (notation, self.is_maelstrom) {
-            (Notation::Elle, false) => elle::text(&operations),
+            (ExportFormat::Elle, false) => elle::text(&operations),
             (_, false) if jepsen::mixes_kinds(&operations) => {
                 let why = "its clients use both transactions and single operations, which one Jepsen \
                            history cannot mix. Use --export elle instead";
@@ -151,10 +155,11 @@ impl<'a> History<'a> {
             }
             (_, false) => Ok(jepsen::text(&operations)),
             (_, true) => {
-                let is_transaction =
-                    |it: &&Operation| it.reading.as_ref().is_some_and(|it| it.function == "txn");
-                match operations.iter().find(|it| !is_transaction(it)) {
-                    Some(other) if notation == Notation::Elle => Err(format!(
+                let is_transaction = |it: &&Operation| {
+                    it.reading.as_ref().is_some_and(|reading| reading.function == "txn")
+                };
+                match operations.iter().find(|operation| !is_transaction(operation)) {
+                    Some(other) if notation == ExportFormat::Elle => Err(format!(
                         "Elle checks transactions, and {} is not one. Use --export jepsen instead",
                         quoted(other)
                     )),
@@ -172,10 +177,10 @@ pub(super) fn quoted(operation: &Operation) -> String {
 
 /// Adds the name of a check to the first operation. Unlike a comment or a header, an extra key does not disturb other
 /// readers.
-fn requesting(mut text: String, notation: Notation, check: Option<&str>) -> String {
+fn requesting(mut text: String, notation: ExportFormat, check: Option<&str>) -> String {
     if let (Some(check), Some(end)) = (check, text.find("}\n")) {
         let field = match notation {
-            Notation::History => format!(r#","sim_check":"{check}""#),
+            ExportFormat::History => format!(r#","sim_check":"{check}""#),
             _ => format!(r#", :sim-check "{check}""#),
         };
         text.insert_str(end, &field);

@@ -17,14 +17,16 @@ use sim_core::history::{Moment, Reading, Value};
 
 use super::edn::{Edn, is_keyword};
 use super::elle;
-use sim_record::history::{How, Operation};
+use sim_record::history::{Operation, OperationStatus};
 
 /// Formats the history, with one event per line.
 pub(super) fn text(history: &[Operation]) -> String {
-    let mut lines = Lines::default();
+    let mut lines = HistoryWriter::default();
     let readings = history.iter().filter_map(|operation| operation.reading.as_ref());
-    let registers: BTreeSet<Option<&Value>> =
-        readings.filter(|it| is_of_a_register(it)).map(|reading| reading.object.as_ref()).collect();
+    let registers: BTreeSet<Option<&Value>> = readings
+        .filter(|reading| is_of_a_register(reading))
+        .map(|reading| reading.object.as_ref())
+        .collect();
     for object in registers {
         lines.initialise(object.map(Edn::from), &Edn::keyword(ABSENT));
     }
@@ -46,7 +48,7 @@ pub(super) const fn is_transaction(reading: &Reading) -> bool {
 pub(super) const ABSENT: &str = "absent";
 
 /// An operation in Jepsen's terms: a function, and its value at invocation and at completion.
-pub(super) struct Words {
+pub(super) struct JepsenOperation {
     pub(super) function: String,
     /// The key, if the operation accesses exactly one.
     pub(super) key: Option<Edn>,
@@ -56,7 +58,7 @@ pub(super) struct Words {
     pub(super) is_final: bool,
 }
 
-impl Words {
+impl JepsenOperation {
     pub(super) fn new(function: &str, key: Option<Edn>, invoked: Edn, returned: Edn) -> Self {
         Self { function: function.to_owned(), key, invoked, returned, is_final: false }
     }
@@ -64,40 +66,46 @@ impl Words {
 
 /// Builds a history line by line.
 #[derive(Default)]
-pub(super) struct Lines {
+pub(super) struct HistoryWriter {
     pub(super) text: String,
     index: u64,
 }
 
-impl Lines {
+impl HistoryWriter {
     /// Adds the write that gives a register its initial value.
     pub(super) fn initialise(&mut self, key: Option<Edn>, value: &Edn) {
-        let write = Words::new("write", key, Edn::Nil, Edn::Nil);
+        let write = JepsenOperation::new("write", key, Edn::Nil, Edn::Nil);
         for kind in ["invoke", "ok"] {
             self.add(Time::ZERO, 0, kind, &write, value);
         }
     }
 
     /// Adds the operations, converting each with `words`.
-    pub(super) fn extend(&mut self, history: &[Operation], words: impl Fn(&Operation) -> Words) {
+    pub(super) fn extend(
+        &mut self,
+        history: &[Operation],
+        words: impl Fn(&Operation) -> JepsenOperation,
+    ) {
         for event in events(history) {
             let words = words(event.operation);
-            let Words { invoked, returned, .. } = &words;
+            let JepsenOperation { invoked, returned, .. } = &words;
             let (kind, value) = match event.is_return {
                 false => ("invoke", invoked),
                 true => match (event.operation.how, declined(event.operation)) {
-                    (How::Ok, false) => ("ok", returned),
-                    (How::Ok, true) | (How::Refused, _) => ("fail", invoked),
-                    (How::Unknown, _) => ("info", invoked),
+                    (OperationStatus::Ok, false) => ("ok", returned),
+                    (OperationStatus::Ok, true) | (OperationStatus::Refused, _) => {
+                        ("fail", invoked)
+                    }
+                    (OperationStatus::Unknown, _) => ("info", invoked),
                 },
             };
             self.add(event.time, event.process, kind, &words, value);
         }
     }
 
-    fn add(&mut self, time: Time, process: u64, kind: &str, words: &Words, value: &Edn) {
+    fn add(&mut self, time: Time, process: u64, kind: &str, words: &JepsenOperation, value: &Edn) {
         let (index, time) = (self.index, time.as_nanos());
-        let Words { function, key, is_final, .. } = words;
+        let JepsenOperation { function, key, is_final, .. } = words;
         let key = key.as_ref().map(|key| format!(":key {key}, ")).unwrap_or_default();
         let mark = if *is_final { ", :final? true" } else { "" };
         writeln!(
@@ -105,7 +113,7 @@ impl Lines {
             "{{:index {index}, :time {time}, :process {process}, :type :{kind}, :f :{function}, \
              {key}:value {value}{mark}}}"
         )
-        .expect("a string takes all");
+        .expect("writing to a String cannot fail");
         self.index += 1;
     }
 }
@@ -120,7 +128,7 @@ fn is_of_a_register(reading: &Reading) -> bool {
     matches!(reading.function, "read" | "write" | "cas" | "delete")
 }
 
-fn words(operation: &Operation) -> Words {
+fn words(operation: &Operation) -> JepsenOperation {
     let Some(reading) = &operation.reading else {
         // If the protocol does not translate an operation, export its printed form and use the first word as the
         // function. Only a custom model can check it.
@@ -128,7 +136,7 @@ fn words(operation: &Operation) -> Words {
         let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
         let invoked = Edn::Text(operation.asked.clone());
         let returned = operation.told.clone().map_or(Edn::Nil, Edn::Text);
-        return Words::new(&function, None, invoked, returned);
+        return JepsenOperation::new(&function, None, invoked, returned);
     };
     if is_transaction(reading) {
         return elle::words(operation);
@@ -144,7 +152,7 @@ fn words(operation: &Operation) -> Words {
     };
     let function = if reading.function == "delete" { "write" } else { reading.function };
     let returned = reading.found.as_ref().map_or_else(given, stored);
-    Words::new(function, reading.object.as_ref().map(Edn::from), given(), returned)
+    JepsenOperation::new(function, reading.object.as_ref().map(Edn::from), given(), returned)
 }
 
 /// An invocation or a return.
@@ -174,7 +182,7 @@ fn events(history: &[Operation]) -> Vec<Event<'_>> {
             Some(moment) => events.push(event(moment, true)),
             None => open.push(event(operation.invoked, true).1),
         }
-        if operation.how == How::Unknown {
+        if operation.how == OperationStatus::Unknown {
             *process += clients as u64;
         }
     }

@@ -10,10 +10,10 @@ use sim_core::history::{Access, Value};
 use super::exact;
 use super::jepsen::is_transaction;
 use super::maelstrom::Call;
-use sim_record::history::{How, Operation};
+use sim_record::history::{Operation, OperationStatus};
 
 #[derive(Serialize)]
-struct Line<'a> {
+struct OperationRecord<'a> {
     id: String,
     client: String,
     asked: &'a str,
@@ -24,14 +24,14 @@ struct Line<'a> {
     ended_ns: Option<Json>,
     ended_order: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    reading: Option<Reading>,
+    reading: Option<StructuredOperation>,
     /// Tells `sim check` that `reading` was omitted on purpose.
     #[serde(skip_serializing_if = "Not::not")]
     sim_skip: bool,
 }
 
 #[derive(Serialize)]
-struct Reading {
+struct StructuredOperation {
     function: &'static str,
     object: Option<Json>,
     given: Json,
@@ -46,7 +46,7 @@ struct Reading {
     is_final: bool,
 }
 
-impl Reading {
+impl StructuredOperation {
     fn of(operation: &Operation) -> Option<Self> {
         let reading = operation.reading.as_ref()?;
         let accesses = reading.accesses.as_ref().filter(|_| is_transaction(reading));
@@ -66,7 +66,7 @@ impl Reading {
         let (mut given, mut found, mut steps) = (exactly(invoked), returned.map(exactly), None);
         if function == "txn" {
             // A malformed reply has no reads to check, but the transaction may still have written.
-            let is_malformed = operation.how == How::Ok && found.is_none();
+            let is_malformed = operation.how == OperationStatus::Ok && found.is_none();
             let mut requested = given.take();
             if let (true, Json::Array(steps)) = (is_malformed, &mut requested) {
                 steps.retain(|step| step[0] != "r");
@@ -80,9 +80,12 @@ impl Reading {
 /// Formats the history, with one operation per line.
 pub(super) fn history(history: &[Operation], is_maelstrom: bool) -> String {
     let lines = history.iter().map(|operation| {
-        let reading =
-            if is_maelstrom { Reading::of_maelstrom(operation) } else { Reading::of(operation) };
-        let line = Line {
+        let reading = if is_maelstrom {
+            StructuredOperation::of_maelstrom(operation)
+        } else {
+            StructuredOperation::of(operation)
+        };
+        let line = OperationRecord {
             id: operation.id.to_string(),
             client: operation.client().to_string(),
             asked: &operation.asked,
@@ -95,7 +98,7 @@ pub(super) fn history(history: &[Operation], is_maelstrom: bool) -> String {
             sim_skip: reading.is_none(),
             reading,
         };
-        serde_json::to_string(&line).expect("texts and numbers can be written") + "\n"
+        serde_json::to_string(&line).expect("strings and numbers always serialize") + "\n"
     });
     lines.collect()
 }

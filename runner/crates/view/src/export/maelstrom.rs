@@ -9,8 +9,8 @@ use serde_json::Value as Json;
 use sim_core::history::Value;
 
 use super::edn::{Edn, is_keyword};
-use super::jepsen::{ABSENT, Lines, Words};
-use sim_record::history::{How, Operation};
+use super::jepsen::{ABSENT, HistoryWriter, JepsenOperation};
+use sim_record::history::{Operation, OperationStatus};
 
 /// The protocols whose operations use this representation.
 pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];
@@ -45,7 +45,7 @@ impl Call {
         Some(Self { function, is_final, key, invoked, returned })
     }
 
-    fn words(&self) -> Words {
+    fn words(&self) -> JepsenOperation {
         let written = |value: Edn| match &self.key {
             Some(key) => Edn::Vector(vec![edn(key), value]),
             None => value,
@@ -60,9 +60,14 @@ impl Call {
             Some(Json::Null) if self.key.is_some() => Edn::keyword(ABSENT),
             returned => value(returned.as_ref().unwrap_or(&self.invoked)),
         };
-        Words {
+        JepsenOperation {
             is_final: self.is_final,
-            ..Words::new(self.function, None, written(value(&self.invoked)), written(returned))
+            ..JepsenOperation::new(
+                self.function,
+                None,
+                written(value(&self.invoked)),
+                written(returned),
+            )
         }
     }
 }
@@ -70,13 +75,13 @@ impl Call {
 /// Formats the history as EDN. The `reading` field of every operation must be set.
 pub(super) fn text(mut history: Vec<Operation>) -> String {
     let call = |operation: &Operation| Call::of(operation).expect("the reading is JSON");
-    let mut lines = Lines::default();
+    let mut lines = HistoryWriter::default();
     let mut registers = BTreeSet::new();
     for operation in &mut history {
         let Call { key, returned, .. } = call(operation);
         // A malformed reply does not show whether the operation took effect.
-        if operation.how == How::Ok && returned.is_none() {
-            operation.how = How::Unknown;
+        if operation.how == OperationStatus::Ok && returned.is_none() {
+            operation.how = OperationStatus::Unknown;
         }
         if let Some(key) = key.filter(|key| registers.insert(key.to_string())) {
             lines.initialise(None, &Edn::Vector(vec![edn(&key), Edn::keyword(ABSENT)]));
@@ -123,7 +128,12 @@ mod tests {
     use super::*;
 
     /// Exports one operation, and returns its completion line from `:type` onwards.
-    fn completion(function: &'static str, given: &str, found: Option<&str>, how: How) -> String {
+    fn completion(
+        function: &'static str,
+        given: &str,
+        found: Option<&str>,
+        how: OperationStatus,
+    ) -> String {
         let json = |text: &str| Value::Name(text.to_owned());
         let (given, found) = (json(given), found.map(json));
         let reading =
@@ -137,26 +147,30 @@ mod tests {
             told: None,
             reading: Some(reading),
         }]);
-        text.rsplit_once(":type :").expect("it has a completion").1.trim_end().to_owned()
+        text.rsplit_once(":type :").expect("the history has a completion").1.trim_end().to_owned()
     }
 
     #[test]
     fn a_read_of_a_missing_key_returns_a_value_that_checkers_compare() {
-        let read = completion("read", "[3,null]", Some("[3,null]"), How::Ok);
+        let read = completion("read", "[3,null]", Some("[3,null]"), OperationStatus::Ok);
         assert_eq!(read, "ok, :f :read, :value [3 :absent]}");
     }
 
     #[test]
     fn a_timeout_and_a_malformed_reply_have_an_unknown_outcome() {
-        for how in [How::Unknown, How::Ok] {
+        for how in [OperationStatus::Unknown, OperationStatus::Ok] {
             assert_eq!(completion("write", "[3,7]", None, how), "info, :f :write, :value [3 7]}");
         }
     }
 
     #[test]
     fn any_json_that_a_program_returns_becomes_edn() {
-        let id =
-            completion("generate", "null", Some(r#"{"a b":[-1,2.5,true],"n":"x\"y"}"#), How::Ok);
+        let id = completion(
+            "generate",
+            "null",
+            Some(r#"{"a b":[-1,2.5,true],"n":"x\"y"}"#),
+            OperationStatus::Ok,
+        );
         assert_eq!(id, r#"ok, :f :generate, :value {"a b" [-1 2.5 true], :n "x\"y"}}"#);
     }
 }

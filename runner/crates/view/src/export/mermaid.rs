@@ -8,39 +8,40 @@ use std::fmt::Write as _;
 
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, Effect, EventId, MessageId, What};
+use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, MessageId};
 use sim_text::words::clipped;
 
 /// The maximum number of arrows and notes.
-const MOST: usize = 60;
+const MAX_LINES: usize = 60;
 /// The maximum length of a label, in characters.
 const WIDTH: usize = 60;
 
 pub(super) fn text(run: &Chronicle) -> String {
-    let steps: Vec<String> = told(run).into_iter().flat_map(|id| steps(run, id)).collect();
-    let hidden = steps.len().saturating_sub(MOST);
+    let steps: Vec<String> =
+        relevant_events(run).into_iter().flat_map(|id| steps(run, id)).collect();
+    let hidden = steps.len().saturating_sub(MAX_LINES);
     let mut text = String::from("sequenceDiagram\n");
     for (number, place) in run.places.iter().enumerate() {
         let (kind, name) = match place {
             Endpoint::Seat(_) => ("participant", run.name(*place)),
             Endpoint::Client(_) => ("actor", run.name(*place)),
         };
-        writeln!(text, "    {kind} {} as {}", lane(number), plain(&name)).expect(TAKES_ALL);
+        writeln!(text, "    {kind} {} as {}", lane(number), plain(&name)).expect(INFALLIBLE);
     }
     if hidden > 0 {
         let note = format!("{hidden} earlier lines are left out");
-        writeln!(text, "    Note over {}: {note}", all_lanes(run)).expect(TAKES_ALL);
+        writeln!(text, "    Note over {}: {note}", all_lanes(run)).expect(INFALLIBLE);
     }
     for step in &steps[hidden..] {
-        writeln!(text, "    {step}").expect(TAKES_ALL);
+        writeln!(text, "    {step}").expect(INFALLIBLE);
     }
     text
 }
 
-const TAKES_ALL: &str = "a string takes all";
+const INFALLIBLE: &str = "writing to a String cannot fail";
 
 /// The events to draw. Client events are omitted if the violation does not involve any operation.
-fn told(run: &Chronicle) -> Vec<EventId> {
+fn relevant_events(run: &Chronicle) -> Vec<EventId> {
     let ids = (0..run.events.len()).map(EventId);
     let Some(violation) = run.violation else { return ids.collect() };
     let past = run.past_of_violation();
@@ -51,8 +52,8 @@ fn told(run: &Chronicle) -> Vec<EventId> {
 
 fn is_of_clients(run: &Chronicle, id: EventId) -> bool {
     match &run.event(id).what {
-        What::Received(message) => run.message(*message).request.is_some(),
-        What::Invoked(_) | What::Waited => true,
+        EventKind::Received(message) => run.message(*message).request.is_some(),
+        EventKind::Invoked(_) | EventKind::Waited => true,
         _ => false,
     }
 }
@@ -64,12 +65,15 @@ fn steps(run: &Chronicle, id: EventId) -> Vec<String> {
     let over = event.place.map_or_else(|| all_lanes(run), |place| lane_of(run, place));
     let mut steps = Vec::new();
     match &event.what {
-        What::Received(message) => steps.push(arrow(run, *message, "->>", &time.to_string())),
+        EventKind::Received(message) => steps.push(arrow(run, *message, "->>", &time.to_string())),
         // The effects are drawn below, if there are any.
-        What::Durable | What::Disk { .. } | What::Waited | What::Start { found: None } => {}
+        EventKind::Durable
+        | EventKind::Disk { .. }
+        | EventKind::Waited
+        | EventKind::Start { found: None } => {}
         _ => {
-            let said = clipped(&format!("{time} {}", run.headline(id)), WIDTH);
-            steps.push(format!("Note over {over}: {}", plain(&said)));
+            let label = clipped(&format!("{time} {}", run.headline(id)), WIDTH);
+            steps.push(format!("Note over {over}: {}", plain(&label)));
         }
     }
     for effect in &event.effects {
@@ -92,9 +96,9 @@ fn steps(run: &Chronicle, id: EventId) -> Vec<String> {
 
 fn arrow(run: &Chronicle, id: MessageId, arrow: &str, before: &str) -> String {
     let message = run.message(id);
-    let said = clipped(&format!("{before} {}", run.said(message)), WIDTH);
+    let label = clipped(&format!("{before} {}", run.said(message)), WIDTH);
     let (from, to) = (lane_of(run, message.from), lane_of(run, message.to));
-    format!("{from}{arrow}{to}: {}", plain(&said))
+    format!("{from}{arrow}{to}: {}", plain(&label))
 }
 
 /// The participant range for a note that spans all lanes.
@@ -121,7 +125,7 @@ fn plain(text: &str) -> String {
     for letter in text.chars() {
         match letter {
             ';' | '#' | '<' | '>' | '&' | '"' | '`' | '\\' => {
-                write!(plain, "#{};", u32::from(letter)).expect(TAKES_ALL);
+                write!(plain, "#{};", u32::from(letter)).expect(INFALLIBLE);
             }
             letter if letter.is_control() => plain.push(' '),
             letter => plain.push(letter),

@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, Effect, End, EventId, MessageId, What};
+use sim_record::chronicle::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, MessageId};
 
 /// The track IDs within a process.
 const STEPS: u32 = 1;
@@ -29,7 +29,7 @@ const A_STEP_NS: u64 = 1_000;
 
 pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
     out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
-    let mut events = Events { out, comma: "\n", written: Ok(()) };
+    let mut events = EventWriter { out, comma: "\n", written: Ok(()) };
     names(run, &mut events);
     steps(run, &mut events);
     roles(run, &mut events);
@@ -40,14 +40,14 @@ pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> 
 }
 
 /// Writes a JSON array of events, one per line.
-struct Events<'a> {
+struct EventWriter<'a> {
     out: &'a mut dyn io::Write,
     /// The separator to write before the next event.
     comma: &'static str,
     written: io::Result<()>,
 }
 
-impl Events<'_> {
+impl EventWriter<'_> {
     fn push(&mut self, event: Json) {
         let comma = std::mem::replace(&mut self.comma, ",\n");
         if self.written.is_ok() {
@@ -74,7 +74,7 @@ fn process(run: &Chronicle, place: Option<Endpoint>) -> usize {
     place.map_or(0, |place| place + 1)
 }
 
-fn names(run: &Chronicle, events: &mut Events<'_>) {
+fn names(run: &Chronicle, events: &mut EventWriter<'_>) {
     let places = run.places.iter().map(|place| run.name(*place));
     let processes = [String::from("world")].into_iter().chain(places).enumerate();
     for (pid, name) in processes {
@@ -92,7 +92,7 @@ fn names(run: &Chronicle, events: &mut Events<'_>) {
     }
 }
 
-fn steps(run: &Chronicle, events: &mut Events<'_>) {
+fn steps(run: &Chronicle, events: &mut EventWriter<'_>) {
     let lengths = lengths(run);
     for (id, event) in (0..).map(EventId).zip(&run.events) {
         let Some(place) = event.place else { continue };
@@ -106,7 +106,7 @@ fn steps(run: &Chronicle, events: &mut Events<'_>) {
             "ts": us(event.time), "dur": length_us(lengths[id.0]), "args": args,
         }));
         messages(run, id, events);
-        if let What::Violation { property, .. } = &event.what {
+        if let EventKind::Violation { property, .. } = &event.what {
             events.push(json!({
                 "ph": "i", "s": "g", "cat": "violation", "name": format!("VIOLATED {property}"),
                 "pid": pid, "tid": STEPS, "ts": us(event.time),
@@ -116,7 +116,7 @@ fn steps(run: &Chronicle, events: &mut Events<'_>) {
 }
 
 /// Writes the arrow endpoints for a step, and a marker for each of its undelivered messages.
-fn messages(run: &Chronicle, id: EventId, events: &mut Events<'_>) {
+fn messages(run: &Chronicle, id: EventId, events: &mut EventWriter<'_>) {
     let event = run.event(id);
     let pid = process(run, event.place);
     let arrow = |ph: &str, MessageId(id): MessageId| {
@@ -125,7 +125,7 @@ fn messages(run: &Chronicle, id: EventId, events: &mut Events<'_>) {
             "pid": pid, "tid": STEPS, "ts": us(event.time),
         })
     };
-    if let What::Received(message) = event.what
+    if let EventKind::Received(message) = event.what
         && run.message(message).sent != id
     {
         events.push(arrow("f", message));
@@ -134,7 +134,7 @@ fn messages(run: &Chronicle, id: EventId, events: &mut Events<'_>) {
     for effect in &event.effects {
         let Effect::Sent(id) = *effect else { continue };
         let message = run.message(id);
-        if let End::Received(_) = message.end {
+        if let DeliveryStatus::Received(_) = message.end {
             events.push(arrow("s", id));
         } else {
             let (kind, to) = (message.kind, run.name(message.to));
@@ -157,16 +157,18 @@ fn lengths(run: &Chronicle) -> Vec<u64> {
         let Some(place) = event.place else { continue };
         if let Some((time, ends_a_wait)) = next.get(&place) {
             let gap = time.since(event.time).as_nanos();
-            let waits = *ends_a_wait && event.effects.iter().any(|it| matches!(it, Effect::Flush));
+            let waits =
+                *ends_a_wait && event.effects.iter().any(|effect| matches!(effect, Effect::Flush));
             lengths[id] = if waits { gap } else { gap.min(A_STEP_NS) };
         }
-        let ends_a_wait = matches!(event.what, What::Durable | What::Crash { cut: Some(_) });
+        let ends_a_wait =
+            matches!(event.what, EventKind::Durable | EventKind::Crash { cut: Some(_) });
         next.insert(place, (event.time, ends_a_wait));
     }
     lengths
 }
 
-fn roles(run: &Chronicle, events: &mut Events<'_>) {
+fn roles(run: &Chronicle, events: &mut EventWriter<'_>) {
     let mut now: BTreeMap<Endpoint, (&str, Time)> = BTreeMap::new();
     let mut over = |place: Endpoint, role: &str, since: Time, until: Time| {
         if !role.is_empty() && until > since {
@@ -189,7 +191,7 @@ fn roles(run: &Chronicle, events: &mut Events<'_>) {
     }
 }
 
-fn operations(run: &Chronicle, events: &mut Events<'_>) {
+fn operations(run: &Chronicle, events: &mut EventWriter<'_>) {
     for operation in &run.operations {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
         let ended = ended.map_or(run.outcome.ended, |id| run.event(id).time);
@@ -204,9 +206,9 @@ fn operations(run: &Chronicle, events: &mut Events<'_>) {
 }
 
 /// Faults may overlap, so each is a span of its own.
-fn faults(run: &Chronicle, events: &mut Events<'_>) {
+fn faults(run: &Chronicle, events: &mut EventWriter<'_>) {
     for (id, event) in run.events.iter().enumerate() {
-        let What::FaultBegins { fault, text } = &event.what else { continue };
+        let EventKind::FaultBegins { fault, text } = &event.what else { continue };
         let ends = fault.until.map_or(run.outcome.ended, |until| until.min(run.outcome.ended));
         for (ph, time) in [("b", event.time), ("e", ends.max(event.time))] {
             events.push(json!({

@@ -12,17 +12,17 @@ use sim_record::chronicle::{Chronicle, EventId, WORLD};
 /// The expression with which ShiViz parses the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
-/// A vector clock, indexed as described by [`Lanes`].
+/// A vector clock, indexed as described by [`ClockIndices`].
 type Clock = Rc<[u32]>;
 
 /// Assigns a vector clock index to each node and client, and one to global events.
-struct Lanes {
+struct ClockIndices {
     names: BTreeMap<String, usize>,
     /// The clock index of each endpoint, followed by the one for global events.
     numbers: Vec<usize>,
 }
 
-impl Lanes {
+impl ClockIndices {
     fn of(run: &Chronicle) -> Self {
         let names = run.places.iter().map(|place| run.name(*place)).chain([WORLD.into()]);
         let names: Vec<String> = names.collect();
@@ -39,7 +39,7 @@ impl Lanes {
 
 pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
     write!(out, "{EXPRESSION}\n\n")?;
-    let (lanes, last_use) = (Lanes::of(run), last_use(run));
+    let (lanes, last_use) = (ClockIndices::of(run), last_use(run));
     // Faults are independent, but ShiViz treats them as events on one host, so each fault's clock includes all earlier
     // faults.
     let nothing: Clock = vec![0; lanes.names.len()].into();
@@ -51,8 +51,11 @@ pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> 
         let own = lanes.number(run, event.place);
         let mut clock = last[own].to_vec();
         for cause in run.causes(id) {
-            let heard = &clocks[&cause];
-            clock.iter_mut().zip(&**heard).for_each(|(known, heard)| *known = (*known).max(*heard));
+            let received = &clocks[&cause];
+            clock
+                .iter_mut()
+                .zip(&**received)
+                .for_each(|(known, received)| *known = (*known).max(*received));
             if last_use[cause.0] == id {
                 clocks.remove(&cause);
             }

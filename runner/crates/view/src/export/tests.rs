@@ -7,16 +7,16 @@ use std::path::Path;
 use serde_json::Value as Json;
 
 use super::{events, mermaid, perfetto, shiviz};
-use sim_record::chronicle::{Chronicle, End, EventId, What};
+use sim_record::chronicle::{Chronicle, DeliveryStatus, EventId, EventKind};
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::Source;
 
 fn run(scenario: &str, seed: u64) -> Chronicle {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
-    let mut source = Source::read(path).expect("it is there");
+    let mut source = Source::read(path).expect("the file exists");
     if scenario.contains("swarm") {
         let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
-        source = source.with_overrides(&short).expect("a length");
+        source = source.with_overrides(&short).expect("the override is valid");
     }
     let prepared = Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source)
@@ -36,12 +36,12 @@ fn runs() -> Vec<Chronicle> {
 
 fn written(write: fn(&Chronicle, &mut dyn Write) -> io::Result<()>, run: &Chronicle) -> String {
     let mut text = Vec::new();
-    write(run, &mut text).expect("a list takes all");
+    write(run, &mut text).expect("writing to a Vec cannot fail");
     String::from_utf8(text).expect("a text")
 }
 
 #[test]
-fn every_line_of_a_diagram_is_a_statement_of_mermaids() {
+fn every_line_is_valid_mermaid() {
     for run in runs() {
         let text = mermaid::text(&run);
         let mut lines = text.lines();
@@ -92,7 +92,7 @@ fn a_clock_counts_its_own_events_and_those_that_it_depends_on() {
             assert_eq!(clock[host], *own, "one more for each event of its own: {}", pair[0]);
             let known = clock
                 .iter()
-                .all(|(of, count)| counted.get(of.as_str()).is_some_and(|it| count <= it));
+                .all(|(of, count)| counted.get(of.as_str()).is_some_and(|total| count <= total));
             assert!(known, "a clock includes only events that happened: {}", pair[0]);
             clocks.push(clock);
         }
@@ -144,18 +144,22 @@ fn slices_of_a_lane_nest_and_arrows_end_in_slices() {
             let ends = flows.entry(event["id"].as_u64().unwrap()).or_default();
             ends.push(event["ph"].as_str().unwrap());
         }
-        let received = run.messages.iter().filter(|it| matches!(it.end, End::Received(_)));
+        let received = run
+            .messages
+            .iter()
+            .filter(|message| matches!(message.end, DeliveryStatus::Received(_)));
         assert_eq!(flows.len(), received.count());
         assert!(flows.values().all(|ends| ends == &["s", "f"]));
         let spans = |ph: &str| events.iter().filter(|event| event["ph"] == ph).count();
-        let begun =
-            |event: &&sim_record::chronicle::Event| matches!(event.what, What::FaultBegins { .. });
+        let begun = |event: &&sim_record::chronicle::Event| {
+            matches!(event.what, EventKind::FaultBegins { .. })
+        };
         assert_eq!((spans("b"), spans("e")), (spans("e"), run.events.iter().filter(begun).count()));
     }
 }
 
 #[test]
-fn lines_of_everything_refer_to_each_other() {
+fn cross_references_are_consistent() {
     for run in runs() {
         let text = written(events::write, &run);
         let lines = text.lines().map(|line| serde_json::from_str(line).expect("JSON"));

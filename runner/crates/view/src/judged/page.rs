@@ -3,14 +3,14 @@
 
 use sim_histories::{Explanation, Shown, Verdict};
 
-use super::Judged;
+use super::CheckedHistory;
 use super::wording::{capitalised, title, weaker};
 use crate::document::escaped;
 use sim_text::words::many;
 
 /// Renders the complete HTML document.
-pub fn page(judged: &Judged) -> String {
-    let Judged { file, history, model, verdict, keeps, .. } = judged;
+pub fn page(judged: &CheckedHistory) -> String {
+    let CheckedHistory { file, history, model, verdict, keeps, .. } = judged;
     let (class, word, proof) = match verdict {
         Verdict::Holds => ("holds", judged.claim(true), String::new()),
         Verdict::Exhausted | Verdict::Unknown(_) => {
@@ -32,7 +32,7 @@ pub fn page(judged: &Judged) -> String {
         }
     };
     let word = escaped(&capitalised(&word));
-    let assumptions = judged.assumptions.iter().map(|it| format!("Assumption: {}", it.text));
+    let assumptions = judged.assumptions.iter().map(|text| format!("Assumption: {}", text.text));
     let remarks = judged.requirement().into_iter().chain(assumptions);
     let remarks: String = remarks.map(|text| format!("<p>{}</p>\n", escaped(&text))).collect();
     let about = format!(
@@ -120,11 +120,13 @@ fn bars(operations: &[Shown], stuck: Option<usize>) -> String {
     moments.sort_unstable();
     let all = moments.len().max(1);
     let column = |moment: u64| moments.partition_point(|other| *other < moment);
-    let mut clients: Vec<&str> = operations.iter().map(|it| it.process.as_str()).collect();
+    let mut clients: Vec<&str> =
+        operations.iter().map(|operation| operation.process.as_str()).collect();
     clients.sort_by_key(|client| (client.len(), *client));
     clients.dedup();
     // Make the lanes wide enough for every bar to show its label.
-    let digits = operations.iter().map(|it| it.line.to_string().len()).max().unwrap_or(1);
+    let digits =
+        operations.iter().map(|operation| operation.line.to_string().len()).max().unwrap_or(1);
     let width = all * (24 + 8 * digits);
     let mut lanes = String::from("<div class=\"wide\"><div class=\"lanes\">\n");
     for client in clients {

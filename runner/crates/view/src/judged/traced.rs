@@ -7,7 +7,7 @@ use super::{BAD, DOUBT, GOOD, headline};
 use sim_text::words::{WIDTH, clipped, many, wrapped};
 
 /// The result of checking a trace.
-pub struct Traced {
+pub struct CheckedTrace {
     /// The paths of the nodes' log files.
     pub files: Vec<String>,
     /// The protocol whose invariants were checked.
@@ -17,11 +17,11 @@ pub struct Traced {
     /// The number of events in the logs.
     pub events: u64,
     /// The result for each invariant.
-    pub found: Vec<(&'static str, Found)>,
+    pub found: Vec<(&'static str, InvariantResult)>,
 }
 
 /// The result for one invariant.
-pub enum Found {
+pub enum InvariantResult {
     /// No event violated the invariant.
     Holds,
     /// An event violated the invariant.
@@ -42,13 +42,13 @@ pub enum Found {
     },
 }
 
-impl Traced {
+impl CheckedTrace {
     /// 1 if an invariant is violated, otherwise 3 if one was not checked, otherwise 0.
     pub fn exit_code(&self) -> u8 {
         let results = self.found.iter().map(|(name, found)| match found {
-            Found::Violated { .. } => (*name, Status::Violated),
-            Found::Holds => (*name, Status::Held),
-            Found::Untested { missing } => {
+            InvariantResult::Violated { .. } => (*name, Status::Violated),
+            InvariantResult::Holds => (*name, Status::Held),
+            InvariantResult::Untested { missing } => {
                 (*name, Status::NotChecked(format!("no {missing} event")))
             }
         });
@@ -65,13 +65,13 @@ impl Traced {
         let mut held = Vec::new();
         for (property, found) in found {
             match found {
-                Found::Holds => held.push(*property),
-                Found::Violated { place, message, event, .. } => {
+                InvariantResult::Holds => held.push(*property),
+                InvariantResult::Violated { place, message, event, .. } => {
                     lines.push(format!("{BAD}VIOLATED{BAD:#}: {property}"));
                     lines.extend(wrapped(&format!("  {place}: {message}"), WIDTH));
                     lines.push(format!("  {}", clipped(event, WIDTH - 2)));
                 }
-                Found::Untested { missing } => {
+                InvariantResult::Untested { missing } => {
                     let text =
                         format!("{property} was not checked: the trace has no `{missing}` event");
                     lines.extend(headline(DOUBT, "UNKNOWN", &text));
@@ -87,11 +87,11 @@ impl Traced {
         let Self { files, protocol, nodes, events, found } = self;
         let verdict = ["holds", "violated", "", "unknown"][usize::from(self.exit_code())];
         let found = found.iter().map(|(property, found)| match found {
-            Found::Holds => json!({ "property": property, "verdict": "holds" }),
-            Found::Violated { line, message, .. } => {
+            InvariantResult::Holds => json!({ "property": property, "verdict": "holds" }),
+            InvariantResult::Violated { line, message, .. } => {
                 json!({ "property": property, "verdict": "violated", "line": line, "because": message })
             }
-            Found::Untested { missing } => {
+            InvariantResult::Untested { missing } => {
                 json!({ "property": property, "verdict": "unknown", "missing": missing })
             }
         });

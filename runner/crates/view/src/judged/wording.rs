@@ -2,9 +2,9 @@
 
 use sim_histories::Guarantee;
 
-use super::Judged;
+use super::CheckedHistory;
 
-impl Judged {
+impl CheckedHistory {
     /// The text after `HOLDS:`.
     pub(super) fn satisfied(&self) -> String {
         match self.model.promise() {

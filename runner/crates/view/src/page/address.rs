@@ -1,21 +1,21 @@
 //! The URL of an interactive timeline. It encodes the seed and all changes, so the browser's Back button acts as undo.
 
-use sim_scenario::{Added, LISTS};
+use sim_scenario::{AddedEntry, LISTS};
 
 /// The parsed query string.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct Address {
+pub struct PageQuery {
     /// A seed that overrides the one from the command line.
     pub(crate) seed: Option<u64>,
     /// The user's changes, oldest first.
-    pub(crate) changes: Vec<Added>,
+    pub(crate) changes: Vec<AddedEntry>,
     /// The event at which the page opens.
     pub(crate) event: Option<usize>,
     /// The file to which the run was just saved.
     pub(crate) saved: Option<String>,
 }
 
-impl Address {
+impl PageQuery {
     /// Parses a query string such as `faults=crash%3A+A&event=12`. Unknown keys are ignored.
     pub fn read(query: &str) -> Self {
         let mut address = Self::default();
@@ -26,7 +26,7 @@ impl Address {
                 "saved" => address.saved = Some(value.into_owned()),
                 key => {
                     let list = LISTS.into_iter().find(|list| *list == key);
-                    let added = list.map(|to| Added { to, entry: value.into_owned() });
+                    let added = list.map(|to| AddedEntry { to, entry: value.into_owned() });
                     address.changes.extend(added);
                 }
             }
@@ -41,9 +41,9 @@ mod tests {
 
     #[test]
     fn an_address_names_the_seed_and_the_changes_in_their_order() {
-        let read = Address::read("seed=7&faults=crash%3A+A&other=1&schedule=x%26y&event=12");
-        let added = |to, entry: &str| Added { to, entry: entry.into() };
+        let read = PageQuery::read("seed=7&faults=crash%3A+A&other=1&schedule=x%26y&event=12");
+        let added = |to, entry: &str| AddedEntry { to, entry: entry.into() };
         let changes = vec![added("faults", "crash: A"), added("schedule", "x&y")];
-        assert_eq!(read, Address { seed: Some(7), changes, event: Some(12), saved: None });
+        assert_eq!(read, PageQuery { seed: Some(7), changes, event: Some(12), saved: None });
     }
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, EventId, What};
+use sim_record::chronicle::{Chronicle, EventId, EventKind};
 use sim_record::summary::over_time::is_ended_by;
 
 /// The period during which a fault or outage is active.
@@ -28,17 +28,17 @@ pub(super) struct Band {
 pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
     let events = (0..).map(EventId).zip(&chronicle.events);
     let bands = events.filter_map(|(id, event)| match &event.what {
-        What::Crash { .. } => Some(Band {
+        EventKind::Crash { .. } => Some(Band {
             kind: "down",
             text: "down".into(),
             groups: vec![chronicle.index(event.place?).into_iter().collect()],
             direction: None,
             from: id.0,
             until: first(chronicle, id, |_, later, what| {
-                later == event.place && matches!(what, What::Start { .. })
+                later == event.place && matches!(what, EventKind::Start { .. })
             }),
         }),
-        What::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(Band {
+        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(Band {
             kind: fault.kind.family().name(),
             text: text.clone(),
             groups: groups(chronicle, fault),
@@ -56,8 +56,8 @@ pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
 
 /// The indices of instantaneous faults, such as clock jumps. Faults that only end another fault are omitted.
 pub(super) fn instants(chronicle: &Chronicle) -> Vec<usize> {
-    let is_instant = |what: &What| match what {
-        What::FaultBegins { fault, .. } => match &fault.kind {
+    let is_instant = |what: &EventKind| match what {
+        EventKind::FaultBegins { fault, .. } => match &fault.kind {
             FaultKind::Restart { .. } | FaultKind::Resume { .. } | FaultKind::Heal => false,
             kind => !kind.has_an_end(),
         },
@@ -71,10 +71,10 @@ const fn is_drawn(kind: &FaultKind) -> bool {
     kind.has_an_end() && !matches!(kind, FaultKind::Crash { .. } | FaultKind::Upgrade { .. })
 }
 
-fn ends(fault: &Fault, what: &What) -> bool {
+fn ends(fault: &Fault, what: &EventKind) -> bool {
     match what {
-        What::FaultEnds { fault: over, .. } => **over == *fault,
-        What::FaultBegins { fault: later, .. } => is_ended_by(&fault.kind, &later.kind),
+        EventKind::FaultEnds { fault: over, .. } => **over == *fault,
+        EventKind::FaultBegins { fault: later, .. } => is_ended_by(&fault.kind, &later.kind),
         _ => false,
     }
 }
@@ -83,10 +83,13 @@ fn ends(fault: &Fault, what: &What) -> bool {
 fn first(
     chronicle: &Chronicle,
     id: EventId,
-    is: impl Fn(EventId, Option<Endpoint>, &What) -> bool,
+    is: impl Fn(EventId, Option<Endpoint>, &EventKind) -> bool,
 ) -> Option<usize> {
     let later = (id.0 + 1..).zip(&chronicle.events[id.0 + 1..]);
-    later.into_iter().find(|(id, event)| is(EventId(*id), event.place, &event.what)).map(|it| it.0)
+    later
+        .into_iter()
+        .find(|(id, event)| is(EventId(*id), event.place, &event.what))
+        .map(|pair| pair.0)
 }
 
 fn groups(chronicle: &Chronicle, fault: &Fault) -> Vec<Vec<usize>> {

@@ -18,7 +18,7 @@ class Cluster {
     this.chosen = -1;
     /** The request for the next animation frame, while the run plays. @type {number | null} */
     this.frame = null;
-    /** What the logs were last drawn for. They change only with an event, and are costly to align. */
+    /** The cache key of the log table, which is expensive to build and changes only when an event occurs. */
     this.logsKey = "";
     this.network = new Network(run, page.painter, (place) => this.choose(place));
     this.playButton = button("Play", () => this.togglePlaying(), { id: "play", title: "Play or pause (space)" });
@@ -30,11 +30,11 @@ class Cluster {
     this.latest = make("p", { id: "latest" });
     this.faults = make("p", { id: "in-force" });
     this.flying = make("ul", { id: "flying" });
-    // Fields that a protocol has chosen tend to be short, so more of their cards fit side by side.
+    // Highlighted fields tend to be short, so more of their cards fit side by side.
     this.cards = make("div", { id: "cards", className: run.texts.some((text) => text.startsWith(FIELD_PATH)) ? "compact" : "" });
     this.logs = make("div", { id: "logs" });
     this.state = make("div", { id: "whole-state" });
-    // These parts are redrawn while the run plays, so the buttons in them would not outlast a click.
+    // These elements are redrawn during playback, so a button may be replaced before its click event fires.
     this.cards.onpointerdown = ({ target }) => this.chooseAt(target);
     this.cards.onclick = ({ target, detail }) => detail === 0 && this.chooseAt(target);
     section.append(this.controls(), make("div", { className: "stage" },
@@ -121,7 +121,7 @@ class Cluster {
     if (node) this.choose(Number(node.getAttribute("data-place")));
   }
 
-  /** Shows or hides the whole state of a node, and offers the changes to it. @param {number} place */
+  /** Toggles a node's full state, and shows the actions available for that node. @param {number} place */
   choose(place) {
     this.chosen = place === this.chosen ? -1 : place;
     this.pause();
@@ -229,8 +229,8 @@ function fieldList(fields) {
 }
 
 /**
- * A timer that runs down. The record has the drawn delay only of a timer that fires, so the bar of any other runs down
- * towards the longest delay that it could have.
+ * A countdown bar for a timer. The actual delay is recorded only for timers that fire, so other timers use their maximum
+ * delay.
  * @param {string} name @param {RunningTimer} timer @param {number} now @param {number | null} firing
  */
 function timerBar(name, { since, delay }, now, firing) {

@@ -7,16 +7,18 @@ use serde::Serialize;
 use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
-use super::About;
+use super::RunMetadata;
 use super::bands::{Band, bands, instants};
-use sim_record::chronicle::{self, Chronicle, Effect, End, Event, EventId, Message, What};
+use sim_record::chronicle::{
+    self, Chronicle, DeliveryStatus, Effect, Event, EventId, EventKind, Message,
+};
 use sim_record::outcome::Verdict;
 use sim_text::words::hex;
 
 /// The timeline's data. Keep this in sync with `run.js`, which reads it.
 #[derive(Serialize)]
-pub(super) struct Data<'a> {
-    about: &'a About<'a>,
+pub(super) struct TimelineData<'a> {
+    about: &'a RunMetadata<'a>,
     seed: String,
     verdict: &'static str,
     property: &'a str,
@@ -32,9 +34,9 @@ pub(super) struct Data<'a> {
     event_count: u64,
     /// The names of all message types. Each gets a colour, even if it does not occur in this run.
     kinds: &'static [&'static str],
-    places: Vec<Place>,
-    events: Events,
-    messages: Messages,
+    places: Vec<Participant>,
+    events: EventColumns,
+    messages: MessageColumns,
     operations: Vec<Operation>,
     bands: Vec<Band>,
     /// The indices of the events for instantaneous faults.
@@ -47,14 +49,14 @@ pub(super) struct Data<'a> {
 }
 
 #[derive(Serialize)]
-struct Place {
+struct Participant {
     name: String,
     client: bool,
 }
 
 /// Columns with one entry per event.
 #[derive(Default, Serialize)]
-struct Events {
+struct EventColumns {
     /// Nanoseconds since the previous event.
     time: Vec<u64>,
     /// The index of the node or client, or -1 for a global event.
@@ -75,7 +77,7 @@ struct Events {
 
 /// Columns with one entry per message.
 #[derive(Default, Serialize)]
-struct Messages {
+struct MessageColumns {
     /// The string index of the message type.
     kind: Vec<usize>,
     text: Vec<usize>,
@@ -113,15 +115,15 @@ struct Chain {
     events: Vec<usize>,
 }
 
-impl<'a> Data<'a> {
+impl<'a> TimelineData<'a> {
     pub(super) fn new(
         chronicle: &'a Chronicle,
-        about: &'a About<'a>,
+        about: &'a RunMetadata<'a>,
         explanation: Option<&'a dyn erased_serde::Serialize>,
     ) -> Self {
-        let mut texts = Texts::default();
-        let events = Events::of(chronicle, &mut texts);
-        let messages = Messages::of(chronicle, &mut texts);
+        let mut texts = StringTable::default();
+        let events = EventColumns::of(chronicle, &mut texts);
+        let messages = MessageColumns::of(chronicle, &mut texts);
         let (verdict, property, says) = match &chronicle.outcome.verdict {
             Verdict::Passed => ("passed", "", ""),
             Verdict::Violated(violation) => {
@@ -142,7 +144,7 @@ impl<'a> Data<'a> {
                 && about.excerpt.until >= chronicle.outcome.ended,
             event_count: chronicle.outcome.counters.events,
             kinds: chronicle.kinds,
-            places: chronicle.places.iter().map(|&end| Place::new(chronicle, end)).collect(),
+            places: chronicle.places.iter().map(|&end| Participant::new(chronicle, end)).collect(),
             events,
             messages,
             operations: operations(chronicle),
@@ -156,7 +158,7 @@ impl<'a> Data<'a> {
     }
 }
 
-impl Place {
+impl Participant {
     fn new(chronicle: &Chronicle, end: Endpoint) -> Self {
         Self { name: chronicle.name(end), client: matches!(end, Endpoint::Client(_)) }
     }
@@ -164,11 +166,11 @@ impl Place {
 
 /// Interns strings and assigns each an index.
 #[derive(Default)]
-struct Texts {
+struct StringTable {
     numbers: BTreeMap<Box<str>, usize>,
 }
 
-impl Texts {
+impl StringTable {
     fn number(&mut self, text: &str) -> usize {
         if let Some(&number) = self.numbers.get(text) {
             return number;
@@ -186,8 +188,8 @@ impl Texts {
     }
 }
 
-impl Events {
-    fn of(chronicle: &Chronicle, texts: &mut Texts) -> Self {
+impl EventColumns {
+    fn of(chronicle: &Chronicle, texts: &mut StringTable) -> Self {
         let known = chronicle.operations.iter().map(|operation| operation.id).zip(0..).collect();
         let mut events = Self::default();
         let mut last = 0;
@@ -214,31 +216,31 @@ impl Events {
 }
 
 /// The index of each operation.
-type Known = BTreeMap<RequestId, usize>;
+type OperationIndices = BTreeMap<RequestId, usize>;
 
 /// Encodes an event as its kind and the index of its string, message or operation.
-fn what(known: &Known, event: &Event, texts: &mut Texts) -> (u8, Option<usize>) {
+fn what(known: &OperationIndices, event: &Event, texts: &mut StringTable) -> (u8, Option<usize>) {
     let mut text = |text: &str| Some(texts.number(text));
     match &event.what {
-        What::Start { found: None } => (0, None),
-        What::Start { found: Some(found) } => (0, text(found)),
-        What::Received(id) => (1, Some(id.0)),
-        What::Timer(name) => (2, text(name)),
-        What::Disk { text: said } => (3, text(said)),
-        What::Durable => (4, None),
-        What::Crash { cut: None } => (5, None),
-        What::Crash { cut: Some((done, of)) } => {
+        EventKind::Start { found: None } => (0, None),
+        EventKind::Start { found: Some(found) } => (0, text(found)),
+        EventKind::Received(id) => (1, Some(id.0)),
+        EventKind::Timer(name) => (2, text(name)),
+        EventKind::Disk { text: said } => (3, text(said)),
+        EventKind::Durable => (4, None),
+        EventKind::Crash { cut: None } => (5, None),
+        EventKind::Crash { cut: Some((done, of)) } => {
             (5, text(&format!("mid-step, after {done} of {of} effects")))
         }
-        What::FaultBegins { text: said, .. } => (6, text(said)),
-        What::FaultEnds { text: said, .. } => (7, text(said)),
-        What::Invoked(id) => (8, known.get(id).copied()),
-        What::Waited => (9, None),
-        What::Violation { property, .. } => (10, text(property)),
+        EventKind::FaultBegins { text: said, .. } => (6, text(said)),
+        EventKind::FaultEnds { text: said, .. } => (7, text(said)),
+        EventKind::Invoked(id) => (8, known.get(id).copied()),
+        EventKind::Waited => (9, None),
+        EventKind::Violation { property, .. } => (10, text(property)),
     }
 }
 
-fn done(known: &Known, effect: &Effect, texts: &mut Texts) -> [usize; 2] {
+fn done(known: &OperationIndices, effect: &Effect, texts: &mut StringTable) -> [usize; 2] {
     let mut text = |text: &str| texts.number(text);
     match effect {
         Effect::Sent(id) => [0, id.0],
@@ -256,8 +258,8 @@ fn done(known: &Known, effect: &Effect, texts: &mut Texts) -> [usize; 2] {
     }
 }
 
-impl Messages {
-    fn of(chronicle: &Chronicle, texts: &mut Texts) -> Self {
+impl MessageColumns {
+    fn of(chronicle: &Chronicle, texts: &mut StringTable) -> Self {
         let mut messages = Self::default();
         let mut last = 0;
         for (id, message) in chronicle.messages.iter().enumerate() {
@@ -274,13 +276,13 @@ impl Messages {
                 .push(latency.map_or(-1, |nanos| i64::try_from(nanos).unwrap_or(i64::MAX)));
             let at = |time: Time| i64::try_from(time.as_nanos()).unwrap_or(i64::MAX);
             let (end, at) = match message.end {
-                End::Received(received) => (0, number(Some(received.0))),
-                End::Lost => (1, -1),
-                End::Cut(when) => (2, when.map_or(-1, at)),
-                End::Down(when) => (3, at(when)),
-                End::Forgotten(when) => (4, at(when)),
-                End::Held(since) => (5, at(since)),
-                End::UnderWay => (6, -1),
+                DeliveryStatus::Received(received) => (0, number(Some(received.0))),
+                DeliveryStatus::Lost => (1, -1),
+                DeliveryStatus::Cut(when) => (2, when.map_or(-1, at)),
+                DeliveryStatus::Down(when) => (3, at(when)),
+                DeliveryStatus::Forgotten(when) => (4, at(when)),
+                DeliveryStatus::Held(since) => (5, at(since)),
+                DeliveryStatus::UnderWay => (6, -1),
             };
             messages.end.push(end);
             messages.at.push(at);
@@ -350,7 +352,7 @@ mod tests {
         let origin =
             Origin { catalogue: &catalogue, path: &path, source: &source, scenario, excerpt };
         let about = origin.about(&run);
-        let data = Data::new(&run, &about, None);
+        let data = TimelineData::new(&run, &about, None);
         let clients = data.places.iter().filter(|place| place.client).count();
         assert!(clients > run.world.clients.count as usize, "{clients}");
         assert!(trace.contains(&format!("; {clients} clients; ")), "{trace}");

@@ -20,12 +20,12 @@ class Painter {
     const style = getComputedStyle(document.documentElement);
     const names = ["ink", "soft", "faint", "line", "paper", "bad", "good", "past", "future", "fault", "shade"];
     this.colour = Object.fromEntries(names.map((name) => [name, style.getPropertyValue("--" + name).trim()]));
-    // A property that the user's own fault blocks is no bug, and is not drawn in red.
+    // A property blocked by the user's own fault is not a bug, so it is not drawn in red.
     this.colour.verdict = this.run.isBlocked ? this.colour.fault : this.colour.bad;
     this.isDark = style.getPropertyValue("--dark").trim() === "1";
   }
 
-  /** The colours of roles. The role that most nodes begin with is plain. */
+  /** Assigns a colour to each role. The most common initial role gets a neutral colour. */
   roles() {
     /** @type {Map<string, string>} */
     const hues = new Map();
@@ -90,7 +90,7 @@ class Painter {
     for (const band of this.run.bands) {
       const top = view.y(band.from), bottom = this.endOf(band.until);
       if (!this.sees(top, bottom) || band.kind === "down") continue;
-      // A band across all lanes distinguishes none of them.
+      // Skip bands that cover every lane, since they convey nothing.
       if (band.groups.length === 1 && this.lanes.every(({ place }) => band.groups[0].includes(place))) continue;
       band.groups.forEach((group, nth) => {
         const share = ["22%", "10%", "32%", "16%"][nth % 4];
@@ -120,13 +120,13 @@ class Painter {
     }
   }
 
-  /** A time beside the lanes: in milliseconds, in a long run in seconds, and in a slow one in hours. */
+  /** Formats an axis label in milliseconds, seconds or hours, depending on the length of the run. */
   clock(nanos) {
     if (this.run.isSlow) return dial(nanos, 0);
     return this.run.isLong ? (nanos / 1e9).toFixed(4) : (nanos / 1e6).toFixed(2);
   }
 
-  /** A line for each place, in the colour of its role; dotted while the node is down. */
+  /** Draws each participant's lifeline in the colour of its role. The line is dotted while the node is down. */
   roleLines() {
     const { context, view, run } = this;
     const from = view.top - 40, until = view.top + view.height + 40;
@@ -239,7 +239,7 @@ class Painter {
     context.globalAlpha = 1;
   }
 
-  /** The ends of a message on the screen, and how far along its way it gets. */
+  /** The screen coordinates of a message's arrow, and the fraction of the distance that the message travels. */
   path(message) {
     const { view, run } = this;
     const { from, to, sent, end, at, latency } = run.message;
@@ -341,7 +341,7 @@ class Painter {
   }
 }
 
-/** Whether both ends of a message are in the same half of a cone. */
+/** Whether both ends of a message are in the selected event's causal past, or both in its causal future. */
 function sameSide(one, other) {
   return one === 3 || other === 3 || one === other;
 }

@@ -1,10 +1,10 @@
 "use strict";
 
-// The explanation of a failure, if `sim explain` found one: the share of runs that still fail if their random values
-// differ from a time on; the decisive step; and the point at which the nearest passing run diverges.
+// Draws the results of `sim explain`: the failure rate of continuations from each point in time, the decisive step, and
+// the point at which the nearest passing run diverges.
 
 Object.assign(Painter.prototype, {
-  /** The share of runs that fail, by the time of their new random values: 0 % is at the left, 100 % at the right. */
+  /** Plots the failure rate of continuations against their starting time, from 0% on the left to 100% on the right. */
   futures() {
     const { context, view, run } = this;
     const futures = run.explanation?.futures;
@@ -60,7 +60,7 @@ Object.assign(Painter.prototype, {
     }
     let before = null;
     for (const mark of marks) {
-      // Two labels at the same height stand side by side.
+      // Labels at the same height are placed side by side.
       const beside = before && Math.abs(before.y - mark.y) < 20 ? before.width : 0;
       before = { y: mark.y, width: this.finding(mark, beside) };
     }
@@ -144,7 +144,7 @@ Object.assign(Panel.prototype, {
   },
 });
 
-/** The outcome of a decision, with durations in three digits: `delay 1.03ms`, or `175ms` if the key is `is`. */
+/** Formats a decision's outcome to three significant digits: `delay 1.03ms`, or `175ms` if the key is `is`. */
 function outcome(entry) {
   const units = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 };
   const rounded = (value) => {

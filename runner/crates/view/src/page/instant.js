@@ -10,7 +10,7 @@
  * @property {number} nth How often this node has set it, which is how a schedule names the decision.
  */
 
-/** The most fields that are picked from the printed state of a protocol that highlights none. */
+/** The maximum number of fields to pick from a node's `Debug` output if the protocol highlights none. */
 const MOST_KEY_FIELDS = 6;
 
 class NodeState {
@@ -77,12 +77,12 @@ class Instant {
     }
   }
 
-  /** The faults in force. */
+  /** The active faults. */
   bands() {
     return this.run.bands.filter(({ from, until }) => from <= this.event && (until === null || this.event < until));
   }
 
-  /** The role of a node, followed by whatever keeps it from playing that role. @param {number} place */
+  /** A node's role, followed by any condition that stops it from running. @param {number} place */
   status(place) {
     const { role, hasStarted } = this.nodes[place];
     const suffers = (/** @type {string} */ kind) => this.bands().some((band) => band.kind === kind && band.groups.flat().includes(place));
@@ -102,7 +102,7 @@ class Instant {
     });
   }
 
-  /** The messages in flight, each with the share of its way that it has travelled. */
+  /** The messages in flight, each with the fraction of the distance that it has travelled. */
   inFlight() {
     const { message, time } = this.run;
     const landings = (this.landings ??= landingTimes(this.run));
@@ -126,7 +126,7 @@ class Instant {
     const depth = (/** @type {string} */ path) => path.split(/[.[]/).length;
     const fields = parts.filter(([path]) => changing.has(path) && !path.startsWith(LOG_PATH) && !PRINTED_LOG.test(path) && !/^role\b/.test(path));
     return fields.sort(([a], [b]) => depth(a) - depth(b)).slice(0, MOST_KEY_FIELDS)
-      // The state of a node that is an enum begins with the only field of its variant.
+      // If the node is an enum, strip the prefix for its variant's only field.
       .map(([path, value]) => [path.replace(/^\[0\]\./, ""), value]);
   }
 

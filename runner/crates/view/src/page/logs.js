@@ -13,7 +13,7 @@ const PRINTED_LOG = /^((?:.*\.)?(?:log|entries|accepted|slots|ledger|chain))(?:$
 const TERM_HUES = ["#2f6fde", "#1d8a5f", "#e0a100", "#9a43c4", "#13818f", "#c2571a"];
 const ENTRY_WIDTH = 54;
 
-/** The log that the protocol highlights, or else one that its printed state has. @param {Map<string, string>} parts @returns {Log | null} */
+/** Returns the log that the protocol highlights, or else a log found in the node's `Debug` output. @param {Map<string, string>} parts @returns {Log | null} */
 function logOf(parts) {
   if (!parts.has(LOG_PATH + "last")) return printedLog(parts);
   const [first, last, committed] = ["first", "last", "committed"].map((name) => Number(parts.get(LOG_PATH + name)));
@@ -76,7 +76,7 @@ function conflictsOf(logs) {
   return [...conflicts].sort((a, b) => a - b);
 }
 
-/** As many indexes as there is room for: those around the first conflict, the ends of the logs and their commit indexes. @param {Log[]} logs @param {number[]} conflicts @param {number} room */
+/** Selects the indexes that fit on screen, favouring the first conflict, the ends of the logs and their commit indexes. @param {Log[]} logs @param {number[]} conflicts @param {number} room */
 function indexesToShow(logs, conflicts, room) {
   const [least, most] = [Math.min(...logs.map(({ first }) => first)), Math.max(...logs.map(({ last }) => last))];
   const anchors = [...conflicts.slice(0, 1), most, ...logs.map(({ last }) => last), ...logs.flatMap(({ committed }) => committed ?? [])];
@@ -97,7 +97,7 @@ function logTable(instant, places, width) {
   if (!logs.length) return [];
   const conflicts = conflictsOf(logs), isConflict = new Set(conflicts);
   const indexes = indexesToShow(logs, conflicts, Math.max(3, Math.floor((width - 130) / ENTRY_WIDTH)));
-  /** An index, or `null` for those that are left out. */
+  /** Each column is a log index, or `null` for an omitted range. */
   const columns = indexes.flatMap((index, at) => (at && index > indexes[at - 1] + 1 ? [null, index] : [index]));
   const head = columns.map((index) => (index === null
     ? make("th", { className: "gap" }, "…")
@@ -119,7 +119,7 @@ function logCell(log, index, isConflict) {
   const isPending = log.committed !== null && index > log.committed;
   const className = "entry" + (isPending ? " pending" : "") + (isConflict ? " conflict" : "");
   const style = "--hue: " + TERM_HUES[(entry.term ?? 0) % TERM_HUES.length];
-  // There is room for a few letters only, and the command says more than its request's name, the term or the keys of JSON.
+  // Only a few characters fit, so keep the command and drop the request ID, the term and any JSON keys.
   const command = entry.content.replace(/^c\d+#\d+ (?=\w)| of term \d+$|"\w+":|[{}"]/g, "");
   return make("td", { className, style, title: entry.content }, entry.term === null ? null : make("b", {}, String(entry.term)), make("span", {}, command));
 }

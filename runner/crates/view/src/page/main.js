@@ -1,6 +1,6 @@
 "use strict";
 
-// Connects the parts of the page with the user's input.
+// Connects the page's components and handles user input.
 
 class Page {
   constructor(data) {
@@ -12,7 +12,7 @@ class Page {
     this.painter = new Painter(this.canvas, this.view, this.words);
     this.map = new Minimap(at("map"), this.view, this.painter);
     this.tip = at("tip");
-    /** The current time, which all views share, and the last event until then. */
+    /** The current time, which all views share, and the latest event at or before it. */
     this.now = 0;
     this.event = -1;
     this.instant = new Instant(this.run);
@@ -35,7 +35,7 @@ class Page {
     addEventListener("afterprint", () => this.print(false));
   }
 
-  /** The event that is chosen at first highlights no cone, so that the whole run is visible. */
+  /** Selects the initial event without highlighting its causal cone, so that the whole run stays visible. */
   begin() {
     const first = Math.min(this.run.about.play?.event ?? this.run.opens, this.run.count - 1);
     this.view.selected = this.panel.shown = this.event = first;
@@ -50,7 +50,7 @@ class Page {
     this.event = this.run.at(this.now + 1) - 1;
   }
 
-  /** Sets the current time, and selects the last event until then. */
+  /** Sets the current time, and selects the latest event at or before it. */
   seek(time) {
     this.moveTo(time);
     this.view.selected = this.event;
@@ -58,7 +58,7 @@ class Page {
     this.panel.show(this.event);
   }
 
-  /** Opens a view at a time. The sequence diagram can be made to show everything up to a later one.
+  /** Opens a view at `time`. If `until` is given, the sequence diagram zooms to show that whole period.
       @param {string} name @param {number} time @param {number} [until] */
   open(name, time, until) {
     this.seek(time);
@@ -85,7 +85,7 @@ class Page {
     this.redraw();
   }
 
-  /** Draws with the next frame, once for any number of requests. */
+  /** Schedules a redraw for the next frame. Repeated calls are coalesced. */
   redraw() {
     if (this.isDue) return;
     this.isDue = true;
@@ -104,7 +104,7 @@ class Page {
     this.lastFrame = performance.now() - before;
   }
 
-  /** The names above the lanes. Clients with narrow lanes have one name together. */
+  /** Builds the lane headers. Clients with narrow lanes share a header. */
   heads() {
     const lanes = this.painter.lanes;
     const key = lanes.map(({ place, left, slot }) => [place, left, slot]).join() + this.view.selected;
@@ -117,8 +117,10 @@ class Page {
     document.getElementById("lanes").replaceChildren(...heads);
   }
 
-  /** The name above some lanes. A tap hides them, and the filter shows them again. It expands the shared lane of the
-      clients instead, and in a run that can be changed, it chooses a node. */
+  /**
+   * Builds one lane header. Clicking it normally hides the lanes. For the clients' shared lane it expands the lane
+   * instead, and in an editable run it selects the node.
+   */
   head(lanes, name) {
     const [{ place, left }] = lanes;
     const { client } = this.run.places[place];
@@ -185,7 +187,7 @@ class Page {
     this.filters();
   }
 
-  /** The buttons that hide and show kinds and places. */
+  /** Builds the buttons that filter by event kind and participant. */
   filters() {
     const { run, view, painter } = this;
     const chip = (text, isOn, hue, act) => {
@@ -264,7 +266,7 @@ class Page {
         if (event.key === "Escape" || event.key === "Enter") event.target.blur();
         return;
       }
-      // A control that has the focus keeps the keys that operate it.
+      // Let a focused control handle its own keys.
       if ([" ", "Enter"].includes(event.key) && event.target.matches("button, summary, input[type=checkbox], select")) return;
       if (event.key.startsWith("Arrow") && event.target.matches("select, input[type=range]")) return;
       const act = everywhere[event.key] ?? (this.views.shown()?.keys() ?? inSequence)[event.key];

@@ -1,6 +1,6 @@
 "use strict";
 
-// Draws the events of each place: a mark for each event, and a caption if there is room.
+// Draws a marker for each event, with a caption if there is room.
 
 Object.assign(Painter.prototype, {
   marks() {
@@ -15,13 +15,13 @@ Object.assign(Painter.prototype, {
     }
   },
 
-  /** Whether an event is visible from afar. */
+  /** Whether an event stays visible when zoomed out. */
   stands(id) {
     const what = this.run.what[id];
     return id === this.view.selected || what === CRASH || what === VIOLATION;
   },
 
-  /** The opacity of an event: those outside the cone of the chosen event are faint. */
+  /** The opacity of an event. Events causally unrelated to the selected one are faded. */
   alphaOf(id) {
     const { cone } = this.view;
     return !cone || cone[id] ? 1 : 0.22;
@@ -98,7 +98,7 @@ Object.assign(Painter.prototype, {
     return false;
   },
 
-  /** A small drum beside the lane, for a write to the disk. */
+  /** Draws a disk icon beside the lane to indicate a write. */
   disk(x, y) {
     const { context } = this;
     context.fillStyle = this.colour.paper;
@@ -129,7 +129,7 @@ Object.assign(Painter.prototype, {
     return text + (lie && "  ⚑ " + lie) + words.turns(id);
   },
 
-  /** The effects of an event that says little by itself: the messages that it sends, or else its notes. */
+  /** Summarises an otherwise uninformative event by the messages that it sends, or else by its log messages. */
   follows(id) {
     const { run } = this;
     if (run.what[id] !== TIMER && run.what[id] !== DURABLE) return "";
@@ -171,7 +171,7 @@ Object.assign(Painter.prototype, {
     context.fillText(text, left, y + 0.5);
   },
 
-  /** The room for a caption of this width, and whether it is at the right of the lane. */
+  /** The space available for a caption, and whether the caption goes to the right of the lane. */
   roomFor(x, place, width) {
     const { view } = this;
     const right = view.width - MAP - x - 18, left = x - GUTTER - view.strip - 16;
@@ -208,7 +208,7 @@ Object.assign(Painter.prototype, {
     return text.slice(0, low) + "…";
   },
 
-  /** An event of the whole world: a line across the lanes, with a label. */
+  /** Draws a global event as a labelled line across all lanes. */
   banner(id, y, labelled) {
     const { context, view, run } = this;
     const isViolation = run.what[id] === VIOLATION;
@@ -227,7 +227,7 @@ Object.assign(Painter.prototype, {
     context.globalAlpha = 1;
   },
 
-  /** A label for all lanes, at this distance from the right edge; returns the width that it takes. */
+  /** Draws a label for all lanes, offset from the right edge by `beside`. Returns its width. */
   pill(y, hue, words, beside = 0) {
     const { context, view } = this;
     context.font = "600 12px system-ui, sans-serif";

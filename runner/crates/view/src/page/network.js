@@ -36,14 +36,14 @@ class Network {
     });
   }
 
-  /** Nodes are the first places. All clients share a corner. @param {number} place */
+  /** The position of a participant. Nodes sit on the ring, and all clients share a corner. @param {number} place */
   position(place) {
     if (this.run.places[place].client) return { x: 36, y: 18 };
     const angle = (2 * Math.PI * place) / this.run.nodes.length;
     return { x: RING_SIZE / 2 + this.ring * Math.sin(angle), y: RING_SIZE / 2 - this.ring * Math.cos(angle) };
   }
 
-  /** A point on the way between the edges of two places. The two directions are side by side. @param {number} from @param {number} to @param {number} share @param {number} aside */
+  /** Interpolates between two participants. The two directions are offset so that they do not overlap. @param {number} from @param {number} to @param {number} share @param {number} aside */
   between(from, to, share, aside) {
     const [a, b] = [this.position(from), this.position(to)];
     const distance = Math.hypot(b.x - a.x, b.y - a.y) || 1;
@@ -61,7 +61,7 @@ class Network {
   draw(instant, flying, hueOf, chosen) {
     const hasClients = this.run.places.length > this.run.nodes.length;
     const clients = [svg("rect", { class: "clients", x: 4, y: 5, width: 64, height: 26, rx: 7 }), svg("text", { class: "caption", x: 36, y: 18 }, "clients")];
-    /** Where the labels of messages are. @type {{ x: number, y: number }[] | null} */
+    /** The positions of the message labels. @type {{ x: number, y: number }[] | null} */
     const labels = flying.length <= MOST_LABELLED ? [] : null;
     this.element.replaceChildren(
       ...this.links(instant),

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use sim_core::check::builtin;
 
-use super::About;
+use super::RunMetadata;
 use crate::invocation::Invocation;
 use sim_record::chronicle::{Chronicle, Excerpt};
-use sim_record::file_parts::Build;
+use sim_record::file_parts::BuildInfo;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
@@ -30,7 +30,7 @@ pub struct Origin<'a> {
 
 impl<'a> Origin<'a> {
     /// Builds the metadata for a run.
-    pub fn about(&self, run: &Chronicle) -> About<'a> {
+    pub fn about(&self, run: &Chronicle) -> RunMetadata<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);
         let violated = match &run.outcome.verdict {
@@ -39,7 +39,7 @@ impl<'a> Origin<'a> {
         };
         let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
-        About {
+        RunMetadata {
             about: scenario.about(),
             protocol: scenario.protocol(),
             promise: violated.and_then(|property| promise(catalogue, scenario, property)),
@@ -47,7 +47,7 @@ impl<'a> Origin<'a> {
             flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
             replay: Invocation::installed().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
-            build: Build::this().to_string(),
+            build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),
             play: None,
         }

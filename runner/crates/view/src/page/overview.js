@@ -10,7 +10,7 @@ const OUTCOMES = /** @type {const} */ ({
   unknown: { symbol: "✕", hue: "bad", text: "timed out" },
   open: { symbol: "○", hue: "soft", text: "still waiting at the end" },
 });
-/** With more nodes than this, those to which nothing happens share one bar. */
+/** Above this number of nodes, uneventful nodes share one bar. */
 const MOST_BARS = 12;
 const MOST_FAULT_ROWS = 12, MOST_OUTAGES_TOLD = 3, MOST_OUTAGES_MARKED = 20;
 
@@ -38,7 +38,7 @@ class Overview {
     keepDrawn(this.tracks, () => this.draw());
   }
 
-  /** The outages in words, and the headline figures. */
+  /** Builds a description of the outages, and the headline figures. */
   summary() {
     const { requests, answered, outages } = this.service;
     const longest = outages.slice(0, MOST_OUTAGES_TOLD).filter((outage) => lengthOf(outage) > lengthOf(outages[0]) / 10);
@@ -92,7 +92,7 @@ class Overview {
     this.messageChart();
   }
 
-  /** The position of a time, as a share of the axis. @param {number} time */
+  /** The position of a time, as a fraction of the axis. @param {number} time */
   share(time) {
     const [from, until] = this.times;
     return Math.max(0, Math.min(1, (time - from) / (until - from)));
@@ -248,7 +248,7 @@ class Overview {
     return { className: isStriped ? "segment striped" : "segment", style: `${position} --hue: ${hue}` };
   }
 
-  /** Marks a time, or none. @param {number | null} time */
+  /** Moves the time cursor, or hides it. @param {number | null} time */
   point(time) {
     this.cursor.hidden = time === null;
     if (time === null) return;
@@ -257,7 +257,7 @@ class Overview {
     this.cursor.children[0].textContent = rough(time);
   }
 
-  /** Marks the current time of the page, where that matters: in a run that can be changed there. */
+  /** Marks the current time if the run is editable, since changes take effect at that time. */
   refresh() {
     this.point(this.run.about.play ? this.page.now : null);
   }

@@ -1,13 +1,13 @@
 "use strict";
 
-// The panel beside the diagram: the verdict, one event in words, the history. Texts of the run are inserted as text
-// only, never as HTML.
+// The side panel, which shows the verdict, the selected event and the history. Strings from the run are always inserted
+// as text, never as HTML.
 
 class Panel {
   constructor(page) {
     const { run, words, painter } = page;
     Object.assign(this, { page, run, words, painter });
-    // Only a page that can change its run has the first one.
+    // Only editable runs have the `play` tab.
     const play = run.about.play ? { play: "Change" } : {};
     this.tabs = { ...play, why: "Why", event: "Event", history: "History", key: "Legend" };
     this.open = run.about.play ? "play" : run.violation === null ? "event" : "why";
@@ -31,7 +31,7 @@ class Panel {
       copy,
       ...(run.about.play ? this.notice() : []),
     );
-    // The command gives another run than this one, once that is changed.
+    // Once the run has been edited, the command no longer reproduces it.
     copy.hidden = !run.about.replay;
   }
 
@@ -60,14 +60,14 @@ class Panel {
     body.scrollTop = 0;
   }
 
-  /** A button that leads to an event. */
+  /** Creates a button that jumps to an event. */
   link(id, ...inside) {
     const link = make("button", { type: "button", className: "link" }, ...inside);
     link.onclick = () => this.page.choose(id, true);
     return link;
   }
 
-  /** An event on one line, with its time, its place, and the new role of its node. */
+  /** A one-line summary of an event: its time, its participant and any role change. */
   line(id) {
     const turns = this.words.turns(id);
     const isLie = this.run.message.lies.has(this.run.received(id));

@@ -1,12 +1,12 @@
 "use strict";
 
-// Changes to the run. Each change is an entry of the scenario, and stands in the address: the engine, in a server or in
-// the browser, answers with the page of the changed run, and the browser's way back leads to the one before.
+// Interactive editing of a run. Each change is a scenario entry stored in the URL. The engine, on a server or in the
+// browser, responds with the edited run's page, so the Back button acts as undo.
 
-/** The keys by which an address names its scenario, where no server knows it. */
+/** The query parameters that identify the scenario when there is no server. */
 const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 
-/** The end of a fault that only marks the time of the change after it. It resumes a node that is running anyway. */
+/** The suffix of a no-op fault that only marks the time of the next change. It resumes a node that is already running. */
 const MARKER = ", regardless: true";
 const isMarker = ([, entry]) => entry.startsWith("resume: ") && entry.endsWith(MARKER);
 
@@ -21,14 +21,14 @@ function visit(changes, seed, event) {
   location.href = "?" + query + (event >= 0 ? page.views.fragment() : "#" + page.views.current);
 }
 
-/** The seed of the address; null for that of the command. */
+/** The seed in the URL, or null to use the one from the command line. */
 const seedHere = () => new URLSearchParams(location.search).get("seed");
 
-/** A time as a scenario writes it, to the nanosecond. */
+/** Formats a time in scenario syntax, with nanosecond precision. */
 const exactly = (nanos) => `${Math.floor(nanos / 1e9)}.${String(nanos % 1e9).padStart(9, "0")}`.replace(/\.?0*$/, "") + "s";
 
 Object.assign(Panel.prototype, {
-  /** The changes on offer now: to the node that is held, or else to the one of the shown event. */
+  /** Shows the actions available for the selected node, or else for the node of the current event. */
   play() {
     const { run, words } = this;
     const { changes, refused, has_lost_goals: hasLostGoals, sweep } = run.about.play;
@@ -46,7 +46,7 @@ Object.assign(Panel.prototype, {
     return parts;
   },
 
-  /** What the user's changes have to do with a liveness property that is not met. */
+  /** Explains how the user's changes relate to an unmet liveness property. */
   notice() {
     const { run } = this;
     const { blocking, changes } = run.about.play;
@@ -81,7 +81,7 @@ Object.assign(Panel.prototype, {
     return button(text, () => this.change("faults", entry + this.moment()));
   },
 
-  /** Whether a node is `down` or in a `pause` after the shown event; else an empty text. */
+  /** Returns `down`, `pause` or an empty string for a node's state after the current event. */
   stateOf(place) {
     const { shown } = this;
     const holds = ({ kind, groups, from, until }) => ["down", "pause"].includes(kind) && groups.flat().includes(place) && from <= shown && (until === null || shown < until);
@@ -97,7 +97,7 @@ Object.assign(Panel.prototype, {
     visit([...run.about.play.changes, ...marker, [list, entry]], seedHere(), this.shown);
   },
 
-  /** Chooses a node for the buttons. */
+  /** Selects the node that the buttons act on. */
   hold(place) {
     this.held = place;
     this.open = "play";
@@ -133,7 +133,7 @@ Object.assign(Panel.prototype, {
     return make("div", { className: "hand" }, make("p", {}, ...choose), make("p", {}, ...acts[state]()), lasting);
   },
 
-  /** The running timers of the held node. One fires now if the schedule gives it the delay that has passed. */
+  /** Lists the selected node's running timers. To fire one now, the schedule sets its delay to the time already elapsed. */
   timers() {
     const { page } = this;
     const node = this.heldNode();
@@ -144,7 +144,7 @@ Object.assign(Panel.prototype, {
     return timers.size ? [make("h3", {}, "Timers of " + name), make("p", { className: "hand" }, ...[...timers].slice(0, 12).map(fire))] : [];
   },
 
-  /** Any partition into two sides: the user picks the nodes of one. */
+  /** Builds the controls for a two-way partition. The user picks the nodes on one side. */
   partition() {
     const { run } = this;
     if (run.nodes.length < 3) return [];
@@ -179,7 +179,7 @@ Object.assign(Panel.prototype, {
     return cuts.length ? [make("h3", {}, "Cut a link"), make("p", { className: "hand" }, ...cuts)] : [];
   },
 
-  /** The messages that the shown event sent: each can be lost or held. */
+  /** Lists the messages sent by the current event, with buttons to drop or delay each. */
   messages(id) {
     const { run, words } = this;
     if (id < 0) return [];
@@ -190,7 +190,7 @@ Object.assign(Panel.prototype, {
     return items.length ? [make("h3", {}, "Messages sent by this event"), make("ul", { className: "effects" }, ...items)] : [];
   },
 
-  /** The name of a decision: the nth message of its kind on its link. A redirect is a reply, and a duplicate does not count. */
+  /** Identifies a message as the nth of its kind on its link. Redirects count as replies, and duplicates are not counted. */
   decide(message) {
     const { from, to, copies } = this.run.message;
     const kind = (it) => (this.run.kindOf(it) === "redirect" ? "reply" : this.run.kindOf(it));
@@ -201,7 +201,7 @@ Object.assign(Panel.prototype, {
     return "message: " + this.words.place(from[message]) + " -> " + this.words.place(to[message]) + " " + kind(message) + "#" + nth;
   },
 
-  /** A request through the held node; the last one of a client is the example. */
+  /** Builds a form that submits a request to the selected node. The latest client request serves as an example. */
   request() {
     const { run } = this;
     const { operations } = run.about.play;
@@ -229,7 +229,7 @@ Object.assign(Panel.prototype, {
     return next.length ? [make("h3", {}, "What happens next"), make("ul", { className: "chain" }, ...next.map((it) => make("li", {}, this.line(it))))] : [];
   },
 
-  /** Save, undo, another seed. */
+  /** Builds the buttons to save, undo and change the seed. */
   ways() {
     const { changes } = this.run.about.play;
     const undo = make("button", { type: "button", className: "act", disabled: !changes.length }, "undo last change");
@@ -239,7 +239,7 @@ Object.assign(Panel.prototype, {
     return make("div", { className: "hand" }, this.save(), undo, another);
   },
 
-  /** The button that has the server write the scenario or, without one, the browser. */
+  /** Builds the save button. The server writes the scenario if there is one; otherwise the browser downloads it. */
   save() {
     const { play } = this.run.about;
     const form = make("form", { method: "post", action: location.search || "?" }, make("button", { type: "submit", className: "act" }, "save as a scenario"));

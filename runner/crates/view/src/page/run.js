@@ -1,6 +1,6 @@
 "use strict";
 
-// The data of the run, and what follows from it. Nothing here depends on the screen.
+// The run's data and the values derived from it. Nothing here depends on the display.
 
 const START = 0, RECEIVED = 1, TIMER = 2, DISK = 3, DURABLE = 4, CRASH = 5;
 const FAULT = 6, FAULT_OVER = 7, INVOKED = 8, WAITED = 9, VIOLATION = 10;
@@ -28,7 +28,7 @@ function firstIndex(count, passes) {
   return low;
 }
 
-/** The running sums of a column that has differences. */
+/** Decodes a delta-encoded column. */
 function sums(steps, Kind) {
   const sums = new Kind(steps.length);
   let sum = 0;
@@ -64,14 +64,14 @@ class Run {
       copies: new Set(messages.copies),
       lies: new Map(messages.lies),
     };
-    /** The places of the nodes, which come before those of the clients. @type {number[]} */
+    /** The participant indexes of the nodes, which precede those of the clients. @type {number[]} */
     this.nodes = [...this.places.keys()].filter((place) => !this.places[place].client);
     /** Whether the user's own faults keep a liveness property from being met or checked. */
     this.isBlocked = data.about.play?.blocking.length > 0;
-    /** The period of which the page has every event. */
+    /** The period for which the page contains every event. */
     this.from = data.began;
     this.until = data.ended;
-    // Faults before a part of a run are on its page too.
+    // An excerpt also includes the faults that precede it.
     this.began = this.count ? Math.min(data.began, this.time[0]) : data.began;
     this.ended = this.count ? Math.max(data.ended, this.time[this.count - 1]) : data.ended;
     this.lasted = this.ended - this.began;
@@ -85,7 +85,7 @@ class Run {
     this.plainRole = this.commonestRole();
   }
 
-  /** For each event the one before it at its place; for each place its events and its role changes. */
+  /** Indexes each participant's events and role changes, and links each event to its predecessor. */
   findOrder() {
     this.before = new Int32Array(this.count).fill(-1);
     /** @type {number[][]} */
@@ -116,7 +116,7 @@ class Run {
       cluster has probably settled. */
   opening() {
     if (this.violation !== null) {
-      // A history is judged after the run. It is wrong from the last answer on.
+      // A history is checked after the run, so go to the last reply involved in the violation.
       const cause = this.cause[this.violation];
       return this.place[this.violation] < 0 && cause >= 0 ? cause : this.violation;
     }
@@ -143,13 +143,13 @@ class Run {
     return firstIndex(this.count, (id) => this.time[id] >= time);
   }
 
-  /** The end of a message that was not received; its sending, if the end is unknown. */
+  /** The event at which an undelivered message was dropped, or its send event if that is unknown. */
   endOf(message) {
     const { at, sent, end } = this.message;
     return end[message] === END.received || at[message] < 0 ? this.time[sent[message]] : at[message];
   }
 
-  /** For each event: 1 if this one depends on it, 2 if it depends on this one, 3 for itself. */
+  /** Classifies every event relative to `of`: 1 for its causal past, 2 for its causal future, and 3 for `of` itself. */
   cone(of) {
     const cone = new Uint8Array(this.count);
     cone[of] = 1;
@@ -167,7 +167,7 @@ class Run {
     return cone;
   }
 
-  /** The state of a node after an event: a text for each path. */
+  /** A node's state after an event, as a map from field paths to values. */
   state(id) {
     const place = this.place[id];
     const state = new Map();

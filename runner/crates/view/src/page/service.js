@@ -16,7 +16,7 @@ class Service {
   /** @param {Run} run */
   constructor(run) {
     this.run = run;
-    /** In the order in which they began. @type {ClientRequest[]} */
+    /** The requests, sorted by start time. @type {ClientRequest[]} */
     this.requests = run.operations.map(({ from, until, ok, told }) => ({
       start: run.time[from],
       end: until === null ? run.until : run.time[until],
@@ -29,7 +29,7 @@ class Service {
     this.outages = this.findOutages();
   }
 
-  /** The latency that this share of the answered requests does not exceed. @param {number} share @returns {number | undefined} */
+  /** The latency of answered requests at the given quantile. @param {number} share @returns {number | undefined} */
   latency(share) {
     return this.latencies[Math.ceil(this.latencies.length * share) - 1];
   }
@@ -74,7 +74,7 @@ class Service {
   }
 
   /**
-   * The faults around an outage. This goes by time alone: it is evidence of a cause, and no proof.
+   * The faults near an outage in time. They are likely causes, but this is only a correlation.
    * @param {Period} outage
    */
   faultsAround({ start, end }) {
@@ -99,7 +99,7 @@ function faultText(run, { kind, text, groups }) {
   return kind === "down" ? "crash " + run.places[groups[0][0]].name : text;
 }
 
-/** All faults of a run in the order in which they began. Some take no time. @param {Run} run @returns {FaultPeriod[]} */
+/** All faults of a run, sorted by start time. Some are instantaneous. @param {Run} run @returns {FaultPeriod[]} */
 function faultPeriods(run) {
   const lasting = run.bands.map((band) => ({
     kind: band.kind,

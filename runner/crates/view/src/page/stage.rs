@@ -4,22 +4,22 @@ use std::path::Path;
 
 use anyhow::bail;
 
-use super::address::Address;
+use super::address::PageQuery;
 use super::origin::Origin;
-use super::{Download, Play};
+use super::{Download, InteractiveState};
 use crate::invocation::Invocation;
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::played::{FAULT_DURATION, Playable, Played};
+use sim_record::run::played::{EditableRun, EditedRun, FAULT_DURATION};
 use sim_record::run::prepared::Prepared;
-use sim_scenario::{Added, Source};
+use sim_scenario::{AddedEntry, Source};
 use sim_text::words::grouped;
 
 /// The maximum number of events in a timeline. A browser takes about a second to load this many.
-const MOST_EVENTS: usize = 300_000;
+const MAX_EVENTS: usize = 300_000;
 
 /// The original run, from which modified timelines are rendered.
-pub struct Stage<'a> {
+pub struct TimelineEditor<'a> {
     /// The protocols with which changed scenarios are compiled.
     pub catalogue: &'a Catalogue,
     /// The scenario's text and overrides.
@@ -31,12 +31,12 @@ pub struct Stage<'a> {
     /// The scenario's path or name as the user typed it, or `None` if it was given as inline text.
     pub path: Option<&'a Path>,
     /// How a modified run is saved.
-    pub saver: Saver,
+    pub saver: SaveMethod,
 }
 
 /// How a modified run is saved as a scenario.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Saver {
+pub enum SaveMethod {
     /// The server writes the file.
     Server,
     /// The browser offers the file as a download.
@@ -44,28 +44,28 @@ pub enum Saver {
 }
 
 /// The result of applying a URL's changes, some of which may have been rejected.
-pub struct Changed {
+pub struct EditResult {
     seed: u64,
     /// The scenario with the accepted changes applied.
-    pub played: Played,
-    changes: Vec<Added>,
+    pub played: EditedRun,
+    changes: Vec<AddedEntry>,
     /// The changes that were left out, each with the reason.
     refused: Vec<String>,
 }
 
-impl Stage<'_> {
+impl TimelineEditor<'_> {
     /// Renders the timeline for a URL.
-    pub fn page(&self, address: &Address) -> anyhow::Result<Vec<u8>> {
+    pub fn page(&self, address: &PageQuery) -> anyhow::Result<Vec<u8>> {
         let changed = self.change(address)?;
-        let download = (self.saver == Saver::Browser).then(|| changed.download());
-        let Changed { seed, played, changes, refused } = changed;
+        let download = (self.saver == SaveMethod::Browser).then(|| changed.download());
+        let EditResult { seed, played, changes, refused } = changed;
         let mut excerpt = Excerpt::default();
-        excerpt.most_events = MOST_EVENTS;
+        excerpt.most_events = MAX_EVENTS;
         excerpt.has_highlights = true;
         let Some(chronicle) = played.scenario.excerpt(seed, None, &excerpt) else {
             bail!(
                 "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",
-                grouped(MOST_EVENTS as u64)
+                grouped(MAX_EVENTS as u64)
             );
         };
         let origin = Origin {
@@ -82,8 +82,8 @@ impl Stage<'_> {
         }
         let entry = self.catalogue.entry_of(self.scenario);
         let blocking = self.playable(seed).blocking(&changes, &played, &chronicle.outcome.verdict);
-        about.play = Some(Play {
-            blocking: blocking.into_iter().map(Added::to_string).collect(),
+        about.play = Some(InteractiveState {
+            blocking: blocking.into_iter().map(AddedEntry::to_string).collect(),
             fault_duration: FAULT_DURATION.as_nanos(),
             changes: changes.into_iter().map(|change| (change.to, change.to_string())).collect(),
             refused,
@@ -99,13 +99,13 @@ impl Stage<'_> {
     }
 
     /// Applies the changes in a URL, dropping the most recent ones until the scenario is valid.
-    pub fn change(&self, address: &Address) -> anyhow::Result<Changed> {
+    pub fn change(&self, address: &PageQuery) -> anyhow::Result<EditResult> {
         let seed = address.seed.unwrap_or(self.seed);
         let playable = self.playable(seed);
         let (mut changes, mut refused) = (address.changes.clone(), Vec::new());
         loop {
             match playable.with(&changes) {
-                Ok(played) => return Ok(Changed { seed, played, changes, refused }),
+                Ok(played) => return Ok(EditResult { seed, played, changes, refused }),
                 Err(errors) => match changes.pop() {
                     Some(last) => refused.push(format!("{last}: {}", errors.first())),
                     None => return Err(errors.into()),
@@ -114,12 +114,12 @@ impl Stage<'_> {
         }
     }
 
-    fn playable(&self, seed: u64) -> Playable<'_> {
-        Playable::new(self.catalogue, (self.source, self.scenario), seed)
+    fn playable(&self, seed: u64) -> EditableRun<'_> {
+        EditableRun::new(self.catalogue, (self.source, self.scenario), seed)
     }
 }
 
-impl Changed {
+impl EditResult {
     /// The file name for saving the run, without an extension: `partition-7`.
     pub fn stem(&self) -> String {
         let scenario = &self.played.source.name;

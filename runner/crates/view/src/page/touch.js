@@ -1,6 +1,6 @@
 "use strict";
 
-// Pointer input on the diagram (to point, choose, scroll and zoom), and the small map beside it.
+// Handles pointer input on the diagram (hover, select, scroll and zoom) and draws the minimap.
 
 Object.assign(Page.prototype, {
   pointers() {
@@ -75,7 +75,7 @@ Object.assign(Page.prototype, {
       if (far < nearest) [message, nearest] = [arrow.message, far];
     }
     if (message >= 0) return { event: -1, message };
-    // A caption belongs to its mark.
+    // Pointing at a caption counts as pointing at its event.
     const id = view.toScale ? -1 : view.nearest(down);
     const lane = id >= 0 ? painter.x.get(run.place[id]) : undefined;
     return { event: lane !== undefined && x > lane && x < lane + 180 && view.perRow >= 13 ? id : -1, message };
@@ -142,7 +142,7 @@ function offset({ x1, y1, x2, y2, share }, x, y) {
   return Math.hypot(x1 + along * dx - x, y1 + along * dy - y);
 }
 
-/** The whole run in a strip: the density of events, and the visible part. */
+/** A strip that shows the density of events over the whole run, and the visible range. */
 class Minimap {
   constructor(canvas, view, painter) {
     Object.assign(this, { canvas, view, painter, run: view.run });

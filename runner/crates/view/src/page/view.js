@@ -3,7 +3,7 @@
 // The visible part of the run, and the position of each event on the screen.
 
 const GUTTER = 64, MAP = 22, LINE_IN_SLOT = 18;
-/** The least width of a lane with room for its name and captions, and of one with a name at all. */
+/** The minimum lane widths for showing captions and for showing a name. */
 const WIDE = 72, NAMED = 22;
 /** With more clients than this, they share one lane until the user expands it. */
 const MOST_CLIENT_LANES = 3;
@@ -14,7 +14,7 @@ class View {
   constructor(run, words) {
     this.run = run;
     this.words = words;
-    // A place without events needs no lane.
+    // Hide participants that have no events.
     this.hiddenPlaces = new Set([...run.places.keys()].filter((place) => !run.ofPlace[place].length));
     this.sharesLane = run.places.filter(({ client }, place) => client && !this.hiddenPlaces.has(place)).length > MOST_CLIENT_LANES;
     this.hiddenKinds = new Set();
@@ -71,8 +71,10 @@ class View {
     return end[message] !== END.received || this.isShown[at[message]] === 1;
   }
 
-  /** The shown messages in the order of sending, and for each the last row that it or one before it
-      reaches. So those of a window are found by binary search. */
+  /**
+   * Indexes the visible messages in send order, with a running maximum of the last row that they reach. This lets a
+   * binary search find the messages in the viewport.
+   */
   indexMessages() {
     const { run } = this;
     const { count, sent, end, at } = run.message;
@@ -126,18 +128,18 @@ class View {
     return this.rows.length ? this.rows[Math.min(row, this.rows.length - 1)] : -1;
   }
 
-  /** The room for the shares of failing runs, between the times and the lanes. */
+  /** The width of the failure-rate plot between the time axis and the lanes. */
   get strip() {
     if (!this.run.explanation?.futures) return 0;
     return this.width < 600 ? 34 : 56;
   }
 
-  /** Whether a place is in the lane that clients share. */
+  /** Whether a participant is in the clients' shared lane. */
   isShared(place) {
     return this.sharesLane && this.run.places[place].client;
   }
 
-  /** The places with a lane, and the horizontal position of each. Where room is short, clients leave it to nodes. */
+  /** Lays out the lanes horizontally. When space is tight, nodes take priority over clients. */
   lanes() {
     const places = this.run.places.map((_, place) => place).filter((place) => !this.hiddenPlaces.has(place));
     const nodes = places.filter((place) => !this.run.places[place].client).length;
@@ -171,7 +173,7 @@ class View {
     if (y < this.top + margin || y > this.top + this.height - margin) this.center(id);
   }
 
-  /** Zooms by a factor. This height of the window stays in place. */
+  /** Zooms by `factor`, keeping the vertical position `at` fixed. */
   zoom(factor, at = this.height / 2) {
     const fixed = (this.top + at) / this.scale;
     const most = this.toScale ? 2e-3 : 64, least = (this.height || 1) / 2 / (this.whole / this.scale || 1);
@@ -186,7 +188,7 @@ class View {
     this.scroll(-24);
   }
 
-  /** Fills the window with a period. */
+  /** Zooms so that a period fills the viewport. */
   frame(start, end) {
     this.zoom((this.height - 48) / Math.max(1, this.yOfTime(end) - this.yOfTime(start)));
     this.scroll(this.yOfTime(start) - 24);
@@ -211,7 +213,7 @@ class View {
     this.cone = cone;
   }
 
-  /** The next shown event, or the next one at the same place. */
+  /** Steps to the next visible event, optionally staying with the same participant. */
   step(by, sameplace) {
     const { run } = this;
     if (!this.rows.length) return -1;

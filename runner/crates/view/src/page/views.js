@@ -18,7 +18,7 @@ class Views {
     for (const name of VIEWS) byId("show-" + name).onclick = () => this.show(name);
   }
 
-  /** Shows the view that the address names. Otherwise a violation opens in the sequence diagram, and any other run in the overview. */
+  /** Shows the view named in the URL. By default, failing runs open in the sequence diagram and others in the overview. */
   begin() {
     const { page } = this;
     const [name, time] = location.hash.slice(1).split("@");
@@ -26,7 +26,7 @@ class Views {
     this.show(VIEWS.includes(name) ? name : page.run.violation === null || page.run.isBlocked ? "overview" : "sequence");
   }
 
-  /** The fragment that leads back to the current view and time. */
+  /** The URL fragment for the current view and time. */
   fragment() {
     return `#${this.current}@${this.page.now}`;
   }
@@ -52,7 +52,7 @@ class Views {
     return { overview: this.overview, cluster: this.cluster }[this.current];
   }
 
-  /** Shows that the current time has changed. */
+  /** Updates the view after the current time has changed. */
   refresh() {
     this.shown()?.refresh();
   }

@@ -1,6 +1,6 @@
 "use strict";
 
-// Events in words.
+// Text descriptions of events.
 
 /** The name of a role. A node whose protocol has no roles is just up. */
 function roleName(role) {
@@ -21,7 +21,7 @@ class Words {
     return this.run.isSlow ? dial(nanos, 3) : (nanos / 1e6).toFixed(3) + "ms";
   }
 
-  /** An event in a few words. */
+  /** A short description of an event. */
   event(id) {
     const { run } = this;
     const about = run.aboutWhat[id];
@@ -49,7 +49,7 @@ class Words {
     }
   }
 
-  /** The first role of a node, if most nodes begin with another. */
+  /** A node's initial role, if it differs from that of most nodes. */
   as(id) {
     const role = this.run.role[id];
     return role === this.run.plainRole || !this.run.text(role) ? "" : " as " + this.run.text(role);
@@ -74,7 +74,7 @@ class Words {
     return [FAULT, FAULT_OVER, CRASH, VIOLATION].includes(this.run.what[id]) || this.turns(id) !== "";
   }
 
-  /** An event for a heading: a message by its kind and sender. */
+  /** Describes an event for a heading. A message is identified by its kind and sender. */
   origin(id) {
     const { run } = this;
     const message = run.received(id);
@@ -89,7 +89,7 @@ class Words {
     return "forged" + (this.run.text(lies.get(message)) ? ", instead of " + this.run.text(lies.get(message)) : ", an additional message");
   }
 
-  /** The fate of a message. */
+  /** Describes whether and how a message was delivered. */
   fate(message) {
     const { run } = this;
     const { end, at, latency, to, sent } = run.message;
@@ -154,7 +154,7 @@ class Words {
     return told;
   }
 
-  /** The text of an event for a search. */
+  /** The searchable text of an event. */
   whole(id) {
     const effects = this.effects(id).map(([sign, text]) => sign + " " + text);
     const message = this.run.received(id);

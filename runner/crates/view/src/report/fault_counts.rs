@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn crashes_within_a_step_are_no_fault_of_their_own() {
+    fn mid_step_crashes_are_not_counted_twice() {
         let mut numbers = [0; Family::ALL.len()];
         assert_eq!(faults(numbers, 0), ["none"]);
         numbers[Family::Crash as usize] = 10_000;

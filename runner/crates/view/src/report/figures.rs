@@ -6,25 +6,25 @@ use serde::Serialize;
 use sim_core::Duration;
 
 use sim_record::estimate::{Estimate, Scale};
-use sim_record::measure::Sort;
+use sim_record::measure::QuantityKind;
 use sim_text::durations::rough;
 use sim_text::words::grouped;
 
 /// A serializable estimate. Fractions are between 0 and 1, and durations are in seconds. The distribution of a plain
 /// number, such as a hop count, is encoded as durations with one second per unit.
 #[derive(Clone, Serialize)]
-pub struct Figures {
+pub struct EstimateReport {
     pub(crate) name: &'static str,
     pub(crate) value: Option<f64>,
     /// The 95 % confidence interval.
     pub(crate) low: Option<f64>,
     pub(crate) high: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) law: Option<Law>,
+    pub(crate) law: Option<Prediction>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) lengths_ns: Option<Lengths>,
+    pub(crate) lengths_ns: Option<Percentiles>,
     #[serde(skip)]
-    pub(crate) sort: Sort,
+    pub(crate) sort: QuantityKind,
     /// The cumulative distribution. See [`Estimate::within`].
     #[serde(skip)]
     pub(crate) within: Vec<(f64, f64)>,
@@ -32,7 +32,7 @@ pub struct Figures {
 
 /// The theoretical prediction for a quantity.
 #[derive(Clone, Copy, Serialize)]
-pub(crate) struct Law {
+pub(crate) struct Prediction {
     pub(crate) value: f64,
     pub(crate) source: &'static str,
     /// How many standard deviations the measured value is above the prediction.
@@ -41,27 +41,27 @@ pub(crate) struct Law {
 
 /// Percentiles of a duration, or of the time at which runs first reached a coverage point.
 #[derive(Clone, Copy, Serialize)]
-pub(crate) struct Lengths {
+pub(crate) struct Percentiles {
     pub(crate) p50: u64,
     pub(crate) p90: u64,
     pub(crate) p99: u64,
     pub(crate) max: u64,
 }
 
-impl Figures {
+impl EstimateReport {
     /// Extracts the reported values from an estimate.
     pub fn of(estimate: &Estimate) -> Self {
         let (measure, lengths) = (&estimate.measure, &estimate.lengths);
         let [p50, p90, p99] = [500, 900, 990].map(|permille| lengths.permille(permille));
         let interval = estimate.interval();
-        let law = |(value, source)| Law { value, source, sigmas: estimate.deviation() };
+        let law = |(value, source)| Prediction { value, source, sigmas: estimate.deviation() };
         Self {
             name: measure.name,
             value: estimate.value(),
             low: interval.map(|[low, _]| low),
             high: interval.map(|[_, high]| high),
             law: measure.law.map(law),
-            lengths_ns: p50.zip(p90).zip(p99).map(|((p50, p90), p99)| Lengths {
+            lengths_ns: p50.zip(p90).zip(p99).map(|((p50, p90), p99)| Percentiles {
                 p50: p50.as_nanos(),
                 p90: p90.as_nanos(),
                 p99: p99.as_nanos(),
@@ -78,7 +78,8 @@ impl Figures {
 
     /// Formats the estimate as CSV fields. Unknown values are left empty.
     pub(crate) fn record(&self) -> [String; 7] {
-        let number = |number: Option<f64>| number.map_or_else(String::new, |it| format!("{it:.6}"));
+        let number =
+            |number: Option<f64>| number.map_or_else(String::new, |number| format!("{number:.6}"));
         let seconds = |nanos: u64| nanos as f64 / 1e9;
         let sigmas = self.law.and_then(|law| law.sigmas);
         [
@@ -93,17 +94,18 @@ impl Figures {
     }
 
     /// Formats the value, confidence interval and prediction with a precision that matches the error.
-    pub(crate) fn shown(&self) -> Shown {
+    pub(crate) fn shown(&self) -> FormattedEstimate {
         let none = || String::from("–");
         let scale = Scale::of(self.sort, self.value.unwrap_or(0.0));
         let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
         let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
         // With few runs, the normal approximation can extend beyond the possible range.
-        let is_share = self.sort == Sort::Share && self.value.is_some_and(|value| value <= 1.0);
+        let is_share =
+            self.sort == QuantityKind::Share && self.value.is_some_and(|value| value <= 1.0);
         let most = if is_share { 1.0 } else { f64::INFINITY };
         let ends = self.low.zip(self.high);
         let ends = ends.map(|(low, high)| (show(low.max(0.0)), show(high.min(most))));
-        Shown {
+        FormattedEstimate {
             value: self.value.map_or_else(none, show),
             interval: ends
                 .filter(|(low, high)| low != high)
@@ -114,8 +116,10 @@ impl Figures {
                 let known = [lengths.p50, lengths.p99, lengths.max].map(Duration::from_nanos);
                 known.map(|length| match self.sort {
                     // Plain numbers are encoded as seconds.
-                    Sort::Number => grouped(length.as_nanos() / 1_000_000_000),
-                    Sort::Point | Sort::Share | Sort::Lengths => rough(length),
+                    QuantityKind::Number => grouped(length.as_nanos() / 1_000_000_000),
+                    QuantityKind::Point | QuantityKind::Share | QuantityKind::Lengths => {
+                        rough(length)
+                    }
                 })
             }),
         }
@@ -123,7 +127,7 @@ impl Figures {
 }
 
 /// An estimate formatted for display.
-pub(crate) struct Shown {
+pub(crate) struct FormattedEstimate {
     pub(crate) value: String,
     /// The 95 % confidence interval; `None` if it is unknown or all runs agree.
     pub(crate) interval: Option<String>,
@@ -139,36 +143,40 @@ mod tests {
     use sim_record::measure::{Measure, Reading};
 
     #[test]
-    fn numbers_have_the_digits_that_are_known() {
+    fn precision_matches_the_error() {
         let law = Some((0.2735, "Rosenfeld 2012"));
         let shown = |sort, readings: &mut dyn Iterator<Item = Reading>| {
             let mut estimate = Estimate::new(Measure { name: "x", sort, law });
             readings.for_each(|reading| estimate.add(&reading));
-            let Shown { value, interval, law, sigmas, lengths } = Figures::of(&estimate).shown();
+            let FormattedEstimate { value, interval, law, sigmas, lengths } =
+                EstimateReport::of(&estimate).shown();
             let lengths = lengths.map(|lengths| lengths.join(" "));
             [Some(value), interval, law, sigmas, lengths].map(Option::unwrap_or_default)
         };
         let point = |run| Reading::Reached((run < 274).then_some(sim_core::Time::from_nanos(run)));
         assert_eq!(
-            shown(Sort::Point, &mut (0..1_000).map(point)),
+            shown(QuantityKind::Point, &mut (0..1_000).map(point)),
             ["27.4%", "24.7%..30.2%", "27.4%", "+0.0σ", "139ns 271ns 273ns"]
         );
         let length = |ms| Reading::Lengths(vec![Duration::from_millis(ms)]);
         assert_eq!(
-            shown(Sort::Lengths, &mut (200..300).map(length))[..2],
+            shown(QuantityKind::Lengths, &mut (200..300).map(length))[..2],
             ["249.5ms", "243.8ms..255.2ms"]
         );
         let hops = |hops| Reading::Lengths(vec![Duration::from_secs(hops)]);
-        let shown_hops = shown(Sort::Number, &mut (1..=9).map(hops));
+        let shown_hops = shown(QuantityKind::Number, &mut (1..=9).map(hops));
         assert_eq!([&shown_hops[0], &shown_hops[4]], ["5.0", "5 9 9"]);
-        assert_eq!(shown(Sort::Share, &mut std::iter::empty())[..2], ["–", ""]);
+        assert_eq!(shown(QuantityKind::Share, &mut std::iter::empty())[..2], ["–", ""]);
 
         let shares = |parts: [u64; 3]| {
-            shown(Sort::Share, &mut parts.into_iter().map(|part| Reading::Ratio(part, 10)))
+            shown(QuantityKind::Share, &mut parts.into_iter().map(|part| Reading::Ratio(part, 10)))
         };
         assert_eq!(shares([0, 0, 9])[..2], ["30%", "0%..89%"], "no share is below 0 %");
         assert_eq!(shares([10, 10, 1])[..2], ["70%", "11%..100%"], "nor above 100 %");
         assert_eq!(shares([10, 10, 10])[..2], ["100%", ""]);
-        assert_eq!(shown(Sort::Lengths, &mut [0, 0].into_iter().map(length))[..2], ["0us", ""]);
+        assert_eq!(
+            shown(QuantityKind::Lengths, &mut [0, 0].into_iter().map(length))[..2],
+            ["0us", ""]
+        );
     }
 }

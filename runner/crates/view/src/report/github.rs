@@ -3,19 +3,20 @@
 //! The syntax is described in [Workflow commands for GitHub Actions], and the escaping in [the toolkit]. GitHub shows
 //! at most ten errors per step.
 //!
-//! [Workflow commands for GitHub Actions]: https://docs.github.com/en/actions/reference/workflow-commands-for-github-actions
+//! [Workflow commands for GitHub Actions]: https://docs.github.com/en/actions/reference/workflow-commands-for-github-
+//! actions
 //! [the toolkit]: https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts
 
 use std::path::{Path, PathBuf};
 
-use super::scenario_report::{Broken, ScenarioReport};
+use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use sim_text::paths;
 
 pub(super) fn annotations(report: &ScenarioReport) -> String {
     let path = Path::new(&report.path);
     // A built-in scenario has no file.
     let file = path.is_file().then(|| in_the_repository(path));
-    let annotation = |broken: &Broken| {
+    let annotation = |broken: &UnmetExpectation| {
         let place =
             file.as_ref().map(|file| format!("file={},line={},", property(file), broken.line));
         let (place, title) = (place.unwrap_or_default(), property(&broken.title));
@@ -47,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn signs_with_a_meaning_are_escaped() {
+    fn special_characters_are_escaped() {
         assert_eq!(data("100 %: a,\nb"), "100 %25: a,%0Ab");
         assert_eq!(property("100 %: a,\nb"), "100 %25%3A a%2C%0Ab");
     }

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use sim_core::Duration;
 
-use crate::report::figures::Figures;
+use crate::report::figures::EstimateReport;
 use crate::report::json::SCHEMA;
-use crate::report::service::{Service, ratio};
-use crate::report::{Ending, Word, human};
-use sim_record::file_parts::Build;
+use crate::report::service::{ServiceMetrics, ratio};
+use crate::report::{FinalVerdict, VerdictKind, human};
+use sim_record::file_parts::BuildInfo;
 use sim_scenario::{Matrix, MatrixCell, Source};
 use sim_text::durations::spent;
 use sim_text::paths;
@@ -21,20 +21,20 @@ pub struct Row<'a> {
     /// The cell's values on each axis.
     pub cell: &'a MatrixCell,
     /// The cell's verdict.
-    pub ending: Ending,
+    pub ending: FinalVerdict,
     /// The number of seeds that ran.
     pub seeds: u64,
     /// The message count, latency, throughput and availability.
-    pub service: Service,
+    pub service: ServiceMetrics,
     /// The quantities that the scenario lists under `measure`.
-    pub figures: Vec<Figures>,
+    pub figures: Vec<EstimateReport>,
     /// The number of seeds that reached each coverage point under `sometimes`.
     pub reached: BTreeMap<&'static str, u64>,
 }
 
 impl Row<'_> {
     /// The estimate of a quantity, if the cell measures it.
-    pub(crate) fn of(&self, measure: &str) -> Option<&Figures> {
+    pub(crate) fn of(&self, measure: &str) -> Option<&EstimateReport> {
         self.figures.iter().find(|figures| figures.name == measure)
     }
 }
@@ -99,7 +99,9 @@ pub fn for_people(
     let points = points(rows);
     let tables = match &measures(rows)[..] {
         [] => {
-            vec![table(names(matrix, Service::HEADINGS, &points), rows, |row| values(row, &points))]
+            vec![table(names(matrix, ServiceMetrics::HEADINGS, &points), rows, |row| {
+                values(row, &points)
+            })]
         }
         measures => measures.iter().map(|measure| table_of(measure, matrix, rows)).collect(),
     };
@@ -111,7 +113,7 @@ pub fn for_people(
 fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
     let source = rows.iter().find_map(|row| Some(row.of(measure)?.law?.source));
     let has_lengths =
-        rows.iter().any(|row| row.of(measure).is_some_and(|it| !it.within.is_empty()));
+        rows.iter().any(|row| row.of(measure).is_some_and(|estimate| !estimate.within.is_empty()));
     // There is only room for either the prediction or the percentiles.
     let more = match source {
         Some(source) => vec![source],
@@ -121,7 +123,7 @@ fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
     let names = [vec![measure, "95% CI"], more].concat();
     let names = matrix.axes.iter().map(String::as_str).chain(names);
     table(names.collect(), rows, |row| {
-        let shown = row.of(measure).map(Figures::shown);
+        let shown = row.of(measure).map(EstimateReport::shown);
         let figures = shown.map_or_else(Vec::new, |shown| {
             let law: Vec<String> = shown.law.into_iter().chain(shown.sigmas).collect();
             let [half, most, _] = shown.lengths.unwrap_or_default();
@@ -143,7 +145,7 @@ fn table(names: Vec<&str>, rows: &[Row<'_>], values: impl Fn(&Row<'_>) -> Vec<St
         cells.iter_mut().take(same.count()).for_each(String::clear);
         before = &row.cell.labels;
         cells.extend(
-            (row.ending.word != Word::Passed).then(|| row.ending.word.name().to_uppercase()),
+            (row.ending.word != VerdictKind::Passed).then(|| row.ending.word.name().to_uppercase()),
         );
         table.push(cells.into_iter().map(Text::from).collect());
     }
@@ -156,7 +158,7 @@ pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
     let points = points(rows);
     let measures = measures(rows);
     if measures.is_empty() {
-        table.write_record(names(matrix, Service::NAMES, &points))?;
+        table.write_record(names(matrix, ServiceMetrics::NAMES, &points))?;
         rows.iter().try_for_each(|row| table.write_record(values(row, &points)))?;
     } else {
         table.write_record(columns(matrix, &measures))?;
@@ -167,13 +169,13 @@ pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
 
 /// The columns: the axes, the number of seeds, and the figures of each quantity.
 fn columns(matrix: &Matrix, measures: &[&str]) -> Vec<String> {
-    let of_each = |name: &&str| Figures::RECORD.map(|what| format!("{name}{what}"));
+    let of_each = |name: &&str| EstimateReport::RECORD.map(|what| format!("{name}{what}"));
     let axes = matrix.axes.iter().cloned().chain(["seeds".to_owned()]);
     axes.chain(measures.iter().flat_map(of_each)).collect()
 }
 
 fn numbers(row: &Row<'_>, measures: &[&str]) -> Vec<String> {
-    let of_each = |name: &&str| row.of(name).map(Figures::record).unwrap_or_default();
+    let of_each = |name: &&str| row.of(name).map(EstimateReport::record).unwrap_or_default();
     let labels = row.cell.labels.iter().cloned().chain([row.seeds.to_string()]);
     labels.chain(measures.iter().flat_map(of_each)).collect()
 }
@@ -182,10 +184,10 @@ fn numbers(row: &Row<'_>, measures: &[&str]) -> Vec<String> {
 pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
     let grid = Grid {
         schema: SCHEMA,
-        build: Build::this(),
+        build: BuildInfo::this(),
         scenario: paths::shown(&source.path),
         axes: &matrix.axes,
-        cells: rows.iter().map(CellSums::of).collect(),
+        cells: rows.iter().map(CellTotals::of).collect(),
     };
     Ok(serde_json::to_string_pretty(&grid)? + "\n")
 }
@@ -193,14 +195,14 @@ pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Resul
 #[derive(Serialize)]
 struct Grid<'a> {
     schema: u32,
-    build: Build,
+    build: BuildInfo,
     scenario: String,
     axes: &'a [String],
-    cells: Vec<CellSums<'a>>,
+    cells: Vec<CellTotals<'a>>,
 }
 
 #[derive(Serialize)]
-struct CellSums<'a> {
+struct CellTotals<'a> {
     values: &'a [String],
     overrides: &'a [String],
     verdict: &'static str,
@@ -216,12 +218,12 @@ struct CellSums<'a> {
     half_within_ns: Option<u64>,
     most_within_ns: Option<u64>,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
-    measured: &'a [Figures],
+    measured: &'a [EstimateReport],
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     reached: &'a BTreeMap<&'static str, u64>,
 }
 
-impl<'a> CellSums<'a> {
+impl<'a> CellTotals<'a> {
     fn of(row: &'a Row<'a>) -> Self {
         let Row { cell, ending, seeds, service, figures, reached } = row;
         Self {

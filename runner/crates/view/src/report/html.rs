@@ -7,11 +7,11 @@ mod details;
 use anstream::adapter::strip_str;
 use serde::Serialize;
 
-use super::Ending;
+use super::FinalVerdict;
 use super::scenario_report::ScenarioReport;
 use super::suite::{self, Suite};
 use crate::document::{Document, escaped};
-use sim_record::file_parts::Build;
+use sim_record::file_parts::BuildInfo;
 use sim_text::durations::spent;
 
 pub use details::Details;
@@ -22,7 +22,7 @@ const SCRIPTS: [&str; 3] =
 
 /// The report's data. Keep this in sync with `html/report.d.ts`.
 #[derive(Serialize)]
-struct Data<'a> {
+struct ReportData<'a> {
     verdict: Verdict<'a>,
     build: String,
     scenarios: Vec<Scenario<'a>>,
@@ -47,9 +47,9 @@ struct Scenario<'a> {
 
 pub(super) fn text(suite: &Suite<'_>) -> String {
     let ending = suite.ending();
-    let data = Data {
+    let data = ReportData {
         verdict: Verdict::of(&ending),
-        build: Build::this().to_string(),
+        build: BuildInfo::this().to_string(),
         scenarios: suite.reports.iter().map(Scenario::of).collect(),
     };
     let title = match suite.reports {
@@ -67,7 +67,7 @@ pub(super) fn text(suite: &Suite<'_>) -> String {
 }
 
 impl<'a> Verdict<'a> {
-    fn of(ending: &'a Ending) -> Self {
+    fn of(ending: &'a FinalVerdict) -> Self {
         Self { word: ending.word.name(), why: &ending.why }
     }
 }

@@ -11,12 +11,14 @@ use sim_core::check::{Violation, builtin};
 use sim_core::counters::Counters;
 
 use crate::report::fault_counts::faults;
-use crate::report::figures::Figures;
-use crate::report::{Difference, Ending, Report, Session, Word};
+use crate::report::figures::EstimateReport;
+use crate::report::{Difference, FinalVerdict, Report, Session, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::blamed::operations_in;
-use sim_record::measure::Sort;
-use sim_record::property_results::{PropertyResult, Standing, Tense, groups, property_results};
+use sim_record::measure::QuantityKind;
+use sim_record::property_results::{
+    ExpectationKind, ExpectationStatus, PropertyResult, groups, property_results,
+};
 use sim_record::run::stopwatch::{pace, speed_up};
 use sim_record::summary::{Failure, Failures, Summary, Way};
 use sim_scenario::Source;
@@ -30,7 +32,7 @@ const INDENT: usize = 12;
 /// The number of failing seeds that are listed.
 const SEEDS: usize = 8;
 /// The maximum number of signatures to show per property. `summary.json` lists them all.
-const WAYS: usize = 5;
+const MAX_GROUPS: usize = 5;
 /// The maximum number of lines to show from a violation message. A replay shows the rest.
 const MESSAGE_LINES: usize = 12;
 
@@ -111,10 +113,10 @@ fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> {
             if before.replace(row.tense) == Some(row.tense) { "" } else { row.tense.name() };
         let name = match row.within {
             Some(within) => format!("{} within {within}", row.property),
-            None if row.tense == Tense::Measured => {
+            None if row.tense == ExpectationKind::Measured => {
                 format!("{} {}", row.property, summary.compared(row.property).0)
             }
-            None if row.tense == Tense::Often => {
+            None if row.tense == ExpectationKind::Often => {
                 format!("{} in {}", row.property, summary.least(row.property))
             }
             None if row.property == builtin::SCRIPT => "script expectations".into(),
@@ -134,7 +136,9 @@ fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> {
     }
     let mut lines = aligned(&rows);
     let is_partly_checked = |row: &PropertyResult| {
-        row.tense == Tense::Eventually && row.how == Standing::Held && row.runs < summary.ran
+        row.tense == ExpectationKind::Eventually
+            && row.how == ExpectationStatus::Held
+            && row.runs < summary.ran
     };
     let last = property_results(summary).iter().rposition(is_partly_checked);
     if let Some(last) = last.filter(|_| summary.broken_runs() == 0) {
@@ -150,16 +154,20 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
     let of = many(summary.ran, "run");
     let broken = grouped(row.broken);
     match (row.tense, row.how) {
-        (Tense::Violated, Standing::Held) => {
+        (ExpectationKind::Violated, ExpectationStatus::Held) => {
             format!("violated in {broken} of {of}, as expected").into()
         }
-        (Tense::Violated, Standing::Unmet) => Cell::styled(format!("NOT VIOLATED in {of}"), BAD),
-        (_, Standing::Broken) => Cell::styled(format!("VIOLATED in {broken} of {of}"), BAD),
-        (Tense::Measured, how) => {
+        (ExpectationKind::Violated, ExpectationStatus::Unmet) => {
+            Cell::styled(format!("NOT VIOLATED in {of}"), BAD)
+        }
+        (_, ExpectationStatus::Broken) => {
+            Cell::styled(format!("VIOLATED in {broken} of {of}"), BAD)
+        }
+        (ExpectationKind::Measured, how) => {
             let (_, value) = summary.compared(row.property);
             match how {
-                Standing::Unmet => Cell::styled(format!("OUT OF RANGE: {value}"), BAD),
-                Standing::Held => format!("in range: {value}").into(),
+                ExpectationStatus::Unmet => Cell::styled(format!("OUT OF RANGE: {value}"), BAD),
+                ExpectationStatus::Held => format!("in range: {value}").into(),
                 _ if value.is_empty() => Cell::styled("NEVER MEASURED", DOUBTFUL),
                 _ => {
                     let enough = grouped(summary.expectations.enough_seeds);
@@ -167,21 +175,25 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
                 }
             }
         }
-        (Tense::Often, Standing::Unmet) => Cell::styled(format!("REACHED IN ONLY {runs}"), BAD),
-        (Tense::Sometimes | Tense::Often, Standing::Held) => {
+        (ExpectationKind::Often, ExpectationStatus::Unmet) => {
+            Cell::styled(format!("REACHED IN ONLY {runs}"), BAD)
+        }
+        (ExpectationKind::Sometimes | ExpectationKind::Often, ExpectationStatus::Held) => {
             let times = if row.times == 1 { "once".into() } else { many(row.times, "time") };
             format!("reached in {} of {of} ({times})", grouped(row.runs)).into()
         }
-        (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER REACHED in {of}"), BAD),
-        (Tense::Often, _) => {
+        (ExpectationKind::Sometimes, ExpectationStatus::Unmet) => {
+            Cell::styled(format!("NEVER REACHED in {of}"), BAD)
+        }
+        (ExpectationKind::Often, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
             format!("only {runs} (enforced with {enough}+ seeds)").into()
         }
-        (Tense::Sometimes, _) => {
+        (ExpectationKind::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
             format!("not reached (an error with {enough}+ seeds)").into()
         }
-        (_, Standing::Undecided) => {
+        (_, ExpectationStatus::Undecided) => {
             let undecided = many(row.undecided, "run");
             Cell::styled(
                 format!("UNDECIDED in {undecided}, held in {}", grouped(row.runs)),
@@ -189,7 +201,9 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
             )
         }
         // An invariant was checked at every step until another violation ended the run, but that proves little.
-        (_, Standing::NotJudged) if summary.broken_runs() == summary.ran && summary.ran > 0 => {
+        (_, ExpectationStatus::NotJudged)
+            if summary.broken_runs() == summary.ran && summary.ran > 0 =>
+        {
             match row.property {
                 property if invariants.contains(&property) => {
                     "no violation before the runs stopped"
@@ -199,8 +213,8 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
             }
             .into()
         }
-        (_, Standing::NotJudged) => Cell::styled("NEVER CHECKED", DOUBTFUL),
-        (Tense::Eventually, _) if row.runs < summary.ran => {
+        (_, ExpectationStatus::NotJudged) => Cell::styled("NEVER CHECKED", DOUBTFUL),
+        (ExpectationKind::Eventually, _) if row.runs < summary.ran => {
             let others = grouped(summary.ran - row.runs);
             format!("held in {runs}, not checked in {others}").into()
         }
@@ -211,17 +225,19 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
 /// Formats the measured quantities and any theoretical predictions.
 fn measured(summary: &Summary) -> Vec<String> {
     let (mut rows, mut lengths): (Vec<[Cell; 4]>, Vec<String>) = (Vec::new(), Vec::new());
-    for figures in summary.estimates.iter().map(Figures::of) {
+    for figures in summary.estimates.iter().map(EstimateReport::of) {
         let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);
         let shown = figures.shown();
-        let interval = shown.interval.map(|it| format!("(95% CI: {it})")).unwrap_or_default();
+        let interval =
+            shown.interval.map(|interval| format!("(95% CI: {interval})")).unwrap_or_default();
         rows.push([label, figures.name.into(), shown.value.into(), interval.into()]);
         if let Some((source, law)) = figures.law.map(|law| law.source).zip(shown.law) {
             let sigmas = shown.sigmas.unwrap_or_default();
             rows.push(["".into(), format!("  {source}").into(), law.into(), sigmas.into()]);
         }
         let Some([half, most, all]) = shown.lengths else { continue };
-        let what = if figures.sort == Sort::Point { " first reached at" } else { " distribution" };
+        let what =
+            if figures.sort == QuantityKind::Point { " first reached at" } else { " distribution" };
         let half = format!("{}{what}: p50 {half}", figures.name);
         lengths.extend(paragraph("", &[half, format!("p99 {most}"), format!("max {all}")]));
     }
@@ -360,7 +376,7 @@ fn coverage(summary: &Summary) -> Vec<String> {
         .map(|((from, into), times)| format!("{from} -> {into} {}", grouped(times)))
         .collect();
     lines.extend(paragraph("transitions", &turns));
-    lines.extend(by_sort("not covered", coverage.never(words, &summary.reached)));
+    lines.extend(by_category("not covered", coverage.never(words, &summary.reached)));
     lines
 }
 
@@ -370,12 +386,12 @@ fn untested(report: &Report<'_>) -> Vec<String> {
         return Vec::new();
     }
     let mut lines = paragraph("not varied", report.prepared.unvaried());
-    lines.extend(by_sort("never seen", untested::never_seen(report.summary)));
+    lines.extend(by_category("never seen", untested::never_seen(report.summary)));
     lines
 }
 
 /// Formats non-empty lists of names under one label, starting each on a new line: `messages: Ping, Pong`.
-fn by_sort(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
+fn by_category(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
     let mut lines = Vec::new();
     for (sort, words) in sorts {
         let mut words: Vec<String> = words.into_iter().map(String::from).collect();
@@ -484,7 +500,7 @@ fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
         }
         match &ways[..] {
             [] => lines.extend(example(shown)),
-            ways => lines.extend(in_ways(ways)),
+            ways => lines.extend(failure_groups(ways)),
         }
         lines.push(format!("  {}", session.replay(report, shown.seed)));
     }
@@ -492,9 +508,9 @@ fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
 }
 
 /// Lists the failure groups, with the message from the shortest run in the largest group.
-fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
+fn failure_groups(ways: &[(String, &Way)]) -> Vec<String> {
     let mut lines = Vec::new();
-    let told = ways.len().min(WAYS);
+    let told = ways.len().min(MAX_GROUPS);
     for (place, (signature, way)) in ways[..told].iter().enumerate() {
         let cheapest = &way.cheapest;
         let (runs, events) = (many(way.count, "run"), many(cheapest.violation.event, "event"));
@@ -608,18 +624,18 @@ fn difference(report: &Report<'_>) -> Vec<String> {
 }
 
 /// A verdict as it is printed, and its style.
-pub(super) const fn word(word: Word) -> (&'static str, Style) {
+pub(super) const fn word(word: VerdictKind) -> (&'static str, Style) {
     match word {
-        Word::Passed => ("PASSED", GOOD),
-        Word::Failed => ("FAILED", BAD),
-        Word::Unmet => ("UNMET", BAD),
-        Word::Inconclusive => ("INCONCLUSIVE", DOUBTFUL),
-        Word::Interrupted => ("INTERRUPTED", DOUBTFUL),
+        VerdictKind::Passed => ("PASSED", GOOD),
+        VerdictKind::Failed => ("FAILED", BAD),
+        VerdictKind::Unmet => ("UNMET", BAD),
+        VerdictKind::Inconclusive => ("INCONCLUSIVE", DOUBTFUL),
+        VerdictKind::Interrupted => ("INTERRUPTED", DOUBTFUL),
     }
 }
 
 /// The last line: the verdict and its reasons.
-pub fn verdict(ending: &Ending) -> Vec<String> {
+pub fn verdict(ending: &FinalVerdict) -> Vec<String> {
     let (word, style) = word(ending.word);
     let text = format!("{word}: {}", ending.why.join("; "));
     let mut lines = wrapped(&text, WIDTH);
@@ -634,7 +650,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_long_message_the_operations_at_fault_are_shown() {
+    fn a_shortened_message_keeps_the_offending_operations() {
         let mut message = vec![String::from("these 20 fit in no order")];
         message.extend((1..=20).map(|number| format!("  c1#{number} put x {number}")));
         assert_eq!(

@@ -10,11 +10,11 @@ use serde::Serialize;
 use sim_core::Duration;
 use sim_core::fault::Family;
 
-use crate::report::figures::Figures;
+use crate::report::figures::EstimateReport;
 use crate::report::{Report, Session};
 use sim_record::coverage::{Coverage, Reached};
-use sim_record::file_parts::{Build, ScenarioOf, Violation};
-use sim_record::property_results::{PropertyResult, Tense, groups, property_results};
+use sim_record::file_parts::{BuildInfo, ScenarioIdentity, Violation};
+use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::run::stopwatch::{per_second, speed_up};
 use sim_record::signature;
 use sim_record::summary::{Failures, Summary, Undecided, Way};
@@ -27,9 +27,9 @@ pub(crate) const SCHEMA: u32 = 1;
 #[derive(Serialize)]
 pub struct Sweep<'a> {
     schema: u32,
-    build: Build,
-    scenario: ScenarioOf,
-    seeds: Seeds,
+    build: BuildInfo,
+    scenario: ScenarioIdentity,
+    seeds: SeedRange,
     verdict: &'static str,
     why: &'a [String],
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
@@ -39,21 +39,21 @@ pub struct Sweep<'a> {
     simulated_ns: String,
     properties: Vec<Property>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    measured: Vec<Figures>,
-    exercised: Exercised,
+    measured: Vec<EstimateReport>,
+    exercised: ActivityTotals,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     schedule: Vec<Decision<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    coverage: Option<Covered>,
-    failures: Vec<Group>,
+    coverage: Option<CoverageReport>,
+    failures: Vec<PropertyFailures>,
     undecided: Vec<UndecidedRuns<'a>>,
     determinism: Option<DeterminismCheck>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    session: Option<ThisMachine>,
+    session: Option<SessionInfo>,
 }
 
 #[derive(Serialize)]
-struct Seeds {
+struct SeedRange {
     from: String,
     until: String,
     ran: String,
@@ -74,7 +74,7 @@ struct Property {
 }
 
 #[derive(Serialize)]
-struct Exercised {
+struct ActivityTotals {
     events: u64,
     steps: u64,
     cut_steps: u64,
@@ -83,7 +83,7 @@ struct Exercised {
     faults: BTreeMap<&'static str, u64>,
     messages: Messages,
     requests: Requests,
-    points: BTreeMap<&'static str, Point>,
+    points: BTreeMap<&'static str, HitCount>,
 }
 
 #[derive(Serialize)]
@@ -114,22 +114,22 @@ struct Latency {
 }
 
 #[derive(Serialize)]
-struct Point {
+struct HitCount {
     times: u64,
     seeds: u64,
 }
 
 /// The coverage of the runs.
 #[derive(Serialize)]
-struct Covered {
-    handled: BTreeMap<&'static str, BTreeMap<String, Point>>,
-    turns: Vec<Turn>,
+struct CoverageReport {
+    handled: BTreeMap<&'static str, BTreeMap<String, HitCount>>,
+    turns: Vec<RoleTransition>,
     never: BTreeMap<&'static str, Vec<&'static str>>,
 }
 
 /// A role change.
 #[derive(Serialize)]
-struct Turn {
+struct RoleTransition {
     from: &'static str,
     into: &'static str,
     by: String,
@@ -147,7 +147,7 @@ struct Decision<'a> {
 
 /// The runs that violated one property.
 #[derive(Serialize)]
-struct Group {
+struct PropertyFailures {
     property: &'static str,
     expected: bool,
     count: u64,
@@ -189,11 +189,11 @@ struct UndecidedRuns<'a> {
 struct DeterminismCheck {
     seeds: u64,
     differing_seed: Option<String>,
-    first_differing_event: Option<Parting>,
+    first_differing_event: Option<FirstDifference>,
 }
 
 #[derive(Serialize)]
-struct Parting {
+struct FirstDifference {
     event: usize,
     first: Option<String>,
     second: Option<String>,
@@ -201,7 +201,7 @@ struct Parting {
 
 /// The machine-dependent details of a sweep.
 #[derive(Serialize)]
-struct ThisMachine {
+struct SessionInfo {
     elapsed_ms: u64,
     seeds_per_second: u64,
     simulated_seconds_per_second: u64,
@@ -214,12 +214,12 @@ impl<'a> Sweep<'a> {
     /// Builds the machine-independent part of the report.
     pub fn new(report: &'a Report<'_>) -> Self {
         let summary = report.summary;
-        let group = |(property, failures)| Group::new(report, property, failures);
+        let group = |(property, failures)| PropertyFailures::new(report, property, failures);
         Self {
             schema: SCHEMA,
-            build: Build::this(),
+            build: BuildInfo::this(),
             scenario: report.scenario(),
-            seeds: Seeds {
+            seeds: SeedRange {
                 from: summary.seeds.start.to_string(),
                 until: summary.seeds.end.to_string(),
                 ran: summary.ran.to_string(),
@@ -231,10 +231,13 @@ impl<'a> Sweep<'a> {
             fingerprint: hex(summary.fingerprint),
             simulated_ns: summary.simulated_ns.to_string(),
             properties: property_results(summary).into_iter().map(Property::from).collect(),
-            measured: summary.estimates.iter().map(Figures::of).collect(),
-            exercised: Exercised::new(summary),
+            measured: summary.estimates.iter().map(EstimateReport::of).collect(),
+            exercised: ActivityTotals::new(summary),
             schedule: decisions(summary),
-            coverage: summary.coverage.as_ref().map(|coverage| Covered::new(summary, coverage)),
+            coverage: summary
+                .coverage
+                .as_ref()
+                .map(|coverage| CoverageReport::new(summary, coverage)),
             failures: groups(summary).into_iter().map(group).collect(),
             undecided: summary.undecided.iter().map(UndecidedRuns::new).collect(),
             determinism: report.determinism.as_ref().map(|determinism| {
@@ -243,7 +246,7 @@ impl<'a> Sweep<'a> {
                 DeterminismCheck {
                     seeds: determinism.seeds,
                     differing_seed: difference.map(|difference| difference.seed.to_string()),
-                    first_differing_event: parting.map(|parting| Parting {
+                    first_differing_event: parting.map(|parting| FirstDifference {
                         event: parting.event,
                         first: parting.first,
                         second: parting.second,
@@ -262,7 +265,7 @@ impl<'a> Sweep<'a> {
             Some((*property, session.replay(report, shown.seed)))
         });
         Self {
-            session: Some(ThisMachine {
+            session: Some(SessionInfo {
                 elapsed_ms: session.elapsed.as_nanos() / 1_000_000,
                 seeds_per_second: per_second(summary.ran, session.elapsed),
                 simulated_seconds_per_second: speed_up(summary.simulated_ns, session.elapsed),
@@ -277,7 +280,7 @@ impl<'a> Sweep<'a> {
 
 impl From<PropertyResult> for Property {
     fn from(row: PropertyResult) -> Self {
-        let is_counted = matches!(row.tense, Tense::Sometimes | Tense::Often);
+        let is_counted = matches!(row.tense, ExpectationKind::Sometimes | ExpectationKind::Often);
         Self {
             name: row.property,
             tense: row.tense.name(),
@@ -291,17 +294,16 @@ impl From<PropertyResult> for Property {
     }
 }
 
-impl Exercised {
+impl ActivityTotals {
     fn new(summary: &Summary) -> Self {
         let totals = &summary.totals;
         let faults =
             Family::ALL.into_iter().map(|family| (family.name(), totals.faults[family as usize]));
         let kinds =
             summary.expectations.words.messages.iter().copied().zip(totals.kinds.iter().copied());
-        let points = summary
-            .reached
-            .iter()
-            .map(|(point, reached)| (*point, Point { times: reached.times, seeds: reached.seeds }));
+        let points = summary.reached.iter().map(|(point, reached)| {
+            (*point, HitCount { times: reached.times, seeds: reached.seeds })
+        });
         let latency = |permille| summary.latencies.permille(permille).map(Duration::as_nanos);
         Self {
             events: totals.events,
@@ -335,14 +337,14 @@ impl Exercised {
     }
 }
 
-impl Covered {
+impl CoverageReport {
     fn new(summary: &Summary, coverage: &Coverage) -> Self {
-        let mut handled: BTreeMap<&'static str, BTreeMap<String, Point>> = BTreeMap::new();
+        let mut handled: BTreeMap<&'static str, BTreeMap<String, HitCount>> = BTreeMap::new();
         for ((role, what), &Reached { times, seeds }) in &coverage.handled {
-            handled.entry(role).or_default().insert(what.clone(), Point { times, seeds });
+            handled.entry(role).or_default().insert(what.clone(), HitCount { times, seeds });
         }
         let turns = coverage.turns.iter();
-        let turns = turns.map(|((from, into, by), &Reached { times, seeds })| Turn {
+        let turns = turns.map(|((from, into, by), &Reached { times, seeds })| RoleTransition {
             from,
             into,
             by: by.clone(),
@@ -354,7 +356,7 @@ impl Covered {
     }
 }
 
-impl Group {
+impl PropertyFailures {
     fn new(report: &Report<'_>, property: &'static str, failures: &Failures) -> Self {
         let first = failures.lowest.first();
         let signature = |(shape, way): (&signature::Signature, &Way)| Signature {

@@ -4,12 +4,13 @@
 //! element and attribute written here, and [Jenkins's], which requires fewer.
 //!
 //! [Apache Ant's]: https://github.com/windyroad/JUnit-Schema/blob/master/JUnit.xsd
-//! [Jenkins's]: https://github.com/jenkinsci/xunit-plugin/tree/master/src/main/resources/org/jenkinsci/plugins/xunit/types/model/xsd
+//! [Jenkins's]: https://github.com/jenkinsci/xunit-
+//! plugin/tree/master/src/main/resources/org/jenkinsci/plugins/xunit/types/model/xsd
 
 use anstream::adapter::strip_str;
 use sim_core::Duration;
 
-use super::Word;
+use super::VerdictKind;
 use super::scenario_report::ScenarioReport;
 use super::suite::Suite;
 
@@ -36,11 +37,11 @@ pub(super) fn text(suite: &Suite<'_>) -> String {
 }
 
 /// The XML element for a verdict. An inconclusive sweep is an error rather than a failed assertion.
-const fn element(word: Word) -> Option<&'static str> {
+const fn element(word: VerdictKind) -> Option<&'static str> {
     match word {
-        Word::Passed => None,
-        Word::Failed | Word::Unmet => Some("failure"),
-        Word::Inconclusive | Word::Interrupted => Some("error"),
+        VerdictKind::Passed => None,
+        VerdictKind::Failed | VerdictKind::Unmet => Some("failure"),
+        VerdictKind::Inconclusive | VerdictKind::Interrupted => Some("error"),
     }
 }
 

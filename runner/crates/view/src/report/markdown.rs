@@ -9,7 +9,7 @@ use sim_text::durations::spent;
 use sim_text::paths::visible;
 
 /// The maximum number of failures to show in full. GitHub rejects summaries larger than a megabyte.
-const SPELT_OUT: usize = 50;
+const MAX_FAILURES: usize = 50;
 
 pub(super) fn text(suite: &Suite<'_>) -> String {
     let ending = suite.ending();
@@ -19,10 +19,10 @@ pub(super) fn text(suite: &Suite<'_>) -> String {
         text += &format!("; slowest: {}", suite.slowest().join(", "));
     }
     text.push_str("\n\n");
-    for ScenarioReport { path, brief, .. } in suite.failed().take(SPELT_OUT) {
+    for ScenarioReport { path, brief, .. } in suite.failed().take(MAX_FAILURES) {
         text += &format!("#### {}\n\n{}\n\n", code(path), block(&strip_str(brief).to_string()));
     }
-    if let Some(more) = suite.failed().count().checked_sub(SPELT_OUT).filter(|more| *more > 0) {
+    if let Some(more) = suite.failed().count().checked_sub(MAX_FAILURES).filter(|more| *more > 0) {
         text += &format!("See the log for {more} more.\n\n");
     }
     text.push_str("<details><summary>All scenarios</summary>\n\n");

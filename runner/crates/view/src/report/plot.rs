@@ -10,7 +10,7 @@ use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use sim_core::Duration;
 
-use crate::report::figures::Figures;
+use crate::report::figures::EstimateReport;
 use crate::report::grid::Row;
 use sim_record::estimate::Scale;
 use sim_scenario::Matrix;
@@ -23,7 +23,8 @@ pub fn drawings(
     measure: &str,
 ) -> anyhow::Result<Vec<(String, String)>> {
     let mut drawings = vec![(format!("{measure}.svg"), values(matrix, rows, measure)?)];
-    let has_lengths = |row: &Row<'_>| row.of(measure).is_some_and(|it| it.within.len() > 1);
+    let has_lengths =
+        |row: &Row<'_>| row.of(measure).is_some_and(|estimate| estimate.within.len() > 1);
     // With more lines than colours, the lines could not be told apart.
     if rows.len() <= COLOURS.len() && rows.iter().any(has_lengths) {
         drawings.push((format!("{measure}_within.svg"), within(matrix, rows, measure)?));
@@ -35,7 +36,7 @@ pub fn drawings(
 fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<String> {
     let (places, lines) = lines(rows, measure);
     let cells = || lines.iter().flat_map(|line| line.cells.iter().map(|(_, cell)| *cell));
-    let ends = |cell: &Figures| [cell.value, cell.high, cell.law.map(|law| law.value)];
+    let ends = |cell: &EstimateReport| [cell.value, cell.high, cell.law.map(|law| law.value)];
     let highest = cells().flat_map(ends).flatten().fold(0.0, f64::max);
     let Some(first) = cells().next() else { anyhow::bail!("there is nothing to draw") };
     let scale = Scale::of(first.sort, highest);
@@ -46,7 +47,8 @@ fn values(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
         let page = SVGBackend::with_string(&mut text, SIZE).into_drawing_area();
         page.fill(&WHITE)?;
         let top = if highest > 0.0 { highest * scale.factor * 1.05 } else { 1.0 };
-        let mut chart = beside_legend(&page).build_cartesian_2d(Places(places.len()), 0.0..top)?;
+        let mut chart =
+            beside_legend(&page).build_cartesian_2d(CategoryAxis(places.len()), 0.0..top)?;
         let unit = if scale.unit.is_empty() { String::new() } else { format!(" ({})", scale.unit) };
         chart
             .configure_mesh()
@@ -131,7 +133,7 @@ fn within(matrix: &Matrix, rows: &[Row<'_>], measure: &str) -> anyhow::Result<St
 struct Line<'a> {
     name: String,
     /// Each cell with the position of its value on the first axis.
-    cells: Vec<(usize, &'a Figures)>,
+    cells: Vec<(usize, &'a EstimateReport)>,
 }
 
 /// The values of the first axis, and the lines.
@@ -218,9 +220,9 @@ fn short(value: f64) -> String {
 }
 
 /// Equidistant positions for the values of the first axis.
-struct Places(usize);
+struct CategoryAxis(usize);
 
-impl Ranged for Places {
+impl Ranged for CategoryAxis {
     type FormatOption = DefaultFormatting;
     type ValueType = f64;
 

@@ -4,7 +4,7 @@ use sim_core::Duration;
 
 use super::html::Details;
 use super::json::Sweep;
-use super::{Ending, Report, Session, Word, human};
+use super::{FinalVerdict, Report, Session, VerdictKind, human};
 use sim_record::property_results::{groups, property_results};
 use sim_scenario::lines::line_of;
 use sim_text::words::{grouped, many};
@@ -16,7 +16,7 @@ pub struct ScenarioReport {
     /// The scenario's name, which is also the name of its results folder.
     pub name: String,
     /// The verdict, with its reasons.
-    pub ending: Ending,
+    pub ending: FinalVerdict,
     /// The number of seeds that ran.
     pub seeds: u64,
     /// A description of the seeds that ran, including their range.
@@ -30,7 +30,7 @@ pub struct ScenarioReport {
     /// The JSON report, with a trailing newline.
     pub json: String,
     /// The expectations that were not met.
-    pub broken: Vec<Broken>,
+    pub broken: Vec<UnmetExpectation>,
     /// The data for the HTML report. A matrix has none, so its `summary` is shown instead.
     pub details: Option<Details>,
 }
@@ -67,7 +67,7 @@ impl ScenarioReport {
 
 /// An expectation that was not met.
 #[derive(Clone, Debug)]
-pub struct Broken {
+pub struct UnmetExpectation {
     /// The 1-based line of the expectation in the scenario file.
     pub line: usize,
     /// A one-line summary.
@@ -78,7 +78,7 @@ pub struct Broken {
 
 /// The expectations that a sweep did not meet. `written` must be the source before overrides, which can shift line
 /// numbers.
-pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<Broken> {
+pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<UnmetExpectation> {
     let summary = report.summary;
     let mut broken = Vec::new();
     for (property, failures) in groups(summary) {
@@ -88,7 +88,7 @@ pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<
         let (runs, of) = (grouped(failures.count), many(summary.ran, "run"));
         let mut text: Vec<String> = human::example(shown);
         text.push(session.replay(report, shown.seed));
-        broken.push(Broken {
+        broken.push(UnmetExpectation {
             line: line_of(written, property),
             title: format!("{property} was violated in {runs} of {of}"),
             text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
@@ -96,13 +96,17 @@ pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<
     }
     let title = || report.ending.word.name().to_owned();
     match report.ending.word {
-        Word::Passed | Word::Failed => {}
-        Word::Unmet => {
+        VerdictKind::Passed | VerdictKind::Failed => {}
+        VerdictKind::Unmet => {
             let unmet = summary.unmet(&property_results(summary)).into_iter();
             let unmet = unmet.map(|(name, text)| (line_of(written, name), text));
-            broken.extend(unmet.map(|(line, text)| Broken { line, title: title(), text }));
+            broken.extend(unmet.map(|(line, text)| UnmetExpectation {
+                line,
+                title: title(),
+                text,
+            }));
         }
-        Word::Inconclusive | Word::Interrupted => broken.push(Broken {
+        VerdictKind::Inconclusive | VerdictKind::Interrupted => broken.push(UnmetExpectation {
             line: line_of(written, "expect"),
             title: title(),
             text: report.ending.why.join("\n"),

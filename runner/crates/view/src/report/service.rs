@@ -8,7 +8,7 @@ use sim_text::durations::rough;
 
 /// The totals from which the metrics are computed. They are integers so that the output is identical on every machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Service {
+pub struct ServiceMetrics {
     /// Messages between nodes.
     pub(crate) sent: u64,
     /// Requests that were answered.
@@ -25,7 +25,7 @@ pub struct Service {
     pub(crate) most_within: Option<Duration>,
 }
 
-impl Service {
+impl ServiceMetrics {
     /// Extracts the totals from a summary.
     pub fn of(summary: &Summary) -> Self {
         let asked = &summary.latencies;
@@ -77,9 +77,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_are_rounded_and_of_nothing_there_are_none() {
+    fn metrics_are_rounded_or_shown_as_missing() {
         let ms = |millis| Some(Duration::from_millis(millis));
-        let service = Service {
+        let service = ServiceMetrics {
             sent: 1_234,
             answered: 300,
             unanswered: 1,
@@ -91,7 +91,7 @@ mod tests {
         assert_eq!(service.figures(), ["4.1", "12.0ms", "250ms", "42.9", "98.6%"]);
         let served = Served { tenths: 0, ..service.served };
         let silent =
-            Service { answered: 0, served, half_within: None, most_within: None, ..service };
+            ServiceMetrics { answered: 0, served, half_within: None, most_within: None, ..service };
         assert_eq!(silent.figures(), ["–", "–", "–", "0.0", "0.0%"]);
     }
 }

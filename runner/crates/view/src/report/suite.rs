@@ -7,7 +7,7 @@ use sim_core::Duration;
 
 use super::human::{paragraph, verdict, word};
 use super::scenario_report::ScenarioReport;
-use super::{Ending, Word};
+use super::{FinalVerdict, VerdictKind};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, many, wrapped};
@@ -28,19 +28,20 @@ pub struct Suite<'a> {
 
 impl Suite<'_> {
     /// The verdict on all scenarios together.
-    pub fn ending(&self) -> Ending {
+    pub fn ending(&self) -> FinalVerdict {
         match self.reports {
             [alone] if self.scenarios == 1 => alone.ending.clone(),
             reports => {
-                let endings: Vec<&Ending> = reports.iter().map(|report| &report.ending).collect();
-                Ending::together(&endings, self.scenarios, "scenario")
+                let endings: Vec<&FinalVerdict> =
+                    reports.iter().map(|report| &report.ending).collect();
+                FinalVerdict::together(&endings, self.scenarios, "scenario")
             }
         }
     }
 
     /// The scenarios that did not pass.
     pub(crate) fn failed(&self) -> impl Iterator<Item = &ScenarioReport> {
-        self.reports.iter().filter(|report| report.ending.word != Word::Passed)
+        self.reports.iter().filter(|report| report.ending.word != VerdictKind::Passed)
     }
 
     /// The numbers of scenarios and seeds, and the time: `12 scenarios, 6,000 seeds in 1min 02s`.
@@ -56,7 +57,9 @@ impl Suite<'_> {
         let mut reports: Vec<&ScenarioReport> = self.reports.iter().collect();
         reports.sort_by_key(|report| Reverse(report.elapsed));
         let slowest = reports.into_iter().take(NAMED);
-        slowest.map(|it| format!("{} {}", visible(&it.path), spent(it.elapsed))).collect()
+        slowest
+            .map(|report| format!("{} {}", visible(&report.path), spent(report.elapsed)))
+            .collect()
     }
 }
 
@@ -67,7 +70,7 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             report.brief.clone()
         }
         Suite { scenarios: 1, .. } => report.summary.clone(),
-        Suite { is_quiet: true, .. } if report.ending.word == Word::Passed => String::new(),
+        Suite { is_quiet: true, .. } if report.ending.word == VerdictKind::Passed => String::new(),
         _ => {
             let (word, style) = word(report.ending.word);
             let ScenarioReport { path, ran, elapsed, .. } = report;
@@ -78,10 +81,10 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
             // These two verdicts are not informative without their reasons.
             let notes = match report.ending.word {
-                Word::Unmet | Word::Inconclusive => &report.ending.why,
+                VerdictKind::Unmet | VerdictKind::Inconclusive => &report.ending.why,
                 _ => &report.ending.caveats,
             };
-            let notes = notes.iter().flat_map(|it| wrapped(it, WIDTH - 14));
+            let notes = notes.iter().flat_map(|note| wrapped(note, WIDTH - 14));
             notes.fold(line, |text, line| format!("{text}{:14}{line}\n", ""))
         }
     }

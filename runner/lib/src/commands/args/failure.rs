@@ -7,7 +7,7 @@ use clap::Args;
 use sim_core::Duration;
 use sim_search::shrink::Control;
 
-use super::{Format, Scenario, duration, jobs, seed};
+use super::{OutputFormat, ScenarioArgs, duration, jobs, seed};
 
 /// The correct implementation that must pass a shrunk scenario.
 #[derive(Args, Debug)]
@@ -49,9 +49,9 @@ impl ControlArgs {
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct Shrink {
+pub(crate) struct ShrinkArgs {
     #[command(flatten)]
-    pub(crate) scenario: Scenario,
+    pub(crate) scenario: ScenarioArgs,
 
     /// The failing seed; not needed for a saved failure
     #[arg(long, value_name = "N", value_parser = seed)]
@@ -93,9 +93,9 @@ pub(crate) struct Shrink {
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct Explain {
+pub(crate) struct ExplainArgs {
     #[command(flatten)]
-    pub(crate) scenario: Scenario,
+    pub(crate) scenario: ScenarioArgs,
 
     /// The failing seed; not needed for a saved failure
     #[arg(long, value_name = "N", value_parser = seed)]
@@ -127,7 +127,7 @@ pub(crate) struct Explain {
 
     /// The format of the explanation
     #[arg(long, value_name = "FORMAT", default_value = "human")]
-    pub(crate) format: Format,
+    pub(crate) format: OutputFormat,
 
     /// Also write the run and its explanation as a self-contained HTML report
     #[arg(long, value_name = "FILE")]
@@ -138,9 +138,9 @@ pub(crate) struct Explain {
     pub(crate) quiet: bool,
 }
 
-impl Explain {
+impl ExplainArgs {
     /// Whether the run is shrunk first. Programs that read the JSON rely on it being about the run that they named.
     pub(crate) fn shrinks(&self) -> bool {
-        self.shrink || (!self.no_shrink && self.format == Format::Human)
+        self.shrink || (!self.no_shrink && self.format == OutputFormat::Human)
     }
 }

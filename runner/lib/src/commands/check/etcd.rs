@@ -13,7 +13,7 @@ use super::traced::Event;
 
 /// The etcd trace lines read so far.
 #[derive(Default)]
-pub(super) struct Etcd {
+pub(super) struct EtcdTrace {
     lines: Vec<Line>,
 }
 
@@ -21,19 +21,19 @@ struct Line {
     file: usize,
     number: u64,
     time: f64,
-    event: Traced,
+    event: EtcdEvent,
 }
 
 /// A line of the trace.
 #[derive(Deserialize)]
-struct Logged {
+struct LogRecord {
     #[serde(default)]
     ts: f64,
-    event: Traced,
+    event: EtcdEvent,
 }
 
 #[derive(Deserialize)]
-struct Traced {
+struct EtcdEvent {
     name: String,
     nid: String,
     state: State,
@@ -72,10 +72,10 @@ struct Node {
     has_begun: bool,
 }
 
-impl Etcd {
+impl EtcdTrace {
     /// Reads a line of the trace.
     pub(super) fn read(&mut self, file: usize, number: u64, text: &str) -> Result<(), String> {
-        let logged: Logged = serde_json::from_str(text)
+        let logged: LogRecord = serde_json::from_str(text)
             .map_err(|error| format!("this is not a valid etcd raft trace event: {error}"))?;
         self.lines.push(Line { file, number, time: logged.ts, event: logged.event });
         Ok(())
@@ -101,7 +101,8 @@ impl Etcd {
                 let (node, kind, text) = (name.clone(), kind.to_owned(), text.to_string().into());
                 events.push(Event { file, line, node, kind, term, text });
             };
-            let Traced { name: kind, nid, state: State { term, commit }, role, log, msg } = event;
+            let EtcdEvent { name: kind, nid, state: State { term, commit }, role, log, msg } =
+                event;
             let node = nodes.entry(nid.clone()).or_default();
             match (kind.as_str(), &msg) {
                 ("InitState", _) if !node.has_begun => node.has_begun = true,

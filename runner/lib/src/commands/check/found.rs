@@ -15,12 +15,13 @@ const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
     let mut folder = path.to_owned();
     // Limit the depth, because symbolic links can form a cycle.
-    for _ in 0..DEEPEST {
+    for _ in 0..MAX_DEPTH {
         if !folder.is_dir() {
             return Ok(folder);
         }
-        let is_there =
-            |file: &PathBuf| fs::metadata(file).is_ok_and(|it| it.is_file() && it.len() > 0);
+        let is_there = |file: &PathBuf| {
+            fs::metadata(file).is_ok_and(|metadata| metadata.is_file() && metadata.len() > 0)
+        };
         if let Some(history) = HISTORIES.iter().map(|name| folder.join(name)).find(is_there) {
             return Ok(history);
         }
@@ -41,7 +42,7 @@ pub(super) fn alternatives(history: &Path) -> impl Iterator<Item = PathBuf> {
 }
 
 /// The maximum folder depth to search. Typical paths are `store/latest` and `store/etcd/latest`.
-const DEEPEST: usize = 5;
+const MAX_DEPTH: usize = 5;
 
 /// Lists the subfolders in sorted order.
 fn folders_in(folder: &Path) -> io::Result<Vec<PathBuf>> {

@@ -8,17 +8,21 @@ use sim_histories::{
     Assumption, GoesOn, Guarantee, Model, Question, Recorded, Settings, Verdict, Wrong,
 };
 
-use super::promise::Promise;
-use super::{Refused, found, model, open};
-use crate::commands::args::Check;
+use super::promise::ConsistencyArg;
+use super::{CheckError, found, model, open};
+use crate::commands::args::CheckArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_view::judged::{Judged, Promises};
+use sim_view::judged::{CheckedHistory, ModelsByVerdict};
 
 /// Checks a file, or the history in the folder of a test.
-pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Judged, Refused> {
-    let file = found::history(path).map_err(|wrong| Refused::new(path, wrong))?;
+pub(super) fn judge(
+    catalogue: &Catalogue,
+    args: &CheckArgs,
+    path: &Path,
+) -> Result<CheckedHistory, CheckError> {
+    let file = found::history(path).map_err(|wrong| CheckError::new(path, wrong))?;
     let (first, lacks_results) = check_file(catalogue, args, &file)?;
     if lacks_results && path.is_dir() {
         for other in found::alternatives(&file) {
@@ -39,9 +43,13 @@ pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<
 }
 
 /// The verdict on a file, and whether it is unknown because the file omits results.
-fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judged, bool), Refused> {
+fn check_file(
+    catalogue: &Catalogue,
+    args: &CheckArgs,
+    path: &Path,
+) -> Result<(CheckedHistory, bool), CheckError> {
     let (file, source) = open(path)?;
-    let wrong = |wrong: Wrong| Refused::new(path, wrong);
+    let wrong = |wrong: Wrong| CheckError::new(path, wrong);
     let mut history = sim_histories::read(source, args.format).map_err(wrong)?;
     let (mut settings, requested) = chosen(catalogue, args, &history).map_err(wrong)?;
     settings.initial.clone_from(&args.initial);
@@ -53,7 +61,7 @@ fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judge
     let goes_on = || limits.goes_on();
     let mut checked = history.check(&settings, &goes_on).map_err(wrong)?;
     checked.assumptions.extend(requested);
-    let (mut keeps, mut promises) = (None, Promises::default());
+    let (mut keeps, mut promises) = (None, ModelsByVerdict::default());
     if let Verdict::Violated(found) = &checked.verdict {
         if args.anomalies {
             promises = all(&mut history, &settings, &goes_on);
@@ -71,7 +79,7 @@ fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judge
         Verdict::Unknown(why) => why.clone(),
         _ => limits.reached(),
     };
-    let judged = Judged {
+    let judged = CheckedHistory {
         file,
         history,
         model: settings.model,
@@ -90,7 +98,7 @@ fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judge
 /// The model and the guarantee to check. If the file chose them, also returns the assumption that says so.
 fn chosen(
     catalogue: &Catalogue,
-    args: &Check,
+    args: &CheckArgs,
     history: &Recorded,
 ) -> Result<(Settings, Option<Assumption>), Wrong> {
     let own = || catalogue.models().iter().copied().find(|model| model.describes(history));
@@ -106,7 +114,7 @@ fn chosen(
         }
         (None, ..) => Question::about(history)?.model,
     };
-    Ok((Promise::settings(args.consistency, history, model)?, None))
+    Ok((ConsistencyArg::settings(args.consistency, history, model)?, None))
 }
 
 /// The verdict for another guarantee; `None` if that does not apply to the history.
@@ -122,8 +130,8 @@ fn verdict(
 }
 
 /// All guarantees that apply to the history, grouped by their verdicts.
-fn all(history: &mut Recorded, settings: &Settings, goes_on: GoesOn<'_>) -> Promises {
-    let mut promises = Promises::default();
+fn all(history: &mut Recorded, settings: &Settings, goes_on: GoesOn<'_>) -> ModelsByVerdict {
+    let mut promises = ModelsByVerdict::default();
     // A workload has only its own guarantee.
     for guarantee in Guarantee::all().filter(|_| settings.model.promise().is_none()) {
         let list = match verdict(history, settings, guarantee, goes_on) {
@@ -146,7 +154,7 @@ struct Limits {
 }
 
 impl Limits {
-    fn new(args: &Check) -> Self {
+    fn new(args: &CheckArgs) -> Self {
         let megabytes = usize::try_from(args.memory).unwrap_or(usize::MAX);
         let allowed = megabytes.saturating_mul(1 << 20);
         let memory = allowed.max(used().saturating_add(allowed / 10));

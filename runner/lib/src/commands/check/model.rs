@@ -27,9 +27,9 @@ pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
 
 /// Accepts any name, because custom models are not known while parsing. The help lists the built-in ones.
 #[derive(Clone, Debug)]
-pub(crate) struct ModelNames;
+pub(crate) struct ModelNameParser;
 
-impl TypedValueParser for ModelNames {
+impl TypedValueParser for ModelNameParser {
     type Value = String;
 
     fn parse_ref(

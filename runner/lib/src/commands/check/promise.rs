@@ -8,15 +8,18 @@ use sim_histories::{Guarantee, Model, Question, Recorded, Settings, Wrong, inapp
 
 /// The value of `--consistency`: either an ordering guarantee or eventual consistency.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Promise {
+pub(crate) enum ConsistencyArg {
     InOrder(Guarantee),
     InTheEnd,
 }
 
-impl ValueEnum for Promise {
+impl ValueEnum for ConsistencyArg {
     fn value_variants<'a>() -> &'a [Self] {
-        static ALL: LazyLock<Vec<Promise>> = LazyLock::new(|| {
-            Guarantee::all().map(Promise::InOrder).chain([Promise::InTheEnd]).collect()
+        static ALL: LazyLock<Vec<ConsistencyArg>> = LazyLock::new(|| {
+            Guarantee::all()
+                .map(ConsistencyArg::InOrder)
+                .chain([ConsistencyArg::InTheEnd])
+                .collect()
         });
         &ALL
     }
@@ -35,7 +38,7 @@ impl ValueEnum for Promise {
     }
 }
 
-impl Promise {
+impl ConsistencyArg {
     /// The settings that check this guarantee or, if there is none, the usual one for the model.
     pub(super) fn settings(
         promise: Option<Self>,

@@ -9,22 +9,22 @@ use serde_json::Value as Json;
 use sim_core::NodeId;
 use sim_histories::{Wrong, unreadable};
 
-use super::Source;
-use super::etcd::Etcd;
+use super::InputFile;
+use super::etcd::EtcdTrace;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::names::Names;
 use sim_text::suggest::closest;
-use sim_view::judged::traced::{Found, Traced};
+use sim_view::judged::traced::{CheckedTrace, InvariantResult};
 
 /// A parse error, with the index of the file that caused it.
-pub(super) type Misfit = (usize, Wrong);
+pub(super) type TraceParseError = (usize, Wrong);
 
 /// Checks the log files of one run against a protocol's invariants.
 pub(super) fn judge(
     catalogue: &Catalogue,
     protocol: &str,
-    sources: Vec<Source>,
-) -> Result<Traced, Misfit> {
+    sources: Vec<InputFile>,
+) -> Result<CheckedTrace, TraceParseError> {
     let tracers = || catalogue.entries().filter_map(|entry| Some((entry.name(), entry.tracer()?)));
     let Some((protocol, mut tracer)) = tracers().find(|(name, _)| *name == protocol) else {
         let names: Vec<&str> = tracers().map(|(name, _)| name).collect();
@@ -39,7 +39,7 @@ pub(super) fn judge(
     let events = events(&texts)?;
     let mut nodes: Vec<String> = Vec::new();
     let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
-    let mut violated: BTreeMap<&str, Found> = BTreeMap::new();
+    let mut violated: BTreeMap<&str, InvariantResult> = BTreeMap::new();
     for event in &events {
         let mut named = |name: &str| {
             let known = nodes.iter().position(|node| node == name);
@@ -64,18 +64,18 @@ pub(super) fn judge(
                 files => format!("line {} of {}", event.line, files[event.file]),
             };
             let (line, event) = (event.line, event.text.to_string());
-            violated.insert(property, Found::Violated { line, place, message, event });
+            violated.insert(property, InvariantResult::Violated { line, place, message, event });
         }
     }
     let found = tracer.judges().iter().map(|&[property, needed]| {
         let found = match violated.remove(property) {
             Some(found) => found,
-            None if kinds.contains_key(needed) => Found::Holds,
-            None => Found::Untested { missing: needed },
+            None if kinds.contains_key(needed) => InvariantResult::Holds,
+            None => InvariantResult::Untested { missing: needed },
         };
         (property, found)
     });
-    Ok(Traced {
+    Ok(CheckedTrace {
         found: found.collect(),
         files,
         protocol,
@@ -110,7 +110,7 @@ fn mistake(text: &str, number: u64, what: String, from: usize) -> Wrong {
 }
 
 /// Reads all files, and returns their names and contents.
-fn read(sources: Vec<Source>) -> Result<(Vec<String>, Vec<String>), Misfit> {
+fn read(sources: Vec<InputFile>) -> Result<(Vec<String>, Vec<String>), TraceParseError> {
     let (mut files, mut texts) = (Vec::new(), Vec::new());
     for (place, (name, mut source)) in sources.into_iter().enumerate() {
         let mut bytes = Vec::new();
@@ -133,7 +133,7 @@ fn read(sources: Vec<Source>) -> Result<(Vec<String>, Vec<String>), Misfit> {
 
 /// The fields needed to order events before they are fully parsed.
 #[derive(Deserialize)]
-struct Head {
+struct EventHeader {
     #[serde(default)]
     node: Json,
     #[serde(default)]
@@ -146,8 +146,8 @@ struct Head {
 ///
 /// Each node's events keep their log order. Events from different nodes are ordered by term, since an event cannot
 /// cause one in an earlier term. The verdict therefore does not depend on the order of the files.
-fn events(texts: &[String]) -> Result<Vec<Event<'_>>, Misfit> {
-    let mut etcd = Etcd::default();
+fn events(texts: &[String]) -> Result<Vec<Event<'_>>, TraceParseError> {
+    let mut etcd = EtcdTrace::default();
     let mut events: Vec<Event<'_>> = Vec::new();
     for (file, text) in texts.iter().enumerate() {
         for (line, text) in (1..).zip(text.lines()) {
@@ -155,7 +155,7 @@ fn events(texts: &[String]) -> Result<Vec<Event<'_>>, Misfit> {
             if text.is_empty() {
                 continue;
             }
-            let head: Head = object(text, line).map_err(|wrong| (file, wrong))?;
+            let head: EventHeader = object(text, line).map_err(|wrong| (file, wrong))?;
             let wrong = |what| (file, mistake(text, line, what, 0));
             if head.event.is_object() {
                 etcd.read(file, line, text).map_err(wrong)?;

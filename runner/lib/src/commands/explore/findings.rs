@@ -6,8 +6,8 @@ use sim_core::check::builtin;
 use sim_core::explore::{Ending, Explored, Found};
 
 use crate::commands::INCONCLUSIVE;
-use sim_record::checklist::{Checklist, Conclusion, Exemption, Item, Status};
-use sim_record::property_results::Tense;
+use sim_record::checklist::{Checklist, ChecklistItem, Conclusion, Exemption, Status};
+use sim_record::property_results::ExpectationKind;
 use sim_record::run::prepared::Prepared;
 use sim_record::run::signals;
 use sim_record::summary::Summary;
@@ -35,11 +35,13 @@ impl Findings {
             let is_timed = [builtin::ANSWERED_WITHIN, builtin::NO_RUNAWAY].contains(&name)
                 || scenario.expectations.eventually.iter().any(|(goal, _)| *goal == name);
             let is_outside = match tense {
-                Tense::Always | Tense::Violated => {
+                ExpectationKind::Always | ExpectationKind::Violated => {
                     is_timed || builtin::EARLY_WARNINGS.contains(&name)
                 }
-                Tense::Eventually | Tense::Often | Tense::Measured => true,
-                Tense::Sometimes => false,
+                ExpectationKind::Eventually
+                | ExpectationKind::Often
+                | ExpectationKind::Measured => true,
+                ExpectationKind::Sometimes => false,
             };
             if is_outside {
                 checklist.record(item, Status::Exempt(Exemption::OutsideSearch));
@@ -60,10 +62,10 @@ impl Findings {
         let is_over = matches!(ending, Ending::Complete | Ending::TooDeep);
         if let Ending::Violated(it) = ending {
             if !self.scenario.is_lesson(it.property) {
-                self.checklist.record((Tense::Always, it.property), Status::Violated);
+                self.checklist.record((ExpectationKind::Always, it.property), Status::Violated);
                 return false;
             }
-            self.checklist.record((Tense::Violated, it.property), Status::Held);
+            self.checklist.record((ExpectationKind::Violated, it.property), Status::Held);
             self.expected.push(it.property);
             self.open.retain(|property| *property != it.property);
             if !self.open.is_empty() {
@@ -71,7 +73,7 @@ impl Findings {
             }
         }
         for item @ (tense, name) in self.checklist.open() {
-            if tense == Tense::Sometimes && self.reached.contains(name) {
+            if tense == ExpectationKind::Sometimes && self.reached.contains(name) {
                 self.checklist.record(item, Status::Held);
             } else if let Some(status) = self.status(item, explored).filter(|_| is_over) {
                 self.checklist.record(item, status);
@@ -81,7 +83,7 @@ impl Findings {
     }
 
     /// The result of an item after a search that found no violation within its bounds.
-    fn status(&self, (tense, name): Item, explored: &Explored) -> Option<Status> {
+    fn status(&self, (tense, name): ChecklistItem, explored: &Explored) -> Option<Status> {
         let Found { ending, depth, stand_for, .. } = &explored.found;
         let missing = |what: String| match ending {
             Ending::Complete => Status::Unmet(what),
@@ -90,10 +92,10 @@ impl Findings {
         let was_searched = self.open.contains(&name) || name == builtin::NO_PANIC;
         let unchecked = explored.unchecked.iter().find(|(property, _)| *property == name);
         Some(match (tense, unchecked) {
-            (Tense::Sometimes, _) => missing(format!("no run reaches {name}")),
+            (ExpectationKind::Sometimes, _) => missing(format!("no run reaches {name}")),
             _ if !was_searched => return None,
             (_, Some((_, why))) => Status::NotChecked(format!("{name} was not checked: {why}")),
-            (Tense::Violated, None) => missing(format!(
+            (ExpectationKind::Violated, None) => missing(format!(
                 "expected a violation of {name}, but found none in {}",
                 many(*stand_for, "state")
             )),
@@ -120,7 +122,8 @@ impl Findings {
                 (DOUBTFUL, "INTERRUPTED", vec![why], signals::exit_code())
             }
             (Conclusion::Unmet(why), _) => {
-                let lacks_violation = self.open.iter().any(|it| self.scenario.is_lesson(it));
+                let lacks_violation =
+                    self.open.iter().any(|property| self.scenario.is_lesson(property));
                 (BAD, if lacks_violation { "NOT BROKEN" } else { "NEVER" }, why, 1)
             }
             (Conclusion::Inconclusive(why), _) => (DOUBTFUL, "INCONCLUSIVE", why, INCONCLUSIVE),

@@ -95,13 +95,13 @@ pub(super) struct Exercise {
     folder: PathBuf,
     files: Files,
     libraries: fn() -> Files,
-    pub(super) facts: Facts,
+    pub(super) facts: ExerciseManifest,
 }
 
 /// The contents of `exercise.yaml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Facts {
+pub(super) struct ExerciseManifest {
     #[serde(default)]
     order: u32,
     /// The mistake planted in the starter code for learners to find. If unset, they start from a skeleton.
@@ -110,13 +110,13 @@ pub(super) struct Facts {
     #[serde(default)]
     pub(super) promises: BTreeMap<String, String>,
     #[serde(default)]
-    pub(super) mistakes: Vec<Mistake>,
+    pub(super) mistakes: Vec<WrongSolution>,
 }
 
 /// A known wrong solution, defined by edits to the reference solution and the way in which it fails.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Mistake {
+pub(super) struct WrongSolution {
     pub(super) name: String,
     pub(super) about: String,
     pub(super) fails: Vec<String>,
@@ -149,10 +149,11 @@ impl Exercise {
             lacks("a scenario, such as scenarios/1-NAME.yaml")
         );
         ensure!(exercise.languages().next().is_some(), lacks("reference.rs, .go or .py"));
-        let Facts { begins_with, mistakes, .. } = &exercise.facts;
+        let ExerciseManifest { begins_with, mistakes, .. } = &exercise.facts;
         let scenarios = || exercise.scenarios().map(|(name, _)| name);
-        for Mistake { name, fails, .. } in mistakes {
-            if let Some(fails) = fails.iter().find(|it| !scenarios().any(|known| known == *it)) {
+        for WrongSolution { name, fails, .. } in mistakes {
+            if let Some(fails) = fails.iter().find(|name| !scenarios().any(|known| known == *name))
+            {
                 let help =
                     did_you_mean(fails, scenarios().collect::<Vec<_>>(), "The scenarios are");
                 bail!(
@@ -188,7 +189,7 @@ impl Exercise {
     }
 
     /// The mistake that learners have to find.
-    pub(super) fn planted(&self) -> Option<&Mistake> {
+    pub(super) fn planted(&self) -> Option<&WrongSolution> {
         let name = self.facts.begins_with.as_ref()?;
         self.facts.mistakes.iter().find(|mistake| mistake.name == *name)
     }
@@ -233,7 +234,11 @@ impl Exercise {
     }
 
     /// Applies a mistake to the reference solution.
-    pub(super) fn with(&self, mistake: &Mistake, language: Language) -> anyhow::Result<String> {
+    pub(super) fn with(
+        &self,
+        mistake: &WrongSolution,
+        language: Language,
+    ) -> anyhow::Result<String> {
         let place = format!("{}: the mistake {}", shown(&self.folder.join(FACTS)), mistake.name);
         let mut text = self.reference(language)?.to_owned();
         let edits = mistake.edits.get(&language);

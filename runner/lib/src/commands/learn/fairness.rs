@@ -7,8 +7,8 @@ use std::sync::atomic::AtomicBool;
 use anyhow::Context as _;
 
 use super::course::Exercise;
-use super::judge::{self, Failure, Judge};
-use crate::commands::failing::Run;
+use super::judge::{self, Failure, Grader};
+use crate::commands::failing::FailingRun;
 use sim_record::outcome::Verdict;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
@@ -20,7 +20,7 @@ pub(super) const RUNS: u64 = 500;
 const SEEDS: u64 = 20;
 
 /// The result of shrinking a wrong solution's failure.
-pub(super) struct Fairness {
+pub(super) struct FairnessReport {
     /// The size of the shrunk run.
     pub(super) size: String,
     /// The shrunk scenario and the reference solution's result, if that is not a pass.
@@ -29,17 +29,18 @@ pub(super) struct Fairness {
 
 /// Shrinks a failure without a control, and runs the reference solution on the result. `None` if no single run failed.
 pub(super) fn check(
-    judge: &Judge<'_>,
+    judge: &Grader<'_>,
     exercise: &Exercise,
     failure: &Failure,
     (wrong, reference): (&Path, &Path),
-) -> anyhow::Result<Option<Fairness>> {
+) -> anyhow::Result<Option<FairnessReport>> {
     let Some(seed) = failure.seed else { return Ok(None) };
     let mut sources = exercise.sources().filter(|(name, _)| *name == failure.scenario);
     let (_, source) = sources.next().context("the exercise has no such scenario")?;
     let source = source.with_overrides(&judge::overrides(wrong))?;
     let text = judge.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
-    let run = Run::of(judge.catalogue, source, seed, text)?.context("the seed no longer fails")?;
+    let run =
+        FailingRun::of(judge.catalogue, source, seed, text)?.context("the seed no longer fails")?;
     let (stop, progress) = (AtomicBool::new(false), Spinner::new(true, "shrinking"));
     let shrunk = shrink::shrink(&ShrinkOptions {
         jobs: judge.jobs,
@@ -59,5 +60,5 @@ pub(super) fn check(
         };
         Some(format!("{text}seed {seed} of the reference solution: {why}"))
     });
-    Ok(Some(Fairness { size: shrunk.after().in_a_line(), unfair }))
+    Ok(Some(FairnessReport { size: shrunk.after().in_a_line(), unfair }))
 }

@@ -1,6 +1,6 @@
 //! The first and last hints, which come from the exercise. The middle two come from `sim replay` and `sim explain`.
 
-use super::course::{Exercise, Mistake};
+use super::course::{Exercise, WrongSolution};
 use super::judge::Failure;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
@@ -29,7 +29,7 @@ pub(super) fn promise(
 
 /// Lists the known mistakes that best match a failure, by scenario and by the kind of violation.
 pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
-    let likeness = |mistake: &Mistake| {
+    let likeness = |mistake: &WrongSolution| {
         2 * u8::from(mistake.fails.contains(&failure.scenario))
             + u8::from(mistake.breaks_as(failure))
     };
@@ -48,7 +48,7 @@ pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
     alike.fold(opening, |text, mistake| format!("{text}\n\n  {}", mistake.about.trim()))
 }
 
-impl Mistake {
+impl WrongSolution {
     /// Whether a failure's property and message match this mistake.
     pub(super) fn breaks_as(&self, failure: &Failure) -> bool {
         self.breaks.contains(&failure.breaks) && failure.message.contains(&self.says)

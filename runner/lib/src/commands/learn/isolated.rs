@@ -11,9 +11,9 @@ use std::process::{Child, Command, ExitStatus};
 use serde::{Deserialize, Serialize};
 use sim_core::Duration;
 
-use super::Learn;
+use super::LearnArgs;
 use super::course::Exercise;
-use super::judge::{Failure, Judge};
+use super::judge::{Failure, Grader};
 use super::lesson::{pause, sim};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::words::clipped;
@@ -23,7 +23,7 @@ const BUDGET: Duration = Duration::from_secs(3_600);
 
 /// The result of testing a solution.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Tested {
+pub(super) struct TestResult {
     /// The number of scenarios passed before the first failure.
     pub(super) passed: usize,
     pub(super) failed: Option<Failure>,
@@ -36,8 +36,8 @@ pub(super) struct Tested {
 pub(super) fn test(
     exercise: &Exercise,
     program: &Path,
-    args: &Learn,
-) -> anyhow::Result<Result<Tested, String>> {
+    args: &LearnArgs,
+) -> anyhow::Result<Result<TestResult, String>> {
     // Use files rather than pipes, because a child that filled a pipe would block until it timed out.
     let (mut out, mut errors) = (tempfile::tempfile()?, tempfile::tempfile()?);
     let mut command = command(exercise, program, args)?;
@@ -56,13 +56,13 @@ pub(super) fn test(
 }
 
 /// The child's side of [`test()`]: tests a program and prints the result as JSON.
-pub(super) fn print(judge: &Judge<'_>, exercise: &Exercise, program: &Path) -> anyhow::Result<u8> {
+pub(super) fn print(judge: &Grader<'_>, exercise: &Exercise, program: &Path) -> anyhow::Result<u8> {
     let (passed, failed) = judge.first_failure(exercise, program, |_| false)?;
-    writeln!(io::stdout(), "{}", serde_json::to_string(&Tested { passed, failed })?)?;
+    writeln!(io::stdout(), "{}", serde_json::to_string(&TestResult { passed, failed })?)?;
     Ok(0)
 }
 
-fn command(exercise: &Exercise, program: &Path, args: &Learn) -> anyhow::Result<Command> {
+fn command(exercise: &Exercise, program: &Path, args: &LearnArgs) -> anyhow::Result<Command> {
     let mut command = sim("learn")?;
     command.arg("--color=never").arg("--program").arg(program);
     command.args(args.salt.as_ref().map(|salt| format!("--salt={salt}")));

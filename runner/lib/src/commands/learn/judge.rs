@@ -7,22 +7,22 @@ use std::sync::atomic::AtomicBool;
 use serde::{Deserialize, Serialize};
 
 use super::course::Exercise;
-use super::language::Python;
+use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{Notes, Prepared};
 use sim_scenario::Source;
 use sim_search::sweep::{Plan, sweep};
-use sim_view::report::{Ending, Word};
+use sim_view::report::{FinalVerdict, VerdictKind};
 
 #[derive(Clone, Copy)]
-pub(super) struct Judge<'a> {
+pub(super) struct Grader<'a> {
     pub(super) catalogue: &'a Catalogue,
     pub(super) jobs: usize,
     pub(super) salt: Option<&'a str>,
     /// The maximum number of seeds to run per scenario.
     pub(super) most: u64,
-    pub(super) python: Python,
+    pub(super) python: PythonRuntime,
 }
 
 pub(super) enum Verdict {
@@ -63,7 +63,7 @@ pub(super) fn check_linux_programs(catalogue: &Catalogue) -> anyhow::Result<()> 
     Ok(())
 }
 
-impl Judge<'_> {
+impl Grader<'_> {
     pub(super) fn prepare(
         &self,
         source: Source,
@@ -103,12 +103,12 @@ impl Judge<'_> {
         if !summary.is_complete() {
             return Ok(Verdict::Ended);
         }
-        Ok(match Ending::of(&summary, None, false) {
-            Ending { word: Word::Passed, .. } if plan.seeds != seeds => {
+        Ok(match FinalVerdict::of(&summary, None, false) {
+            FinalVerdict { word: VerdictKind::Passed, .. } if plan.seeds != seeds => {
                 Verdict::PassedSome(summary.ran)
             }
-            Ending { word: Word::Passed, .. } => Verdict::Passed(summary.ran),
-            Ending { word, why, .. } => failed(word.name(), None, why.join("; ")),
+            FinalVerdict { word: VerdictKind::Passed, .. } => Verdict::Passed(summary.ran),
+            FinalVerdict { word, why, .. } => failed(word.name(), None, why.join("; ")),
         })
     }
 

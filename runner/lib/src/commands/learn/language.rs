@@ -15,7 +15,7 @@ pub(super) enum Language {
 
 /// How solutions in Python run. Those in other languages are always built for WASI.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
-pub(super) enum Python {
+pub(super) enum PythonRuntime {
     /// As a Linux program, with the installed Python. This is not a security sandbox
     Native,
     /// With the WASI build of CPython that SIM_PYTHON points to
@@ -47,7 +47,7 @@ impl Language {
     }
 
     /// The build command, and the path of the program that it produces.
-    pub(super) fn build(self, python: Python) -> (Command, &'static str) {
+    pub(super) fn build(self, python: PythonRuntime) -> (Command, &'static str) {
         let (line, program) = match self {
             Self::Rust => (
                 "cargo build --quiet --release --target wasm32-wasip1 --target-dir target",
@@ -58,7 +58,9 @@ impl Language {
                 "go build -trimpath -buildvcs=false -o target/solution.wasm .",
                 "target/solution.wasm",
             ),
-            Self::Python if python == Python::Native => ("python3 -B bundle.py", "target/solution"),
+            Self::Python if python == PythonRuntime::Native => {
+                ("python3 -B bundle.py", "target/solution")
+            }
             Self::Python if cfg!(windows) => ("python -B build.py", "target/solution.wasm"),
             Self::Python => ("python3 -B build.py", "target/solution.wasm"),
         };
@@ -69,11 +71,11 @@ impl Language {
     }
 
     /// Describes the tools needed to build a solution.
-    pub(super) const fn needs(self, python: Python) -> &'static str {
+    pub(super) const fn needs(self, python: PythonRuntime) -> &'static str {
         match self {
             Self::Rust => "Rust 1.90 or later, and `rustup target add wasm32-wasip1`",
             Self::Go => "Go 1.22 or later",
-            Self::Python if matches!(python, Python::Native) => "Python 3.8 or later",
+            Self::Python if matches!(python, PythonRuntime::Native) => "Python 3.8 or later",
             Self::Python => {
                 "Python 3 (preferably 3.11), and SIM_PYTHON set to a WASI build of CPython"
             }

@@ -13,10 +13,10 @@ use sim_core::hash::content;
 
 use super::course::{self, Exercise};
 use super::hints::{self, HINTS};
-use super::judge::{self, Failure, Judge, Verdict};
+use super::judge::{self, Failure, Grader, Verdict};
 use super::language::Language;
 use super::progress::Progress;
-use super::workshop::{self, Workshop};
+use super::workshop::{self, SolutionBuilder};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
@@ -24,28 +24,28 @@ use sim_text::durations::spent;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
 use sim_view::invocation::{Invocation, quoted};
-use sim_view::report::Word;
-use sim_view::terminal::{BAD, Color, GOOD, Out};
+use sim_view::report::VerdictKind;
+use sim_view::terminal::{BAD, BufferedStdout, Color, GOOD};
 
 /// How often to poll the solution file for changes.
-const LOOK: RealTime = RealTime::from_millis(100);
+const POLL_INTERVAL: RealTime = RealTime::from_millis(100);
 
 /// The time limit for shrinking or explaining while the learner waits.
 const TIME: &str = "--budget=30s";
 
 pub(super) struct Lesson<'a> {
     exercise: &'a Exercise,
-    workshop: Workshop,
-    judge: Judge<'a>,
+    workshop: SolutionBuilder,
+    judge: Grader<'a>,
     /// The command that resumes this exercise.
     command: String,
-    out: Out,
+    out: BufferedStdout,
     /// The contents of the solution when the current test started.
     judged: Vec<u8>,
 }
 
 /// The result of testing one version of the solution.
-enum Round {
+enum AttemptResult {
     Done,
     /// No run failed, but `--seeds` left some out.
     Incomplete,
@@ -61,7 +61,7 @@ impl<'a> Lesson<'a> {
         exercise: &'a Exercise,
         folder: PathBuf,
         language: Option<Language>,
-        judge: Judge<'a>,
+        judge: Grader<'a>,
         command: String,
         color: Color,
     ) -> anyhow::Result<Self> {
@@ -69,7 +69,8 @@ impl<'a> Lesson<'a> {
         let is_vacant =
             !folder.exists() || fs::read_dir(&folder).is_ok_and(|mut it| it.next().is_none());
         let language = workshop::language_in(&folder, language)?;
-        let has_solution = language.is_some_and(|it| folder.join(it.solution()).is_file());
+        let has_solution =
+            language.is_some_and(|language| folder.join(language.solution()).is_file());
         ensure!(
             found.as_ref().map_or(is_vacant || has_solution, |found| found.exercise == *name),
             "{} already exists and does not belong to the exercise {name}, so nothing was \
@@ -79,14 +80,21 @@ impl<'a> Lesson<'a> {
         let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
         let skeleton = exercise.skeleton(language)?;
         found.unwrap_or_else(|| Progress::new(exercise)).write(&folder)?;
-        let workshop = Workshop::open(exercise, folder, language, judge.python)?;
+        let workshop = SolutionBuilder::open(exercise, folder, language, judge.python)?;
         workshop.supply(course::TEXT, exercise.text())?;
         workshop.supply(".gitignore", "/target/\n/results/\n")?;
         workshop.supply(&language.solution(), &skeleton)?;
         for (scenario, text) in exercise.scenarios() {
             workshop.supply(&course::file_of(scenario), text)?;
         }
-        Ok(Self { exercise, workshop, judge, command, out: Out::new(color), judged: Vec::new() })
+        Ok(Self {
+            exercise,
+            workshop,
+            judge,
+            command,
+            out: BufferedStdout::new(color),
+            judged: Vec::new(),
+        })
     }
 
     /// Tests the solution after every save until it passes, and returns the exit code.
@@ -100,11 +108,11 @@ impl<'a> Lesson<'a> {
         loop {
             let round = self.round()?;
             match &round {
-                Round::Done => return Ok(0),
-                Round::Incomplete => return Ok(Word::Inconclusive.exit_code()),
-                Round::Outdated => continue,
-                Round::DoesNotBuild => {}
-                Round::Failed(failure, program) => {
+                AttemptResult::Done => return Ok(0),
+                AttemptResult::Incomplete => return Ok(VerdictKind::Inconclusive.exit_code()),
+                AttemptResult::Outdated => continue,
+                AttemptResult::DoesNotBuild => {}
+                AttemptResult::Failed(failure, program) => {
                     self.show_smallest(failure, program)?;
                     let how = match enters {
                         Some(_) => "Press Enter for a hint.".into(),
@@ -124,7 +132,7 @@ impl<'a> Lesson<'a> {
             while !self.is_saved() {
                 pause();
                 let is_asked = enters.as_ref().is_some_and(|enters| enters.try_recv().is_ok());
-                if let (true, Round::Failed(failure, program)) = (is_asked, &round) {
+                if let (true, AttemptResult::Failed(failure, program)) = (is_asked, &round) {
                     self.hint(failure, program)?;
                 }
             }
@@ -148,11 +156,11 @@ impl<'a> Lesson<'a> {
     pub(super) fn hint_alone(&mut self) -> anyhow::Result<u8> {
         loop {
             match self.round()? {
-                Round::Done => return Ok(0),
-                Round::Incomplete => return Ok(Word::Inconclusive.exit_code()),
-                Round::DoesNotBuild => return Ok(1),
-                Round::Outdated => {}
-                Round::Failed(failure, program) => {
+                AttemptResult::Done => return Ok(0),
+                AttemptResult::Incomplete => return Ok(VerdictKind::Inconclusive.exit_code()),
+                AttemptResult::DoesNotBuild => return Ok(1),
+                AttemptResult::Outdated => {}
+                AttemptResult::Failed(failure, program) => {
                     self.say("")?;
                     return self.hint(&failure, &program).map(|()| 1);
                 }
@@ -161,7 +169,7 @@ impl<'a> Lesson<'a> {
     }
 
     /// Builds the solution, and runs the scenarios that it has not passed, up to the first failure.
-    fn round(&mut self) -> anyhow::Result<Round> {
+    fn round(&mut self) -> anyhow::Result<AttemptResult> {
         let solution = self.workshop.solution();
         self.judged =
             fs::read(&solution).with_context(|| format!("cannot read {}", shown(&solution)))?;
@@ -173,7 +181,7 @@ impl<'a> Lesson<'a> {
                 progress.write(&self.workshop.folder)?;
                 let verdict = format!("{BAD}FAILED{BAD:#}  {} does not build", shown(&solution));
                 self.out.print([errors, String::new(), verdict])?;
-                return Ok(Round::DoesNotBuild);
+                return Ok(AttemptResult::DoesNotBuild);
             }
         };
         let width = self.exercise.scenarios().map(|(name, _)| name.len()).max().unwrap_or(0);
@@ -186,7 +194,7 @@ impl<'a> Lesson<'a> {
             });
             spinner.over();
             match verdict? {
-                Verdict::Ended => return Ok(Round::Outdated),
+                Verdict::Ended => return Ok(AttemptResult::Outdated),
                 ref verdict @ (Verdict::Passed(runs) | Verdict::PassedSome(runs)) => {
                     if matches!(verdict, Verdict::Passed(_)) {
                         progress.pass(name);
@@ -204,7 +212,7 @@ impl<'a> Lesson<'a> {
                     self.say(
                         &failure.message.lines().map(indented).collect::<Vec<_>>().join("\n"),
                     )?;
-                    return Ok(Round::Failed(failure, program));
+                    return Ok(AttemptResult::Failed(failure, program));
                 }
             }
         }
@@ -214,11 +222,11 @@ impl<'a> Lesson<'a> {
                 "INCONCLUSIVE: no run failed, but --seeds left some out; run again without --seeds \
                  to complete the exercise",
             )?;
-            return Ok(Round::Incomplete);
+            return Ok(AttemptResult::Incomplete);
         }
         writeln!(self.out, "{GOOD}DONE{GOOD:#}: {} passes all scenarios", shown(&solution))?;
         self.out.flush()?;
-        Ok(Round::Done)
+        Ok(AttemptResult::Done)
     }
 
     /// Prints the paths of the shrunk failure and its HTML timeline.
@@ -369,5 +377,5 @@ fn enters() -> mpsc::Receiver<()> {
 
 #[expect(clippy::disallowed_methods, reason = "a learner saves in real time")]
 pub(super) fn pause() {
-    thread::sleep(LOOK);
+    thread::sleep(POLL_INTERVAL);
 }

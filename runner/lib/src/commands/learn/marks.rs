@@ -11,15 +11,15 @@ use anyhow::{Context as _, ensure};
 use clap::ValueEnum;
 use serde::Serialize;
 
-use super::Learn;
+use super::LearnArgs;
 use super::course::{Course, Exercise};
-use super::isolated::{self, Tested};
-use super::judge::{Failure, Judge};
+use super::isolated::{self, TestResult};
+use super::judge::{Failure, Grader};
 use super::language::Language;
 use super::progress::Progress;
-use super::workshop::{self, Scratch};
+use super::workshop::{self, ScratchDirs};
 use sim_text::paths::shown;
-use sim_view::terminal::{Color, Out};
+use sim_view::terminal::{BufferedStdout, Color};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(super) enum Format {
@@ -30,10 +30,10 @@ pub(super) enum Format {
 }
 
 /// The maximum size of a solution, in bytes.
-const LARGEST: u64 = 1 << 20;
+const MAX_SIZE: u64 = 1 << 20;
 
 #[derive(Default, Serialize)]
-struct Mark {
+struct Grade {
     folder: String,
     exercise: Option<String>,
     language: Option<Language>,
@@ -53,23 +53,23 @@ struct Mark {
 pub(super) fn mark(
     course: &Course,
     named: Option<&Exercise>,
-    judge: &Judge<'_>,
-    args: &Learn,
+    judge: &Grader<'_>,
+    args: &LearnArgs,
     color: Color,
 ) -> anyhow::Result<u8> {
-    let (mut out, mut scratch) = (Out::new(color), Scratch::new(judge.python)?);
+    let (mut out, mut scratch) = (BufferedStdout::new(color), ScratchDirs::new(judge.python)?);
     let format = args.format.unwrap_or(Format::Json);
     if format == Format::Csv {
         let seeds = if args.seeds.is_some() { ",seeds" } else { "" };
         writeln!(out, "folder,exercise,language,passed,of,failed,error{seeds}")?;
     }
     for folder in &args.marked {
-        let mut mark = Mark { folder: shown(folder), seeds: args.seeds, ..Mark::default() };
+        let mut mark = Grade { folder: shown(folder), seeds: args.seeds, ..Grade::default() };
         match mark.find(course, named, args.language, folder) {
             Ok((exercise, language, solution)) => {
                 match scratch.build(exercise, language, &solution)? {
                     Ok(program) => match isolated::test(exercise, &program, args)? {
-                        Ok(Tested { passed, failed }) => {
+                        Ok(TestResult { passed, failed }) => {
                             (mark.passed, mark.failed) = (passed, failed)
                         }
                         Err(why) => {
@@ -96,15 +96,15 @@ pub(super) fn mark(
 fn check_exercise(
     exercise: &Exercise,
     language: Language,
-    judge: &Judge<'_>,
-    scratch: &mut Scratch,
+    judge: &Grader<'_>,
+    scratch: &mut ScratchDirs,
 ) -> anyhow::Result<()> {
     let reference = scratch.build(exercise, language, exercise.reference(language)?.as_bytes())?;
     let reference = reference.map_err(anyhow::Error::msg)?;
     exercise.sources().try_for_each(|(_, source)| judge.prepare(source, &reference).map(drop))
 }
 
-impl Mark {
+impl Grade {
     /// Determines a folder's exercise and language, and reads its solution.
     fn find<'a>(
         &mut self,
@@ -128,9 +128,9 @@ impl Mark {
         // Opening a named pipe would wait forever.
         ensure!(folder.join(&name).is_file(), "there is no file {name}");
         File::open(folder.join(&name))
-            .and_then(|file| file.take(LARGEST + 1).read_to_end(&mut solution))
+            .and_then(|file| file.take(MAX_SIZE + 1).read_to_end(&mut solution))
             .with_context(|| format!("cannot read {name}"))?;
-        ensure!(solution.len() as u64 <= LARGEST, "{name} is larger than one megabyte");
+        ensure!(solution.len() as u64 <= MAX_SIZE, "{name} is larger than one megabyte");
         Ok((exercise, language, solution))
     }
 
@@ -139,8 +139,10 @@ impl Mark {
         // `./`.
         let here = if self.folder.starts_with(['=', '+', '-', '@']) { "./" } else { "" };
         let mut writer = csv::Writer::from_writer(Vec::new());
-        let (folder, failed) =
-            (format!("{here}{}", self.folder), self.failed.as_ref().map(|it| &it.scenario));
+        let (folder, failed) = (
+            format!("{here}{}", self.folder),
+            self.failed.as_ref().map(|failure| &failure.scenario),
+        );
         let error = self.error.as_ref().map(|error| format!("not checked: {error}"));
         let cells = (folder, &self.exercise, self.language, self.passed, self.of, failed, error);
         match self.seeds {

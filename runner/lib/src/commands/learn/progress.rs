@@ -66,7 +66,7 @@ impl Progress {
     }
 
     pub(super) fn write(&self, folder: &Path) -> anyhow::Result<()> {
-        files::place_text(&folder.join(FILE), &(serde_json::to_string_pretty(self)? + "\n"))
+        files::write_atomically(&folder.join(FILE), &(serde_json::to_string_pretty(self)? + "\n"))
     }
 
     /// Starts testing the program with this hash, and returns the scenarios to run. Unsolved ones come first, followed

@@ -3,46 +3,55 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
-use super::course::{Course, Exercise, Mistake};
-use super::judge::{Failure, Judge};
+use super::course::{Course, Exercise, WrongSolution};
+use super::judge::{Failure, Grader};
 use super::language::Language;
-use super::workshop::Scratch;
-use super::{Learn, fairness};
+use super::workshop::ScratchDirs;
+use super::{LearnArgs, fairness};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::durations::spent;
 use sim_text::words::many;
-use sim_view::terminal::{BAD, Color, GOOD, Out};
+use sim_view::terminal::{BAD, BufferedStdout, Color, GOOD};
 
 pub(super) fn verify(
     course: &Course,
     named: Option<&Exercise>,
-    judge: &Judge<'_>,
-    args: &Learn,
+    judge: &Grader<'_>,
+    args: &LearnArgs,
     color: Color,
 ) -> anyhow::Result<u8> {
-    let (scratch, out) = (Scratch::new(judge.python)?, Out::new(color));
+    let (scratch, out) = (ScratchDirs::new(judge.python)?, BufferedStdout::new(color));
     let folder = args.shrink.then(tempfile::tempdir).transpose()?;
     let reference = folder.as_ref().map(|folder| folder.path().join("reference"));
-    let mut check = Check { judge, scratch, reference, out, solutions: 0, wrong: 0 };
+    let mut check = SolutionCheck { judge, scratch, reference, out, solutions: 0, wrong: 0 };
     for exercise in named.map_or_else(|| course.exercises(), std::slice::from_ref) {
-        for language in
-            exercise.languages().filter(|it| args.language.is_none_or(|only| only == *it))
+        for language in exercise
+            .languages()
+            .filter(|candidate| args.language.is_none_or(|only| only == *candidate))
         {
             writeln!(check.out, "{} in {}", exercise.name, language.name())?;
-            check.solution(exercise, language, exercise.reference(language)?, Known::Reference)?;
+            check.solution(
+                exercise,
+                language,
+                exercise.reference(language)?,
+                BundledSolution::Reference,
+            )?;
             let skeleton = exercise.skeleton(language)?;
             if exercise.planted().is_none() {
-                check.solution(exercise, language, &skeleton, Known::Skeleton)?;
+                check.solution(exercise, language, &skeleton, BundledSolution::Skeleton)?;
             }
-            for mistake in
-                exercise.facts.mistakes.iter().filter(|it| it.edits.contains_key(&language))
+            for mistake in exercise
+                .facts
+                .mistakes
+                .iter()
+                .filter(|mistake| mistake.edits.contains_key(&language))
             {
                 let text = exercise.with(mistake, language)?;
-                check.solution(exercise, language, &text, Known::Mistake(mistake))?;
+                check.solution(exercise, language, &text, BundledSolution::Mistake(mistake))?;
             }
         }
     }
-    let Check { mut out, solutions, wrong, .. } = check;
+    let SolutionCheck { mut out, solutions, wrong, .. } = check;
     anyhow::ensure!(solutions > 0, "no exercise has a reference solution in this language");
     let solutions = many(solutions, "solution");
     match wrong {
@@ -61,13 +70,13 @@ pub(super) fn verify(
 
 /// A solution that an exercise comes with.
 #[derive(Clone, Copy)]
-enum Known<'a> {
+enum BundledSolution<'a> {
     Reference,
     Skeleton,
-    Mistake(&'a Mistake),
+    Mistake(&'a WrongSolution),
 }
 
-impl Known<'_> {
+impl BundledSolution<'_> {
     fn name(&self) -> &str {
         match self {
             Self::Reference => "reference",
@@ -97,7 +106,7 @@ impl Known<'_> {
             {
                 None
             }
-            (Self::Mistake(Mistake { fails, breaks, says, .. }), _) => {
+            (Self::Mistake(WrongSolution { fails, breaks, says, .. }), _) => {
                 let (fails, breaks) = (fails.join(" or "), breaks.join(" or "));
                 Some(format!("fail {fails} by violating {breaks} {says}").trim_end().into())
             }
@@ -105,24 +114,24 @@ impl Known<'_> {
     }
 }
 
-struct Check<'a> {
-    judge: &'a Judge<'a>,
-    scratch: Scratch,
+struct SolutionCheck<'a> {
+    judge: &'a Grader<'a>,
+    scratch: ScratchDirs,
     /// With `--shrink`: where the current reference solution is kept, because the next build replaces it.
     reference: Option<PathBuf>,
-    out: Out,
+    out: BufferedStdout,
     solutions: u64,
     wrong: u64,
 }
 
-impl Check<'_> {
+impl SolutionCheck<'_> {
     /// Builds and tests a solution, and prints the result.
     fn solution(
         &mut self,
         exercise: &Exercise,
         language: Language,
         text: &str,
-        known: Known<'_>,
+        known: BundledSolution<'_>,
     ) -> anyhow::Result<()> {
         let clock = Stopwatch::start();
         let mut shrunk = None;
@@ -134,7 +143,9 @@ impl Check<'_> {
                     let (_, first) = self.judge.first_failure(exercise, &program, all_seeds)?;
                     let missed = known.missed(first.as_ref(), self.judge.salt.is_some());
                     match (known, &self.reference, &first) {
-                        (Known::Reference, Some(kept), _) => _ = std::fs::copy(&program, kept)?,
+                        (BundledSolution::Reference, Some(kept), _) => {
+                            _ = std::fs::copy(&program, kept)?
+                        }
                         (_, Some(kept), Some(failure)) => {
                             shrunk =
                                 fairness::check(self.judge, exercise, failure, (&program, kept))?;

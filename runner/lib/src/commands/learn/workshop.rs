@@ -9,27 +9,27 @@ use anyhow::{Context as _, bail};
 use tempfile::TempDir;
 
 use super::course::Exercise;
-use super::language::{Language, Python};
+use super::language::{Language, PythonRuntime};
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_text::words::listed;
 
-pub(super) struct Workshop {
+pub(super) struct SolutionBuilder {
     pub(super) folder: PathBuf,
     pub(super) language: Language,
-    python: Python,
+    python: PythonRuntime,
 }
 
 /// The path of the built program, or the compiler's errors.
-pub(super) type Built = Result<PathBuf, String>;
+pub(super) type BuildResult = Result<PathBuf, String>;
 
-impl Workshop {
+impl SolutionBuilder {
     /// Opens the folder, creating any missing library files.
     pub(super) fn open(
         exercise: &Exercise,
         folder: PathBuf,
         language: Language,
-        python: Python,
+        python: PythonRuntime,
     ) -> anyhow::Result<Self> {
         let workshop = Self { folder, language, python };
         for (path, text) in exercise.library(language) {
@@ -41,7 +41,7 @@ impl Workshop {
     /// Creates a file if it does not exist, so that the learner's edits are preserved.
     pub(super) fn supply(&self, path: &str, text: &str) -> anyhow::Result<()> {
         let file = self.folder.join(path);
-        if file.exists() { Ok(()) } else { files::place_text(&file, text) }
+        if file.exists() { Ok(()) } else { files::write_atomically(&file, text) }
     }
 
     pub(super) fn solution(&self) -> PathBuf {
@@ -49,8 +49,8 @@ impl Workshop {
     }
 
     /// # Errors
-    /// If the tools of the language cannot be started.
-    pub(super) fn build(&self) -> anyhow::Result<Built> {
+    /// Fails if the language's toolchain cannot be started.
+    pub(super) fn build(&self) -> anyhow::Result<BuildResult> {
         let (mut command, program) = self.language.build(self.python);
         let folder = absolute(&self.folder.join("."));
         let output = command.current_dir(&folder).output().with_context(|| {
@@ -83,14 +83,14 @@ pub(super) fn language_in(
 }
 
 /// Temporary build folders, in which many solutions share one build of the support library.
-pub(super) struct Scratch {
+pub(super) struct ScratchDirs {
     folder: TempDir,
-    python: Python,
-    workshops: BTreeMap<Language, Workshop>,
+    python: PythonRuntime,
+    workshops: BTreeMap<Language, SolutionBuilder>,
 }
 
-impl Scratch {
-    pub(super) fn new(python: Python) -> anyhow::Result<Self> {
+impl ScratchDirs {
+    pub(super) fn new(python: PythonRuntime) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir().context("cannot create a temporary folder")?;
         Ok(Self { folder, python, workshops: BTreeMap::new() })
     }
@@ -98,21 +98,21 @@ impl Scratch {
     /// Builds a solution, replacing the previous one in the same language.
     ///
     /// # Errors
-    /// If this machine cannot even build the reference: then the solution is not to blame.
+    /// Fails if the reference solution does not build either, which indicates a problem with this machine.
     pub(super) fn build(
         &mut self,
         exercise: &Exercise,
         language: Language,
         solution: &[u8],
-    ) -> anyhow::Result<Built> {
-        let build = |workshop: &Workshop, solution: &[u8]| {
+    ) -> anyhow::Result<BuildResult> {
+        let build = |workshop: &SolutionBuilder, solution: &[u8]| {
             fs::write(workshop.solution(), solution)?;
             workshop.build()
         };
         let workshop = match self.workshops.entry(language) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                let workshop = Workshop::open(
+                let workshop = SolutionBuilder::open(
                     exercise,
                     self.folder.path().join(language.name()),
                     language,

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::{FOLDER, HEADING, Lists};
+use super::{FOLDER, HEADING, ListFormatter};
 use crate::commands::args::Topic;
 use sim_text::paths::shown;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, in_rows};
 
-pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
+pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
     let protocols: Vec<String> = lists.entries().map(|entry| entry.name().into()).collect();
     let scenarios = scenarios(lists, &protocols);
     // Each command ends with a protocol, as an example.
@@ -24,8 +24,9 @@ pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
         lines.push(String::new());
     }
     lines.push(heading("Other lists", "to filter by protocol, add its name: sim list flaws"));
-    let others =
-        Topic::ALL.into_iter().filter(|it| ![Topic::Protocols, Topic::Scenarios].contains(it));
+    let others = Topic::ALL
+        .into_iter()
+        .filter(|other| ![Topic::Protocols, Topic::Scenarios].contains(other));
     let rows: Vec<[Cell; 2]> = others
         .map(|topic| [format!("  sim list {}", topic.name()).into(), topic.about().into()])
         .collect();
@@ -34,7 +35,7 @@ pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
 }
 
 /// The top-level scenarios, and the folders that do not belong to a protocol.
-fn scenarios(lists: &Lists<'_>, protocols: &[String]) -> Vec<String> {
+fn scenarios(lists: &ListFormatter<'_>, protocols: &[String]) -> Vec<String> {
     let mut names = BTreeSet::new();
     for file in lists.scenarios().concat() {
         let name = shown(&file.strip_prefix(FOLDER).unwrap_or(&file).with_extension(""));

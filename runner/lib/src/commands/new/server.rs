@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use sim_text::files;
 use sim_text::paths::shown;
 use sim_view::invocation::quoted;
-use sim_view::terminal::{Color, Out};
+use sim_view::terminal::{BufferedStdout, Color};
 
 use super::check_vacant;
 use crate::assets::Assets;
@@ -34,10 +34,10 @@ pub(super) fn new(
     for (path, text) in &starters {
         let (owner, name) = path.split_once('/').unwrap_or((server, path));
         if owner == server {
-            files::place_text(&folder.join(name), text)?;
+            files::write_atomically(&folder.join(name), text)?;
         }
     }
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     writeln!(out, "Created a scenario and a client for {server}. Try them:\n")?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
     writeln!(out, "  sim run swarm.yaml --seeds 5")?;

@@ -11,13 +11,13 @@ use serde::Deserialize;
 use super::versions::{Patches, without_tokio};
 use super::{Source, check_vacant};
 use crate::assets::Assets;
-use crate::commands::args::New;
+use crate::commands::args::NewArgs;
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
-use sim_view::terminal::{Color, Out};
+use sim_view::terminal::{BufferedStdout, Color};
 
-pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u8> {
+pub(super) fn new(assets: &Assets, args: &NewArgs, color: Color) -> anyhow::Result<u8> {
     let service = args.folder.as_path();
     let (package, workspace) = Package::at(service)?;
     let folder = service.join("simulation");
@@ -37,7 +37,7 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     let patches = Patches::read(&read(&manifest)?, &root)
         .with_context(|| format!("cannot copy the patches in {}", shown(&manifest)))?;
     if lock.exists() {
-        files::place_text(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
+        files::write_atomically(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
     }
     for &(path, text) in files {
         let text = match path {
@@ -49,9 +49,9 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
             "README.md" => text.replacen("a service", &package.name, 1),
             _ => text.to_owned(),
         };
-        files::place_text(&folder.join(path), &text)?;
+        files::write_atomically(&folder.join(path), &text)?;
     }
-    let mut out = Out::new(color);
+    let mut out = BufferedStdout::new(color);
     let folder = shown(folder);
     writeln!(
         out,

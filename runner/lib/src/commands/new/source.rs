@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::bail;
 
 use crate::assets::Origin;
-use crate::commands::args::New;
+use crate::commands::args::NewArgs;
 use sim_text::paths::{absolute, shown};
 
 /// The folder of each crate in a checkout.
@@ -34,7 +34,7 @@ pub(super) enum Source {
 
 impl Source {
     /// The source on the command line, or else the one that this program was built from.
-    pub(super) fn find(args: &New, origin: Option<Origin>) -> anyhow::Result<Self> {
+    pub(super) fn find(args: &NewArgs, origin: Option<Origin>) -> anyhow::Result<Self> {
         match (&args.path, &args.git) {
             (Some(path), _) if is_checkout(path) => Ok(Self::Checkout(shown(&absolute(path)))),
             (Some(path), _) => {

@@ -26,10 +26,10 @@ impl Patches {
     pub(super) fn read(manifest: &str, root: &Path) -> anyhow::Result<Self> {
         let document = DeTable::parse(manifest)?;
         let mut patches = Self::default();
-        let sources = document.get_ref().get("patch").map(|it| it.get_ref());
+        let sources = document.get_ref().get("patch").map(|table| table.get_ref());
         for (source, crates) in sources.into_iter().flat_map(entries) {
             for (name, patch) in entries(crates) {
-                let package = patch.get("package").and_then(|it| it.get_ref().as_str());
+                let package = patch.get("package").and_then(|value| value.get_ref().as_str());
                 if source == "crates-io" && package.unwrap_or(name) == "tokio" {
                     patches.has_tokio = true;
                     continue;
@@ -87,7 +87,8 @@ fn string(text: &str) -> String {
 pub(super) fn without_tokio(lock: &str) -> String {
     const ENTRY: &str = "[[package]]\n";
     let lock = lock.replace("\r\n", "\n");
-    let kept = lock.split(ENTRY).filter(|it| !it.starts_with("name = \"tokio\"\nversion = \"1."));
+    let kept =
+        lock.split(ENTRY).filter(|entry| !entry.starts_with("name = \"tokio\"\nversion = \"1."));
     kept.collect::<Vec<_>>().join(ENTRY)
 }
 

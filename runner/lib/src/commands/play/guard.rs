@@ -6,21 +6,21 @@
 use anyhow::anyhow;
 
 /// Authorises requests using a secret URL.
-pub(super) struct Guard {
+pub(super) struct AccessGuard {
     port: u16,
     secret: String,
 }
 
 /// The parts of an HTTP request that are needed to authorise it.
 #[derive(Clone, Copy)]
-pub(super) struct Asked<'a> {
+pub(super) struct RequestInfo<'a> {
     /// The path and query string.
     pub(super) target: &'a str,
     pub(super) host: Option<&'a str>,
     pub(super) origin: Option<&'a str>,
 }
 
-impl Guard {
+impl AccessGuard {
     pub(super) fn new(port: u16) -> anyhow::Result<Self> {
         let mut bytes = [0; 16];
         getrandom::fill(&mut bytes).map_err(|error| {
@@ -34,7 +34,7 @@ impl Guard {
     }
 
     /// Returns the query string if the request is authorised.
-    pub(super) fn admits<'a>(&self, asked: Asked<'a>) -> Option<&'a str> {
+    pub(super) fn admits<'a>(&self, asked: RequestInfo<'a>) -> Option<&'a str> {
         let own = [format!("127.0.0.1:{}", self.port), format!("localhost:{}", self.port)];
         let is_own_host = asked.host.is_some_and(|host| own.iter().any(|own| own == host));
         let is_own_page = |origin: &str| own.iter().any(|own| format!("http://{own}") == origin);
@@ -51,19 +51,19 @@ mod tests {
     const GUARDED: &str = "/5ec/";
 
     fn admits(target: &str, host: Option<&str>, origin: Option<&str>) -> bool {
-        let guard = Guard { port: 8_000, secret: "5ec".into() };
-        guard.admits(Asked { target, host, origin }).is_some()
+        let guard = AccessGuard { port: 8_000, secret: "5ec".into() };
+        guard.admits(RequestInfo { target, host, origin }).is_some()
     }
 
     #[test]
-    fn its_own_page_is_answered() {
+    fn requests_from_our_page_are_allowed() {
         let host = Some("127.0.0.1:8000");
         assert!(admits(GUARDED, host, None));
         assert!(admits("/5ec/?event=3", Some("localhost:8000"), Some("http://127.0.0.1:8000")));
     }
 
     #[test]
-    fn others_are_not() {
+    fn other_requests_are_rejected() {
         let host = Some("127.0.0.1:8000");
         assert!(!admits("/", host, None), "without the secret");
         assert!(!admits("/5ec", host, None), "another path");

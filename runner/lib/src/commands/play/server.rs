@@ -6,20 +6,20 @@ use std::path::PathBuf;
 use form_urlencoded::Serializer;
 use tiny_http::{Header, Method, Request, Response};
 
-use super::guard::{Asked, Guard};
+use super::guard::{AccessGuard, RequestInfo};
 use sim_text::files;
-use sim_view::page::address::Address;
-use sim_view::page::stage::Stage;
+use sim_view::page::address::PageQuery;
+use sim_view::page::stage::TimelineEditor;
 
-type Answer = Response<Cursor<Vec<u8>>>;
+type HttpResponse = Response<Cursor<Vec<u8>>>;
 
 /// Handles one request. Errors from a client that has disconnected are ignored.
-pub(super) fn answer(stage: &Stage<'_>, guard: &Guard, request: Request) {
+pub(super) fn answer(stage: &TimelineEditor<'_>, guard: &AccessGuard, request: Request) {
     let value = |name: &'static str| {
         let header = request.headers().iter().find(|header| header.field.equiv(name));
         header.map(|header| header.value.as_str())
     };
-    let asked = Asked { target: request.url(), host: value("Host"), origin: value("Origin") };
+    let asked = RequestInfo { target: request.url(), host: value("Host"), origin: value("Origin") };
     let answer = match guard.admits(asked) {
         Some(query) => admitted(stage, request.method(), query),
         None => text(403, String::new()),
@@ -27,9 +27,9 @@ pub(super) fn answer(stage: &Stage<'_>, guard: &Guard, request: Request) {
     let _ = request.respond(answer);
 }
 
-fn admitted(stage: &Stage<'_>, method: &Method, query: &str) -> Answer {
+fn admitted(stage: &TimelineEditor<'_>, method: &Method, query: &str) -> HttpResponse {
     let answer = match method {
-        Method::Get => stage.page(&Address::read(query)).map(|page| {
+        Method::Get => stage.page(&PageQuery::read(query)).map(|page| {
             with(Response::from_data(page), "Content-Type", "text/html; charset=utf-8")
         }),
         Method::Post => save(stage, query)
@@ -40,11 +40,11 @@ fn admitted(stage: &Stage<'_>, method: &Method, query: &str) -> Answer {
 }
 
 /// Saves the run that `query` describes as a scenario in the current folder. Returns the query string to redirect to.
-fn save(stage: &Stage<'_>, query: &str) -> anyhow::Result<String> {
-    let changed = stage.change(&Address::read(query))?;
+fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
+    let changed = stage.change(&PageQuery::read(query))?;
     let file = unused(&changed.stem());
-    files::find_room_for(&file)?;
-    files::place_text(&file, &changed.played.source.text)?;
+    files::ensure_file_writable(&file)?;
+    files::write_atomically(&file, &changed.played.source.text)?;
     let known = form_urlencoded::parse(query.as_bytes()).filter(|(key, _)| key != "saved");
     let saved = file.to_string_lossy();
     Ok(Serializer::new(String::new()).extend_pairs(known).append_pair("saved", &saved).finish())
@@ -58,13 +58,13 @@ fn unused(stem: &str) -> PathBuf {
     files.find(|file| !file.exists()).expect("some file name is still unused")
 }
 
-fn text(status: u16, text: String) -> Answer {
+fn text(status: u16, text: String) -> HttpResponse {
     let answer = Response::from_data(text.into_bytes()).with_status_code(status);
     with(answer, "Content-Type", "text/plain; charset=utf-8")
 }
 
 /// Adds a header, along with security headers that stop other sites from reading or framing the response.
-fn with(answer: Answer, name: &str, value: &str) -> Answer {
+fn with(answer: HttpResponse, name: &str, value: &str) -> HttpResponse {
     let kept = [
         ("Cache-Control", "no-store"),
         ("Cross-Origin-Resource-Policy", "same-origin"),

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use anyhow::bail;
 use sim_core::{Duration, Time};
 
-use super::{Run, at};
-use crate::commands::args::Replay;
+use super::{ReplayTarget, at};
+use crate::commands::args::ReplayArgs;
 use sim_record::chronicle::{Chronicle, Excerpt};
 use sim_record::run::watch::{self, Position};
 use sim_search::progress::StatusLine;
@@ -16,20 +16,20 @@ use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 
 /// The maximum number of events to record. This many take about a gigabyte of memory and produce a 90 MB timeline.
-const MOST_EVENTS: usize = 1_000_000;
+const MAX_EVENTS: usize = 1_000_000;
 
 /// The part of the run selected by `--from` and `--until`.
-pub(super) fn excerpt(args: &Replay, has_states: bool) -> Excerpt {
+pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> Excerpt {
     let mut excerpt = Excerpt::default();
     excerpt.from = args.from.map_or(Time::ZERO, at);
     excerpt.until = args.until.map_or(Time::MAX, at);
     excerpt.has_states = has_states;
-    excerpt.most_events = MOST_EVENTS;
+    excerpt.most_events = MAX_EVENTS;
     excerpt
 }
 
 /// Records the excerpt while showing progress.
-pub(super) fn record(run: &Run, excerpt: &Excerpt) -> anyhow::Result<Chronicle> {
+pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<Chronicle> {
     let (line, reached) = (Rc::new(RefCell::new(StatusLine::new(false))), Rc::new(Cell::default()));
     let watch = {
         let (line, reached, seed) = (Rc::clone(&line), Rc::clone(&reached), run.seed);
@@ -46,7 +46,7 @@ pub(super) fn record(run: &Run, excerpt: &Excerpt) -> anyhow::Result<Chronicle> 
     let recorded = watch::watched(watch, record).flatten();
     line.borrow().over();
     let Some(recorded) = recorded else {
-        let (most, from) = (grouped(MOST_EVENTS as u64), excerpt.from.since(Time::ZERO));
+        let (most, from) = (grouped(MAX_EVENTS as u64), excerpt.from.since(Time::ZERO));
         let until = below(reached.get().since(Time::ZERO));
         bail!(
             "the trace has more than {most} events, which is too many to read: select part of \

@@ -2,28 +2,28 @@
 
 use anyhow::{Context as _, anyhow};
 
-use super::{Run, excerpt};
-use crate::commands::args::Replay;
+use super::{ReplayTarget, excerpt};
+use crate::commands::args::ReplayArgs;
 use crate::commands::check_files;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::files;
 use sim_text::words::{WIDTH, wrapped};
-use sim_view::export::{Notation, exported};
-use sim_view::terminal::{Color, Out, complain};
+use sim_view::export::{ExportFormat, exported};
+use sim_view::terminal::{BufferedStdout, Color, complain};
 
 /// Writes the exports. Returns whether one went to standard output, replacing the trace.
 pub(super) fn all(
     catalogue: &Catalogue,
-    run: &Run,
-    args: &Replay,
-    out: &mut Out,
+    run: &ReplayTarget,
+    args: &ReplayArgs,
+    out: &mut BufferedStdout,
     color: Color,
 ) -> anyhow::Result<bool> {
     let exports = &args.exports;
     check_files(exports)?;
     let notations = || exports.iter().map(|export| export.format);
-    let has_states = notations().any(|notation| notation == Notation::Events);
-    let events = notations().any(Notation::has_events);
+    let has_states = notations().any(|notation| notation == ExportFormat::Events);
+    let events = notations().any(ExportFormat::has_events);
     let events = events.then(|| excerpt::record(run, &excerpt::excerpt(args, has_states)));
     let events = events.transpose()?;
     // Nothing is written unless every format can express the run.
@@ -34,7 +34,7 @@ pub(super) fn all(
     let mut is_printed = false;
     for (export, text) in exports.iter().zip(texts) {
         match &export.file {
-            Some(file) => files::place_with(file, |file| text.write(file))
+            Some(file) => files::write_atomically_with(file, |file| text.write(file))
                 .with_context(|| format!("cannot write {}", file.display()))?,
             None => {
                 text.write(out)?;

@@ -9,9 +9,9 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Seat, Time};
 
 use super::Recorder;
-use crate::chronicle::in_flight::Sent;
-use crate::chronicle::{Effect, EventId, Operation, What};
-use crate::line::{Line, Sort, Tone};
+use crate::chronicle::in_flight::OutgoingMessage;
+use crate::chronicle::{Effect, EventId, EventKind, Operation};
+use crate::line::{Line, LineKind, LineStyle};
 use crate::words;
 use sim_text::durations;
 
@@ -29,10 +29,11 @@ pub(super) struct OpenOperation {
 impl Recorder {
     pub(super) fn invoked(&mut self, time: Time, id: RequestId, asked: &dyn Debug) {
         let (me, asked) = (Some(Endpoint::Client(id.client)), self.named.print(asked));
-        let line = Line::new("invokes", format!("{id} {asked}"), Sort::Operation, Tone::Plain);
+        let line =
+            Line::new("invokes", format!("{id} {asked}"), LineKind::Operation, LineStyle::Plain);
         self.write_cause(time, me, line.about(id));
-        self.transcript.sends(Some(id));
-        let invoked = self.happens(time, me, What::Invoked(id), self.now);
+        self.trace_buffer.sends(Some(id));
+        let invoked = self.record_event(time, me, EventKind::Invoked(id), self.now);
         let open = self.begins(time, id, asked, invoked);
         self.open.insert(id, open);
     }
@@ -55,21 +56,22 @@ impl Recorder {
         self.client_acts(time, id.client);
         let me = Endpoint::Client(id.client);
         let printed = self.named.print(request);
-        let request = Line::new("", &printed, Sort::Client, Tone::Plain).about(id);
+        let request = Line::new("", &printed, LineKind::Client, LineStyle::Plain).about(id);
         let (mut is_on_a_line, mut is_retry) = (false, false);
         if let Some(open) = self.open.get_mut(&id) {
             let is_same = open.request == printed;
-            is_on_a_line = is_same && self.transcript.is_asking(id);
+            is_on_a_line = is_same && self.trace_buffer.is_asking(id);
             is_retry = if is_on_a_line { open.is_retry } else { is_same };
             (open.request, open.is_retry) = (printed, is_retry);
         }
-        self.sent = Some(Sent { is_retry, ..Sent::of(me, "request", &request) });
+        self.sent =
+            Some(OutgoingMessage { is_retry, ..OutgoingMessage::of(me, "request", &request) });
         if !is_on_a_line {
             let text = format!("{id} {}", if is_retry { "retry" } else { &request.text });
             self.write(time, Some(me), Line { text, ..request });
-            self.transcript.sends(Some(id));
+            self.trace_buffer.sends(Some(id));
         }
-        self.transcript.asks(&self.named.node(to), self.named.world.nodes);
+        self.trace_buffer.asks(&self.named.node(to), self.named.world.nodes);
     }
 
     pub(super) fn answered(
@@ -81,8 +83,8 @@ impl Recorder {
     ) {
         let me = Endpoint::Client(id.client);
         let (text, tone) = words::answer(&self.named, answer);
-        let line =
-            Line::new(format!("<= {}", self.named.node(from)), text, Sort::Client, tone).about(id);
+        let line = Line::new(format!("<= {}", self.named.node(from)), text, LineKind::Client, tone)
+            .about(id);
         let kind = match answer {
             Answer::Reply(_) => "reply",
             Answer::Redirect(_) => "redirect",
@@ -91,7 +93,7 @@ impl Recorder {
         let seats = (0..self.named.world.seats()).map(Seat);
         let seats = seats.filter(|seat| self.named.world.identity(*seat) == from);
         let seats: Vec<Endpoint> = seats.map(Endpoint::Seat).collect();
-        let sent = Sent::of(seats[0], kind, &line);
+        let sent = OutgoingMessage::of(seats[0], kind, &line);
         self.write_cause(time, Some(me), Line { text: format!("{id} {}", line.text), ..line });
         self.received(time, me, &seats, &sent);
     }
@@ -121,24 +123,27 @@ impl Recorder {
                 let told = self.named.print(told);
                 let text = format!("{id} {asked} = {told} after {after}");
                 // If the reply is also the operation's result, merge the two lines.
-                if let Some(block) = self.transcript.open().filter(|block| block.actor == me)
+                if let Some(block) = self.trace_buffer.open().filter(|block| block.actor == me)
                     && let [line] = block.lines.as_mut_slice()
                     && line.text == format!("{id} {told}")
                 {
-                    (line.text, line.tone, line.sort) = (text, Tone::Good, Sort::Operation);
+                    (line.text, line.tone, line.sort) =
+                        (text, LineStyle::Good, LineKind::Operation);
                     return;
                 }
-                ("ok", text, Tone::Good)
+                ("ok", text, LineStyle::Good)
             }
-            Outcome::Refused => {
-                ("refused", format!("{id} {asked} after {after}; it had no effect"), Tone::Doubt)
-            }
+            Outcome::Refused => (
+                "refused",
+                format!("{id} {asked} after {after}; it had no effect"),
+                LineStyle::Warning,
+            ),
             Outcome::Unknown => {
                 let text = format!("{id} {asked}: no reply in {after}, may still take effect");
-                ("unknown", text, Tone::Doubt)
+                ("unknown", text, LineStyle::Warning)
             }
         };
-        self.write(time, me, Line::new(op, text, Sort::Operation, tone).about(id));
+        self.write(time, me, Line::new(op, text, LineKind::Operation, tone).about(id));
     }
 
     /// Returns the client's current event. A client that acts without any input must have timed out.
@@ -146,6 +151,6 @@ impl Recorder {
         let me = Endpoint::Client(client);
         let last = *self.last(me);
         let now = self.now.filter(|now| Some(*now) == last);
-        now.unwrap_or_else(|| self.happens(time, Some(me), What::Waited, self.now))
+        now.unwrap_or_else(|| self.record_event(time, Some(me), EventKind::Waited, self.now))
     }
 }

@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
-use sim_core::events::Effect as Done;
+use sim_core::events::Effect as EngineEffect;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
-use super::{Recorder, SeatState};
-use crate::chronicle::forged::Honest;
-use crate::chronicle::{Effect, End, What};
-use crate::line::{Line, Sort, Tone};
+use super::{ProcessRecord, Recorder};
+use crate::chronicle::forged::HonestMessages;
+use crate::chronicle::{DeliveryStatus, Effect, EventKind};
+use crate::line::{Line, LineKind, LineStyle};
 use crate::words;
 use sim_text::names;
 
@@ -31,10 +31,10 @@ impl Recorder {
         self.write_cause(time, None, line("", &text));
         let fault = Rc::new(fault.clone());
         let what = match begins {
-            true => What::FaultBegins { fault, text },
-            false => What::FaultEnds { fault, text },
+            true => EventKind::FaultBegins { fault, text },
+            false => EventKind::FaultEnds { fault, text },
         };
-        self.happens(time, None, what, None);
+        self.record_event(time, None, what, None);
     }
 
     /// Records a triggered trap in the text trace. The structured trace only records the fault when it starts.
@@ -43,14 +43,19 @@ impl Recorder {
         self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
     }
 
-    pub(super) fn deviated(&mut self, seat: Seat, honest: &[Done<'_>], forged: &[Done<'_>]) {
+    pub(super) fn deviated(
+        &mut self,
+        seat: Seat,
+        honest: &[EngineEffect<'_>],
+        forged: &[EngineEffect<'_>],
+    ) {
         for line in words::deviation(&self.named, honest, forged) {
             self.add(Effect::Lies(line.text.clone()));
-            self.transcript.add(line);
+            self.trace_buffer.add(line);
         }
-        let mut would = Honest::default();
+        let mut would = HonestMessages::default();
         for effect in honest {
-            if let Done::Send { to, message } = effect {
+            if let EngineEffect::Send { to, message } = effect {
                 let kind = names::message(self.kinds, message.kind);
                 would.would_send((*to).clone(), kind, self.named.print(&message.payload).into());
             }
@@ -64,16 +69,16 @@ impl Recorder {
         if self.now.is_some() {
             self.add(Effect::Loses { text });
         } else {
-            self.happens(time, me, What::Disk { text }, None);
+            self.record_event(time, me, EventKind::Disk { text }, None);
         }
     }
 
     pub(super) fn crashed(&mut self, time: Time, seat: Seat, cut: Option<(usize, usize)>) {
         let me = Some(Endpoint::Seat(seat));
-        let SeatState { since, refuses, .. } = self.seats[seat.index()];
-        let in_step = self.transcript.open().is_some_and(|block| block.actor == me);
+        let ProcessRecord { since, refuses, .. } = self.seats[seat.index()];
+        let in_step = self.trace_buffer.open().is_some_and(|block| block.actor == me);
         if refuses {
-            self.transcript.did_not_wait(seat, "write failed");
+            self.trace_buffer.did_not_wait(seat, "write failed");
         }
         let text = match cut {
             None => "volatile state lost".into(),
@@ -82,27 +87,28 @@ impl Recorder {
             Some(cut) => format!("during the step from {since}, {}", how_far(cut)),
         };
         if in_step && cut.is_some() {
-            self.transcript.add(line("crash", &text));
+            self.trace_buffer.add(line("crash", &text));
         } else {
             self.write_cause(time, me, line("crash", &text));
         }
         self.forget(seat, time, Some(time));
         self.seats[seat.index()].role = "down";
-        self.happens(time, me, What::Crash { cut }, self.now);
+        self.record_event(time, me, EventKind::Crash { cut }, self.now);
     }
 
     /// Discards everything that a process loses when it stops: queued messages, timers, pending syncs and state.
     pub(super) fn forget(&mut self, seat: Seat, before: Time, at: Option<Time>) {
         for (due, id) in self.in_flight.forgets(Endpoint::Seat(seat), before) {
-            self.ends(id, |_| End::Forgotten(at.unwrap_or(due)));
+            self.ends(id, |_| DeliveryStatus::Forgotten(at.unwrap_or(due)));
         }
         let state = &mut self.seats[seat.index()];
-        *state = SeatState { last: state.last, refuses: state.refuses, ..SeatState::default() };
+        *state =
+            ProcessRecord { last: state.last, refuses: state.refuses, ..ProcessRecord::default() };
     }
 }
 
 fn line(op: &str, text: &str) -> Line {
-    Line::new(op, text, Sort::Fault, Tone::Fault)
+    Line::new(op, text, LineKind::Fault, LineStyle::Fault)
 }
 
 /// Describes how many of a step's effects were applied before a crash.

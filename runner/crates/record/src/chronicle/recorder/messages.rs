@@ -7,28 +7,28 @@ use sim_core::world::Endpoint;
 use sim_core::{Fate, Time};
 
 use super::Recorder;
-use crate::chronicle::in_flight::{Flight, Sent};
-use crate::chronicle::{Effect, End, EventId, Message, MessageId, What};
-use crate::line::{Line, Sort, Tone};
+use crate::chronicle::in_flight::{OutgoingMessage, PendingDelivery};
+use crate::chronicle::{DeliveryStatus, Effect, EventId, EventKind, Message, MessageId};
+use crate::line::{Line, LineKind, LineStyle};
 use crate::words;
 
 impl Recorder {
     /// Records the network's decision about the message that was just sent.
     pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: Fate) {
-        self.transcript.fate(to, fate);
+        self.trace_buffer.fate(to, fate);
         let (Some(by), Some(sent)) = (self.now, self.sent.clone()) else { return };
         let lie = self.honest_text(&sent, to);
         let (latency, copy, end) = match fate {
-            Fate::Cut => (None, None, End::Cut(None)),
-            Fate::Lost => (None, None, End::Lost),
-            Fate::Arrives { after, copy } => (Some(after), copy, End::UnderWay),
+            Fate::Cut => (None, None, DeliveryStatus::Cut(None)),
+            Fate::Lost => (None, None, DeliveryStatus::Lost),
+            Fate::Arrives { after, copy } => (Some(after), copy, DeliveryStatus::UnderWay),
         };
         for (latency, is_copy) in [(latency, false)].into_iter().chain(copy.map(|_| (copy, true))) {
             let id = MessageId(self.messages.next());
             let lie = lie.clone();
             self.messages.push(Message { latency, is_copy, lie, ..message(&sent, to, by, end) });
             if let Some(latency) = latency {
-                let flight = Flight { id, by, sent: sent.clone(), was_held: false };
+                let flight = PendingDelivery { id, by, sent: sent.clone(), was_held: false };
                 self.in_flight.sends(to, time.saturating_add(latency), flight);
             }
             self.add(Effect::Sent(id));
@@ -36,27 +36,33 @@ impl Recorder {
     }
 
     /// If the message is forged, returns the honest message that it replaces.
-    fn honest_text(&self, sent: &Sent, to: Endpoint) -> Option<Rc<str>> {
+    fn honest_text(&self, sent: &OutgoingMessage, to: Endpoint) -> Option<Rc<str>> {
         let (Endpoint::Seat(from), Endpoint::Seat(to)) = (sent.from, to) else { return None };
         let honest = self.seats[from.index()].honest.as_ref()?;
         honest.instead_of(self.named.world.identity(to), sent.kind, &sent.text)
     }
 
     /// Records the delivery of a message from one of the endpoints in `from`.
-    pub(super) fn received(&mut self, time: Time, to: Endpoint, from: &[Endpoint], sent: &Sent) {
-        self.transcript.involve(sent.from);
+    pub(super) fn received(
+        &mut self,
+        time: Time,
+        to: Endpoint,
+        from: &[Endpoint],
+        sent: &OutgoingMessage,
+    ) {
+        self.trace_buffer.involve(sent.from);
         let are_all_known = self.excerpt.from == Time::ZERO;
         let arrives =
             |from: &Endpoint| self.in_flight.arrives((*from, to), time, are_all_known, sent);
-        if let Some(Flight { id, by, .. }) = from.iter().find_map(arrives) {
-            let received = self.happens(time, Some(to), What::Received(id), Some(by));
-            return self.ends(id, |_| End::Received(received));
+        if let Some(PendingDelivery { id, by, .. }) = from.iter().find_map(arrives) {
+            let received = self.record_event(time, Some(to), EventKind::Received(id), Some(by));
+            return self.ends(id, |_| DeliveryStatus::Received(received));
         }
         assert!(!are_all_known, "a message that arrives was sent");
         // The send predates the recorded range, so use the delivery as the send event too.
         let id = MessageId(self.messages.next());
-        let received = self.happens(time, Some(to), What::Received(id), None);
-        self.messages.push(message(sent, to, received, End::Received(received)));
+        let received = self.record_event(time, Some(to), EventKind::Received(id), None);
+        self.messages.push(message(sent, to, received, DeliveryStatus::Received(received)));
     }
 
     pub(super) fn undelivered(
@@ -71,17 +77,18 @@ impl Recorder {
         if self.named.world.network.scheduler.is_some()
             || !matches!(why, Undelivered::PutOff { .. })
         {
-            let line = self.not_delivered((from, to), flight.as_ref().map(|it| &it.sent), why);
+            let line =
+                self.not_delivered((from, to), flight.as_ref().map(|flight| &flight.sent), why);
             self.write_cause(time, Some(to), line);
-            self.transcript.involve(from);
+            self.trace_buffer.involve(from);
         }
         let Some(flight) = flight else { return };
         self.ends(flight.id, |so_far| match (why, so_far) {
-            (Undelivered::Cut, _) => End::Cut(Some(time)),
-            (Undelivered::Down, _) => End::Down(time),
-            (Undelivered::Held, End::Held(since)) => End::Held(since),
-            (Undelivered::Held, _) => End::Held(time),
-            (Undelivered::PutOff { .. }, _) => End::UnderWay,
+            (Undelivered::Cut, _) => DeliveryStatus::Cut(Some(time)),
+            (Undelivered::Down, _) => DeliveryStatus::Down(time),
+            (Undelivered::Held, DeliveryStatus::Held(since)) => DeliveryStatus::Held(since),
+            (Undelivered::Held, _) => DeliveryStatus::Held(time),
+            (Undelivered::PutOff { .. }, _) => DeliveryStatus::UnderWay,
         });
         match why {
             Undelivered::Held => self.in_flight.holds(to, flight),
@@ -94,22 +101,28 @@ impl Recorder {
     fn not_delivered(
         &self,
         (from, to): (Endpoint, Endpoint),
-        sent: Option<&Sent>,
+        sent: Option<&OutgoingMessage>,
         why: Undelivered,
     ) -> Line {
         let what = match sent {
-            Some(Sent { request: Some(id), is_retry: true, .. }) => format!("{id} retry"),
-            Some(Sent { request: Some(id), text, .. }) => format!("{id} {text}"),
-            Some(Sent { text, .. }) => text.to_string(),
+            Some(OutgoingMessage { request: Some(id), is_retry: true, .. }) => {
+                format!("{id} retry")
+            }
+            Some(OutgoingMessage { request: Some(id), text, .. }) => format!("{id} {text}"),
+            Some(OutgoingMessage { text, .. }) => text.to_string(),
             None => "a message".into(),
         };
         let text = format!("{what}: {}", words::undelivered(&self.named.endpoint(to), why));
         let op = format!("x  {}", self.named.endpoint(from));
-        Line::new(op, text, sent.map_or(Sort::Fault, |sent| sent.sort), Tone::Dim)
+        Line::new(op, text, sent.map_or(LineKind::Fault, |sent| sent.sort), LineStyle::Dim)
     }
 
     /// Updates the delivery status of a message.
-    pub(super) fn ends(&mut self, id: MessageId, end: impl FnOnce(End) -> End) {
+    pub(super) fn ends(
+        &mut self,
+        id: MessageId,
+        end: impl FnOnce(DeliveryStatus) -> DeliveryStatus,
+    ) {
         if let Some(message) = self.messages.get(id.0) {
             message.end = end(message.end);
         }
@@ -117,8 +130,8 @@ impl Recorder {
 }
 
 /// Creates a message that is neither forged nor a duplicate, with no latency set.
-fn message(sent: &Sent, to: Endpoint, by: EventId, end: End) -> Message {
-    let Sent { from, kind, request, .. } = *sent;
+fn message(sent: &OutgoingMessage, to: Endpoint, by: EventId, end: DeliveryStatus) -> Message {
+    let OutgoingMessage { from, kind, request, .. } = *sent;
     let (text, latency, is_copy, lie) = (Rc::clone(&sent.text), None, false, None);
     Message { kind, text, request, from, to, sent: by, latency, is_copy, lie, end }
 }

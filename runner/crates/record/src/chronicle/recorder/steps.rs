@@ -2,21 +2,21 @@
 
 use std::rc::Rc;
 
-use sim_core::events::{Effect as Done, Input, Process};
+use sim_core::events::{Effect as EngineEffect, Input, Process};
 use sim_core::protocol::DiskDone;
 use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
 use super::{Recorder, own_name};
-use crate::chronicle::in_flight::Sent;
-use crate::chronicle::{Effect, What};
-use crate::line::{Line, Sort, Tone};
+use crate::chronicle::in_flight::OutgoingMessage;
+use crate::chronicle::{Effect, EventKind};
+use crate::line::{Line, LineKind, LineStyle};
 use crate::words;
 use sim_text::{durations, names};
 
 /// The maximum total size of formatted states, in bytes. States are formatted after every step and can keep growing, so
 /// without a limit a long run would take hours to record.
-const MOST_PRINTED: usize = 1 << 30;
+const MAX_STATE_BYTES: usize = 1 << 30;
 
 const NO_MORE_STATES: &str = "(later states are omitted because those so far exceed a gigabyte of text; use --from to see them)";
 
@@ -38,81 +38,86 @@ impl Recorder {
         let sender = match input {
             Input::Start { found } => {
                 let found = found.map(|_| line.text.clone());
-                self.happens(time, Some(me), What::Start { found }, self.now);
+                self.record_event(time, Some(me), EventKind::Start { found }, self.now);
                 None
             }
             Input::Message { from, message } => {
                 let kind = names::message(self.kinds, message.kind);
-                Some(Sent::of(Endpoint::Seat(*from), kind, &line))
+                Some(OutgoingMessage::of(Endpoint::Seat(*from), kind, &line))
             }
             Input::Request { id, .. } => {
-                Some(Sent::of(Endpoint::Client(id.client), "request", &line))
+                Some(OutgoingMessage::of(Endpoint::Client(id.client), "request", &line))
             }
             Input::Timer { timer } => {
                 let name: Rc<str> = self.named.print(timer).into();
                 let set = now.timers.remove(&name);
-                self.happens(time, Some(me), What::Timer(name), set);
+                self.record_event(time, Some(me), EventKind::Timer(name), set);
                 None
             }
             Input::Disk { done: DiskDone::Synced(tag) | DiskDone::Failed(tag) } => {
                 let began = now.syncs.remove(tag);
-                self.happens(time, Some(me), What::Disk { text: line.text.clone() }, began);
+                self.record_event(
+                    time,
+                    Some(me),
+                    EventKind::Disk { text: line.text.clone() },
+                    began,
+                );
                 None
             }
             _ => unreachable!("a handler has no other input"),
         };
         self.write_cause(time, Some(me), line);
-        self.transcript.state_before(seat, process, &self.named);
+        self.trace_buffer.state_before(seat, process, &self.named);
         if let Some(sent) = sender {
             self.received(time, me, &[sent.from], &sent);
         }
     }
 
-    pub(super) fn effect(&mut self, seat: Seat, effect: &Done<'_>) {
-        self.transcript.did_not_wait(seat, "synced with no delay");
+    pub(super) fn effect(&mut self, seat: Seat, effect: &EngineEffect<'_>) {
+        self.trace_buffer.did_not_wait(seat, "synced with no delay");
         let line = words::effect(&self.named, effect);
         let kind = match effect {
-            Done::Send { message, .. } => names::message(self.kinds, message.kind),
-            Done::Reply { .. } => "reply",
-            Done::Redirect { .. } => "redirect",
+            EngineEffect::Send { message, .. } => names::message(self.kinds, message.kind),
+            EngineEffect::Reply { .. } => "reply",
+            EngineEffect::Redirect { .. } => "redirect",
             _ => {
                 let effect = self.local_effect(seat, effect, &line.text);
                 self.add(effect);
-                return self.transcript.add(line);
+                return self.trace_buffer.add(line);
             }
         };
-        self.sent = Some(Sent::of(Endpoint::Seat(seat), kind, &line));
-        self.transcript.add(line);
-        self.transcript.sends(None);
+        self.sent = Some(OutgoingMessage::of(Endpoint::Seat(seat), kind, &line));
+        self.trace_buffer.add(line);
+        self.trace_buffer.sends(None);
     }
 
     /// Converts an effect that does not send a message.
-    fn local_effect(&mut self, seat: Seat, effect: &Done<'_>, text: &str) -> Effect {
+    fn local_effect(&mut self, seat: Seat, effect: &EngineEffect<'_>, text: &str) -> Effect {
         let (now, state) = (self.now, &mut self.seats[seat.index()]);
         match effect {
-            Done::SetTimer { timer, delay } => {
+            EngineEffect::SetTimer { timer, delay } => {
                 let timer: Rc<str> = self.named.print(timer).into();
                 state.timers.extend(now.map(|now| (Rc::clone(&timer), now)));
                 Effect::SetTimer { timer, delay: durations::delay(*delay) }
             }
-            Done::CancelTimer { timer } => {
+            EngineEffect::CancelTimer { timer } => {
                 let timer: Rc<str> = self.named.print(timer).into();
                 state.timers.remove(&timer);
                 Effect::CancelTimer { timer }
             }
-            Done::Write { .. } => Effect::Write { record: text.into() },
-            Done::Checkpoint { .. } => Effect::Checkpoint { text: text.into() },
-            Done::Sync { tag } => {
+            EngineEffect::Write { .. } => Effect::Write { record: text.into() },
+            EngineEffect::Checkpoint { .. } => Effect::Checkpoint { text: text.into() },
+            EngineEffect::Sync { tag } => {
                 state.syncs.extend(now.map(|now| (*tag, now)));
                 Effect::Sync { text: text.into() }
             }
-            Done::Flush => {
+            EngineEffect::Flush => {
                 state.waiting = now;
-                self.transcript.flushes(seat);
+                self.trace_buffer.flushes(seat);
                 Effect::Flush
             }
-            Done::Reached { point } => Effect::Reached(point),
-            Done::Halt => Effect::Note("halts: the node cannot continue".into()),
+            EngineEffect::Reached { point } => Effect::Reached(point),
+            EngineEffect::Halt => Effect::Note("halts: the node cannot continue".into()),
             _ => Effect::Note(text.into()),
         }
     }
@@ -121,12 +126,12 @@ impl Recorder {
         let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
         let text = format!("synced; the node was waiting since {}", state.since);
         let step = state.waiting.take();
-        self.happens(time, me, What::Durable, step);
-        self.write_cause(time, me, Line::new("disk", text, Sort::Disk, Tone::Plain));
+        self.record_event(time, me, EventKind::Durable, step);
+        self.write_cause(time, me, Line::new("disk", text, LineKind::Disk, LineStyle::Plain));
     }
 
     pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
-        self.transcript.did_not_wait(seat, "synced with no delay");
+        self.trace_buffer.did_not_wait(seat, "synced with no delay");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| self.named.state(process));
         self.printed += printed.as_ref().map_or(0, String::len);
@@ -140,15 +145,15 @@ impl Recorder {
                 "" => role.into(),
                 was => format!("{role} (previously {was})"),
             };
-            self.transcript.add(Line::new("becomes", text, Sort::Role, Tone::Milestone));
+            self.trace_buffer.add(Line::new("becomes", text, LineKind::Role, LineStyle::Milestone));
             self.add(Effect::Becomes(role));
         }
-        self.transcript.state_after(seat, process, &self.named);
+        self.trace_buffer.state_after(seat, process, &self.named);
         if let Some(event) = self.now.and_then(|now| self.events.get(now.0)) {
             event.role = role;
             event.changed = changed.unwrap_or_default();
         }
-        if self.excerpt.has_states && self.printed > MOST_PRINTED {
+        if self.excerpt.has_states && self.printed > MAX_STATE_BYTES {
             self.excerpt.has_states = false;
             self.add(Effect::Note(NO_MORE_STATES.into()));
         }

@@ -12,28 +12,28 @@ use sim_core::explore::{Counterexample, Exploration};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::Chosen;
 
+use crate::chained::chained;
 use crate::chronicle::{Chronicle, Excerpt, Lines, Recorder};
 use crate::fingerprints::FingerprintRecorder;
 use crate::history::{self, Operation};
-use crate::in_turn::in_turn;
 use crate::notes;
 use crate::outcome::Outcome;
 use crate::recording::{Recording, Retraced, Trail};
 use crate::run::exploration::exploration;
 use crate::run::prepared::{Notes, Prepared, Worker};
-use crate::run::runs::Runs;
+use crate::run::runs::PreparedScenario;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::spelt_out::{Asked, DrawRecorder, SpeltOut};
-use crate::story::{Story, opening};
+use crate::spelt_out::{Asked, ChoiceRecorder, SpeltOut};
 use crate::story_options::StoryOptions;
 use crate::summary::{Expectations, Summary};
+use crate::text_trace::{TextTrace, opening};
 use crate::traced::TraceRecorder;
 use crate::variation::{Decision, DecisionRecorder, Variation};
 use sim_scenario::schedule_entry;
 use sim_scenario::vocabulary::Vocabulary;
 
-impl Prepared for Runs {
+impl Prepared for PreparedScenario {
     fn about(&self) -> &str {
         &self.outline().about
     }
@@ -43,7 +43,7 @@ impl Prepared for Runs {
     }
 
     fn invariants(&self) -> Vec<&'static str> {
-        let mut invariants = self.judged_on_the_way();
+        let mut invariants = self.step_properties();
         invariants.retain(|property| *property != builtin::SCRIPT);
         invariants
     }
@@ -120,9 +120,9 @@ impl Prepared for Runs {
     }
 
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {
-        let _about = panics::about(seed);
+        let _seed_guard = panics::about(seed);
         let tape = Rc::new(RefCell::new(self.tape()));
-        let recorder = Rc::new(RefCell::new(self.trail_recorder().with(Rc::clone(&tape))));
+        let recorder = Rc::new(RefCell::new(self.event_log_recorder().with(Rc::clone(&tape))));
         let mut runner = SeedRunner::new(self);
         let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
         simulation.follow(Box::new(Rc::clone(&recorder)));
@@ -135,11 +135,12 @@ impl Prepared for Runs {
     }
 
     fn spell_out(&self, seed: u64) -> SpeltOut {
-        let _about = panics::about(seed);
+        let _seed_guard = panics::about(seed);
         let mut plan = self.plan(seed);
-        let recorder = Rc::new(RefCell::new(DrawRecorder::new(self.names(), self.facts.messages)));
+        let recorder =
+            Rc::new(RefCell::new(ChoiceRecorder::new(self.names(), self.facts.messages)));
         let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
-        plan.decider = in_turn(Some(Rc::clone(&recorder) as SharedDecider), schedule);
+        plan.decider = chained(Some(Rc::clone(&recorder) as SharedDecider), schedule);
         // For each request, collect its `Debug` output (with node IDs) and a script line that regenerates it.
         let (shown, generated) = (Rc::new(RefCell::new(Vec::new())), Rc::default());
         let (given, names, texts) = (Rc::clone(&recorder), self.names().clone(), Rc::clone(&shown));
@@ -168,12 +169,12 @@ impl Prepared for Runs {
     }
 
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<Retraced, String> {
-        let _about = panics::about(seed);
-        let tape = Rc::new(RefCell::new(self.tape().imposing(&recording.decisions)));
+        let _seed_guard = panics::about(seed);
+        let tape = Rc::new(RefCell::new(self.tape().replaying(&recording.decisions)));
         let (outcome, recorder) = self.followed(
             seed,
             |runner| runner.begin_with(seed, Some(Rc::clone(&tape))),
-            self.trail_recorder(),
+            self.event_log_recorder(),
         );
         let departure = recording.departure(recorder.events())?;
         let tape = tape.borrow();
@@ -192,29 +193,29 @@ impl Prepared for Runs {
         options: &StoryOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome> {
-        let _about = panics::about(seed);
-        let _notes = notes::listen(self.loudest(options.everything));
-        let recorder = Recorder::of_transcript(self.named_world(seed), options);
+        let _seed_guard = panics::about(seed);
+        let _notes = notes::listen(self.log_level(options.everything));
+        let recorder = Recorder::for_text_trace(self.named_environment(seed), options);
         let (outcome, recorder) =
             self.followed(seed, |runner| runner.begin_as(seed, recording), recorder);
         let outcome = self.on_its_own(outcome);
-        let (transcript, named) = recorder.transcript();
+        let (trace_buffer, named) = recorder.trace_buffer();
         let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
-        let story = Story {
-            transcript,
+        let text_trace = TextTrace {
+            trace_buffer,
             named,
             options,
             opening: opening(seed, named, &outline.world, (&constants, self.facts.operations)),
             messages: self.facts.messages,
-            lessons: &outline.expect.violated,
+            expected_violations: &outline.expect.violated,
             scripted: self.scripted_clients(),
         };
-        story.tell(&outcome, out)?;
+        text_trace.render(&outcome, out)?;
         Ok(outcome)
     }
 
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
-        self.excerpt(seed, recording, &Excerpt::default()).expect("it has no limit")
+        self.excerpt(seed, recording, &Excerpt::default()).expect("the excerpt has no size limit")
     }
 
     fn excerpt(
@@ -247,11 +248,11 @@ impl Prepared for Runs {
         has_states: bool,
     ) -> (Chronicle, Lines) {
         let recorder = recorder(self, seed, &Excerpt { has_states, ..Excerpt::default() });
-        chronicle(self, seed, |runner| runner.begin_otherwise(seed, variation), recorder)
+        chronicle(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
     }
 
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation> {
-        let _about = panics::about(seed);
+        let _seed_guard = panics::about(seed);
         let mut runner = SeedRunner::new(self);
         let simulation = runner.begin_as(seed, recording);
         watch::run(simulation);
@@ -277,7 +278,7 @@ impl Prepared for Runs {
     }
 
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
-        let _about = panics::about(seed);
+        let _seed_guard = panics::about(seed);
         let recorder = TraceRecorder::new(self.facts.tracer?(), self.names());
         let recorder = Rc::new(RefCell::new(recorder));
         let mut runner = SeedRunner::new(self);
@@ -285,15 +286,16 @@ impl Prepared for Runs {
         simulation.follow(Box::new(Rc::clone(&recorder)));
         watch::run(simulation);
         drop(runner);
-        Some(Rc::into_inner(recorder).expect("the only reference").into_inner().finish())
+        Some(Rc::into_inner(recorder).expect("no other reference remains").into_inner().finish())
     }
 
     fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision> {
-        let _about = panics::about(seed);
-        let mut plan = self.plan_otherwise(seed, variation);
-        let schedule = self.schedule_and(&variation.chosen).map(|it| it as SharedDecider);
+        let _seed_guard = panics::about(seed);
+        let mut plan = self.plan_variation(seed, variation);
+        let schedule =
+            self.schedule_and(&variation.chosen).map(|schedule| schedule as SharedDecider);
         let recorder = Rc::new(RefCell::new(DecisionRecorder::default()));
-        plan.decider = in_turn(schedule, Some(Rc::clone(&recorder) as SharedDecider));
+        plan.decider = chained(schedule, Some(Rc::clone(&recorder) as SharedDecider));
         self.unjudged(plan, Box::new(Rc::clone(&recorder)));
         recorder.borrow_mut().noted()
     }
@@ -336,17 +338,17 @@ impl Prepared for Runs {
 
 /// Records a structured trace of the run that `begin` starts.
 fn chronicle(
-    runs: &Runs,
+    runs: &PreparedScenario,
     seed: u64,
     begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
     recorder: Recorder,
 ) -> (Chronicle, Lines) {
-    let _about = panics::about(seed);
-    let _notes = notes::listen(runs.loudest(false));
+    let _seed_guard = panics::about(seed);
+    let _notes = notes::listen(runs.log_level(false));
     let (outcome, recorder) = runs.followed(seed, begin, recorder);
     recorder.chronicle(outcome)
 }
 
-fn recorder(runs: &Runs, seed: u64, excerpt: &Excerpt) -> Recorder {
-    Recorder::of_chronicle(runs.named_world(seed), &runs.facts, excerpt)
+fn recorder(runs: &PreparedScenario, seed: u64, excerpt: &Excerpt) -> Recorder {
+    Recorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
 }

@@ -8,12 +8,12 @@ use sim_core::fault::Family;
 
 use crate::report::fault_counts::noun;
 use crate::report::{Report, Session, human};
-use sim_record::property_results::{PropertyResult, Tense, groups, property_results};
-use sim_record::summary::over_time::{Interval, OverTime};
+use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
+use sim_record::summary::over_time::{Interval, TimeSeries};
 use sim_record::summary::{Failure, Failures, Summary};
 
 /// The number of causes that are shown for each property. `summary.json` has all of them.
-const MOST_CAUSES: usize = 10;
+const MAX_CAUSES: usize = 10;
 
 /// The figures of one sweep. Durations are in nanoseconds.
 #[derive(Serialize)]
@@ -27,7 +27,7 @@ pub struct Details {
     unknown: u64,
     p50: Option<u64>,
     p99: Option<u64>,
-    violations: Vec<Violated>,
+    violations: Vec<ViolatedProperty>,
     properties: Vec<Property>,
     /// `None` if some shards were written by a release that did not record it.
     over_time: Option<Series>,
@@ -45,7 +45,7 @@ pub struct Details {
 
 /// The runs that violated one property.
 #[derive(Serialize)]
-struct Violated {
+struct ViolatedProperty {
     property: &'static str,
     is_expected: bool,
     runs: u64,
@@ -89,7 +89,7 @@ impl Details {
     pub(crate) fn of(report: &Report<'_>, session: &Session<'_>) -> Self {
         let summary = report.summary;
         let (words, totals) = (&summary.expectations.words, &summary.totals);
-        let violated = |(property, failures): (&'static str, &Failures)| Violated {
+        let violated = |(property, failures): (&'static str, &Failures)| ViolatedProperty {
             property,
             is_expected: summary.is_lesson(property),
             runs: failures.count,
@@ -112,7 +112,10 @@ impl Details {
             p50: summary.latencies.permille(500).map(Duration::as_nanos),
             p99: summary.latencies.permille(990).map(Duration::as_nanos),
             violations: groups(summary).into_iter().map(violated).collect(),
-            properties: property_results(summary).iter().map(|it| property(it, summary)).collect(),
+            properties: property_results(summary)
+                .iter()
+                .map(|result| property(result, summary))
+                .collect(),
             over_time: summary.over_time().map(Series::of),
             handled: handled.map(|((role, input), it)| (*role, input.clone(), it.times)).collect(),
             never: never(summary, &messages, &points),
@@ -141,7 +144,7 @@ fn causes(
     if ways.is_empty() {
         ways.extend(failures.ways().into_iter().map(|(it, way)| (it.in_words(), way)));
     }
-    let ways = ways.into_iter().take(MOST_CAUSES);
+    let ways = ways.into_iter().take(MAX_CAUSES);
     ways.map(|(name, way)| cause(name, way.count, &way.cheapest)).collect()
 }
 
@@ -150,8 +153,8 @@ fn property(result: &PropertyResult, summary: &Summary) -> Property {
     Property {
         name: match (result.within, result.tense) {
             (Some(within), _) => format!("{name} within {within}"),
-            (None, Tense::Often) => format!("{name} in {}", summary.least(name)),
-            (None, Tense::Measured) => {
+            (None, ExpectationKind::Often) => format!("{name} in {}", summary.least(name)),
+            (None, ExpectationKind::Measured) => {
                 let (expected, found) = summary.compared(name);
                 format!("{name} in {expected} (measured: {found})")
             }
@@ -184,14 +187,16 @@ fn never(
     let is_repair = |it: &Family| matches!(it, Family::Restart | Family::Resume | Family::Heal);
     let families = Family::ALL.into_iter().filter(|family| !is_repair(family));
     let faults: Vec<_> =
-        families.map(|it| (it.name(), summary.totals.faults[it as usize])).collect();
+        families.map(|family| (family.name(), summary.totals.faults[family as usize])).collect();
     let mut never: Vec<(&str, Vec<&str>)> = vec![
         ("Faults that were never injected", missing(&faults)),
         ("Coverage points that were never reached", missing(points)),
         ("Messages that were never sent", missing(messages)),
     ];
     let words = &summary.expectations.words;
-    for (sort, names) in summary.coverage.iter().flat_map(|it| it.never(words, &summary.reached)) {
+    for (sort, names) in
+        summary.coverage.iter().flat_map(|coverage| coverage.never(words, &summary.reached))
+    {
         match sort {
             "roles" => never.push(("Roles that no node had", names)),
             "messages" => {
@@ -208,10 +213,13 @@ fn never(
 }
 
 impl Series {
-    fn of(over_time: &OverTime) -> Self {
+    fn of(over_time: &TimeSeries) -> Self {
         let intervals = over_time.intervals();
         let latencies = |permille| {
-            intervals.iter().map(|it| it.permille(permille).map(Duration::as_nanos)).collect()
+            intervals
+                .iter()
+                .map(|interval| interval.permille(permille).map(Duration::as_nanos))
+                .collect()
         };
         let mut faults = BTreeMap::new();
         for (row, interval) in intervals.iter().enumerate() {
@@ -224,7 +232,10 @@ impl Series {
         Self {
             width: over_time.width().as_nanos(),
             answered: intervals.iter().map(Interval::answered).collect(),
-            unanswered: intervals.iter().map(|it| it.refused + it.unknown).collect(),
+            unanswered: intervals
+                .iter()
+                .map(|interval| interval.refused + interval.unknown)
+                .collect(),
             p50: latencies(500),
             p99: latencies(990),
             faults,

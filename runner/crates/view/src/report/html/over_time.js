@@ -41,7 +41,7 @@ function drawOverTime(parent, series) {
   });
 }
 
-/** A row of columns, each as high as the share of the runs with such a fault. @param {[string, number[]]} family */
+/** A bar chart of the fraction of runs in which this type of fault is active. @param {[string, number[]]} family */
 function faultTrack([name, thousandths]) {
   const label = `${name}, in up to ${percent(Math.max(...thousandths), 1000)} of the runs`;
   return make("div", { className: "track columns", role: "img", "aria-label": label },
@@ -49,7 +49,7 @@ function faultTrack([name, thousandths]) {
     make("span", { "aria-hidden": true }, make("b", {}, name), label.slice(name.length)));
 }
 
-/** The interval with the lowest availability, in words. @param {Series} series */
+/** Describes the interval with the lowest availability. @param {Series} series */
 function worstInterval({ width, answered, unanswered }) {
   if (!unanswered.some((count) => count > 0)) return answered.some((count) => count > 0) ? "Every request that ended was answered." : "No request ended.";
   const shares = answered.map((count, index) => (unanswered[index] ? count / (count + unanswered[index]) : 1));

@@ -1,7 +1,7 @@
 // @ts-check
 "use strict";
 
-// The report of one or more sweeps. Texts are inserted as text only, never as HTML.
+// Renders the report of one or more sweeps. Strings are always inserted as text, never as HTML.
 
 const WORST_FIRST = ["interrupted", "failed", "unmet", "inconclusive", "passed"];
 
@@ -25,7 +25,7 @@ function badge({ word }) {
   return make("span", { className: "badge " + word }, word);
 }
 
-/** One of several scenarios. It is drawn when it is first opened. @param {Scenario} scenario @param {boolean} open */
+/** A collapsible section for one scenario, rendered when it is first opened. @param {Scenario} scenario @param {boolean} open */
 function collapsible(scenario, open) {
   const body = make("div");
   const summary = make("summary", {}, badge(scenario.verdict), make("b", {}, scenario.path), make("span", { className: "hint" }, scenario.verdict.why.join("; ")));

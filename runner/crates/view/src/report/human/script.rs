@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use sim_core::{Duration, Time};
 
 use super::INDENT;
-use crate::report::{Report, Session, Word};
-use sim_record::history::{How, Operation};
+use crate::report::{Report, Session, VerdictKind};
+use sim_record::history::{Operation, OperationStatus};
 use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
 /// The maximum number of requests to show.
@@ -21,7 +21,7 @@ const LONG_RUN: Duration = Duration::from_secs(5);
 pub(super) fn script(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     let (seed, ran) = (report.summary.seeds.start, report.summary.ran);
     let is_quick = session.elapsed.as_nanos() < LONG_RUN.as_nanos().saturating_mul(ran);
-    if !is_quick || report.ending.word == Word::Interrupted {
+    if !is_quick || report.ending.word == VerdictKind::Interrupted {
         return Vec::new();
     }
     let operations = report.prepared.script_history(seed);
@@ -29,7 +29,7 @@ pub(super) fn script(report: &Report<'_>, session: &Session<'_>) -> Vec<String> 
         return Vec::new();
     }
     let mut lines = vec![format!("{:INDENT$}requests and their replies in seed {seed}", "script")];
-    let shown = most_telling(&operations);
+    let shown = most_informative(&operations);
     for (sender, operation) in &shown {
         let time = operation.invoked.time.since(Time::ZERO).to_string();
         let text = readable(&format!("{sender}: {} -> {}", operation.asked, result(operation)));
@@ -47,15 +47,15 @@ pub(super) fn script(report: &Report<'_>, session: &Session<'_>) -> Vec<String> 
 
 fn result(operation: &Operation) -> &str {
     match (operation.how, operation.told.as_deref()) {
-        (How::Ok, Some(reply)) if !reply.is_empty() => reply,
-        (How::Unknown, _) => "no reply",
+        (OperationStatus::Ok, Some(reply)) if !reply.is_empty() => reply,
+        (OperationStatus::Unknown, _) => "no reply",
         (how, _) => how.word(),
     }
 }
 
 /// Chooses which operations to show. It prefers rare replies over common ones such as `done`, and always keeps the last
 /// few, because a script usually ends with its key result.
-fn most_telling(operations: &[(String, Operation)]) -> Vec<&(String, Operation)> {
+fn most_informative(operations: &[(String, Operation)]) -> Vec<&(String, Operation)> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for (_, operation) in operations {
         *counts.entry(result(operation)).or_default() += 1;

@@ -23,8 +23,9 @@ const FAULTS: [(&str, &[Family]); 4] = [
 /// The faults, messages and coverage points that never occurred, by category. Empty categories are omitted.
 pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static str>)> {
     let (totals, words) = (&summary.totals, &summary.expectations.words);
-    let injected =
-        |families: &[Family]| families.iter().map(|it| totals.faults[*it as usize]).sum::<u64>();
+    let injected = |families: &[Family]| {
+        families.iter().map(|family| totals.faults[*family as usize]).sum::<u64>()
+    };
     let faults = [
         ("message loss", totals.lost + injected(&[Family::Drop])),
         ("duplicated messages", totals.duplicated + injected(&[Family::Copy])),
@@ -32,7 +33,8 @@ pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static s
     let faults =
         faults.into_iter().chain(FAULTS.map(|(name, families)| (name, injected(families))));
     let faults = faults.filter(|(_, count)| *count == 0).map(|(name, _)| name);
-    let is_unsent = |(kind, _): &(usize, &&str)| totals.kinds.get(*kind).is_none_or(|it| *it == 0);
+    let is_unsent =
+        |(kind, _): &(usize, &&str)| totals.kinds.get(*kind).is_none_or(|count| *count == 0);
     let messages = words.messages.iter().enumerate().filter(is_unsent).map(|(_, name)| *name);
     let points = words.points.iter().copied().filter(|point| !summary.reached.contains_key(point));
     let sorts: [(&str, Vec<&str>); 3] = [

@@ -13,12 +13,12 @@ pub(super) use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
 pub(super) use sim_core::world::{Endpoint, LinkSettings, World};
 pub(super) use sim_core::{Context, Duration, RequestId, Seat, Setup, Simulation, Time};
 
-use super::super::{Story, opening};
+use super::super::{TextTrace, opening};
 use crate::chronicle::Recorder;
-use crate::named_world::NamedWorld;
+use crate::named_environment::NamedEnvironment;
 pub(super) use crate::notes::listen;
 pub(super) use crate::outcome::{Operations, Outcome, Verdict};
-pub(super) use crate::story_options::{States, StoryOptions};
+pub(super) use crate::story_options::{StateFilter, StoryOptions};
 pub(super) use crate::words::headline;
 pub(super) use sim_text::names::Names;
 
@@ -137,7 +137,7 @@ impl Invariant<Register> for NoThirteen {
     }
 }
 
-pub(super) type Asks = OneReply<Register>;
+pub(super) type RegisterClient = OneReply<Register>;
 
 pub(super) fn ms(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
@@ -178,11 +178,11 @@ pub(super) fn run_as(
     script: Vec<Scripted<Request, u64>>,
     options: StoryOptions,
 ) -> String {
-    tell(names, world.clone(), &world, script, options, None)
+    render(names, world.clone(), &world, script, options, None)
 }
 
 /// Runs the script and returns the text trace. `judge` is an optional history violation to report at the end.
-pub(super) fn tell(
+pub(super) fn render(
     names: &Names,
     world: World,
     base: &World,
@@ -192,10 +192,11 @@ pub(super) fn tell(
 ) -> String {
     let _listening = listen(tracing::Level::TRACE);
     let scripted = world.clients.count..u32::MAX;
-    let recorder = Recorder::of_transcript(NamedWorld::drawn(names, world.clone()), &options);
+    let recorder =
+        Recorder::for_text_trace(NamedEnvironment::drawn(names, world.clone()), &options);
     let recorder = Rc::new(RefCell::new(recorder));
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup = Setup::<Register, Asks>::new(7, world, cluster);
+    let mut setup = Setup::<Register, RegisterClient>::new(7, world, cluster);
     setup.script = script;
     setup.invariants = vec![("no_thirteen", Box::new(NoThirteen))];
     let mut simulation = Simulation::new(setup);
@@ -217,14 +218,21 @@ pub(super) fn tell(
         coverage: None,
         culprit: None,
     };
-    let mut told = Vec::new();
+    let mut output = Vec::new();
     let recorder = recorder.borrow();
-    let (transcript, named) = recorder.transcript();
+    let (trace_buffer, named) = recorder.trace_buffer();
     let (options, opening) = (&options, opening(7, named, base, ("", &[])));
-    let story =
-        Story { transcript, named, options, opening, messages: &[], lessons: &[], scripted };
-    story.tell(&outcome, &mut told).expect("in memory");
-    String::from_utf8(told).expect("text")
+    let text_trace = TextTrace {
+        trace_buffer,
+        named,
+        options,
+        opening,
+        messages: &[],
+        expected_violations: &[],
+        scripted,
+    };
+    text_trace.render(&outcome, &mut output).expect("in memory");
+    String::from_utf8(output).expect("text")
 }
 
 /// Runs the script and returns one line per event.
@@ -241,7 +249,7 @@ pub(super) fn headlines(world: World, script: Vec<Scripted<Request, u64>>) -> Ve
     let lines = Lines::default();
     let kept = Rc::clone(&lines.0);
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup = Setup::<Register, Asks>::new(7, world, cluster);
+    let mut setup = Setup::<Register, RegisterClient>::new(7, world, cluster);
     setup.script = script;
     let mut simulation = Simulation::new(setup);
     simulation.follow(Box::new(Untyped(lines)));

@@ -5,13 +5,13 @@ use std::ops::Range;
 use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value};
 
-use crate::de::{At, OneOrMore};
+use crate::de::{OneOrMore, Spanned};
 use crate::error::Problem;
-use crate::remedy::{Remedy, cut, limit, set_at};
-use crate::schema::Maybe;
+use crate::remedy::{Suggestion, cut, limit, set_at};
+use crate::schema::OptionalField;
 
 /// Collects the errors and warnings for a scenario.
-pub(super) struct Checker<'a> {
+pub(super) struct Diagnostics<'a> {
     pub(super) text: &'a str,
     pub(super) problems: Vec<Problem>,
     /// Warnings about settings that are accepted but ignored or replaced.
@@ -25,20 +25,20 @@ pub(super) struct Checker<'a> {
 
 /// A substring of a scalar, with its source position.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Word<'a> {
+pub(super) struct Token<'a> {
     pub(super) text: &'a str,
     pub(super) span: Range<usize>,
     /// Whether the text appears verbatim in the file, so that the positions of its substrings can be computed.
     literal: bool,
 }
 
-impl Checker<'_> {
+impl Diagnostics<'_> {
     /// Records an error and a suggested fix.
     pub(super) fn error(
         &mut self,
         span: &Range<usize>,
         what: impl Into<String>,
-        remedy: impl Into<Remedy>,
+        remedy: impl Into<Suggestion>,
     ) {
         self.problems.push(Problem::at(span.clone(), what).help(remedy));
     }
@@ -48,7 +48,7 @@ impl Checker<'_> {
         &mut self,
         span: &Range<usize>,
         what: impl Into<String>,
-        remedy: impl Into<Remedy>,
+        remedy: impl Into<Suggestion>,
     ) -> Option<T> {
         self.error(span, what, remedy);
         None
@@ -59,7 +59,7 @@ impl Checker<'_> {
         &mut self,
         span: &Range<usize>,
         what: impl Into<String>,
-        remedy: impl Into<Remedy>,
+        remedy: impl Into<Suggestion>,
     ) {
         let what = format!("warning: {}", what.into());
         self.warnings.push(Problem::at(span.clone(), what).help(remedy));
@@ -72,12 +72,12 @@ impl Checker<'_> {
     }
 
     /// Records that a part of the scenario is missing.
-    pub(super) fn missing(&mut self, what: &str, remedy: impl Into<Remedy>) {
+    pub(super) fn missing(&mut self, what: &str, remedy: impl Into<Suggestion>) {
         self.problems.push(Problem::new(what).help(remedy));
     }
 
-    /// Wraps a scalar in a [`Word`], excluding any quotes from its span.
-    pub(super) fn word<'v>(&self, span: &Range<usize>, value: &'v str) -> Word<'v> {
+    /// Wraps a scalar in a [`Token`], excluding any quotes from its span.
+    pub(super) fn word<'v>(&self, span: &Range<usize>, value: &'v str) -> Token<'v> {
         let written = self.text.get(span.clone()).unwrap_or_default();
         let inner = written.strip_prefix(['"', '\'']).unwrap_or(written);
         let shift = written.len() - inner.len();
@@ -87,14 +87,14 @@ impl Checker<'_> {
         } else {
             span.clone()
         };
-        Word { text: value, span, literal }
+        Token { text: value, span, literal }
     }
 
     /// Resolves a list of names and reports duplicates. `find` looks up a name and reports it if it is unknown.
     pub(super) fn names(
         &mut self,
-        list: &Maybe<OneOrMore<At<String>>>,
-        mut find: impl FnMut(&mut Self, &At<String>) -> Option<&'static str>,
+        list: &OptionalField<OneOrMore<Spanned<String>>>,
+        mut find: impl FnMut(&mut Self, &Spanned<String>) -> Option<&'static str>,
     ) -> Vec<&'static str> {
         let mut found = Vec::new();
         for name in section(list).map_or(&[][..], |list| &list.0) {
@@ -109,13 +109,13 @@ impl Checker<'_> {
     }
 
     /// Checks that a duration is at most 100 years. Returns `None` if it is missing or invalid.
-    pub(super) fn length(&mut self, given: &Maybe<Duration>) -> Option<Duration> {
+    pub(super) fn length(&mut self, given: &OptionalField<Duration>) -> Option<Duration> {
         let given = given.as_ref()?;
         let length = given.value?;
-        if length > LONGEST {
+        if length > MAX_DURATION {
             let written = self.text.get(given.span.clone()).unwrap_or_default();
             let what = format!("`{written}` exceeds the maximum length of a run");
-            return self.reject(&given.span, what, limit(LONGEST_TEXT));
+            return self.reject(&given.span, what, limit(MAX_DURATION_TEXT));
         }
         Some(length)
     }
@@ -123,9 +123,9 @@ impl Checker<'_> {
     /// Like [`length`](Self::length), but also rejects zero.
     pub(super) fn positive(
         &mut self,
-        given: &Maybe<Duration>,
+        given: &OptionalField<Duration>,
         what: &str,
-        remedy: Remedy,
+        remedy: Suggestion,
     ) -> Option<Duration> {
         let length = self.length(given)?;
         if length.is_zero() {
@@ -136,7 +136,7 @@ impl Checker<'_> {
     }
 
     /// Suggests extending the run to `until`, rounded up to a whole second.
-    pub(super) fn longer(&self, until: Time) -> Remedy {
+    pub(super) fn longer(&self, until: Time) -> Suggestion {
         let from = self.chaos.unwrap_or(Time::ZERO);
         let seconds = until.since(from).as_nanos().div_ceil(1_000_000_000);
         let key = if self.chaos.is_some() { "calm" } else { "for" };
@@ -144,12 +144,12 @@ impl Checker<'_> {
     }
 
     /// Like [`length`](Self::length), but interprets the duration as a time since the start of the run.
-    pub(super) fn instant(&mut self, given: &Maybe<Duration>) -> Option<Time> {
+    pub(super) fn instant(&mut self, given: &OptionalField<Duration>) -> Option<Time> {
         self.length(given).map(|length| Time::ZERO + length)
     }
 }
 
-impl<'a> Word<'a> {
+impl<'a> Token<'a> {
     /// Splits the text at each separator and trims the parts.
     pub(super) fn split(&self, separator: &str) -> Vec<Self> {
         let mut parts = Vec::new();
@@ -184,18 +184,18 @@ impl<'a> Word<'a> {
 }
 
 /// The value, if it is given and valid.
-pub(super) fn given<T: Copy>(field: &Maybe<T>) -> Option<T> {
+pub(super) fn given<T: Copy>(field: &OptionalField<T>) -> Option<T> {
     field.as_ref().and_then(|at| at.value)
 }
 
 /// A reference to the value, if it is given and valid.
-pub(super) fn section<T>(field: &Maybe<T>) -> Option<&T> {
+pub(super) fn section<T>(field: &OptionalField<T>) -> Option<&T> {
     field.as_ref().and_then(|at| at.value.as_ref())
 }
 
 /// The position of a value, if it is given.
-pub(super) fn span<T>(field: &Maybe<T>) -> Option<Range<usize>> {
-    field.as_ref().map(|at: &At<T>| at.span.clone())
+pub(super) fn span<T>(field: &OptionalField<T>) -> Option<Range<usize>> {
+    field.as_ref().map(|at: &Spanned<T>| at.span.clone())
 }
 
 /// The position of a key's value, or `None` if the key is absent or set to `~`.
@@ -205,26 +205,26 @@ pub(super) fn span_of(map: &Node, key: &str) -> Option<Range<usize>> {
 }
 
 /// The maximum duration, 100 years. The sum of a few such durations still fits in 64 bits of nanoseconds.
-pub(super) const LONGEST: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
+pub(super) const MAX_DURATION: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
 /// A hint for users who wrote a duration where a point in time is expected.
 pub(super) const COUNTS_FROM_THE_BEGINNING: &str = "times are measured from the start of the run";
-pub(super) const LONGEST_TEXT: &str = "876_000h";
+pub(super) const MAX_DURATION_TEXT: &str = "876_000h";
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn parts_of_a_value_know_where_they_stand() {
+    fn tokens_keep_their_source_positions() {
         let text = "partition: 'A, B|C'";
-        let checker = Checker {
+        let diagnostics = Diagnostics {
             text,
             problems: Vec::new(),
             warnings: Vec::new(),
             chaos: None,
             embedded_messages: &[],
         };
-        let word = checker.word(&(11..19), "A, B|C");
+        let word = diagnostics.word(&(11..19), "A, B|C");
         let (left, right) = word.split_once("|").expect("two sides");
         assert_eq!(&text[right.span], "C");
         let names = left.split(",");
@@ -232,22 +232,22 @@ mod tests {
             names.iter().map(|name| &text[name.span.clone()]).collect::<Vec<_>>(),
             ["A", "B"]
         );
-        let word = checker.word(&(0..0), "Doubt(c1#1)#2");
+        let word = diagnostics.word(&(0..0), "Doubt(c1#1)#2");
         let (timer, nth) = word.rsplit_once("#").expect("a number");
         assert_eq!((timer.text, nth.text), ("Doubt(c1#1)", "2"));
     }
 
     #[test]
-    fn parts_of_an_escaped_value_stand_where_the_value_does() {
+    fn tokens_of_an_escaped_value_share_its_span() {
         let text = r#"x: "A\u002cB""#;
-        let checker = Checker {
+        let diagnostics = Diagnostics {
             text,
             problems: Vec::new(),
             warnings: Vec::new(),
             chaos: None,
             embedded_messages: &[],
         };
-        let names = checker.word(&(3..13), "A,B").split(",");
+        let names = diagnostics.word(&(3..13), "A,B").split(",");
         assert_eq!(names.iter().map(|name| name.text).collect::<Vec<_>>(), ["A", "B"]);
         assert!(names.iter().all(|name| name.span == (3..13)));
     }

@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn names_behind_an_arrow_are_cut_too() {
+    fn receiver_names_are_abbreviated() {
         let names = ["server1", "server2"].map(String::from);
         let labels = Labels::of(names.into(), 4);
         assert_eq!(labels.in_op("-> server1,server2"), "-> …er1,…er2");

@@ -13,15 +13,15 @@ use sim_core::world::Endpoint;
 use sim_core::{Fate, RequestId, Seat, Time};
 
 use super::line::{Line, NetworkFault};
-use super::named_world::NamedWorld;
-use super::state::Change;
+use super::named_environment::NamedEnvironment;
+use super::state::StateDiff;
 use super::story_options::StoryOptions;
 
 pub(crate) use block::Block;
 
 /// The text lines for one run. The default value is disabled and records nothing.
 #[derive(Default)]
-pub(crate) struct Transcript {
+pub(crate) struct TraceBuffer {
     pub(crate) blocks: VecDeque<Block>,
     /// The number of lines that were dropped because there were too many.
     pub(crate) forgotten: usize,
@@ -48,13 +48,13 @@ pub(crate) struct Transcript {
 }
 
 /// The maximum number of lines to keep (about half a gigabyte). Older lines are dropped.
-const MOST_LINES: usize = 2_000_000;
+const MAX_LINES: usize = 2_000_000;
 
-impl Transcript {
+impl TraceBuffer {
     /// Creates a buffer that records the time range and states selected by `options`.
-    pub(crate) fn new(named: &NamedWorld, options: &StoryOptions) -> Self {
+    pub(crate) fn new(named: &NamedEnvironment, options: &StoryOptions) -> Self {
         let seats = (0..named.world.seats()).map(Seat);
-        let seats = seats.filter(|seat| options.tells_state_of(named, *seat));
+        let seats = seats.filter(|seat| options.shows_state_of(named, *seat));
         Self {
             times: Some(options.from.unwrap_or(Time::ZERO)..=options.until.unwrap_or(Time::MAX)),
             states: seats.map(|seat| (seat, Rc::default())).collect(),
@@ -156,20 +156,30 @@ impl Transcript {
     }
 
     /// Saves a process's state at the start of a step.
-    pub(super) fn state_before(&mut self, seat: Seat, process: &Process<'_>, named: &NamedWorld) {
+    pub(super) fn state_before(
+        &mut self,
+        seat: Seat,
+        process: &Process<'_>,
+        named: &NamedEnvironment,
+    ) {
         if let Some(before) = self.states.get_mut(&seat) {
             *before = named.state(process).into();
         }
     }
 
     /// Records a process's state at the end of a step.
-    pub(super) fn state_after(&mut self, seat: Seat, process: &Process<'_>, named: &NamedWorld) {
+    pub(super) fn state_after(
+        &mut self,
+        seat: Seat,
+        process: &Process<'_>,
+        named: &NamedEnvironment,
+    ) {
         let Some(before) = self.states.get(&seat).cloned() else { return };
         let Some(block) = self.open() else { return };
         let after = named.state(process);
         // Share the string if nothing changed, as is the case for many steps.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
-        block.state = Some(Change { before, after });
+        block.state = Some(StateDiff { before, after });
         self.lines += Block::STATE_LINES;
     }
 
@@ -184,7 +194,7 @@ impl Transcript {
             self.lines -= last.size();
             self.blocks.pop_back();
         }
-        while self.lines > MOST_LINES
+        while self.lines > MAX_LINES
             && let Some(first) = self.blocks.pop_front()
         {
             self.lines -= first.size();

@@ -11,14 +11,14 @@ use sim_core::{Seat, Time};
 use sim_text::names::Names;
 
 /// A run's environment, together with its node names.
-pub(crate) struct NamedWorld {
+pub(crate) struct NamedEnvironment {
     pub(crate) names: Names,
     pub(crate) world: World,
     /// Whether long values are printed in full rather than abbreviated.
     in_full: bool,
 }
 
-impl NamedWorld {
+impl NamedEnvironment {
     pub(crate) const fn new(names: Names, world: World) -> Self {
         Self { names, world, in_full: false }
     }

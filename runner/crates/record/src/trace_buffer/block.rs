@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use crate::line::{Line, Sort};
-use crate::state::Change;
+use crate::line::{Line, LineKind};
+use crate::state::StateDiff;
 
 /// The lines for one event and its effects.
 pub(crate) struct Block {
@@ -22,7 +22,7 @@ pub(crate) struct Block {
     /// The cause, then its effects.
     pub(crate) lines: Vec<Line>,
     /// The state before and after the step, if states are shown for this node.
-    pub(crate) state: Option<Change>,
+    pub(crate) state: Option<StateDiff>,
 }
 
 impl Block {
@@ -37,7 +37,7 @@ impl Block {
 
     /// Whether the block reports lost disk writes.
     pub(crate) fn loses_writes(&self) -> bool {
-        self.lines.iter().any(|line| line.sort == Sort::Fault && line.op == "disk")
+        self.lines.iter().any(|line| line.sort == LineKind::Fault && line.op == "disk")
     }
 
     /// Whether this is a global event, which is shown as a full-width banner.

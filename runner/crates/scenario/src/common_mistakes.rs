@@ -9,12 +9,12 @@ use sim_yaml::{Node, Value};
 pub(super) use self::quantities::of_commas;
 use self::quantities::{dashed, ends, seeds};
 use super::error::Problem;
-use super::remedy::{Edit, Remedy, write};
+use super::remedy::{Edit, Suggestion, write};
 use super::splice::{follow, path_to};
 
 /// Rewords errors caused by common mistakes, and drops "missing key" errors for keys that are only misnamed.
 pub(super) fn recognized(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec<Problem> {
-    let reword = |problem: Problem| habit(text, tree, &problem).unwrap_or(problem);
+    let reword = |problem: Problem| common_mistake(text, tree, &problem).unwrap_or(problem);
     let mut problems: Vec<Problem> = problems.into_iter().map(reword).collect();
     let place = |problem: &Problem| Some(path_to(text, tree, problem.span.as_ref()?));
     let mut renamed: Vec<(Vec<String>, String)> = Vec::new();
@@ -37,7 +37,7 @@ pub(super) fn recognized(text: &str, tree: &Node, problems: Vec<Problem>) -> Vec
     problems
 }
 
-fn habit(text: &str, tree: &Node, problem: &Problem) -> Option<Problem> {
+fn common_mistake(text: &str, tree: &Node, problem: &Problem) -> Option<Problem> {
     let span = problem.span.clone()?;
     let (path, is_key) = path_to(text, tree, &span);
     let (key, above) = path.split_last()?;
@@ -59,7 +59,7 @@ fn habit(text: &str, tree: &Node, problem: &Problem) -> Option<Problem> {
 
 const IS_A_RANGE: &str = "a range must be written as two values separated by `..`";
 
-fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remedy)> {
+fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Suggestion)> {
     let found = match &node.value {
         Value::Scalar { text, .. } => scalar(text, path)?,
         Value::List(items) if path == ["run", "seeds"] => {
@@ -87,7 +87,7 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remed
     Some((found.0.into(), found.1))
 }
 
-fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Remedy)> {
+fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Suggestion)> {
     if text.contains("${") {
         let value = format!("--set {}=…", path.join("."));
         let help = format!("write the literal value, or pass it on the command line: `{value}`");
@@ -117,7 +117,7 @@ fn may_be_a_range(problem: &Problem) -> bool {
 
 const HAS_VALUES: &str = "expected a map from names to values";
 
-fn with_values(names: &[&str], example: &str) -> Remedy {
+fn with_values(names: &[&str], example: &str) -> Suggestion {
     let entries: Vec<String> = names.iter().map(|name| format!("{name}: {example}")).collect();
     write(format!("{{ {} }}", entries.join(", ")))
 }

@@ -3,16 +3,16 @@
 use super::*;
 
 #[track_caller]
-fn assert_story(told: &str, expected: &str) {
-    let expected = expected.strip_prefix('\n').expect("it begins on a line of its own");
-    assert!(told == expected, "the story is\n{told}");
+fn assert_trace(output: &str, expected: &str) {
+    let expected = expected.strip_prefix('\n').expect("the text starts with a newline");
+    assert!(output == expected, "the story is\n{output}");
 }
 
 #[test]
 fn a_write_is_followed_from_its_client_to_every_disk_and_back() {
-    let told = run(world(), vec![ask(5, 0, Request::Put(41))], everything());
-    assert_story(
-        &told,
+    let output = run(world(), vec![ask(5, 0, Request::Put(41))], everything());
+    assert_trace(
+        &output,
         "
 seed 7: nodes A, B, C; 1 client; duration 100ms
 
@@ -57,11 +57,11 @@ coverage points reached: copied 1
 }
 
 #[test]
-fn faults_stand_across_the_page_with_what_they_do_below() {
+fn faults_are_shown_as_banners() {
     let script = vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(42))];
-    let told = run(with_faults(), script, everything());
-    assert_story(
-        &told,
+    let output = run(with_faults(), script, everything());
+    assert_trace(
+        &output,
         "
 seed 7: nodes A, B, C; 2 clients; duration 100ms
 
@@ -114,9 +114,9 @@ coverage points reached: copied 1
 
 #[test]
 fn a_violation_cannot_be_overlooked() {
-    let told = run(world(), vec![ask(5, 0, Request::Put(13))], StoryOptions::default());
-    assert_story(
-        &told,
+    let output = run(world(), vec![ask(5, 0, Request::Put(13))], StoryOptions::default());
+    assert_trace(
+        &output,
         "
 seed 7: nodes A, B, C; 1 client; duration 100ms
 

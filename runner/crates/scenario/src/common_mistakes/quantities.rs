@@ -2,7 +2,7 @@
 
 use sim_yaml::Node;
 
-use crate::remedy::{Remedy, write};
+use crate::remedy::{Suggestion, write};
 
 fn begins_with_digit(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_digit())
@@ -28,7 +28,7 @@ pub(super) fn ends(map: &Node) -> Option<String> {
 }
 
 /// Suggests a range or `--seed` in place of a list of individual seeds.
-pub(super) fn seeds(items: &[Node]) -> Option<Remedy> {
+pub(super) fn seeds(items: &[Node]) -> Option<Suggestion> {
     let seeds = items.iter().map(|item| item.text()?.replace('_', "").parse::<u64>().ok());
     let seeds = seeds.collect::<Option<Vec<u64>>>()?;
     let (first, last) = (seeds.iter().min()?, seeds.iter().max()?.checked_add(1)?);
@@ -37,7 +37,7 @@ pub(super) fn seeds(items: &[Node]) -> Option<Remedy> {
 }
 
 /// Suggests a fix for a number that contains commas, such as `1,000/s` or `2,5s`. Returns `None` for anything else.
-pub(crate) fn of_commas(text: &str) -> Option<Remedy> {
+pub(crate) fn of_commas(text: &str) -> Option<Suggestion> {
     let text = text.replace(", ", ",");
     let is_number = |c: char| c.is_ascii_digit() || ",._".contains(c);
     let (number, unit) = text.split_at(text.find(|c| !is_number(c)).unwrap_or(text.len()));

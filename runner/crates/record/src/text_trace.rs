@@ -17,43 +17,43 @@ use std::ops::Range;
 
 use sim_core::id::ClientId;
 
-use crate::line::Tone;
-use crate::named_world::NamedWorld;
+use crate::line::LineStyle;
+use crate::named_environment::NamedEnvironment;
 use crate::outcome::{Outcome, Verdict};
 use crate::story_options::StoryOptions;
-use crate::transcript::Transcript;
+use crate::trace_buffer::TraceBuffer;
 
-pub(crate) use opening::{Opening, opening};
+pub(crate) use opening::{TraceHeader, opening};
 use paint::{Columns, Printer};
 
 /// Everything needed to render the text trace of a run.
-pub(crate) struct Story<'a> {
-    pub(crate) transcript: &'a Transcript,
-    pub(crate) named: &'a NamedWorld,
+pub(crate) struct TextTrace<'a> {
+    pub(crate) trace_buffer: &'a TraceBuffer,
+    pub(crate) named: &'a NamedEnvironment,
     pub(crate) options: &'a StoryOptions,
-    pub(crate) opening: Opening,
+    pub(crate) opening: TraceHeader,
     /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
     /// output.
     pub(crate) messages: &'static [&'static str],
     /// The properties that the scenario expects to be violated.
-    pub(crate) lessons: &'a [&'static str],
+    pub(crate) expected_violations: &'a [&'static str],
     /// The IDs of the scripted clients, whose operations are included in summaries.
     pub(crate) scripted: Range<u32>,
 }
 
-impl Story<'_> {
+impl TextTrace<'_> {
     /// Writes the header, the selected events and the verdict.
-    pub(crate) fn tell(&self, outcome: &Outcome, out: &mut dyn io::Write) -> io::Result<()> {
+    pub(crate) fn render(&self, outcome: &Outcome, out: &mut dyn io::Write) -> io::Result<()> {
         let printer = Printer { color: self.options.color, width: self.options.width.max(40) };
         let violation = match &outcome.verdict {
             Verdict::Violated(violation) => Some(violation),
             Verdict::Passed | Verdict::Inconclusive { .. } => None,
         };
         if violation.is_none() && self.options.around_violation.is_some() {
-            printer.paragraph(out, "(no violation in this run)", Tone::Dim)?;
+            printer.paragraph(out, "(no violation in this run)", LineStyle::Dim)?;
             return ending::write(self, outcome, &printer, out);
         }
-        let mut opening = self.opening.told(self.transcript, violation.is_some());
+        let mut opening = self.opening.render(self.trace_buffer, violation.is_some());
         if let Some(first) = self.first_added_client() {
             let added = format!(
                 "clients from {first} on were added because requests found the others busy"
@@ -61,16 +61,16 @@ impl Story<'_> {
             opening.insert(1, added);
         }
         for line in opening {
-            printer.paragraph(out, &line, Tone::Plain)?;
+            printer.paragraph(out, &line, LineStyle::Plain)?;
         }
-        let columns = Columns::of(&self.transcript.blocks, self.named, printer.width);
+        let columns = Columns::of(&self.trace_buffer.blocks, self.named, printer.width);
         printer.legend(out, &columns)?;
-        if self.transcript.forgotten > 0 {
+        if self.trace_buffer.forgotten > 0 {
             let gone = format!(
                 "(the first {} lines were dropped: select a time range with --from and --until)",
-                self.transcript.forgotten
+                self.trace_buffer.forgotten
             );
-            printer.paragraph(out, &gone, Tone::Dim)?;
+            printer.paragraph(out, &gone, LineStyle::Dim)?;
         }
         select::selection(self, violation).write(self, &printer, &columns, out)?;
         ending::write(self, outcome, &printer, out)
@@ -79,6 +79,6 @@ impl Story<'_> {
     /// The first client that was added because an open-loop load needed more than the scenario has.
     fn first_added_client(&self) -> Option<ClientId> {
         let known = self.named.world.clients.count.max(self.scripted.end);
-        (known > 0 && self.transcript.clients > known).then_some(ClientId(known))
+        (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))
     }
 }

@@ -6,14 +6,14 @@ use sim_core::trap::{Blow, Trigger};
 use sim_core::world::{Pace, World};
 use sim_core::{Duration, Seat, Time};
 
-use crate::named_world::NamedWorld;
-use crate::transcript::Transcript;
+use crate::named_environment::NamedEnvironment;
+use crate::trace_buffer::TraceBuffer;
 use crate::words;
 use sim_text::words::{many, share};
 use sim_text::{durations, suggest};
 
 /// The parts of the header that are known before the run starts.
-pub(crate) struct Opening {
+pub(crate) struct TraceHeader {
     /// The start of the first line: the seed and the nodes.
     title: String,
     /// The planned duration of the run.
@@ -26,9 +26,9 @@ pub(crate) struct Opening {
 /// The maximum number of faults to list in the header. The rest still appear in the trace when they start.
 const SHOWN: usize = 12;
 
-impl Opening {
+impl TraceHeader {
     /// Renders the header for a finished run. Faults scheduled after the run ended are only counted.
-    pub(super) fn told(&self, run: &Transcript, is_violated: bool) -> Vec<String> {
+    pub(super) fn render(&self, run: &TraceBuffer, is_violated: bool) -> Vec<String> {
         let ended = run.ended;
         let begun = self.faults.iter().take_while(|(at, _)| *at <= ended).count();
         let clients = match run.clients {
@@ -54,15 +54,15 @@ impl Opening {
 /// Builds the header. The environment is only described if the seed changed it.
 pub(crate) fn opening(
     seed: u64,
-    named: &NamedWorld,
+    named: &NamedEnvironment,
     base: &World,
     (constants, operations): (&str, &[&str]),
-) -> Opening {
+) -> TraceHeader {
     let world = &named.world;
     let duration = durations::length(world.end.since(Time::ZERO));
     let nodes = if world.nodes == 1 { "node" } else { "nodes" };
     let title = format!("seed {seed}: {nodes} {}", named.introduction());
-    let mut opening = Opening { title, duration, lines: Vec::new(), faults: Vec::new() };
+    let mut opening = TraceHeader { title, duration, lines: Vec::new(), faults: Vec::new() };
     if differs(world, base) || !constants.is_empty() {
         let asked = operations.iter().zip(&world.clients.mix).filter(|(_, weight)| **weight > 0);
         let asked = (world.clients.mix != base.clients.mix)
@@ -87,13 +87,13 @@ fn differs(world: &World, base: &World) -> bool {
 }
 
 /// Describes the settings that the seed chose. `asked` lists the client operations, if only a subset is used.
-fn drawn(named: &NamedWorld, constants: &str, asked: Option<&str>) -> Vec<String> {
+fn drawn(named: &NamedEnvironment, constants: &str, asked: Option<&str>) -> Vec<String> {
     let world = &named.world;
     let mut lines = vec![
         String::new(),
         "randomly chosen for this seed:".into(),
         format!("  nodes   {}", world.nodes),
-        format!("  links   {}", words::travel(&world.network.link)),
+        format!("  links   {}", words::link_settings(&world.network.link)),
         format!("  disks   {}", disks(world)),
     ];
     lines.extend((!constants.is_empty()).then(|| format!("  config  {constants}")));
@@ -106,12 +106,12 @@ fn drawn(named: &NamedWorld, constants: &str, asked: Option<&str>) -> Vec<String
 }
 
 /// The planned faults, each with the time at which it begins.
-fn faults(named: &NamedWorld) -> Vec<(Time, String)> {
+fn faults(named: &NamedEnvironment) -> Vec<(Time, String)> {
     let world = &named.world;
     let times = world.faults.iter().map(|fault| (fault, fault.at.to_string()));
     let times: Vec<(&Fault, String)> = times.collect();
     let column = times.iter().map(|(_, at)| at.len()).max().unwrap_or(0);
-    let told = times.into_iter().map(|(fault, at)| {
+    let faults = times.into_iter().map(|(fault, at)| {
         let what = words::fault_begins(named, &fault.kind);
         let until = match fault.until {
             Some(until) => format!(", until {until}"),
@@ -121,9 +121,9 @@ fn faults(named: &NamedWorld) -> Vec<(Time, String)> {
         };
         (fault.at, format!("  {at:>column$}  {what}{until}"))
     });
-    let mut told: Vec<(Time, String)> = told.collect();
-    told.sort_by_key(|(at, _)| *at);
-    told
+    let mut faults: Vec<(Time, String)> = faults.collect();
+    faults.sort_by_key(|(at, _)| *at);
+    faults
 }
 
 fn clients(world: &World, asked: Option<&str>) -> Option<String> {
@@ -136,7 +136,7 @@ fn clients(world: &World, asked: Option<&str>) -> Option<String> {
 }
 
 /// Describes the traps that are triggered by a role or coverage point.
-fn traps(named: &NamedWorld) -> impl Iterator<Item = String> + '_ {
+fn traps(named: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
     named.world.traps.iter().filter_map(|trap| {
         let moment = match &trap.when {
             Trigger::Role(role) => format!("becomes {role}"),
@@ -159,7 +159,7 @@ fn traps(named: &NamedWorld) -> impl Iterator<Item = String> + '_ {
     })
 }
 
-fn calm(named: &NamedWorld) -> Option<String> {
+fn calm(named: &NamedEnvironment) -> Option<String> {
     let world = &named.world;
     if world.safety_only {
         return Some("  checks  safety only: this run need not make progress".into());

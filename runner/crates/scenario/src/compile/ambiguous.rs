@@ -9,25 +9,25 @@ use sim_core::protocol::Cluster;
 use sim_core::time::Time;
 use sim_core::world::World;
 
-use super::checker::Checker;
+use super::diagnostics::Diagnostics;
 use super::topology::Topology;
 
 /// A node or group name that is also a role or a placeholder.
-pub(super) struct Doubtful {
+pub(super) struct AmbiguousName {
     name: String,
     span: Range<usize>,
     /// The node of that name. `None` for a group.
     node: Option<NodeId>,
-    second: Meaning,
+    second: ShadowedMeaning,
 }
 
 /// The meaning that a node or group name shadows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Meaning {
+enum ShadowedMeaning {
     /// The node in this role.
     Role(&'static str),
     /// A placeholder, with its description.
-    Word(&'static str),
+    Placeholder(&'static str),
 }
 
 /// Each node placeholder, its description, and whether it is also valid in a timed fault. A timed fault has no
@@ -41,11 +41,11 @@ const WORDS: [(&str, &str, bool); 4] = [
 
 /// Finds the ambiguous names among a fault's targets. `names_roles` is true for timed faults, which can target roles.
 pub(super) fn names(
-    check: &Checker<'_>,
+    check: &Diagnostics<'_>,
     topology: &Topology,
     value: &Range<usize>,
     names_roles: bool,
-) -> Vec<Doubtful> {
+) -> Vec<AmbiguousName> {
     let text = check.text.get(value.clone()).unwrap_or_default();
     let mut found = Vec::new();
     let mut end = 0;
@@ -58,13 +58,14 @@ pub(super) fn names(
             continue;
         }
         let role = topology.roles.iter().find(|role| names_roles && **role == word);
-        let role = role.map(|role| Meaning::Role(role));
+        let role = role.map(|role| ShadowedMeaning::Role(role));
         let mut words = WORDS.iter().filter(|(.., at_a_time)| *at_a_time || !names_roles);
-        let stands_for = words.find(|known| known.0 == word).map(|known| Meaning::Word(known.1));
+        let stands_for =
+            words.find(|known| known.0 == word).map(|known| ShadowedMeaning::Placeholder(known.1));
         if let Some(second) = role.or(stands_for) {
             let span = value.start + start..value.start + start + word.len();
             let node = topology.names.find(word);
-            found.push(Doubtful { name: word.to_owned(), span, node, second });
+            found.push(AmbiguousName { name: word.to_owned(), span, node, second });
         }
     }
     found
@@ -72,22 +73,24 @@ pub(super) fn names(
 
 /// Warns once about each ambiguous name, unless the node is the only initial holder of the role with the same name.
 pub(super) fn warn(
-    check: &mut Checker<'_>,
-    doubtful: &[Doubtful],
+    check: &mut Diagnostics<'_>,
+    ambiguous: &[AmbiguousName],
     terms: &dyn Terms,
     cluster: &Cluster<ConfigId>,
 ) {
     let mut warned: Vec<&str> = Vec::new();
-    for Doubtful { name, span, node, second } in doubtful {
+    for AmbiguousName { name, span, node, second } in ambiguous {
         if warned.contains(&name.as_str()) {
             continue;
         }
         let other = match *second {
-            Meaning::Role(role) if node.is_some() && alone_in(role, terms, cluster) == *node => {
+            ShadowedMeaning::Role(role)
+                if node.is_some() && alone_in(role, terms, cluster) == *node =>
+            {
                 continue;
             }
-            Meaning::Role(..) => "the node in this role",
-            Meaning::Word(meaning) => meaning,
+            ShadowedMeaning::Role(..) => "the node in this role",
+            ShadowedMeaning::Placeholder(meaning) => meaning,
         };
         let sort = if node.is_some() { "node" } else { "group" };
         let what = format!("`{name}` is interpreted as the name of a {sort}, not as {other}");

@@ -8,21 +8,21 @@ use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
 use super::labels::Labels;
-use crate::line::{Line, NetworkFault, Sort, Tone};
-use crate::named_world::NamedWorld;
-use crate::transcript::Block;
+use crate::line::{Line, LineKind, LineStyle, NetworkFault};
+use crate::named_environment::NamedEnvironment;
+use crate::trace_buffer::Block;
 
 /// The terminal colour for a line style.
-const fn style(tone: Tone) -> Style {
+const fn style(tone: LineStyle) -> Style {
     match tone {
-        Tone::Plain => Style::new(),
-        Tone::Dim => Style::new().dimmed(),
-        Tone::Strong => Style::new().bold(),
-        Tone::Milestone => AnsiColor::Cyan.on_default(),
-        Tone::Fault => AnsiColor::Yellow.on_default(),
-        Tone::Good => AnsiColor::Green.on_default(),
-        Tone::Doubt => AnsiColor::Magenta.on_default(),
-        Tone::Violation => AnsiColor::Red.on_default().bold(),
+        LineStyle::Plain => Style::new(),
+        LineStyle::Dim => Style::new().dimmed(),
+        LineStyle::Strong => Style::new().bold(),
+        LineStyle::Milestone => AnsiColor::Cyan.on_default(),
+        LineStyle::Fault => AnsiColor::Yellow.on_default(),
+        LineStyle::Good => AnsiColor::Green.on_default(),
+        LineStyle::Warning => AnsiColor::Magenta.on_default(),
+        LineStyle::Violation => AnsiColor::Red.on_default().bold(),
     }
 }
 
@@ -36,7 +36,7 @@ pub(super) struct Columns {
 
 impl Columns {
     /// Computes widths from the whole trace, so that they do not depend on which events are shown.
-    pub(super) fn of(blocks: &VecDeque<Block>, named: &NamedWorld, width: usize) -> Self {
+    pub(super) fn of(blocks: &VecDeque<Block>, named: &NamedEnvironment, width: usize) -> Self {
         let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
         // Pair each actor's name with the width of its role.
         let actors = actors
@@ -90,13 +90,13 @@ const SIGNS: [&str; 2] = [
 ];
 
 /// The meaning of the colours.
-const MEANINGS: [(Tone, &str); 6] = [
-    (Tone::Milestone, "milestone"),
-    (Tone::Fault, "fault"),
-    (Tone::Good, "answered"),
-    (Tone::Doubt, "not answered"),
-    (Tone::Violation, "violated"),
-    (Tone::Dim, "detail"),
+const MEANINGS: [(LineStyle, &str); 6] = [
+    (LineStyle::Milestone, "milestone"),
+    (LineStyle::Fault, "fault"),
+    (LineStyle::Good, "answered"),
+    (LineStyle::Warning, "not answered"),
+    (LineStyle::Violation, "violated"),
+    (LineStyle::Dim, "detail"),
 ];
 
 /// Writes the lines of a text trace.
@@ -106,22 +106,22 @@ pub(super) struct Printer {
 }
 
 /// The styled segments of a line.
-type Pieces = Vec<(String, Tone)>;
+type StyledLine = Vec<(String, LineStyle)>;
 
 impl Printer {
     /// Writes the legend and the column headings.
     pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &Columns) -> io::Result<()> {
         let Columns { time, who, op, .. } = *columns;
         for line in SIGNS {
-            self.paragraph(out, line, Tone::Dim)?;
+            self.paragraph(out, line, LineStyle::Dim)?;
         }
         let title = format!("{:>time$}  {:who$}  {:op$}  details", "time", "who", "action");
-        self.pieces(out, vec![(fit(&title, self.width), Tone::Dim)])?;
+        self.pieces(out, vec![(fit(&title, self.width), LineStyle::Dim)])?;
         if self.color {
-            let mut tones = vec![(" ".repeat(time + GAP), Tone::Plain)];
+            let mut tones = vec![(" ".repeat(time + GAP), LineStyle::Plain)];
             for (tone, meaning) in MEANINGS {
                 tones.push((meaning.into(), tone));
-                tones.push((" ".repeat(GAP), Tone::Plain));
+                tones.push((" ".repeat(GAP), LineStyle::Plain));
             }
             self.pieces(out, tones)?;
         }
@@ -132,7 +132,7 @@ impl Printer {
     pub(super) fn block(
         &self,
         out: &mut dyn io::Write,
-        named: &NamedWorld,
+        named: &NamedEnvironment,
         columns: &Columns,
         block: &Block,
         wanted: impl Fn(usize) -> bool,
@@ -156,7 +156,7 @@ impl Printer {
     pub(super) fn state(
         &self,
         out: &mut dyn io::Write,
-        named: &NamedWorld,
+        named: &NamedEnvironment,
         columns: &Columns,
         before: &[String],
         changes: &[String],
@@ -164,7 +164,7 @@ impl Printer {
         for (op, lines) in [("state", before), ("changed", changes)] {
             for (place, text) in lines.iter().enumerate() {
                 let op = if place == 0 { op } else { "" };
-                let line = Line::new(op, text, Sort::State, Tone::Plain);
+                let line = Line::new(op, text, LineKind::State, LineStyle::Plain);
                 self.line(out, named, columns, Vec::new(), &line)?;
             }
         }
@@ -179,7 +179,7 @@ impl Printer {
         left_out: &str,
     ) -> io::Result<()> {
         let text = format!("{:>time$}  {left_out}", "⋮", time = columns.time);
-        self.pieces(out, vec![(text, Tone::Dim)])
+        self.pieces(out, vec![(text, LineStyle::Dim)])
     }
 
     /// Writes a paragraph, wrapped to the output width.
@@ -187,7 +187,7 @@ impl Printer {
         &self,
         out: &mut dyn io::Write,
         text: &str,
-        tone: Tone,
+        tone: LineStyle,
     ) -> io::Result<()> {
         if chars(text) <= self.width {
             return self.pieces(out, vec![(text.into(), tone)]);
@@ -204,7 +204,7 @@ impl Printer {
     pub(super) fn heavy(&self, out: &mut dyn io::Write, title: &str) -> io::Result<()> {
         let text = if title.is_empty() { String::new() } else { format!("━━ {title} ") };
         let fill = "━".repeat(self.width.saturating_sub(chars(&text)));
-        self.pieces(out, vec![(text + &fill, Tone::Violation)])
+        self.pieces(out, vec![(text + &fill, LineStyle::Violation)])
     }
 
     fn banner(&self, out: &mut dyn io::Write, time: Time, line: &Line) -> io::Result<()> {
@@ -228,7 +228,13 @@ impl Printer {
     }
 
     /// Formats the time and actor columns.
-    fn head(&self, named: &NamedWorld, columns: &Columns, block: &Block, line: &Line) -> Pieces {
+    fn head(
+        &self,
+        named: &NamedEnvironment,
+        columns: &Columns,
+        block: &Block,
+        line: &Line,
+    ) -> StyledLine {
         let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
         let role = match block.role {
             "" => String::new(),
@@ -237,29 +243,29 @@ impl Printer {
         let who =
             fit(&format!("{}{role}", columns.labels.get(&name(named, block.actor))), columns.who);
         let pad = " ".repeat(columns.who - chars(&who) + GAP);
-        let tone = if line.tone == Tone::Dim { Tone::Dim } else { Tone::Strong };
-        vec![(time, Tone::Dim), (who, tone), (pad, Tone::Plain)]
+        let tone = if line.tone == LineStyle::Dim { LineStyle::Dim } else { LineStyle::Strong };
+        vec![(time, LineStyle::Dim), (who, tone), (pad, LineStyle::Plain)]
     }
 
     fn line(
         &self,
         out: &mut dyn io::Write,
-        named: &NamedWorld,
+        named: &NamedEnvironment,
         columns: &Columns,
-        head: Pieces,
+        head: StyledLine,
         line: &Line,
     ) -> io::Result<()> {
         let mut first = head;
         if first.is_empty() {
-            first.push((" ".repeat(columns.time + columns.who + 2 * GAP), Tone::Plain));
+            first.push((" ".repeat(columns.time + columns.who + 2 * GAP), LineStyle::Plain));
         }
         let (op, receivers) = columns.labels.in_column(&line.op, columns.op);
         let op = fit(&op, columns.op);
         let pad = " ".repeat(columns.op - chars(&op) + GAP);
-        first.extend([(op, line.tone), (pad, Tone::Plain)]);
+        first.extend([(op, line.tone), (pad, LineStyle::Plain)]);
         let to = receivers.map(|names| format!("to {names}: ")).unwrap_or_default();
         let mut text = vec![(to + &line.text, line.tone)];
-        text.extend(fates(named, line).map(|fates| (fates, Tone::Fault)));
+        text.extend(fates(named, line).map(|fates| (fates, LineStyle::Fault)));
         let room = self.width.saturating_sub(columns.text()).max(16);
         for (place, row) in wrap(&text, room, GAP).into_iter().enumerate() {
             if place == 0 {
@@ -272,13 +278,13 @@ impl Printer {
         Ok(())
     }
 
-    fn indented(&self, out: &mut dyn io::Write, by: usize, mut row: Pieces) -> io::Result<()> {
-        row.insert(0, (" ".repeat(by), Tone::Plain));
+    fn indented(&self, out: &mut dyn io::Write, by: usize, mut row: StyledLine) -> io::Result<()> {
+        row.insert(0, (" ".repeat(by), LineStyle::Plain));
         self.pieces(out, row)
     }
 
     /// Writes one line, without trailing whitespace.
-    fn pieces(&self, out: &mut dyn io::Write, mut row: Pieces) -> io::Result<()> {
+    fn pieces(&self, out: &mut dyn io::Write, mut row: StyledLine) -> io::Result<()> {
         while let Some((last, _)) = row.last_mut() {
             last.truncate(last.trim_end().len());
             if !last.is_empty() {
@@ -288,7 +294,7 @@ impl Printer {
         }
         for (text, tone) in row {
             let style = style(tone);
-            if self.color && tone != Tone::Plain {
+            if self.color && tone != LineStyle::Plain {
                 write!(out, "{}{text}{}", style.render(), style.render_reset())?;
             } else {
                 write!(out, "{text}")?;
@@ -299,12 +305,12 @@ impl Printer {
 }
 
 /// The name of the node or client that acts; empty for a fault.
-fn name(named: &NamedWorld, actor: Option<Endpoint>) -> String {
+fn name(named: &NamedEnvironment, actor: Option<Endpoint>) -> String {
     actor.map(|actor| named.endpoint(actor)).unwrap_or_default()
 }
 
 /// Describes the network faults that affected a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
-fn fates(named: &NamedWorld, line: &Line) -> Option<String> {
+fn fates(named: &NamedEnvironment, line: &Line) -> Option<String> {
     let (_, first) = line.fates.first()?;
     let alike = line.fates.iter().all(|(_, fault)| fault == first);
     let words = |fault: NetworkFault| match fault {
@@ -330,8 +336,8 @@ fn fates(named: &NamedWorld, line: &Line) -> Option<String> {
 }
 
 /// Word-wraps styled text to `width`, indenting continuation rows.
-fn wrap(text: &[(String, Tone)], width: usize, indent: usize) -> Vec<Pieces> {
-    let mut rows = Rows { rows: vec![Vec::new()], used: 0, fresh: true };
+fn wrap(text: &[(String, LineStyle)], width: usize, indent: usize) -> Vec<StyledLine> {
+    let mut rows = LineWrapper { rows: vec![Vec::new()], used: 0, fresh: true };
     for (piece, tone) in text {
         if rows.used + usize::from(!rows.fresh) + chars(piece) <= width {
             // A segment that fits is kept intact, including its whitespace.
@@ -360,16 +366,16 @@ fn wrap(text: &[(String, Tone)], width: usize, indent: usize) -> Vec<Pieces> {
     rows.rows
 }
 
-struct Rows {
-    rows: Vec<Pieces>,
+struct LineWrapper {
+    rows: Vec<StyledLine>,
     /// The used width of the last row. `fresh` is true while that row contains only indentation.
     used: usize,
     fresh: bool,
 }
 
-impl Rows {
+impl LineWrapper {
     fn next(&mut self, indent: usize) {
-        self.rows.push(vec![(" ".repeat(indent), Tone::Plain)]);
+        self.rows.push(vec![(" ".repeat(indent), LineStyle::Plain)]);
         self.used = indent;
         self.fresh = true;
     }
@@ -384,7 +390,7 @@ impl Rows {
         }
     }
 
-    fn push(&mut self, text: &str, tone: Tone) {
+    fn push(&mut self, text: &str, tone: LineStyle) {
         if text.is_empty() {
             return;
         }

@@ -5,23 +5,23 @@ use std::io;
 use sim_core::Time;
 use sim_core::check::Violation;
 
-use super::Story;
+use super::TextTrace;
 use super::paint::Printer;
-use crate::line::Tone;
+use crate::line::LineStyle;
 use crate::outcome::{Outcome, Verdict};
 use sim_text::durations;
 use sim_text::words::{grouped, many};
 
 pub(super) fn write(
-    story: &Story<'_>,
+    text_trace: &TextTrace<'_>,
     outcome: &Outcome,
     printer: &Printer,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     match &outcome.verdict {
-        Verdict::Violated(violation) => violated(story, violation, printer, out),
+        Verdict::Violated(violation) => violated(text_trace, violation, printer, out),
         Verdict::Passed => {
-            printer.paragraph(out, &format!("passed: {}", summary(outcome)), Tone::Good)?;
+            printer.paragraph(out, &format!("passed: {}", summary(outcome)), LineStyle::Good)?;
             let reached = outcome.counters.reached.iter();
             let reached: Vec<String> =
                 reached.map(|(point, times)| format!("{point} {}", grouped(*times))).collect();
@@ -29,46 +29,46 @@ pub(super) fn write(
                 printer.paragraph(
                     out,
                     &format!("coverage points reached: {}", reached.join(", ")),
-                    Tone::Plain,
+                    LineStyle::Plain,
                 )?;
             }
-            if story.options.is_default() {
+            if text_trace.options.is_default() {
                 let more =
                     "(this is a summary: --all shows every event, and --help lists the filters)";
-                printer.paragraph(out, more, Tone::Dim)?;
+                printer.paragraph(out, more, LineStyle::Dim)?;
             }
             Ok(())
         }
         Verdict::Inconclusive { property, why } => {
             let text = format!("undecided: {property}: {why} ({})", summary(outcome));
-            printer.paragraph(out, &text, Tone::Doubt)
+            printer.paragraph(out, &text, LineStyle::Warning)
         }
     }
 }
 
 /// Writes a violation between two full-width rules.
 fn violated(
-    story: &Story<'_>,
+    text_trace: &TextTrace<'_>,
     violation: &Violation,
     printer: &Printer,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
-    let is_lesson = story.lessons.contains(&violation.property);
+    let is_lesson = text_trace.expected_violations.contains(&violation.property);
     let wanted = if is_lesson { " (the scenario expects this)" } else { "" };
     printer.heavy(out, &format!("VIOLATED: {}{wanted}", violation.property))?;
     let Violation { time, event, .. } = violation;
     let place = match violation.seat {
         Some(seat) => {
-            let who = story.named.seat(seat);
+            let who = text_trace.named.seat(seat);
             format!("Detected on node {who} at {time} (event {event} of the run).")
         }
-        None if *time == story.named.world.end => "Detected at the end of the run.".into(),
+        None if *time == text_trace.named.world.end => "Detected at the end of the run.".into(),
         None => format!("Detected at {time} (event {event} of the run)."),
     };
-    printer.paragraph(out, &place, Tone::Plain)?;
+    printer.paragraph(out, &place, LineStyle::Plain)?;
     writeln!(out)?;
     for line in violation.message.trim_end().lines() {
-        printer.paragraph(out, &line.replace(char::is_control, " "), Tone::Plain)?;
+        printer.paragraph(out, &line.replace(char::is_control, " "), LineStyle::Plain)?;
     }
     printer.heavy(out, "")
 }

@@ -34,21 +34,21 @@ fn lossy() -> World {
 }
 
 #[test]
-fn network_faults_are_told_where_the_message_is_sent() {
-    let told = run(lossy(), vec![ask(5, 0, Request::Put(1))], everything());
-    assert!(told.contains("Copy { value: 1 } (to B: lost; to C: duplicated)\n"), "{told}");
-    assert!(told.contains("1.000ms  A -> B: latency 1.500ms, loss 100% ──"), "{told}");
-    assert!(told.contains("50.000ms  A -> C: as before ──"), "{told}");
+fn network_faults_are_shown_at_the_send() {
+    let output = run(lossy(), vec![ask(5, 0, Request::Put(1))], everything());
+    assert!(output.contains("Copy { value: 1 } (to B: lost; to C: duplicated)\n"), "{output}");
+    assert!(output.contains("1.000ms  A -> B: latency 1.500ms, loss 100% ──"), "{output}");
+    assert!(output.contains("50.000ms  A -> C: as before ──"), "{output}");
     let script = vec![ask(30, 2, Request::Put(7))];
     assert!(run(with_faults(), script, everything()).contains("=> A      c1#1 retry (link cut)\n"));
 }
 
 #[test]
-fn undelivered_messages_are_told_where_they_were_due() {
+fn undelivered_messages_are_shown_at_their_delivery_time() {
     let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[2]) };
     let faults = vec![fault(4, Some(20), clog), fault(7, Some(20), cut)];
-    let told = run(World { faults, ..world() }, vec![ask(5, 0, Request::Put(1))], everything());
+    let output = run(World { faults, ..world() }, vec![ask(5, 0, Request::Put(1))], everything());
     let lines = [
         "  8.000ms  B backup   x  A      Copy { value: 1 }: held by the clogged link\n",
         "  8.000ms  C backup   x  A      Copy { value: 1 }: link cut while in flight\n",
@@ -56,17 +56,17 @@ fn undelivered_messages_are_told_where_they_were_due() {
         " 20.000ms  B backup   <- A      Copy { value: 1 }\n",
     ];
     for line in lines {
-        assert!(told.contains(line), "{line} is not in\n{told}");
+        assert!(output.contains(line), "{line} is not in\n{output}");
     }
 }
 
 #[test]
-fn a_crash_in_a_step_says_how_far_it_came_and_a_restart_what_is_left() {
+fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
     let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: true };
     let refuses = FaultKind::Disk { seats: vec![Seat(0)], ails: Ailment::Fails };
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script = vec![ask(5, 0, Request::Put(1)), ask(31, 0, Request::Put(2))];
-    let told = run(World { faults, ..world() }, script, everything());
+    let output = run(World { faults, ..world() }, script, everything());
     let lines = [
         "───── 2.000ms  crash B during its next step ───",
         "                      crash     after ",
@@ -78,7 +78,7 @@ fn a_crash_in_a_step_says_how_far_it_came_and_a_restart_what_is_left() {
         " 40.000ms  A primary  restart   finds on disk: Value(1)\n",
     ];
     for line in lines {
-        assert!(told.contains(line), "{line} is not in\n{told}");
+        assert!(output.contains(line), "{line} is not in\n{output}");
     }
 }
 
@@ -88,10 +88,10 @@ fn an_operation_without_an_answer_is_unknown() {
     let mut world = World { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
     world.clients.retry = Duration::from_millis(15);
-    let told = run(world, vec![ask(5, 0, Request::Get)], everything());
-    assert!(told.contains("  5.000ms  A down     x  c1     c1#1 Get: A is down\n"), "{told}");
-    assert!(told.contains(" 20.000ms  c1         => B      c1#1 retry\n"), "{told}");
-    assert!(told.contains("unknown   c1#1 Get: no reply in 40ms, may still take\n"), "{told}");
+    let output = run(world, vec![ask(5, 0, Request::Get)], everything());
+    assert!(output.contains("  5.000ms  A down     x  c1     c1#1 Get: A is down\n"), "{output}");
+    assert!(output.contains(" 20.000ms  c1         => B      c1#1 retry\n"), "{output}");
+    assert!(output.contains("unknown   c1#1 Get: no reply in 40ms, may still take\n"), "{output}");
 }
 
 #[test]
@@ -102,10 +102,10 @@ fn colours_change_nothing_but_colours() {
         let colored = run(world, script(), StoryOptions { color: true, ..everything() });
         assert!(colored.contains("\x1b[33m"), "faults are yellow");
         assert!(colored.contains("\x1b[31m"), "violations are red");
-        let told = without_colors(&colored);
+        let output = without_colors(&colored);
         let legend = "           milestone  fault  answered  not answered  violated  detail\n";
-        assert_eq!(told.replacen(legend, "", 1), plain);
-        assert!(told.contains(legend), "{told}");
+        assert_eq!(output.replacen(legend, "", 1), plain);
+        assert!(output.contains(legend), "{output}");
     }
 }
 
@@ -121,29 +121,29 @@ fn no_line_is_wider_than_the_page_whatever_the_names() {
         for width in [50, 80, 120] {
             for world in [with_faults(), lossy()] {
                 let options = StoryOptions { width, ..everything() };
-                let told = run_as(names, world, script(), options);
-                let longest = told.lines().map(|line| line.chars().count()).max();
-                assert!(longest <= Some(width), "{longest:?} columns of {width}:\n{told}");
-                assert!(told.lines().all(|line| line.trim_end() == line), "no blanks at an end");
+                let output = run_as(names, world, script(), options);
+                let longest = output.lines().map(|line| line.chars().count()).max();
+                assert!(longest <= Some(width), "{longest:?} columns of {width}:\n{output}");
+                assert!(output.lines().all(|line| line.trim_end() == line), "no blanks at an end");
             }
         }
     }
 }
 
 #[test]
-fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
+fn a_long_failing_run_shows_its_last_events_and_faults() {
     let script = |last| {
         let mut script: Vec<_> = (0..11).map(|n| ask(2 + 8 * n, 0, Request::Put(n))).collect();
         script.push(ask(90, 0, Request::Put(last)));
         script
     };
-    let told = run(with_faults(), script(13), StoryOptions::default());
+    let output = run(with_faults(), script(13), StoryOptions::default());
     assert!(
-        told.contains("        ⋮  26 events omitted\n───── 20.000ms  partition A,B | C ─"),
-        "{told}"
+        output.contains("        ⋮  26 events omitted\n───── 20.000ms  partition A,B | C ─"),
+        "{output}"
     );
-    assert!(!told.contains("Copy { value: 0 }"), "{told}");
-    assert!(told.contains("VIOLATED  no_thirteen"), "{told}");
+    assert!(!output.contains("Copy { value: 0 }"), "{output}");
+    assert!(output.contains("VIOLATED  no_thirteen"), "{output}");
     let options = StoryOptions {
         around_violation: Some(Duration::from_millis(3)),
         ..StoryOptions::default()
@@ -159,63 +159,72 @@ fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
 }
 
 #[test]
-fn writes_that_a_crash_lost_long_before_a_violation_are_told() {
+fn early_lost_writes_are_shown() {
     let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: false };
     let mut world = World { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
     world.disk.fsync = Delay::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> = (0..11).map(|n| ask(2 + 8 * n, 0, Request::Put(n))).collect();
     script.push(ask(90, 0, Request::Put(13)));
-    let told = run(world, script, StoryOptions::default());
-    let (_, later) = told.split_once("loses Value(0)").unwrap_or_else(|| panic!("{told}"));
-    assert!(later.contains('⋮'), "the events after it are left out: {told}");
+    let output = run(world, script, StoryOptions::default());
+    let (_, later) = output.split_once("loses Value(0)").unwrap_or_else(|| panic!("{output}"));
+    assert!(later.contains('⋮'), "the events after it are left out: {output}");
 }
 
 #[test]
-fn a_history_is_judged_with_the_operations_that_are_at_fault() {
+fn a_history_violation_shows_the_offending_operations() {
     let script = (0..9).map(|n| ask(2 + 11 * n, 0, Request::Put(n))).collect();
     let says = "key x is not linearizable: these 2 fit in no order (ms)\n  c1#2  13.000..19.000  \
                 put 1  told   1\nno order lets c1#2 be told 1:\n";
-    let told = tell(&Names::letters(3), world(), &world(), script, everything(), Some(says));
-    assert!(told.contains("━━ VIOLATED: linearizable ━━━"), "{told}");
-    assert!(told.contains("Detected at the end of the run.\n\nkey x"), "{told}");
-    assert!(told.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
+    let output = render(&Names::letters(3), world(), &world(), script, everything(), Some(says));
+    assert!(output.contains("━━ VIOLATED: linearizable ━━━"), "{output}");
+    assert!(output.contains("Detected at the end of the run.\n\nkey x"), "{output}");
+    assert!(output.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
     let script = (0..9).map(|n| ask(2 + 11 * n, 0, Request::Put(n))).collect();
     let options = StoryOptions::default();
-    let told = tell(&Names::letters(3), world(), &world(), script, options, Some(says));
-    assert!(told.contains("c1#2 Put(1) = 1 after 6ms\n        ⋮  "), "it ends there\n{told}");
-    assert!(!told.contains("c1#5 Put(4)"), "{told}");
+    let output = render(&Names::letters(3), world(), &world(), script, options, Some(says));
+    assert!(output.contains("c1#2 Put(1) = 1 after 6ms\n        ⋮  "), "it ends there\n{output}");
+    assert!(!output.contains("c1#5 Put(4)"), "{output}");
 }
 
 #[test]
-fn only_the_selection_is_told_and_the_faults() {
+fn filters_hide_everything_else_except_faults() {
     let script = || vec![ask(5, 0, Request::Put(41)), ask(75, 0, Request::Get)];
     let options = |nodes: &[&str], kinds: &[&str]| StoryOptions {
         nodes: nodes.iter().map(ToString::to_string).collect(),
         kinds: kinds.iter().map(ToString::to_string).collect(),
         ..StoryOptions::default()
     };
-    let told = run(with_faults(), script(), options(&["C"], &[]));
-    assert!(told.contains("C backup   <- A") && told.contains("-> *      Copy"), "{told}");
-    assert!(told.contains("───── 71.000ms  crash B") && !told.contains("B backup   <-"), "{told}");
-    let told = run(with_faults(), script(), options(&["c1"], &[]));
-    assert!(told.contains("c1         => A") && told.contains("A primary  <= c1#2"), "{told}");
-    assert!(!told.contains("<- A"), "{told}");
-    let told = run(with_faults(), script(), options(&[], &["copied"]));
-    assert!(told.contains("-> A      Copied") && told.contains("A busy     <- B"), "{told}");
-    assert!(told.contains("reached   copied"), "with what came of it\n{told}");
-    assert!(told.contains("── 20.000ms  partition A,B | C ─") && !told.contains("<= c1"), "{told}");
-    let told = run(with_faults(), script(), options(&["B"], &["timer"]));
-    assert!(told.contains("timer     Again in 30ms") && !told.contains("-> *"), "{told}");
+    let output = run(with_faults(), script(), options(&["C"], &[]));
+    assert!(output.contains("C backup   <- A") && output.contains("-> *      Copy"), "{output}");
+    assert!(
+        output.contains("───── 71.000ms  crash B") && !output.contains("B backup   <-"),
+        "{output}"
+    );
+    let output = run(with_faults(), script(), options(&["c1"], &[]));
+    assert!(
+        output.contains("c1         => A") && output.contains("A primary  <= c1#2"),
+        "{output}"
+    );
+    assert!(!output.contains("<- A"), "{output}");
+    let output = run(with_faults(), script(), options(&[], &["copied"]));
+    assert!(output.contains("-> A      Copied") && output.contains("A busy     <- B"), "{output}");
+    assert!(output.contains("reached   copied"), "with what came of it\n{output}");
+    assert!(
+        output.contains("── 20.000ms  partition A,B | C ─") && !output.contains("<= c1"),
+        "{output}"
+    );
+    let output = run(with_faults(), script(), options(&["B"], &["timer"]));
+    assert!(output.contains("timer     Again in 30ms") && !output.contains("-> *"), "{output}");
     let between = StoryOptions { from: Some(ms(6)), until: Some(ms(9)), ..StoryOptions::default() };
-    let told = run(with_faults(), script(), between);
-    assert!(told.contains("\n  6.000ms") && told.contains("\n  9.000ms"), "{told}");
-    assert!(!told.contains("\n  5.000ms") && !told.contains(" 11.000ms"), "{told}");
+    let output = run(with_faults(), script(), between);
+    assert!(output.contains("\n  6.000ms") && output.contains("\n  9.000ms"), "{output}");
+    assert!(!output.contains("\n  5.000ms") && !output.contains(" 11.000ms"), "{output}");
 }
 
 /// The starting position of each column, according to the headings.
-fn columns(told: &str) -> [usize; 3] {
-    let legend = told.lines().find(|line| line.contains("details")).expect("a legend");
-    ["who", "action", "details"].map(|title| legend.find(title).expect("its title"))
+fn columns(output: &str) -> [usize; 3] {
+    let legend = output.lines().find(|line| line.contains("details")).expect("a legend");
+    ["who", "action", "details"].map(|title| legend.find(title).expect("the legend has this title"))
 }
 
 #[test]
@@ -226,15 +235,15 @@ fn columns_never_move() {
         for end in [ms(100), Time::ZERO + Duration::from_secs(100 * 3_600)] {
             for width in [80, 120, 200] {
                 let script = vec![ask(5, 0, Request::Put(41)), ask(68, 2, Request::Put(14))];
-                let options = StoryOptions { width, states: States::All, ..everything() };
-                let told = run_as(&names, World { end, ..with_faults() }, script, options);
-                let columns = columns(&told);
-                let story = told.split("\n\n").nth(2).expect("what happened");
-                for line in story.lines().filter(|line| !line.starts_with("──")) {
+                let options = StoryOptions { width, states: StateFilter::All, ..everything() };
+                let output = run_as(&names, World { end, ..with_faults() }, script, options);
+                let columns = columns(&output);
+                let text_trace = output.split("\n\n").nth(2).expect("the trace has a body");
+                for line in text_trace.lines().filter(|line| !line.starts_with("──")) {
                     for begins in columns {
                         let before = line.chars().take(begins).skip(begins - 2);
                         let is_gap = before.collect::<String>().trim().is_empty();
-                        assert!(is_gap, "{columns:?} of {width}: {line}\n{told}");
+                        assert!(is_gap, "{columns:?} of {width}: {line}\n{output}");
                     }
                 }
             }
@@ -243,11 +252,11 @@ fn columns_never_move() {
 }
 
 #[test]
-fn of_a_run_that_broke_nothing_the_plot_is_told() {
+fn a_passing_run_is_summarised() {
     let script = || vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(42))];
-    let told = run(with_faults(), script(), StoryOptions::default());
+    let output = run(with_faults(), script(), StoryOptions::default());
     for part in ["20.000ms  partition A,B | C ─", "90.000ms  restart B ─"] {
-        assert!(told.contains(part), "{part}: {told}");
+        assert!(output.contains(part), "{part}: {output}");
     }
     let lines = [
         " 30.000ms  c2         => C      c2#1 Put(7)\n",
@@ -260,23 +269,23 @@ fn of_a_run_that_broke_nothing_the_plot_is_told() {
         "                      warning   was down\n",
     ];
     for line in lines {
-        assert!(told.contains(line), "{line} is not in\n{told}");
+        assert!(output.contains(line), "{line} is not in\n{output}");
     }
     for detail in ["timer", "disk ", "-> *", "<- A", "  A primary  start"] {
-        assert!(!told.contains(detail), "{detail}: {told}");
+        assert!(!output.contains(detail), "{detail}: {output}");
     }
     // A failing run is only summarised on request.
     let broken = || vec![ask(30, 2, Request::Put(7)), ask(68, 0, Request::Put(13))];
     let options = StoryOptions { plot: true, ..StoryOptions::default() };
-    let told = run(with_faults(), broken(), options);
-    assert!(!told.contains("timer") && told.contains("VIOLATED  no_thirteen"), "{told}");
-    assert!(told.contains("━━ VIOLATED: no_thirteen ━"), "{told}");
+    let output = run(with_faults(), broken(), options);
+    assert!(!output.contains("timer") && output.contains("VIOLATED  no_thirteen"), "{output}");
+    assert!(output.contains("━━ VIOLATED: no_thirteen ━"), "{output}");
 }
 
 #[test]
-fn a_state_is_told_before_and_after_each_step() {
+fn states_are_shown_for_each_step() {
     let script = || vec![ask(5, 0, Request::Put(41))];
-    let told = run(world(), script(), StoryOptions { states: States::All, ..everything() });
+    let output = run(world(), script(), StoryOptions { states: StateFilter::All, ..everything() });
     let lines = [
         "\
   0.000ms  A primary  start
@@ -300,16 +309,16 @@ fn a_state_is_told_before_and_after_each_step() {
 ",
     ];
     for part in lines {
-        assert!(told.contains(part), "{part} is not in\n{told}");
+        assert!(output.contains(part), "{part} is not in\n{output}");
     }
-    let only_b = States::Of(vec!["B".into()]);
-    let told = run(world(), script(), StoryOptions { states: only_b, ..everything() });
-    assert_eq!(told.matches("state  ").count(), 1, "{told}");
-    assert_eq!(told.matches("changed").count(), 1, "{told}");
-    let told = run(world(), script(), everything());
-    assert!(!told.contains("state  ") && !told.contains("changed"), "{told}");
-    let wrong = StoryOptions { states: States::Of(vec!["c1".into()]), ..everything() };
-    let why = wrong.check(&Names::letters(3), 3, &[]).expect_err("clients have no state to tell");
+    let only_b = StateFilter::Of(vec!["B".into()]);
+    let output = run(world(), script(), StoryOptions { states: only_b, ..everything() });
+    assert_eq!(output.matches("state  ").count(), 1, "{output}");
+    assert_eq!(output.matches("changed").count(), 1, "{output}");
+    let output = run(world(), script(), everything());
+    assert!(!output.contains("state  ") && !output.contains("changed"), "{output}");
+    let wrong = StoryOptions { states: StateFilter::Of(vec!["c1".into()]), ..everything() };
+    let why = wrong.check(&Names::letters(3), 3, &[]).expect_err("only nodes report their state");
     assert!(why.starts_with("unknown node `c1`"), "{why}");
 }
 
@@ -330,7 +339,7 @@ fn an_error_about_an_unknown_name_lists_the_known_ones() {
     );
     assert!(check(&["n3"], &[]).is_err());
     assert!(check(&["c4"], &[]).is_err() && check(&["c0"], &[]).is_err());
-    let message = check(&[], &["Copyed"]).expect_err("there is none");
+    let message = check(&[], &["Copyed"]).expect_err("the name is unknown");
     assert!(message.starts_with("unknown kind of event `Copyed`: did you mean"));
     let backwards = StoryOptions { from: Some(ms(2)), until: Some(ms(1)), ..everything() };
     assert!(backwards.check(&Names::letters(3), 3, &[]).is_err());
@@ -341,7 +350,7 @@ fn a_swarm_begins_with_what_its_seed_drew() {
     let mut drawn = with_faults();
     drawn.nodes = 5;
     drawn.disk.fsync = Delay::Fixed(Duration::from_nanos(2_345_678));
-    let told = tell(&Names::letters(3), drawn, &world(), Vec::new(), everything(), None);
+    let output = render(&Names::letters(3), drawn, &world(), Vec::new(), everything(), None);
     let expected = "\
 seed 7: nodes A, B, C, D, E; duration 100ms
 
@@ -353,7 +362,7 @@ randomly chosen for this seed:
   71.000ms  crash B, until 90.000ms
 
 ";
-    assert!(told.starts_with(expected), "{told}");
+    assert!(output.starts_with(expected), "{output}");
 }
 
 #[test]

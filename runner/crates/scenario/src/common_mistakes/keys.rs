@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 use sim_core::Duration;
 use sim_yaml::Node;
 
-use crate::remedy::{Remedy, cut, replace, set, set_at, write};
+use crate::remedy::{Suggestion, cut, replace, set, set_at, write};
 use crate::schema::Document;
 use crate::shape::{Shape, shape_of};
 
@@ -16,7 +16,7 @@ pub(super) fn misplaced(
     (map, key): (&Node, &str),
     above: &[String],
     span: &Range<usize>,
-) -> Option<(String, Remedy)> {
+) -> Option<(String, Suggestion)> {
     let (_, value) = map.entry(key).filter(|(entry, _)| entry.span == *span)?;
     let above: Vec<&str> = above.iter().map(String::as_str).collect();
     match above[..] {
@@ -67,11 +67,11 @@ const NAMES: [(&[&str], &str, &str); 6] = [
 const FAULTS: [(&str, &str); 4] =
     [("stop", "crash"), ("split", "partition"), ("begin", "at"), ("end", "until")];
 
-fn called(name: &str) -> Remedy {
+fn called(name: &str) -> Suggestion {
     write(name).in_words(format!("use `{name}` instead"))
 }
 
-fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)> {
+fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Suggestion)> {
     let what = format!("unknown key `{key}` in a fault");
     if let Some((_, here)) = FAULTS.iter().find(|(theirs, _)| *theirs == key) {
         return Some((what, called(here)));
@@ -90,7 +90,7 @@ fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)>
 }
 
 /// Recognises a key that belongs in a different section.
-fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String, Remedy)> {
+fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String, Suggestion)> {
     static SHAPE: OnceLock<Shape> = OnceLock::new();
     let document = SHAPE.get_or_init(shape_of::<Document>);
     let has = |shape: &Shape| shape.keys.iter().any(|(known, _)| *known == key);

@@ -10,19 +10,19 @@ use sim_core::rng::Key;
 use sim_core::{Duration, Fate};
 
 /// Combines two deciders, passing each decision of the first to the second as its proposed value.
-pub(crate) fn in_turn(
+pub(crate) fn chained(
     first: Option<SharedDecider>,
     second: Option<SharedDecider>,
 ) -> Option<SharedDecider> {
     match (first, second) {
-        (Some(first), Some(second)) => Some(Rc::new(RefCell::new(InTurn(first, second)))),
+        (Some(first), Some(second)) => Some(Rc::new(RefCell::new(ChainedDecider(first, second)))),
         (first, second) => first.or(second),
     }
 }
 
-struct InTurn(SharedDecider, SharedDecider);
+struct ChainedDecider(SharedDecider, SharedDecider);
 
-impl InTurn {
+impl ChainedDecider {
     fn ask<T>(&self, drawn: T, decide: impl Fn(&mut dyn Decider, T) -> T) -> T {
         let decided = decide(&mut *self.0.borrow_mut(), drawn);
         decide(&mut *self.1.borrow_mut(), decided)
@@ -31,7 +31,7 @@ impl InTurn {
 
 // Every trait method must be forwarded, including any that are added later.
 #[deny(clippy::missing_trait_methods)]
-impl Decider for InTurn {
+impl Decider for ChainedDecider {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
         self.ask(drawn, |decider, drawn| decider.fate(sent, drawn))
     }

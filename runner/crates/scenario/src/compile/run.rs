@@ -1,0 +1,125 @@
+//! Compiles the keys that control a run as a whole: `run`, `ties` and `limits`.
+
+use std::ops::Range;
+
+use sim_core::time::{Duration, Time};
+use sim_core::world::Limits;
+
+use super::diagnostics::{Diagnostics, given, section};
+use crate::de::Spanned;
+use crate::remedy::{meant, set, set_at, write};
+use crate::schema::{Document, RunSpec};
+
+/// The run's phases and seeds. A field is `None` if it is invalid or does not apply.
+#[derive(Default)]
+pub(super) struct RunSettings {
+    pub(super) end: Option<Time>,
+    pub(super) chaos: Option<Time>,
+    pub(super) seeds: Option<Range<u64>>,
+}
+
+pub(super) fn run(check: &mut Diagnostics<'_>, document: &Document) -> RunSettings {
+    let Some(at) = &document.run else {
+        check.missing("missing required key `run`", set_at(["run"], RUN));
+        return RunSettings::default();
+    };
+    let Some(spec) = &at.value else { return RunSettings::default() };
+    let seeds = match &spec.seeds {
+        Some(seeds) => seeds.value.as_ref().map(|seeds| seeds.0.clone()),
+        None => Some(SEEDS),
+    };
+    let swarm = document.swarm.is_some();
+    match (swarm, &spec.length, &spec.chaos, &spec.calm) {
+        (false, Some(_), None, None) => {
+            let length = check.positive(&spec.length, "`for`", write("20s"));
+            RunSettings { end: length.map(|length| Time::ZERO + length), chaos: None, seeds }
+        }
+        (true, None, Some(_), Some(_)) => {
+            let chaos = check.positive(&spec.chaos, "`chaos`", write("60s"));
+            let help =
+                write("10s").because("liveness properties are checked during the calm phase");
+            let calm = check.positive(&spec.calm, "`calm`", help);
+            let chaos = chaos.map(|chaos| Time::ZERO + chaos);
+            let end = chaos.zip(calm).map(|(chaos, calm)| chaos + calm);
+            RunSettings { end, chaos, seeds }
+        }
+        (true, ..) => {
+            let wrong = spec.length.as_ref().map_or(&at.span, |length| &length.span);
+            let written = |at: &Option<Spanned<Duration>>| {
+                Some(check.text[at.as_ref()?.span.clone()].to_owned())
+            };
+            let chaos = written(&spec.chaos).or_else(|| written(&spec.length));
+            let chaos = chaos.unwrap_or_else(|| "60s".into());
+            let calm = written(&spec.calm).unwrap_or_else(|| "10s".into());
+            let help = set_at(
+                ["run"],
+                format!("{{ chaos: {chaos}, calm: {calm}, seeds: {} }}", seeds_of(check, spec)),
+            );
+            check.error(
+                wrong,
+                "`run` must specify `chaos` and `calm` when the scenario contains a `swarm`",
+                help,
+            );
+            RunSettings { seeds, ..RunSettings::default() }
+        }
+        (false, length, chaos, calm) => {
+            let wrong = chaos.as_ref().or(calm.as_ref()).map_or(&at.span, |at| &at.span);
+            if length.is_none() && chaos.is_none() && calm.is_none() {
+                check.error(
+                    wrong,
+                    "`run` is missing the required key `for`, the length of a run",
+                    set("for", "20s"),
+                );
+                return RunSettings { seeds, ..RunSettings::default() };
+            }
+            let given = [length, chaos, calm].into_iter().filter_map(given);
+            let whole = Duration::from_nanos(given.map(Duration::as_nanos).sum());
+            let whole = if whole.is_zero() { Duration::from_secs(20) } else { whole };
+            let help =
+                set_at(["run"], format!("{{ for: {whole}, seeds: {} }}", seeds_of(check, spec)));
+            check.error(
+                wrong,
+                "`chaos` and `calm` can only be used in a scenario that contains a `swarm`",
+                help,
+            );
+            RunSettings { seeds, ..RunSettings::default() }
+        }
+    }
+}
+
+/// The source text of `seeds`, or an example if it is missing or invalid.
+fn seeds_of(check: &Diagnostics<'_>, spec: &RunSpec) -> String {
+    let written = spec.seeds.as_ref().filter(|at| at.value.is_some());
+    written.map_or("0..1_000", |at| &check.text[at.span.clone()]).to_owned()
+}
+
+/// The default seeds.
+const SEEDS: Range<u64> = 0..1_000;
+
+/// An example value for `run`, used in suggested fixes.
+const RUN: &str = "{ for: 20s, seeds: 0..1_000 }";
+
+pub(super) fn seeded_ties(check: &mut Diagnostics<'_>, document: &Document) -> bool {
+    let Some(Spanned { span, value: Some(text) }) = &document.ties else { return false };
+    if !["seeded", "arrival"].contains(&text.as_str()) {
+        let help = meant(text, ["seeded", "arrival"], "The choices are");
+        check.error(span, format!("`{text}` is not a valid value here"), help);
+    }
+    text == "seeded"
+}
+
+pub(super) fn limits(check: &mut Diagnostics<'_>, document: &Document) -> Limits {
+    let mut limits = Limits::default();
+    let Some(spec) = section(&document.limits) else { return limits };
+    limits.events = given(&spec.events).unwrap_or(limits.events);
+    limits.events_at_one_instant =
+        given(&spec.events_at_one_instant).unwrap_or(limits.events_at_one_instant);
+    let zero = [
+        spec.events.as_ref().filter(|at| at.value == Some(0)).map(|at| &at.span),
+        spec.events_at_one_instant.as_ref().filter(|at| at.value == Some(0)).map(|at| &at.span),
+    ];
+    for span in zero.into_iter().flatten() {
+        check.error(span, "the event limit must be at least 1", write("1"));
+    }
+    limits
+}

@@ -1,0 +1,193 @@
+//! The final verdict of a sweep, its wording and its exit code.
+
+use super::Determinism;
+use sim_record::checklist::Conclusion;
+use sim_record::property_results::groups;
+use sim_record::run::signals;
+use sim_record::summary::Summary;
+use sim_search::progress::so_far;
+use sim_text::words::{grouped, listed, many};
+
+/// The verdict of a sweep, with its reasons.
+#[derive(Clone, Debug)]
+pub struct FinalVerdict {
+    /// The kind of verdict.
+    pub word: VerdictKind,
+    /// The reasons, each a sentence without a full stop.
+    pub why: Vec<String>,
+    /// The reasons that qualify the verdict, such as unchecked properties and settings that were not applied as
+    /// written.
+    pub caveats: Vec<String>,
+}
+
+impl FinalVerdict {
+    /// The verdict of a sweep.
+    pub fn of(summary: &Summary, determinism: Option<&Determinism>, interrupted: bool) -> Self {
+        let mut ending = Self::of_the_runs(summary, determinism, interrupted);
+        ending.caveats.extend(summary.warnings().iter().map(|it| format!("warning: {it}")));
+        ending.why.extend_from_slice(&ending.caveats);
+        ending
+    }
+
+    /// A verdict without caveats.
+    pub const fn new(word: VerdictKind, why: Vec<String>) -> Self {
+        Self { word, why, caveats: Vec::new() }
+    }
+
+    fn of_the_runs(
+        summary: &Summary,
+        determinism: Option<&Determinism>,
+        interrupted: bool,
+    ) -> Self {
+        if interrupted {
+            let broken = match summary.has_failed() {
+                true => broken(summary, false),
+                false => String::from("no violation so far"),
+            };
+            return Self::new(
+                VerdictKind::Interrupted,
+                vec![format!("after {}", so_far(summary)), broken],
+            );
+        }
+        if let Some(difference) = determinism.and_then(|found| found.difference.as_ref()) {
+            let mut why = vec![format!("two runs of seed {} differ", difference.seed)];
+            why.extend(summary.has_failed().then(|| broken(summary, false)));
+            return Self::new(VerdictKind::Inconclusive, why);
+        }
+        match summary.conclusion() {
+            Conclusion::Passed(pass) => {
+                let caveats = pass.exceptions();
+                Self {
+                    word: VerdictKind::Passed,
+                    why: vec![passed(summary, caveats.is_empty())],
+                    caveats,
+                }
+            }
+            Conclusion::Violated => Self::new(VerdictKind::Failed, vec![broken(summary, false)]),
+            Conclusion::Unmet(why) => Self::new(VerdictKind::Unmet, why),
+            Conclusion::Inconclusive(why) => Self::new(VerdictKind::Inconclusive, why),
+        }
+    }
+
+    /// Combines several verdicts into the worst one, with a count of each kind. `all` includes sweeps that did not run,
+    /// and `of` is the noun for one sweep, such as "scenario".
+    pub fn together(endings: &[&Self], all: usize, of: &str) -> Self {
+        const WORST_FIRST: [VerdictKind; 5] = [
+            VerdictKind::Interrupted,
+            VerdictKind::Failed,
+            VerdictKind::Unmet,
+            VerdictKind::Inconclusive,
+            VerdictKind::Passed,
+        ];
+        let came_to = |word: VerdictKind| {
+            endings.iter().filter(|verdict| verdict.word == word).count() as u64
+        };
+        let mut caveats: Vec<String> =
+            endings.iter().flat_map(|verdict| verdict.caveats.clone()).collect();
+        caveats.sort_unstable();
+        caveats.dedup();
+        let of = many(all as u64, of);
+        let word = WORST_FIRST.into_iter().find(|word| came_to(*word) > 0);
+        let word = word.unwrap_or(VerdictKind::Inconclusive);
+        let first = match word {
+            VerdictKind::Passed if caveats.is_empty() => format!("all expectations met in {of}"),
+            VerdictKind::Passed => format!("no failure in {of}"),
+            VerdictKind::Interrupted => format!("during the {} of {of}", ordinal(endings.len())),
+            VerdictKind::Unmet => {
+                format!("{} of {of} did not behave as expected", grouped(came_to(word)))
+            }
+            word => format!("{} of {of} {}", grouped(came_to(word)), word.name()),
+        };
+        let others =
+            WORST_FIRST.into_iter().filter(|other| *other != word && *other != VerdictKind::Passed);
+        let others = others.filter(|other| came_to(*other) > 0);
+        let others = others.map(|other| format!("{} {}", grouped(came_to(other)), other.name()));
+        let mut why: Vec<String> = std::iter::once(first).chain(others).collect();
+        if caveats.len() <= MAX_CAVEATS {
+            why.extend_from_slice(&caveats);
+        } else {
+            let count = endings.iter().filter(|verdict| !verdict.caveats.is_empty()).count() as u64;
+            why.push(format!(
+                "{} had warnings or unchecked expectations (see summary.json for details)",
+                grouped(count)
+            ));
+        }
+        Self { word, why, caveats }
+    }
+}
+
+/// The kind of verdict that a sweep reached.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum VerdictKind {
+    /// All expectations are met.
+    Passed,
+    /// A seed violated a property that must hold.
+    Failed,
+    /// An expected coverage point, violation or measurement did not occur.
+    Unmet,
+    /// Nothing failed, but the evidence is insufficient for a pass.
+    Inconclusive,
+    /// A signal ended the sweep early.
+    Interrupted,
+}
+
+impl VerdictKind {
+    /// The name in JSON.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Passed => "passed",
+            Self::Failed => "failed",
+            Self::Unmet => "unmet",
+            Self::Inconclusive => "inconclusive",
+            Self::Interrupted => "interrupted",
+        }
+    }
+
+    /// The exit code of the process.
+    pub fn exit_code(self) -> u8 {
+        match self {
+            Self::Passed => 0,
+            Self::Failed | Self::Unmet => 1,
+            Self::Inconclusive => 3,
+            Self::Interrupted => signals::exit_code(),
+        }
+    }
+}
+
+/// The maximum number of caveats that a combined verdict lists in full.
+const MAX_CAVEATS: usize = 1;
+
+/// Formats an ordinal such as `1st`, `12th` or `23rd`.
+fn ordinal(number: usize) -> String {
+    let ending = match (number % 10, number % 100) {
+        (_, 11..=13) => "th",
+        (1, _) => "st",
+        (2, _) => "nd",
+        (3, _) => "rd",
+        _ => "th",
+    };
+    format!("{number}{ending}")
+}
+
+fn passed(summary: &Summary, is_complete: bool) -> String {
+    let (lessons, runs) = (broken(summary, true), many(summary.ran, "run"));
+    match (lessons.is_empty(), is_complete) {
+        (false, _) => format!("as expected, {lessons}"),
+        (true, true) => format!("all expectations met in {runs}"),
+        (true, false) => format!("no violation in {runs}"),
+    }
+}
+
+/// Describes either the expected or the unexpected violations. Returns an empty string if there are none.
+fn broken(summary: &Summary, expected: bool) -> String {
+    let failed = groups(summary);
+    let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);
+    let (names, counts): (Vec<&str>, Vec<u64>) =
+        failed.map(|(property, failures)| (property, failures.count)).unzip();
+    if names.is_empty() {
+        return String::new();
+    }
+    let were = if names.len() == 1 { "was" } else { "were" };
+    let of = many(summary.ran, "run");
+    format!("{} {were} violated in {} of {of}", listed(&names), grouped(counts.iter().sum()))
+}
