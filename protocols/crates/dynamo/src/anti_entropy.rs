@@ -1,4 +1,4 @@
-//! Anti-entropy: two nodes compare hashes of the keys that both should have, and send each other only the parts that differ
+//! Anti-entropy: two nodes compare hashes of the keys that they both replicate, and exchange only the parts that differ
 //! (DeCandia et al. 2007, §4.7).
 
 use sim_protocol_parts::prelude::*;
@@ -7,13 +7,14 @@ use sim_protocol_parts::ring::place;
 use super::wire::{Copies, Message};
 use super::{Dynamo, Placement, Siblings};
 
-/// The key space has so many parts, each with a hash of its own.
+/// The number of separately hashed parts into which the key space is divided.
 const PARTS: usize = 64;
 
-/// For each other node, a hash of each part of the keys that both should have. A new copy changes one hash a replica, so a
-/// comparison costs the same with any number of keys.
+/// For each peer, one hash per part of the key space, covering the keys that both nodes replicate.
+///
+/// A write updates one hash per replica, so the cost of a comparison does not depend on the number of keys.
 #[derive(Clone, Default)]
-pub(super) struct Digests(BTreeMap<NodeId, Box<[u64; PARTS]>>);
+pub(super) struct Digests(SortedMap<NodeId, Rc<[u64; PARTS]>>);
 
 impl fmt::Debug for Digests {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -34,7 +35,7 @@ impl Digests {
         digests
     }
 
-    /// Replaces a copy by another one.
+    /// Updates the hashes when the copy of `key` changes from `before` to `now`.
     pub(super) fn change(
         &mut self,
         me: NodeId,
@@ -48,28 +49,29 @@ impl Digests {
             let hash = |copy: Option<&Rc<Siblings>>| copy.map_or(0, |copy| content(&(key, copy)));
             let change = hash(before) ^ hash(now);
             for node in replicas.iter().filter(|node| *node != me) {
-                self.0.entry(node).or_insert_with(|| Box::new([0; PARTS]))[part(key)] ^= change;
+                let hashes = self.0.entry(node).or_insert_with(|| Rc::new([0; PARTS]));
+                Rc::make_mut(hashes)[part(key)] ^= change;
             }
         }
     }
 
-    fn of(&self, node: NodeId) -> [u64; PARTS] {
-        self.0.get(&node).map_or([0; PARTS], |hashes| **hashes)
+    fn of(&self, node: NodeId) -> Rc<[u64; PARTS]> {
+        self.0.get(&node).cloned().unwrap_or_else(|| Rc::new([0; PARTS]))
     }
 }
 
 impl Dynamo {
-    /// Starts a comparison with the next node: all take their turn.
+    /// Starts an anti-entropy exchange with the next peer, in round-robin order.
     pub(super) fn compare(&self, cx: &mut Context<Self>) {
         let peers = cx.peers();
         if !peers.is_empty() {
             let next = peers.get(self.ticks as usize % peers.len());
-            let (epoch, hashes) = (self.placement.epoch(), Rc::from(self.digests.of(next)));
+            let (epoch, hashes) = (self.placement.epoch(), self.digests.of(next));
             cx.send(next, Message::Hashes { epoch, hashes });
         }
     }
 
-    /// Sends a node the copies in the parts that differ. It sends its own when it is its turn.
+    /// Sends the peer this node's copies of the keys in every part whose hashes differ.
     pub(super) fn on_hashes(
         &self,
         cx: &mut Context<Self>,
@@ -84,7 +86,7 @@ impl Dynamo {
             return;
         }
         let ours = self.digests.of(from);
-        if ours == hashes {
+        if *ours == hashes {
             return;
         }
         let is_shared = |key: Key| {

@@ -8,30 +8,30 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// Whether the node is on the first ring.
+    /// Whether the node is a member of the initial ring.
     pub member: bool,
-    /// The number of places on the ring of a node with weight 1.
+    /// The number of virtual nodes (ring positions) for a node of weight 1.
     pub places: NonZeroU32,
-    /// The share of the keys that the node takes, compared with others.
+    /// The node's share of the keys, relative to other nodes.
     pub weight: Weight,
     /// The number of replicas of each key: `N` in the paper.
     pub replicas: NonZeroU32,
-    /// Whether nodes that stand in for replicas count for the consistency level.
+    /// Whether fallback nodes count towards the consistency level (a *sloppy quorum*).
     pub sloppy: bool,
-    /// The time after which a coordinator asks replicas again, and other nodes to stand in for them.
+    /// How long a coordinator waits for replicas before it retries and contacts fallback nodes.
     pub patience: Duration,
-    /// The time between two comparisons with other nodes, and between two heartbeats of the keeper.
+    /// The interval between anti-entropy exchanges, and between the keeper's heartbeats.
     pub interval: Duration,
-    /// The silence after which the keeper takes a member off the ring. Never, unless it is set.
+    /// How long a member may be unresponsive before the keeper removes it from the ring. `None` disables failover.
     pub failover: Option<Duration>,
-    /// Whether the places of nodes differ from run to run, instead of following from their names alone.
+    /// Whether ring positions are randomised for each run, instead of depending only on node IDs.
     pub random_places: bool,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -39,9 +39,9 @@ impl Default for Config {
     fn default() -> Self {
         Self {
             member: true,
-            places: NonZeroU32::new(150).expect("not zero"),
+            places: NonZeroU32::new(150).expect("the default is non-zero"),
             weight: Weight::ONE,
-            replicas: NonZeroU32::new(3).expect("not zero"),
+            replicas: NonZeroU32::new(3).expect("the default is non-zero"),
             sloppy: false,
             patience: Duration::from_millis(100),
             interval: Duration::from_millis(100),
@@ -53,7 +53,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// The number of places on the ring: at least one, so that every member has keys.
+    /// Returns the node's number of virtual nodes, which is at least one so that every member owns keys.
     #[must_use]
     pub fn places_by_weight(&self) -> u32 {
         let thousandths = u64::from(self.places.get()) * u64::from(self.weight.0);
@@ -61,13 +61,13 @@ impl Config {
     }
 }
 
-/// The weight of a node, in thousandths: `weight: 0.5`.
+/// A node's relative capacity, such as `weight: 0.5`, stored in thousandths.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{}.{:03}", self.0 / 1_000, self.0 % 1_000)]
 pub struct Weight(u32);
 
 impl Weight {
-    /// The weight of a usual node.
+    /// The default weight.
     pub const ONE: Self = Self(1_000);
 }
 
@@ -84,14 +84,14 @@ impl<'de> Deserialize<'de> for Weight {
     }
 }
 
-/// The number of replicas that take part in a request: its consistency level.
+/// A consistency level, which determines how many replicas must respond to a request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Level {
-    /// One of them: available as long as one can be reached.
+    /// One replica. Requests succeed as long as any replica is reachable.
     One,
-    /// More than half of them.
+    /// A majority of the replicas.
     Quorum,
-    /// All of them.
+    /// Every replica.
     All,
 }
 
@@ -100,19 +100,19 @@ impl Level {
     pub const ALL: [(&'static str, Self); 3] =
         [("one", Self::One), ("quorum", Self::Quorum), ("all", Self::All)];
 
-    /// Its name in scripts.
+    /// Returns the level's name as written in scripts.
     #[must_use]
     pub const fn name(self) -> &'static str {
         Self::ALL[self as usize].0
     }
 
-    /// The number of replicas, of so many.
+    /// Returns how many responses this level requires for a key with the given number of replicas.
     #[must_use]
     pub const fn of(self, replicas: usize) -> usize {
         match self {
             Self::One => 1,
             Self::Quorum => replicas / 2 + 1,
-            // A key without replicas has none that could take part.
+            // Require one response, so that a request for a key without replicas cannot succeed.
             Self::All if replicas == 0 => 1,
             Self::All => replicas,
         }
@@ -132,12 +132,12 @@ mod tests {
     }
 
     #[test]
-    fn every_member_has_a_place_however_light_it_is() {
+    fn every_member_has_at_least_one_virtual_node() {
         let places = |weight, flaw| Config { weight, flaw, ..Config::default() }.places_by_weight();
         for (number, expected) in [(1.0, 150), (2.0, 300), (0.5, 75), (0.005, 1)] {
-            assert_eq!(places(weight(number).expect("a weight"), None), expected);
+            assert_eq!(places(weight(number).expect("the weight is valid"), None), expected);
         }
-        let light = weight(0.005).expect("a weight");
+        let light = weight(0.005).expect("the weight is valid");
         assert_eq!(places(light, Some(Flaw::RoundsPlacesDown)), 0);
         assert!(weight(0.0).is_err() && weight(-1.0).is_err() && weight(f64::NAN).is_err());
     }

@@ -1,5 +1,5 @@
-//! The coordinator: it sends a request to the replicas, and replies when as many as the consistency level says have the
-//! result.
+//! The coordinator, which forwards a request to the replicas and replies once enough of them have the result to satisfy
+//! the consistency level.
 
 use sim_protocol_parts::dots::Dots;
 use sim_protocol_parts::kv::Command;
@@ -17,27 +17,27 @@ pub(super) struct Operation {
     /// The write; `None` for a read.
     write: Option<Write>,
     stage: Stage,
-    /// The copies that nodes reported to a read.
-    reports: BTreeMap<NodeId, Rc<Siblings>>,
-    /// The result, once the reports are in.
+    /// For a read, the copy that each node returned.
+    reports: SortedMap<NodeId, Rc<Siblings>>,
+    /// The copy to store. For a read, this is set once enough nodes have responded.
     copy: Rc<Siblings>,
     /// The nodes that have the result on disk.
     holders: NodeSet,
-    /// The number of nodes that were asked to stand in for silent ones.
+    /// The number of fallback nodes contacted in place of unresponsive nodes.
     substitutes: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Stage {
-    /// Waits for the copies of replicas.
+    /// Waiting for replicas to return their copies.
     Query,
-    /// Waits until enough nodes have the result.
+    /// Waiting for enough nodes to store the result.
     Store,
-    /// The client has its reply. Some replicas may still lack the result.
+    /// The reply has been sent, although some replicas may not have the result yet.
     Replied,
 }
 
-/// The latest request of a client that this node coordinated.
+/// The latest request that this node coordinated for a client, and its reply.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     latest: u32,
@@ -45,9 +45,9 @@ pub(super) struct Client {
 }
 
 impl Dynamo {
-    /// The writes that this node coordinates.
+    /// Returns the writes that this node is still coordinating.
     pub(super) fn open_writes(&self) -> impl Iterator<Item = (Key, &Write, &Siblings)> {
-        self.open.values().filter_map(|it| Some((it.key, it.write.as_ref()?, &*it.copy)))
+        self.open.values().filter_map(|open| Some((open.key, open.write.as_ref()?, &*open.copy)))
     }
 
     /// Starts a request, or resumes it if it is a retry.
@@ -73,7 +73,7 @@ impl Dynamo {
             Command::Get { .. } => self.read(cx, id, key, level),
             Command::Put { value, .. } => self.write(cx, id, key, level, seen, Some(value)),
             Command::Delete { .. } => self.write(cx, id, key, level, seen, None),
-            // No node knows the latest value of all: compare-and-set needs consensus.
+            // Compare-and-set requires consensus, because no single node is sure to have the latest value.
             Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
     }
@@ -87,12 +87,12 @@ impl Dynamo {
             None => {
                 self.hold(cx, id);
                 self.ask(cx, id);
-                self.take_stock(cx, id);
+                self.advance(cx, id);
             }
         }
     }
 
-    /// Finds a write of this node on the disk: its client may retry it.
+    /// Restores the coordinator's state for a write recovered from disk, because the client may retry it.
     pub(super) fn resume_after_restart(&mut self, key: Key, copy: &Rc<Siblings>, write: Write) {
         let id = write.id;
         self.clients.insert(id.client, Client { latest: id.number, reply: None });
@@ -113,16 +113,16 @@ impl Dynamo {
             operation.reports.insert(self.me, self.copy_of(key));
         }
         self.open.insert(id, operation);
-        self.take_stock(cx, id);
-        match self.open.get(&id).map(|it| it.stage) {
+        self.advance(cx, id);
+        match self.open.get(&id).map(|open| open.stage) {
             Some(Stage::Query) => self.ask(cx, id),
-            // No other node was asked, so none will report.
+            // The read was served locally, so no responses will arrive.
             Some(Stage::Replied) => drop(self.open.remove(&id)),
             _ => {}
         }
     }
 
-    /// Gives a write its version, which is durable before the write goes to other nodes.
+    /// Assigns a version to a write, makes the write durable, and then sends it to the replicas.
     fn write(
         &mut self,
         cx: &mut Context<Self>,
@@ -146,10 +146,10 @@ impl Dynamo {
         operation.holders.insert(self.me);
         self.open.insert(id, operation);
         self.ask(cx, id);
-        self.take_stock(cx, id);
+        self.advance(cx, id);
     }
 
-    /// Asks the replicas that have not answered, and once more after a while.
+    /// Sends the request to the replicas that have not responded, and sets a retry timer.
     fn ask(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some((operation, message)) = self.message(id) else { return };
         let replicas = self.placement.replicas(operation.key);
@@ -159,7 +159,7 @@ impl Dynamo {
         cx.set_timer(Timer::Late(id), self.config.patience);
     }
 
-    /// The message that a node needs to take part in an operation.
+    /// Returns the open operation `id` and the message to send to replicas at its current stage.
     fn message(&self, id: RequestId) -> Option<(&Operation, Message)> {
         let operation = self.open.get(&id)?;
         let (key, epoch) = (operation.key, self.placement.epoch());
@@ -177,8 +177,8 @@ impl Dynamo {
         }
     }
 
-    /// Goes on as soon as enough nodes have taken part.
-    fn take_stock(&mut self, cx: &mut Context<Self>, id: RequestId) {
+    /// Advances an operation to its next stage if enough nodes have responded.
+    fn advance(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.open.get(&id) else { return };
         let (key, level) = (operation.key, operation.level);
         if operation.stage == Stage::Query {
@@ -195,9 +195,9 @@ impl Dynamo {
         {
             self.reply(cx, id);
         }
-        let is_over = self.open.get(&id).is_some_and(|it| {
-            it.stage == Stage::Replied
-                && self.placement.replicas(key).iter().all(|node| it.holders.contains(node))
+        let is_over = self.open.get(&id).is_some_and(|open| {
+            open.stage == Stage::Replied
+                && self.placement.replicas(key).iter().all(|node| open.holders.contains(node))
         });
         if is_over {
             self.open.remove(&id);
@@ -205,7 +205,7 @@ impl Dynamo {
         }
     }
 
-    /// Merges the reports to the result of a read, and sends it to the nodes that lack a part of it.
+    /// Merges the responses to a read, and sends the result to the replicas that were stale (read repair).
     fn merge_reports(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let flaw = self.config.flaw;
         let Some(operation) = self.open.get_mut(&id) else { return };
@@ -235,11 +235,11 @@ impl Dynamo {
         }
     }
 
-    /// Counts this node among those that have a result, if it has it. As a replica it takes the result in.
+    /// Stores the operation's result if this node is a replica, and counts this node as a holder if it has the result.
     fn hold(&mut self, cx: &mut Context<Self>, id: RequestId) {
-        let operation = self.open.get(&id).filter(|it| it.stage == Stage::Store);
-        let Some((key, copy)) = operation.map(|it| (it.key, it.copy.clone())) else { return };
-        if self.placement.is_replica(self.me, key) && self.take_in(cx, key, &copy) {
+        let operation = self.open.get(&id).filter(|open| open.stage == Stage::Store);
+        let Some((key, copy)) = operation.map(|open| (open.key, open.copy.clone())) else { return };
+        if self.placement.is_replica(self.me, key) && self.merge_copy(cx, key, &copy) {
             self.sync(cx);
         }
         let is_held = self.copy_of(key).seen().covers(copy.seen());
@@ -255,13 +255,15 @@ impl Dynamo {
             Some(write) => Reply::Written(write.dot),
             None => Reply::Values(operation.copy.clone()),
         };
-        if let Some(client) = self.clients.get_mut(&id.client).filter(|it| it.latest == id.number) {
+        if let Some(client) =
+            self.clients.get_mut(&id.client).filter(|client| client.latest == id.number)
+        {
             client.reply = Some(reply.clone());
         }
         cx.reply(id, reply);
     }
 
-    /// A node reports its copy.
+    /// Handles a replica's response to a read.
     pub(super) fn on_value(
         &mut self,
         cx: &mut Context<Self>,
@@ -270,7 +272,7 @@ impl Dynamo {
         epoch: u64,
         copy: Rc<Siblings>,
     ) {
-        // On another ring, other nodes make a quorum.
+        // Ignore responses from another epoch, in which different nodes form a quorum.
         if epoch != self.placement.epoch() {
             return;
         }
@@ -283,10 +285,10 @@ impl Dynamo {
             cx.reached("repaired");
             return cx.send(from, message);
         }
-        self.take_stock(cx, id);
+        self.advance(cx, id);
     }
 
-    /// A node has the result on disk.
+    /// Handles a node's acknowledgement that it has stored the result.
     pub(super) fn on_written(
         &mut self,
         cx: &mut Context<Self>,
@@ -294,7 +296,7 @@ impl Dynamo {
         id: RequestId,
         epoch: u64,
     ) {
-        // On an older ring the node may have been no replica, and have dropped the key since.
+        // In an older epoch the sender may not have been a replica, so it may have dropped the key since.
         if epoch < self.placement.epoch() {
             return;
         }
@@ -302,11 +304,11 @@ impl Dynamo {
         operation.holders.insert(from);
         let (key, copy) = (operation.key, operation.copy.clone());
         self.note_holder(cx, key, from, &copy);
-        self.take_stock(cx, id);
+        self.advance(cx, id);
     }
 
-    /// Some nodes have not answered in time: the next ones of the ring stand in for them, so that as many healthy nodes have a
-    /// write as it has replicas (§4.6).
+    /// Handles a request timeout. The next nodes on the ring substitute for those that have not responded, so that a
+    /// write still reaches `N` healthy nodes (§4.6).
     pub(super) fn on_late(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.open.get(&id) else { return };
         let (key, is_write) = (operation.key, operation.write.is_some());
@@ -317,11 +319,12 @@ impl Dynamo {
             return;
         }
         let Some((operation, message)) = self.message(id) else { return };
-        let asked = self.asked(key, operation.substitutes);
+        let asked = self.contacted(key, operation.substitutes);
         let silent = asked.iter().filter(|node| !operation.has_answered(*node)).count();
         if is_write || is_waited_for && self.config.sloppy {
             let others = self.placement.substitutes(key, silent);
-            let others: NodeSet = others.iter().filter(|it| !operation.has_answered(*it)).collect();
+            let others: NodeSet =
+                others.iter().filter(|node| !operation.has_answered(*node)).collect();
             if !others.is_empty() {
                 cx.reached("hinted");
                 self.multicast(cx, others, message);
@@ -337,8 +340,8 @@ impl Dynamo {
         }
     }
 
-    /// Asks the replicas on a new ring.
-    pub(super) fn ask_anew(&mut self, cx: &mut Context<Self>) {
+    /// Resends all unanswered operations to their replicas after a ring change.
+    pub(super) fn resend_all(&mut self, cx: &mut Context<Self>) {
         let open: Vec<RequestId> = self.open.keys().copied().collect();
         for id in open {
             let Some(operation) = self.open.get_mut(&id) else { continue };
@@ -359,21 +362,21 @@ impl Dynamo {
                 }
             }
             self.ask(cx, id);
-            self.take_stock(cx, id);
+            self.advance(cx, id);
         }
     }
 }
 
 impl Operation {
-    /// The number of copies that were reported, while a read waits for them.
+    /// Returns the number of responses to a read, or `None` if the operation is past the query stage.
     pub(super) fn reported(&self) -> Option<usize> {
         (self.stage == Stage::Query).then_some(self.reports.len())
     }
 
-    /// A read begins with a query; a write has its result from the start.
+    /// Creates an operation. A write skips the query stage, because its result is already known.
     fn new(key: Key, level: Level, write: Option<Write>, copy: Rc<Siblings>) -> Self {
         let stage = if write.is_some() { Stage::Store } else { Stage::Query };
-        let (reports, holders) = (BTreeMap::new(), NodeSet::new());
+        let (reports, holders) = (SortedMap::new(), NodeSet::new());
         Self { key, level, write, stage, reports, copy, holders, substitutes: 0 }
     }
 
@@ -388,7 +391,7 @@ impl Operation {
 #[cfg(test)]
 mod tests {
     use super::super::Flaw;
-    use super::super::testing::{X, asks, get, node, put};
+    use super::super::testing::{X, get, node, put, request_for};
     use super::*;
     use sim_protocol_parts::dots::Dot;
     use sim_protocol_parts::testing::request;
@@ -402,8 +405,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_is_durable_before_it_is_sent_and_acknowledged_by_as_many_replicas_as_its_level_says()
-    {
+    fn a_write_is_durable_before_it_is_sent_and_waits_for_its_consistency_level() {
         let writes = [
             "write Written(c1#1, x = 7 (1/n1))",
             "flush",
@@ -412,13 +414,13 @@ mod tests {
         let written = || Message::Written { id: request(1), epoch: 1 };
         for (level, needed) in [(Level::One, 1), (Level::Quorum, 2), (Level::All, 3)] {
             let mut node = node(1, None);
-            let mut told = node.asked(1, put(7, level));
-            assert_eq!(told[..3], writes);
+            let mut effects = node.asked(1, put(7, level));
+            assert_eq!(effects[..3], writes);
             for from in [0, 2].into_iter().take(needed - 1) {
-                assert!(!told.contains(&"=> c1#1 done (1/n1)".into()), "{level:?}");
-                told = node.hears(from, written());
+                assert!(!effects.contains(&"=> c1#1 done (1/n1)".into()), "{level:?}");
+                effects = node.hears(from, written());
             }
-            assert!(told.contains(&"=> c1#1 done (1/n1)".into()), "{level:?}: {told:?}");
+            assert!(effects.contains(&"=> c1#1 done (1/n1)".into()), "{level:?}: {effects:?}");
         }
     }
 
@@ -426,9 +428,9 @@ mod tests {
     fn a_read_at_quorum_waits_until_a_quorum_has_its_result() {
         let mut reader = node(1, None);
         assert_eq!(reader.asked(1, get(Level::Quorum))[0], "-> {n0, n2} Read(c1#1, 1, x)");
-        let told = reader.hears(2, has(&value(2, 1, 7)));
+        let effects = reader.hears(2, has(&value(2, 1, 7)));
         let repairs = ["reached repaired", "write Copy(x = 7 (1/n2))", "flush", "=> c1#1 7 (1/n2)"];
-        assert_eq!(told, repairs, "two of three have it now");
+        assert_eq!(effects, repairs, "two of three have it now");
         let late = reader.hears(0, has(&Siblings::default()));
         assert_eq!(late, ["reached repaired", "-> n0 Write(c1#1, 1, x = 7 (1/n2))"]);
         assert_eq!(node(1, None).asked(1, get(Level::One)), ["=> c1#1 nothing"]);
@@ -448,9 +450,9 @@ mod tests {
         writer.asked(1, put(7, Level::One));
         let seen = writer.copies()[&X].seen().clone();
         assert_eq!(writer.asked(2, put(8, Level::One))[0], "reached side_by_side");
-        let again = asks(Command::Put { key: X, value: 9 }, Level::One, &seen);
-        let told = writer.asked(3, again.clone());
-        assert_eq!(told[1], "write Written(c1#3, x = 8 (2/n1), 9 (3/n1))");
+        let again = request_for(Command::Put { key: X, value: 9 }, Level::One, &seen);
+        let effects = writer.asked(3, again.clone());
+        assert_eq!(effects[1], "write Written(c1#3, x = 8 (2/n1), 9 (3/n1))");
         assert_eq!(writer.asked(3, again.clone()), ["reached asked_again", "=> c1#3 done (3/n1)"]);
         assert!(
             writer.asked(2, put(8, Level::One)).is_empty(),
@@ -463,9 +465,9 @@ mod tests {
             level: Level::One,
         };
         let record = Record::Copy { key: X, copy: writer.copies()[&X].clone(), write: Some(write) };
-        let mut reborn = node(1, None);
-        reborn.finds([record]);
-        assert!(!reborn.asked(3, again).iter().any(|it| it.starts_with("write")));
+        let mut restarted = node(1, None);
+        restarted.finds([record]);
+        assert!(!restarted.asked(3, again).iter().any(|it| it.starts_with("write")));
     }
 
     #[test]
@@ -473,9 +475,9 @@ mod tests {
         let mut writer = super::super::testing::Node::new(1, 5, super::super::Config::default());
         writer.hears(0, super::super::testing::ring(1, &[0, 1, 2, 3, 4], None));
         writer.asked(1, put(7, Level::Quorum));
-        let told = writer.rings(Timer::Late(request(1)));
-        assert_eq!(told[0], "reached hinted");
-        assert!(told[2].contains("Write(c1#1"), "and the replicas are asked again: {told:?}");
+        let effects = writer.rings(Timer::Late(request(1)));
+        assert_eq!(effects[0], "reached hinted");
+        assert!(effects[2].contains("Write(c1#1"), "and the replicas are asked again: {effects:?}");
     }
 
     #[test]

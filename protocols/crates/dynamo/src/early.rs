@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally};
 use sim_protocol_parts::prelude::*;
@@ -13,14 +13,14 @@ impl Durable for Dynamo {
         state.part("version counters", &self.given);
     }
 
-    /// A copy that comes back is handed over again.
+    /// If a dropped copy reappears after a crash, it is simply handed off again.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Dropped(_))
     }
 }
 
 impl Quorums for Dynamo {
-    /// The epoch of a ring: on another ring, other nodes make a quorum.
+    /// The ring's epoch, which determines the nodes that form a quorum.
     type Round = u64;
 
     fn exchange(message: &Message) -> Option<Exchange<Self::Round>> {

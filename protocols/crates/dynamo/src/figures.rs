@@ -1,31 +1,34 @@
-//! The quantities that a sweep can measure: how evenly the keys are spread, and how many of them a change of the ring moves;
-//! and their closed forms.
+//! Metrics for sweeps, such as how evenly keys are spread and how many move when the ring changes, and formulas for
+//! their expected values.
 
-#![expect(clippy::float_arithmetic, reason = "a law is an expected value")]
+#![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::history::Outcome;
 use sim_core::world::World;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
+use sim_protocol_parts::ring::Places;
 
-use super::{Ask, Config, Dynamo, Membership, Placement, ReplicatedRing, Request, Told};
+use super::{
+    ClientOperation, Config, Dynamo, Membership, OperationResult, Placement, ReplicatedRing,
+    Request,
+};
 
-/// Measurements of a node for the quantities of a sweep. Nothing that it does depends on them.
+/// A node's measurements for sweep metrics. They never affect the node's behaviour.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Figures {
-    /// The first ring.
+    /// The initial ring.
     first: Option<Rc<Placement>>,
-    /// The copies that this node got by changes of the ring.
+    /// The number of copies that this node gained through ring changes.
     moved: u64,
-    /// All of its copies after each change.
+    /// The number of copies on this node after a change, summed over all changes.
     copies: u64,
-    /// The keys after each change of which it is the first replica.
+    /// The number of keys with this node as their first replica after a change, summed over all changes.
     keys: u64,
 }
 
 impl Figures {
-    pub(super) fn see_ring(&mut self, placement: &Rc<Placement>) {
+    pub(super) fn record_ring(&mut self, placement: &Rc<Placement>) {
         if placement.epoch() == 1 {
             self.first = Some(placement.clone());
         }
@@ -33,14 +36,14 @@ impl Figures {
 }
 
 impl Dynamo {
-    /// Counts its copies when a change is complete.
+    /// Updates the measurements if `later` completes a membership change.
     pub(super) fn count_moves(&mut self, later: &Membership) {
         let now = self.placement.membership();
         if later.next.is_some() || now.next.as_ref() != Some(&later.members) {
             return;
         }
         for key in self.copies.keys() {
-            let mut lists = self.placement.lists(place(key));
+            let mut lists = self.placement.lists_of(*key);
             let (Some(old), Some(new)) = (lists.next(), lists.next()) else { return };
             if new.contains(&self.me) {
                 self.figures.copies += 1;
@@ -62,7 +65,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "fullest",
         about: "the largest fraction of the initial ring that any one node owns",
         gauge: Gauge::Share(|run| {
-            let ring = figures(run).find_map(|it| it.first.as_ref()?.rings().first());
+            let ring = figures(run).find_map(|node| node.first.as_ref()?.rings().first());
             let owned = ring.map(Places::owned).unwrap_or_default();
             (owned.into_values().max().unwrap_or(0) >> 32, 1 << 32)
         }),
@@ -71,7 +74,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "moved",
         about: "the fraction of all copies that a membership change moves to another node",
         gauge: Gauge::Share(|run| {
-            (figures(run).map(|it| it.moved).sum(), figures(run).map(|it| it.copies).sum())
+            (figures(run).map(|node| node.moved).sum(), figures(run).map(|node| node.copies).sum())
         }),
     },
     Quantity {
@@ -98,15 +101,17 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "affected",
         about: "the fraction of keys for which a membership change moves at least one copy",
         gauge: Gauge::Share(|run| {
-            (figures(run).map(|it| it.moved).sum(), figures(run).map(|it| it.keys).sum())
+            (figures(run).map(|node| node.moved).sum(), figures(run).map(|node| node.keys).sum())
         }),
     },
 ];
 
-/// Counts what a counter in each key would show: a write stores one more than its client had read, and the highest of
-/// several siblings counts. Returns the acknowledged writes that the last values do not contain, and all of them.
+/// Returns the number of acknowledged writes that would be lost if each key were a counter, and the total number of
+/// acknowledged writes.
+///
+/// Each write is treated as storing one more than its client last read, and siblings resolve to their maximum.
 fn lost_updates(
-    history: &History<Request, Told>,
+    history: &History<Request, OperationResult>,
     last: impl Iterator<Item = (Key, u64)>,
 ) -> (u64, u64) {
     let mut moments = BTreeMap::new();
@@ -114,11 +119,11 @@ fn lost_updates(
         moments.insert(operation.invoked, (operation, true));
         moments.extend(operation.ended.map(|ended| (ended, (operation, false))));
     }
-    // The acknowledged writes that each value contains, and those that each client has read.
+    // The counter value that each write represents, and the counter value that each client last saw.
     let (mut counts, mut read) = (BTreeMap::new(), BTreeMap::new());
     let mut all = 0;
     for (operation, begins) in moments.into_values() {
-        let Ask::Command { command, .. } = operation.asked.ask else { continue };
+        let ClientOperation::Command { command, .. } = operation.asked.ask else { continue };
         let (key, client) = (command.key(), operation.id.client);
         let known: &mut u64 = read.entry((client, key)).or_default();
         match (command, &operation.outcome) {
@@ -128,8 +133,8 @@ fn lost_updates(
                 counts.insert((key, value), *known + is_acknowledged);
             }
             (Command::Put { value, .. }, Outcome::Ok(_)) => *known = counts[&(key, value)],
-            (Command::Get { .. }, Outcome::Ok(told)) if !begins => {
-                let values = told.copy.values().values();
+            (Command::Get { .. }, Outcome::Ok(result)) if !begins => {
+                let values = result.copy.values().values();
                 let known_counts = values.filter_map(|value| counts.get(&(key, *value)));
                 *known = known_counts.max().copied().unwrap_or(0);
             }
@@ -156,39 +161,40 @@ pub(super) const LAWS: &[Law<ReplicatedRing>] = &[
     Law {
         of: "moved",
         source: "Karger et al. 1997",
-        says: |world, cluster| one_comes_or_goes(world, cluster).map(|nodes| 1.0 / nodes),
+        says: |world, cluster| size_for_single_change(world, cluster).map(|nodes| 1.0 / nodes),
     },
     Law {
         of: "affected",
         source: "Karger et al. 1997",
         says: |world, cluster| {
             let replicas = f64::from(cluster.config(NodeId(0)).replicas.get());
-            one_comes_or_goes(world, cluster).map(|nodes| (replicas / nodes).min(1.0))
+            size_for_single_change(world, cluster).map(|nodes| (replicas / nodes).min(1.0))
         },
     },
 ];
 
-/// All nodes, if their places are drawn anew in each run. A single ring deviates from the mean of all.
+/// Returns every node's configuration if ring positions are randomised for each run. The formulas describe the mean
+/// over random rings, so they do not apply to a fixed ring.
 fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
     let first = cluster.config(NodeId(0));
     let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)));
     (first.random_places && first.flaw.is_none()).then_some(configs)
 }
 
-/// The number of equal nodes on the larger of two rings that differ in one node, if no other change can happen: the one
-/// node outside joins, or one of the members leaves.
-fn one_comes_or_goes(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+/// Returns the size of the larger ring if all nodes have equal weight and the only possible change is that a single
+/// node joins or leaves.
+fn size_for_single_change(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let are_equal = random(cluster)?.map(Config::places_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
     (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))
 }
 
-/// The expected share of the largest node on a ring with random places.
+/// Returns the expected largest share of a ring with random positions, given each node's number of positions.
 ///
-/// The arcs between `V` random places are distributed as `V` exponential variables, divided by their sum; so the shares of
-/// nodes with `v` places each are distributed as gamma variables of shape `v`, divided by theirs. The sum is independent of
-/// the shares and has the mean `V`. So the largest share has the mean `∫ (1 − Π P(vᵢ, x)) dx / V`, `P` being the
-/// distribution of the gamma variable.
+/// The arcs between `V` random positions are distributed as `V` exponential variables divided by their sum. The share
+/// of a node with `v` positions is therefore a gamma variable of shape `v` divided by that sum. The sum has mean `V`
+/// and is independent of the shares, so the largest share has mean `∫ (1 − Π P(vᵢ, x)) dx / V`, where `P` is the gamma
+/// distribution's CDF.
 fn largest_share(places: &[u32]) -> f64 {
     let mut nodes: BTreeMap<u32, i32> = BTreeMap::new();
     places.iter().for_each(|places| *nodes.entry(*places).or_default() += 1);
@@ -196,7 +202,7 @@ fn largest_share(places: &[u32]) -> f64 {
     let end = most + 12.0 * most.sqrt() + 40.0;
     let steps = 4_000;
     let width = end / f64::from(steps);
-    // The trapezoidal rule: the integrand is one at zero, and nothing at the end.
+    // Trapezoidal rule: the integrand is 1 at zero and negligible at `end`.
     let inner = (1..steps).map(|step| {
         let x = width * f64::from(step);
         let all_below: f64 =
@@ -207,14 +213,14 @@ fn largest_share(places: &[u32]) -> f64 {
     area / places.iter().map(|places| f64::from(*places)).sum::<f64>()
 }
 
-/// The probability that a gamma variable of this shape exceeds `x`: that fewer than so many events of a Poisson process
-/// happen within `x`.
+/// Returns the probability that a gamma variable exceeds `x`. This equals the probability that a Poisson process has
+/// fewer than `shape` events by time `x`.
 fn above(shape: u32, x: f64) -> f64 {
     let Some(last) = shape.checked_sub(1) else { return 0.0 };
     let last = f64::from(last);
     let mut term = libm::exp(last * libm::log(x) - x - libm::lgamma(last + 1.0));
     let (mut sum, mut events) = (0.0, last);
-    // From the last term down: those of fewer events than `x` only get smaller.
+    // Sum from the last term downwards. Once `events` is below `x` the terms only shrink, so we can stop early.
     while events >= 0.0 && (term > 1e-18 || events > x) {
         sum += term;
         term *= events / x;
@@ -230,7 +236,7 @@ mod tests {
 
     use super::super::Level;
     use super::super::placement::place_of;
-    use super::super::testing::{X, asks};
+    use super::super::testing::{X, request_for};
     use super::*;
     use sim_protocol_parts::dots::Dots;
 
@@ -238,12 +244,13 @@ mod tests {
     fn an_update_is_lost_if_its_client_had_not_read_the_one_before() {
         let lost = |script: &[(u32, &str, &str)], last: &[u64]| {
             let mut history = History::default();
-            for (number, (client, command, told)) in (1..).zip(script) {
+            for (number, (client, command, result)) in (1..).zip(script) {
                 let id = RequestId { client: ClientId(*client), number };
-                let command = sim_protocol_parts::kv::parse_command(command).expect("a command");
-                history.invoke(id, asks(command, Level::One, &Dots::default()), Time::ZERO);
-                let told = Told::parse(told).map_or(Outcome::Unknown, Outcome::Ok);
-                history.complete(id.client, told, Time::ZERO);
+                let command =
+                    sim_protocol_parts::kv::parse_command(command).expect("the command is valid");
+                history.invoke(id, request_for(command, Level::One, &Dots::default()), Time::ZERO);
+                let result = OperationResult::parse(result).map_or(Outcome::Unknown, Outcome::Ok);
+                history.complete(id.client, result, Time::ZERO);
             }
             lost_updates(&history, last.iter().map(|value| (X, *value)))
         };
@@ -257,7 +264,7 @@ mod tests {
 
     #[test]
     fn the_largest_share_is_that_of_random_rings() {
-        // The largest of `n` arcs is the `n`-th harmonic number, divided by `n`.
+        // The expected length of the largest of `n` arcs is the `n`-th harmonic number divided by `n`.
         for nodes in [1_usize, 2, 10] {
             let harmonic: f64 = (1..=nodes).map(|k| 1.0 / k as f64).sum();
             assert!((largest_share(&vec![1; nodes]) - harmonic / nodes as f64).abs() < 1e-3);

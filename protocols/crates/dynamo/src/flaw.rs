@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: repeats_nodes }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: repeats_nodes }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "dynamo/swarm")]
@@ -24,28 +24,20 @@ pub enum Flaw {
     HashesByProcess,
     /// A key's replicas may be virtual nodes of the same physical node, which can put a whole
     /// quorum on one disk.
-    ///
-    /// A node that follows a key twice on the ring is two of its replicas.
     #[breaks(acknowledged_is_held, up_to_date, nothing_is_forgotten)]
     #[flaw(trigger = "Written", scenario = "dynamo/lossy")]
     RepeatsNodes,
     /// A coordinator acknowledges a quorum write that only it has stored, and serves reads from its
     /// own copy.
-    ///
-    /// A coordinator replies at any level when it alone has the write.
     #[breaks(acknowledged_is_held, up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     AnswersAlone,
     /// A node that is not a replica of a key replies that the key has no value.
-    ///
-    /// A node replies to reads of keys that it does not have.
     #[breaks(up_to_date)]
     #[flaw(trigger = "Read", scenario = "dynamo/lossy")]
     AnswersForOthers,
     /// Versions do not include a node ID, so two nodes can give the same version to different
     /// writes.
-    ///
-    /// Versions are numbers without the name of the node that gave them.
     #[breaks(one_version_per_write, up_to_date, nothing_unseen_is_lost, replicated)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     VersionsWithoutNode,
@@ -56,8 +48,6 @@ pub enum Flaw {
     /// A write that fails to reach a quorum is reported as failed, but some replicas keep it and
     /// clients
     /// can read it.
-    ///
-    /// A write that too few replicas acknowledged in time is refused, and stays where it is.
     #[breaks(refused_has_no_effect)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     RefusesAfterWriting,
@@ -67,20 +57,14 @@ pub enum Flaw {
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     RollsBack,
     /// Writes carry no causal context, so an overwritten value is kept alongside the new one.
-    ///
-    /// A write does not replace the values that its client had seen.
     #[breaks(up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     IgnoresContext,
     /// When two writes are concurrent, the one with the lower version is silently discarded.
-    ///
-    /// Of concurrent values a node keeps the one with the highest version.
     #[breaks(nothing_unseen_is_lost, up_to_date, replicated)]
     #[flaw(trigger = "side_by_side", scenario = "dynamo/lossy")]
     LastWriteWins,
     /// Read repair is disabled, so a value that one read returns can be missing from the next read.
-    ///
-    /// A read at quorum returns a value that few replicas have.
     #[breaks(up_to_date)]
     #[flaw(trigger = "repaired", scenario = "dynamo/half_written")]
     NoReadRepair,
@@ -90,8 +74,6 @@ pub enum Flaw {
     CountsSubstitutes,
     /// A hinted write is deleted as soon as it is handed off, without waiting for an
     /// acknowledgement.
-    ///
-    /// A node drops the keys of others as soon as it has sent them.
     #[breaks(acknowledged_is_held, up_to_date, replicated)]
     #[flaw(trigger = "Copies", scenario = "dynamo/joins_and_leaves")]
     DropsUnacknowledged,
@@ -102,8 +84,6 @@ pub enum Flaw {
     SwitchesAtOnce,
     /// Replicas serve coordinators that use an old ring, whose quorums may not overlap those of the
     /// new ring.
-    ///
-    /// Replicas serve coordinators that know only an older ring.
     #[breaks(up_to_date, acknowledged_is_held)]
     #[flaw(trigger = "behind", scenario = "dynamo/old_ring")]
     ServesOldRings,
@@ -116,8 +96,6 @@ pub enum Flaw {
     #[flaw(trigger = "Written", scenario = "dynamo/lossy")]
     AcknowledgesBeforeSync,
     /// A replica keeps no record of deleted keys, so a stale replica brings their values back.
-    ///
-    /// A replica forgets a deleted key, together with the writes that it knew.
     #[breaks(
         nothing_is_forgotten,
         up_to_date,

@@ -1,5 +1,5 @@
-//! Handoff: a node that holds keys of others sends them to their replicas, and drops them when all of these have them. It
-//! holds such keys because it stood in for a replica, because it coordinated a write, or because the ring has changed.
+//! Handoff: a node sends the keys that it does not own to their replicas, and drops each key once all of its replicas
+//! have it. A node holds such keys after acting as a fallback, after coordinating a write, or after a ring change.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,13 +7,14 @@ use super::wire::{Copies, Message};
 use super::{Dynamo, Siblings};
 
 impl Dynamo {
-    /// Sends the keys that belong to other nodes to their replicas.
+    /// Sends the keys that this node does not own to their replicas.
     pub(super) fn hand_over(&mut self, cx: &mut Context<Self>) {
-        let mut parcels: BTreeMap<NodeId, Copies> = BTreeMap::new();
+        let mut parcels: SortedMap<NodeId, Copies> = SortedMap::new();
         for (&key, holders) in &self.strays {
-            for node in self.placement.replicas(key).iter().filter(|it| !holders.contains(*it)) {
+            for node in self.placement.replicas(key).iter().filter(|node| !holders.contains(*node))
+            {
                 let parcel = parcels.entry(node).or_default();
-                // One key shows whether a silent node is back.
+                // One key is enough to probe whether an unresponsive node has recovered.
                 if parcel.is_empty() || !self.silent.contains(node) {
                     parcel.insert(key, self.copy_of(key));
                 }
@@ -21,32 +22,32 @@ impl Dynamo {
         }
         for (node, parcel) in parcels {
             self.silent.insert(node);
-            self.hand(cx, node, parcel);
+            self.send_handoff(cx, node, parcel);
         }
     }
 
-    /// Merges copies that another node had for this one, and replies with its own.
+    /// Merges copies received from a peer, and replies with the merged copies.
     pub(super) fn on_copies(&mut self, cx: &mut Context<Self>, from: NodeId, copies: &Copies) {
-        if self.take_in_all(cx, copies) {
+        if self.merge_copies(cx, copies) {
             cx.reached("caught_up");
         }
         let ours = copies.keys().map(|&key| (key, self.copy_of(key)));
         cx.send(from, Message::Have(Rc::new(ours.collect())));
     }
 
-    /// Merges copies, and makes them durable. Returns whether they brought news.
-    pub(super) fn take_in_all(&mut self, cx: &mut Context<Self>, copies: &Copies) -> bool {
-        let mut is_news = false;
+    /// Merges `copies` into local storage and flushes. Returns whether anything changed.
+    pub(super) fn merge_copies(&mut self, cx: &mut Context<Self>, copies: &Copies) -> bool {
+        let mut has_changed = false;
         for (&key, copy) in copies {
-            is_news |= self.take_in(cx, key, copy);
+            has_changed |= self.merge_copy(cx, key, copy);
         }
-        if is_news {
+        if has_changed {
             self.sync(cx);
         }
-        is_news
+        has_changed
     }
 
-    /// A node has these copies now.
+    /// Handles a peer's acknowledgement, which contains the copies that the peer now stores.
     pub(super) fn on_have(&mut self, cx: &mut Context<Self>, from: NodeId, copies: &Copies) {
         self.silent.remove(from);
         let mut own = Copies::new();
@@ -57,11 +58,11 @@ impl Dynamo {
                 own.insert(key, copy.clone());
             }
         }
-        self.take_in_all(cx, &own);
+        self.merge_copies(cx, &own);
     }
 
-    /// Notes that a node has this copy of a key. If the key belongs to others and all of its replicas have it, this node
-    /// drops it.
+    /// Records that `node` stores `theirs`. If this node does not own the key and every replica is now up to date,
+    /// drops the local copy.
     pub(super) fn note_holder(
         &mut self,
         cx: &mut Context<Self>,
@@ -88,41 +89,42 @@ mod tests {
     use sim_core::id::RequestId;
     use sim_protocol_parts::testing::request;
 
-    /// A node that is no replica of `x`, and those that are.
+    /// Returns a node that is not a replica of `x`, the replicas of `x`, and a request ID.
     fn outsider() -> (Node, Vec<u32>, RequestId) {
         let mut nodes = (1..5).map(|me| {
             let mut node = Node::new(me, 5, Config::default());
             node.hears(0, ring(1, &[0, 1, 2, 3, 4], None));
             (me, node)
         });
-        let (_, node) =
-            nodes.find(|(me, node)| !node.placement().is_replica(NodeId(*me), X)).expect("one");
+        let (_, node) = nodes
+            .find(|(me, node)| !node.placement().is_replica(NodeId(*me), X))
+            .expect("some node is not a replica");
         let replicas = node.placement().replicas(X).iter().map(|node| node.0).collect();
         (node, replicas, request(1))
     }
 
     #[test]
-    fn a_coordinator_that_is_no_replica_keeps_a_write_until_all_replicas_have_it() {
+    fn a_non_replica_coordinator_keeps_a_write_until_all_replicas_have_it() {
         let (mut node, replicas, id) = outsider();
         node.asked(1, put(7, Level::Quorum));
         for from in &replicas[..2] {
             node.hears(*from, Message::Written { id, epoch: 1 });
         }
         let copy = node.copies()[&X].clone();
-        let told = node.rings(Timer::Tick);
+        let effects = node.rings(Timer::Tick);
         let parcel = format!("-> n{} Copies({{x: 7 ", replicas[2]);
-        assert!(told.iter().any(|it| it.starts_with(&parcel)), "{told:?}");
+        assert!(effects.iter().any(|it| it.starts_with(&parcel)), "{effects:?}");
         let have = Message::Have(Rc::new([(X, copy)].into()));
         assert_eq!(node.hears(replicas[2], have), ["reached handed_over", "write Dropped(x)"]);
         assert!(node.copies().is_empty());
-        // Its next write of the key gets another version than the first.
+        // The node must not reuse the version of its first write.
         assert!(node.asked(2, put(8, Level::One))[0].contains("8 (2/"));
     }
 
     #[test]
     fn a_node_that_has_dropped_a_key_takes_it_in_again_as_a_replica_on_the_next_ring() {
         let (mut node, replicas, id) = outsider();
-        let me = (1..5).find(|node| !replicas.contains(node)).expect("the outsider");
+        let me = (1..5).find(|node| !replicas.contains(node)).expect("some node is not a replica");
         node.asked(1, put(7, Level::All));
         let copy = node.copies()[&X].clone();
         for from in &replicas {
@@ -130,14 +132,18 @@ mod tests {
         }
         assert!(node.copies().is_empty(), "all replicas have it");
         let next = [me, replicas[0], replicas[1]];
-        let told = node.hears(0, ring(2, &[0, 1, 2, 3, 4], Some(&next)));
-        assert!(told.contains(&format!("write Copy(x = 7 (1/n{me}))")), "{told:?}");
+        let effects = node.hears(0, ring(2, &[0, 1, 2, 3, 4], Some(&next)));
+        assert!(effects.contains(&format!("write Copy(x = 7 (1/n{me}))")), "{effects:?}");
         for (epoch, is_enough) in [(1, false), (2, true)] {
-            let told: Vec<_> = replicas
+            let effects: Vec<_> = replicas
                 .iter()
                 .flat_map(|from| node.hears(*from, Message::Written { id, epoch }))
                 .collect();
-            assert_eq!(told.iter().any(|it| it.starts_with("=> c1#1 done")), is_enough, "{told:?}");
+            assert_eq!(
+                effects.iter().any(|it| it.starts_with("=> c1#1 done")),
+                is_enough,
+                "{effects:?}"
+            );
         }
     }
 }

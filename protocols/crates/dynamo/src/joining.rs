@@ -1,18 +1,18 @@
-//! The transfer of keys to their new replicas, while the ring changes.
+//! Transfers keys to their new replicas during a ring change.
 //!
-//! A new replica needs the keys of a majority of the old ones: each write that a quorum has acknowledged is on one of them.
-//! A single old replica is not enough, since it may have missed some.
+//! A new replica fetches from a majority of the old replicas, because any majority contains every write that a quorum
+//! acknowledged. A single old replica may have missed some writes.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::place;
 
 use super::wire::{Copies, Message};
 use super::{Dynamo, Placement, rules};
 
-/// The keys that a node still needs for the next ring.
+/// Tracks the transfers that a node still needs before it can serve the next ring.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Joining {
-    /// The old replicas of the keys that it gets, as far as too few of them have sent theirs.
+    /// The old replica sets of the key ranges that this node gains. A set is removed once a majority of it has
+    /// responded.
     sources: BTreeSet<NodeSet>,
     received: NodeSet,
 }
@@ -22,29 +22,30 @@ impl Joining {
         Self { sources: placement.gains(me), received: NodeSet::new() }
     }
 
-    /// Whether the node has all keys that the next ring gives it.
+    /// Returns whether the node has received all of the keys that it owns on the next ring.
     pub(super) fn is_settled(&self) -> bool {
         self.sources.is_empty()
     }
 }
 
 impl Dynamo {
-    /// Asks the old replicas that have not sent their keys.
+    /// Requests keys from the old replicas that have not sent them yet.
     pub(super) fn fetch(&self, cx: &mut Context<Self>) {
         let Joining { sources, received } = &self.joining;
-        let silent = sources.iter().flat_map(|old| old.iter()).filter(|it| !received.contains(*it));
+        let silent =
+            sources.iter().flat_map(|old| old.iter()).filter(|node| !received.contains(*node));
         self.multicast(cx, silent.collect(), Message::Fetch { epoch: self.placement.epoch() });
     }
 
-    /// Sends a node the keys of which it is a new replica, and this node an old one.
+    /// Sends `from` the keys that it gains in this ring change and that this node replicated on the old ring.
     pub(super) fn on_fetch(&self, cx: &mut Context<Self>, from: NodeId, epoch: u64) {
-        // From this epoch on, this node refuses the coordinators that know only the old ring. So it sends all that they
-        // have written.
+        // Once in this epoch, this node rejects coordinators that use the old ring, so the transfer includes every
+        // write that it will ever accept from them.
         if epoch != self.placement.epoch() {
             return;
         }
         let is_theirs = |key: Key| {
-            let mut lists = self.placement.lists(place(&key));
+            let mut lists = self.placement.lists_of(key);
             let (Some(old), Some(new)) = (lists.next(), lists.next()) else { return false };
             old.contains(&self.me) && new.contains(&from) && !old.contains(&from)
         };
@@ -53,7 +54,7 @@ impl Dynamo {
         cx.send(from, Message::Keys { epoch, copies: Rc::new(copies) });
     }
 
-    /// Takes in the keys of an old replica.
+    /// Stores the keys received from an old replica.
     pub(super) fn on_keys(
         &mut self,
         cx: &mut Context<Self>,
@@ -64,7 +65,7 @@ impl Dynamo {
         if epoch != self.placement.epoch() || self.joining.is_settled() {
             return;
         }
-        self.take_in_all(cx, copies);
+        self.merge_copies(cx, copies);
         let flaw = self.config.flaw;
         let Joining { sources, received } = &mut self.joining;
         received.insert(from);
@@ -77,6 +78,7 @@ mod tests {
     use super::super::testing::{Node, put, ring};
     use super::super::{Config, Flaw, Level};
     use super::*;
+    use sim_protocol_parts::ring::place;
     use sim_protocol_parts::testing::request;
 
     #[test]
@@ -84,8 +86,8 @@ mod tests {
         for (flaw, needed) in [(None, 2), (Some(Flaw::FetchesFromOne), 1)] {
             let mut node = Node::new(3, 4, Config { flaw, ..Config::default() });
             let change = ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3]));
-            let told = node.hears(0, change.clone());
-            assert_eq!(told[2..], ["-> {n0, n1, n2} Fetch(2)", "-> n0 Alive(2, not settled)"]);
+            let effects = node.hears(0, change.clone());
+            assert_eq!(effects[2..], ["-> {n0, n1, n2} Fetch(2)", "-> n0 Alive(2, not settled)"]);
             for from in 0..needed {
                 assert!(!node.joining.is_settled());
                 node.hears(from, Message::Keys { epoch: 2, copies: Rc::default() });
@@ -103,12 +105,12 @@ mod tests {
         node.hears(0, ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3])));
         let key = super::super::testing::X;
         let moves = node.placement().rings()[1].replicas(place(&key), 3).contains(&NodeId(3));
-        let told = node.hears(3, Message::Fetch { epoch: 2 });
+        let effects = node.hears(3, Message::Fetch { epoch: 2 });
         assert_eq!(
-            told,
+            effects,
             [if moves { "-> n3 Keys(2, {x: 7 (1/n1)})" } else { "-> n3 Keys(2, {})" }]
         );
-        let told = node.hears(2, Message::Read { id: request(9), epoch: 1, key });
-        assert_eq!(told, ["reached behind", "-> n2 Ring(2: {n0, n1, n2} to {n0, n1, n2, n3})"]);
+        let effects = node.hears(2, Message::Read { id: request(9), epoch: 1, key });
+        assert_eq!(effects, ["reached behind", "-> n2 Ring(2: {n0, n1, n2} to {n0, n1, n2, n3})"]);
     }
 }

@@ -1,24 +1,24 @@
-//! The keeper: it decides on the members of the ring, and takes silent ones off it.
+//! The keeper, which manages ring membership and removes unresponsive members.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Ask, Message, Reply};
+use super::wire::{ClientOperation, Message, Reply};
 use super::{Config, Dynamo, KEEPER, Membership, Placement};
 
-/// The knowledge of the keeper, beside the membership that it announces.
+/// The state that only the keeper, the node that manages ring membership, needs.
 #[derive(Clone, Debug)]
 pub(super) struct Keeper {
-    /// The number of places of each node.
+    /// The number of virtual nodes for each node.
     places: Vec<u32>,
-    /// The first members.
+    /// The initial members.
     first: NodeSet,
-    /// The last sign of life of each node.
-    heard: BTreeMap<NodeId, Time>,
-    /// The nodes that have all keys of the next ring.
+    /// When each node last responded to a heartbeat.
+    heard: SortedMap<NodeId, Time>,
+    /// The nodes that have received all of their keys for the next ring.
     settled: NodeSet,
-    /// The latest order of each administrator, and whether it was accepted.
+    /// The number of each administrator's latest request, and whether it was accepted.
     orders: BTreeMap<ClientId, (u32, bool)>,
-    /// The orders that get their reply when no change is under way.
+    /// The requests to reply to when the current membership change completes.
     waiting: BTreeSet<RequestId>,
 }
 
@@ -28,7 +28,7 @@ impl Keeper {
         Self {
             places: nodes().map(|node| cluster.config(node).places_by_weight()).collect(),
             first: nodes().filter(|node| cluster.config(*node).member).collect(),
-            heard: BTreeMap::new(),
+            heard: SortedMap::new(),
             settled: NodeSet::new(),
             orders: BTreeMap::new(),
             waiting: BTreeSet::new(),
@@ -41,8 +41,8 @@ impl Keeper {
 }
 
 impl Dynamo {
-    /// The keeper draws up the first ring.
-    pub(super) fn found_ring(&mut self, cx: &mut Context<Self>) {
+    /// On the keeper, starts failure detection and announces the initial ring if there is none yet.
+    pub(super) fn start_keeper(&mut self, cx: &mut Context<Self>) {
         let Some(keeper) = &mut self.keeper else { return };
         let now = cx.now();
         keeper.heard = (0..).map(NodeId).zip(&keeper.places).map(|(node, _)| (node, now)).collect();
@@ -53,7 +53,7 @@ impl Dynamo {
         }
     }
 
-    /// Enters an epoch in which these nodes become the members, and tells all nodes.
+    /// Starts a new epoch that changes the membership to `target`, and broadcasts it.
     fn announce(
         &mut self,
         cx: &mut Context<Self>,
@@ -65,7 +65,7 @@ impl Dynamo {
         keeper.settled.clear();
         let target: BTreeMap<NodeId, u32> =
             target.iter().map(|node| (node, keeper.places[node.index()])).collect();
-        let membership = if self.holds_at_once(&now) || target == now.members {
+        let membership = if self.takes_effect_immediately(&now) || target == now.members {
             Membership { epoch: now.epoch + 1, members: target, next: None, ..now }
         } else {
             Membership { epoch: now.epoch + 1, next: Some(target), ..now }
@@ -76,7 +76,7 @@ impl Dynamo {
         self.reply_to_orders(cx);
     }
 
-    /// Replies to administrators when no change is under way.
+    /// Replies to the waiting administrators, unless a membership change is still in progress.
     fn reply_to_orders(&mut self, cx: &mut Context<Self>) {
         let is_done = self.placement.membership().next.is_none();
         if let Some(keeper) = self.keeper.as_mut().filter(|_| is_done) {
@@ -85,8 +85,13 @@ impl Dynamo {
         }
     }
 
-    /// Adds or removes a member by an administrator's order, which may be a retry.
-    pub(super) fn on_order(&mut self, cx: &mut Context<Self>, id: RequestId, order: Ask) {
+    /// Handles an administrator's request to add or remove a member. The request may be a retry.
+    pub(super) fn on_order(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        order: ClientOperation,
+    ) {
         let now = (**self.placement.membership()).clone();
         let replicas = self.config.replicas.get() as usize;
         let Some(keeper) = &mut self.keeper else { return };
@@ -97,14 +102,14 @@ impl Dynamo {
         let mut target: NodeSet = now.target().keys().copied().collect();
         let (is_valid, node) = match order {
             _ if id.number == latest => (accepted, None),
-            Ask::Add(node) => (target.insert(node), Some(node)),
-            Ask::Remove(node) if target.contains(node) && target.len() <= replicas => {
-                // Each key has `replicas` copies, so the ring has as many nodes.
+            ClientOperation::Add(node) => (target.insert(node), Some(node)),
+            ClientOperation::Remove(node) if target.contains(node) && target.len() <= replicas => {
+                // Each key has `replicas` copies, so the ring needs at least that many members.
                 cx.reached("too_few_left");
                 (false, None)
             }
-            Ask::Remove(node) => (target.remove(node), Some(node)),
-            Ask::Command { .. } => (false, None),
+            ClientOperation::Remove(node) => (target.remove(node), Some(node)),
+            ClientOperation::Command { .. } => (false, None),
         };
         keeper.orders.insert(id.client, (id.number, is_valid));
         if !is_valid {
@@ -121,7 +126,7 @@ impl Dynamo {
         }
     }
 
-    /// Sends a heartbeat to all nodes, completes a change, and takes silent members off the ring.
+    /// Broadcasts a heartbeat, completes the current membership change if possible, and removes unresponsive members.
     pub(super) fn watch_members(&mut self, cx: &mut Context<Self>) {
         let is_settled = self.joining.is_settled();
         let Some(keeper) = &mut self.keeper else { return };
@@ -133,7 +138,7 @@ impl Dynamo {
         self.fail_over(cx);
     }
 
-    /// The next ring takes the place of the present one when all of its members have their keys.
+    /// Switches to the next ring if all of its members have received their keys.
     fn complete(&mut self, cx: &mut Context<Self>) {
         let now = self.placement.membership();
         let (Some(next), Some(keeper)) = (&now.next, &self.keeper) else { return };
@@ -146,7 +151,7 @@ impl Dynamo {
     }
 
     fn fail_over(&mut self, cx: &mut Context<Self>) {
-        let patience = self.config.patience_with_members();
+        let patience = self.config.failover_timeout();
         let (Some(patience), Some(keeper)) = (patience, &self.keeper) else { return };
         let now = self.placement.membership();
         let mut target: NodeSet = now.target().keys().copied().collect();
@@ -155,7 +160,8 @@ impl Dynamo {
             *node != self.me && cx.now().since(heard) > patience
         };
         let silent: Vec<NodeId> = target.iter().filter(is_silent).collect();
-        // The other nodes have to make up all replicas. A keeper that hears from few is cut off itself.
+        // Enough members must remain to hold every replica. If half or more are unresponsive, the keeper itself is
+        // probably partitioned.
         let spare = target.len().saturating_sub(self.config.replicas.get() as usize);
         if silent.is_empty() || spare == 0 || silent.len() * 2 >= target.len() {
             return;
@@ -170,7 +176,7 @@ impl Dynamo {
         self.announce(cx, target, now, None);
     }
 
-    /// A node answers a heartbeat. One that was taken off the ring joins again.
+    /// Handles a heartbeat response. A node that was removed for being unresponsive rejoins the ring.
     pub(super) fn on_alive(
         &mut self,
         cx: &mut Context<Self>,
@@ -195,7 +201,7 @@ impl Dynamo {
         }
     }
 
-    /// Hears of the ring, from the keeper or from a node that knows a later epoch.
+    /// Handles a ring announcement, either from the keeper or from a node in a later epoch.
     pub(super) fn on_ring(
         &mut self,
         cx: &mut Context<Self>,
@@ -219,21 +225,21 @@ mod tests {
     use super::super::{Request, Timer};
     use super::*;
 
-    /// The keeper of five members.
+    /// Returns the keeper of a ring with five members.
     fn keeper() -> Node {
         let mut keeper = Node::new(0, 5, Config::default());
         assert_eq!(keeper.starts()[0], "write Ring(1: {n0, n1, n2, n3, n4})");
         keeper
     }
 
-    fn order(ask: Ask) -> Request {
+    fn order(ask: ClientOperation) -> Request {
         Request { ask, seen: Default::default() }
     }
 
     #[test]
     fn a_change_ends_when_all_members_of_the_next_ring_have_their_keys() {
         let mut keeper = keeper();
-        let remove = || order(Ask::Remove(NodeId(4)));
+        let remove = || order(ClientOperation::Remove(NodeId(4)));
         assert_eq!(
             keeper.asked(1, remove())[0],
             "write Ring(2: {n0, n1, n2, n3, n4} to {n0, n1, n2, n3})"
@@ -246,20 +252,24 @@ mod tests {
         for (node, epoch) in [(1, 2), (2, 2), (3, 1)] {
             assert!(keeper.hears(node, Message::Alive { epoch, settled: true }).is_empty());
         }
-        let told = keeper.hears(3, Message::Alive { epoch: 2, settled: true });
-        assert_eq!(told[..2], ["reached moved", "write Ring(3: {n0, n1, n2, n3})"]);
-        assert_eq!(told.last().map(|it| &**it), Some("=> c1#1 done"));
+        let effects = keeper.hears(3, Message::Alive { epoch: 2, settled: true });
+        assert_eq!(effects[..2], ["reached moved", "write Ring(3: {n0, n1, n2, n3})"]);
+        assert_eq!(effects.last().map(|it| &**it), Some("=> c1#1 done"));
         assert_eq!(keeper.asked(1, remove()), ["=> c1#1 done"]);
-        assert_eq!(keeper.asked(2, remove()), ["=> c1#2 ask another"], "it is no member any more");
+        assert_eq!(
+            keeper.asked(2, remove()),
+            ["=> c1#2 ask another"],
+            "the node is no longer a member"
+        );
     }
 
     #[test]
     fn as_many_members_remain_as_a_key_has_replicas() {
         let mut keeper = keeper();
         for (number, node) in [(1, 2), (2, 3)] {
-            keeper.asked(number, order(Ask::Remove(NodeId(node))));
+            keeper.asked(number, order(ClientOperation::Remove(NodeId(node))));
         }
         let refused = ["reached too_few_left", "=> c1#3 ask another"];
-        assert_eq!(keeper.asked(3, order(Ask::Remove(NodeId(4)))), refused);
+        assert_eq!(keeper.asked(3, order(ClientOperation::Remove(NodeId(4)))), refused);
     }
 }

@@ -1,31 +1,31 @@
-//! The members of the ring, as the keeper announces them.
+//! Ring membership, as announced by the keeper.
 
 use sim_protocol_parts::prelude::*;
 
-/// The members of the ring, each with its number of places.
+/// The members of the ring, each with its number of virtual nodes.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Membership {
-    /// Counted from one. Zero before a node has heard of any ring.
+    /// The version of the ring, starting at 1. Zero means that no ring has been received yet.
     pub epoch: u64,
-    /// A number that decides on the places, beside the names of the nodes.
+    /// A value that is hashed with the node IDs to determine ring positions.
     pub salt: u64,
-    /// The present members.
+    /// The current members.
     pub members: BTreeMap<NodeId, u32>,
-    /// The members after the change that is under way.
+    /// The new members, if a membership change is in progress.
     pub next: Option<BTreeMap<NodeId, u32>>,
-    /// The members that the keeper took off because they were silent. They join again when they return.
+    /// The nodes that the keeper removed for being unresponsive. They rejoin when they recover.
     pub absent: NodeSet,
 }
 
 impl Membership {
-    /// The members once no change is under way.
+    /// Returns the members that the ring will have once any change in progress completes.
     #[must_use]
     pub fn target(&self) -> &BTreeMap<NodeId, u32> {
         self.next.as_ref().unwrap_or(&self.members)
     }
 }
 
-/// `3: {n0, n1, n2} to {n0, n1, n2, n3}`.
+/// Formats as `3: {n0, n1, n2} to {n0, n1, n2, n3}`.
 impl fmt::Debug for Membership {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = |nodes: &BTreeMap<NodeId, u32>| nodes.keys().copied().collect::<NodeSet>();

@@ -1,29 +1,36 @@
-//! The replicas of each key, and the number of them that a request needs.
+//! Determines each key's replicas, and how many of them a request needs.
 
 use sim_core::rng;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
 
+use super::preference::PreferenceLists;
 use super::{Config, Flaw, Level, Membership, rules};
 
-/// The replicas of each key in an epoch. It follows from the members, so all nodes compute the same. A simulation computes it
-/// once: the announcement of a ring carries it, and nodes with the same config take it over.
+/// The mapping from keys to replicas in one epoch.
+///
+/// The mapping is derived from the membership, so every node would compute the same one. To save time, ring
+/// announcements carry it, and nodes with the same configuration share it.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[debug("{membership:?}")]
 pub struct Placement {
     membership: Rc<Membership>,
-    /// The present ring and, during a change, the next one.
+    /// The current ring and, during a membership change, the next one.
     rings: Vec<Places>,
+    /// The preference lists of each ring in `rings`.
+    preferences: Vec<PreferenceLists>,
     replicas: usize,
-    /// For each node that a change makes a replica of other keys: the old replicas of these, as one set for each arc.
+    /// For each node that gains key ranges in the current change, the old replica set of each range.
     gains: BTreeMap<NodeId, BTreeSet<NodeSet>>,
     sloppy: bool,
     digest: u64,
     flaw: Option<Flaw>,
 }
 
-/// One of the places of a node. The hash of its name alone is not spread evenly enough: with 150 places the fullest of ten
-/// nodes would own 11.8 % of the ring, and not 11.3 %.
+/// Returns the ring position of a virtual node.
+///
+/// The hash is mixed again because it is not uniform enough on its own: with 150 virtual nodes each, the largest of ten
+/// nodes would own 11.8 % of the ring instead of 11.3 %.
 pub(super) fn place_of(salt: u64, node: NodeId, number: u32) -> u64 {
     rng::Key::new(place(&(salt, node.0, number))).draw().word()
 }
@@ -41,12 +48,15 @@ impl Placement {
         let rings: Vec<Places> = rings.map(ring).collect();
         let (replicas, digest) = (config.replicas.get() as usize, content(&rings));
         let (gains, sloppy, flaw) = (BTreeMap::new(), config.sloppy, config.flaw);
-        let mut placement = Self { membership, rings, replicas, gains, sloppy, digest, flaw };
+        let preferences =
+            rings.iter().map(|ring| PreferenceLists::new(ring, replicas, flaw)).collect();
+        let mut placement =
+            Self { membership, rings, preferences, replicas, gains, sloppy, digest, flaw };
         placement.gains = placement.find_gains();
         placement
     }
 
-    /// The same members as a node with this config places them.
+    /// Returns the placement that node `me` would compute for the same membership, reusing `self` if it is identical.
     pub(super) fn seen_by(self: &Rc<Self>, me: NodeId, config: &Config) -> Rc<Self> {
         let is_same = self.replicas == config.replicas.get() as usize
             && (self.sloppy, self.flaw) == (config.sloppy, config.flaw)
@@ -56,89 +66,96 @@ impl Placement {
 
     fn find_gains(&self) -> BTreeMap<NodeId, BTreeSet<NodeSet>> {
         let mut gains: BTreeMap<_, BTreeSet<NodeSet>> = BTreeMap::new();
-        let [old, new] = &self.rings[..] else { return gains };
-        // All keys between two neighbouring places have the same replicas.
-        for (at, _) in old.iter().chain(new.iter()) {
-            let was = self.list(old, at);
+        let [old, new] = &self.preferences[..] else { return gains };
+        // All keys between two adjacent positions have the same replicas.
+        for (at, _) in self.rings.iter().flat_map(Places::iter) {
+            let was = old.get(at);
             if was.is_empty() {
                 continue;
             }
-            for node in self.list(new, at).into_iter().filter(|node| !was.contains(node)) {
+            for &node in new.get(at).iter().filter(|node| !was.contains(node)) {
                 gains.entry(node).or_default().insert(was.iter().copied().collect());
             }
         }
         gains
     }
 
-    /// The old replicas of the keys of which the change that is under way makes a node a replica.
+    /// Returns the old replica sets of the key ranges that `node` gains in the current membership change.
     pub(super) fn gains(&self, node: NodeId) -> BTreeSet<NodeSet> {
         self.gains.get(&node).cloned().unwrap_or_default()
     }
 
-    /// The members that it follows from.
+    /// Returns the membership from which this placement was computed.
     #[must_use]
     pub const fn membership(&self) -> &Rc<Membership> {
         &self.membership
     }
 
-    /// The epoch.
+    /// Returns the ring's epoch.
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.membership.epoch
     }
 
-    /// The present ring and, during a change, the next one.
+    /// Returns the current ring and, during a membership change, the next one.
     #[must_use]
     pub fn rings(&self) -> &[Places] {
         &self.rings
     }
 
-    /// A hash of the rings: equal on all nodes.
+    /// Returns a hash of the rings, which should be the same on every node.
     #[must_use]
     pub const fn digest(&self) -> u64 {
         self.digest
     }
 
-    /// Whether nodes that stand in for replicas count for the consistency level.
+    /// Returns whether fallback nodes count towards the consistency level.
     #[must_use]
     pub const fn is_sloppy(&self) -> bool {
         self.sloppy
     }
 
-    /// The preference list of a place on a ring.
-    fn list(&self, ring: &Places, at: u64) -> Vec<NodeId> {
-        rules::replicas(ring, at, self.replicas, self.flaw)
+    /// Returns the preference lists for `key`, one for each ring.
+    pub(super) fn lists_of(&self, key: Key) -> impl Iterator<Item = &[NodeId]> {
+        let at = place(&key);
+        self.preferences.iter().map(move |lists| lists.get(at))
     }
 
-    /// The preference lists of a place, one for each ring.
+    /// Returns the preference lists for position `at`, one for each ring.
     pub fn lists(&self, at: u64) -> impl Iterator<Item = Vec<NodeId>> + '_ {
-        self.rings.iter().map(move |ring| self.list(ring, at))
+        self.preferences.iter().map(move |lists| lists.get(at).to_vec())
     }
 
-    /// The replicas of a key; during a change, those of both rings.
+    /// Returns the replicas of `key`. During a membership change, this includes both rings.
     #[must_use]
     pub fn replicas(&self, key: Key) -> NodeSet {
-        self.lists(place(&key)).flatten().collect()
+        let mut replicas = NodeSet::new();
+        for list in self.lists_of(key) {
+            for node in list {
+                replicas.insert(*node);
+            }
+        }
+        replicas
     }
 
     /// Whether a node is a replica of a key.
     #[must_use]
     pub fn is_replica(&self, node: NodeId, key: Key) -> bool {
-        self.lists(place(&key)).any(|list| list.contains(&node))
+        self.lists_of(key).any(|list| list.contains(&node))
     }
 
-    /// Whether these nodes are enough for a request: of the replicas on each ring, as many as its level says.
+    /// Returns whether responses from `nodes` satisfy the consistency level for `key`.
     #[must_use]
     pub fn suffice(&self, level: Level, key: Key, nodes: &NodeSet) -> bool {
-        let is_met = |list: Vec<NodeId>| {
-            rules::counted(&list, nodes, self.sloppy, self.flaw) >= level.of(list.len())
+        let is_met = |list: &[NodeId]| {
+            rules::counted(list, nodes, self.sloppy, self.flaw) >= level.of(list.len())
         };
-        let mut lists = self.lists(place(&key)).map(is_met);
-        // At `one`, no quorums have to overlap.
+        let mut lists = self.lists_of(key).map(is_met);
+        // At level `one`, quorums need not overlap, so either ring is enough.
         if level == Level::One { lists.any(|met| met) } else { lists.all(|met| met) }
     }
 
-    /// The nodes that stand in for so many replicas of a key: the next ones on the ring.
+    /// Returns `count` fallback nodes for `key`: the nodes that follow its replicas on the ring.
     #[must_use]
     pub fn substitutes(&self, key: Key, count: usize) -> NodeSet {
         let latest =
@@ -147,7 +164,8 @@ impl Placement {
     }
 }
 
-/// Each heartbeat of the keeper is hashed once for each node, so the members themselves would cost their square.
+/// Hashes the digest instead of the member list. Every heartbeat is hashed once per recipient, so hashing the list
+/// would take quadratic time.
 impl Hash for Placement {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.epoch(), self.digest, &self.membership.absent).hash(state);

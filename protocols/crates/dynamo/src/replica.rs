@@ -1,4 +1,4 @@
-//! The replica: it merges the copies that it is sent with its own, and refuses coordinators that know only an older ring.
+//! The replica, which merges incoming copies into its own and rejects coordinators that use an outdated ring.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,12 +7,12 @@ use super::wire::{Message, Record};
 use super::{Dynamo, Siblings};
 
 impl Dynamo {
-    /// The copy of a key.
+    /// Returns the local copy of `key`, or an empty copy if there is none.
     pub(super) fn copy_of(&self, key: Key) -> Rc<Siblings> {
         self.copies.get(&key).cloned().unwrap_or_default()
     }
 
-    /// Reports the copy of a key to a coordinator.
+    /// Sends the local copy of `key` to a coordinator.
     pub(super) fn on_read(
         &self,
         cx: &mut Context<Self>,
@@ -37,14 +37,14 @@ impl Dynamo {
         copy: &Rc<Siblings>,
     ) {
         if !self.refuses(cx, from, epoch) {
-            if self.take_in(cx, key, copy) {
+            if self.merge_copy(cx, key, copy) {
                 self.sync(cx);
             }
             cx.send(from, Message::Written { id, epoch: self.placement.epoch() });
         }
     }
 
-    /// Whether a coordinator is behind. It is sent the present ring.
+    /// If the coordinator's epoch is outdated, sends it the current ring and returns `true`.
     fn refuses(&self, cx: &mut Context<Self>, from: NodeId, epoch: u64) -> bool {
         let is_behind = self.is_behind(epoch);
         if is_behind {
@@ -54,8 +54,8 @@ impl Dynamo {
         is_behind
     }
 
-    /// Merges a copy with its own. Returns whether it brought news, which the caller has to sync.
-    pub(super) fn take_in(
+    /// Merges `theirs` into the local copy. Returns whether the copy changed, in which case the caller must flush.
+    pub(super) fn merge_copy(
         &mut self,
         cx: &mut Context<Self>,
         key: Key,
@@ -63,12 +63,12 @@ impl Dynamo {
     ) -> bool {
         let ours = self.copy_of(key);
         let copy = merged(&ours, theirs, self.config.flaw);
-        let is_news = copy != ours;
-        if is_news {
+        let has_changed = copy != ours;
+        if has_changed {
             cx.write(Record::Copy { key, copy: copy.clone(), write: None });
             self.keep(key, copy);
         }
-        is_news
+        has_changed
     }
 
     pub(super) fn insert(&mut self, key: Key, copy: Rc<Siblings>) {

@@ -1,4 +1,5 @@
-//! The rules on which the ring rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::prelude::*;
@@ -7,107 +8,103 @@ use sim_protocol_parts::ring::Places;
 use super::wire::{Copies, Message, Reply};
 use super::{Config, Dynamo, Flaw, Level, Membership, Siblings};
 
-/// The number of places of a node on the ring: at least one, so that every member has keys.
+/// Returns a node's number of virtual nodes, rounding up so that every member owns keys.
 pub(super) fn places_by_weight(thousandths: u64, flaw: Option<Flaw>) -> u64 {
     let places = thousandths.div_ceil(1_000);
     if flaw == Some(Flaw::RoundsPlacesDown) { thousandths / 1_000 } else { places }
 }
 
-/// The salt of all places on the ring: the same for all nodes, so that they send a key to the same replicas.
+/// Returns the salt for ring positions. All nodes must use the same salt to agree on each key's replicas.
 pub(super) fn salt(me: NodeId, salt: u64, flaw: Option<Flaw>) -> u64 {
-    // String hashes of some languages differ from process to process.
-    let by_process = flaw == Some(Flaw::HashesByProcess);
-    if by_process { salt ^ u64::from(me.0 + 1) } else { salt }
+    if flaw != Some(Flaw::HashesByProcess) {
+        return salt;
+    }
+    // Some languages seed their string hashes differently in each process.
+    salt ^ u64::from(me.0 + 1)
 }
 
-/// The ring with these places. Places are of 64 bits, so that no two nodes get the same one.
+/// Builds a ring. Positions have 64 bits, which makes collisions between nodes negligible.
 pub(super) fn ring(places: impl Iterator<Item = (u64, NodeId)>, flaw: Option<Flaw>) -> Places {
-    if flaw == Some(Flaw::SharesPlaces) {
-        let places: BTreeMap<u64, NodeId> =
-            places.map(|(at, node)| (at >> 48 << 48, node)).collect();
-        return places.into_iter().collect();
+    if flaw != Some(Flaw::SharesPlaces) {
+        return places.collect();
     }
-    places.collect()
+    let places: BTreeMap<u64, NodeId> = places.map(|(at, node)| (at >> 48 << 48, node)).collect();
+    places.into_iter().collect()
 }
 
-/// The replicas of a place: the next nodes, each counted once. Two copies on one disk are lost together.
-pub(super) fn replicas(ring: &Places, at: u64, count: usize, flaw: Option<Flaw>) -> Vec<NodeId> {
-    if flaw == Some(Flaw::RepeatsNodes) {
-        return ring.clockwise(at).take(count).collect();
-    }
-    ring.replicas(at, count)
+/// Returns whether `node` can be added to a preference list. Replicas must be distinct, because two copies on one disk
+/// would be lost together.
+pub(super) fn is_new_replica(node: NodeId, list: &[NodeId], flaw: Option<Flaw>) -> bool {
+    !list.contains(&node) || flaw == Some(Flaw::RepeatsNodes)
 }
 
-/// The number of nodes that count for the consistency level. Only replicas do, unless the config is sloppy: later reads ask
-/// no others.
+/// Returns how many of `nodes` count towards the consistency level. Unless quorums are sloppy, only replicas count,
+/// because later reads query only replicas.
 pub(super) fn counted(
     replicas: &[NodeId],
     nodes: &NodeSet,
     sloppy: bool,
     flaw: Option<Flaw>,
 ) -> usize {
-    let counts_all = sloppy || flaw == Some(Flaw::CountsSubstitutes);
-    if counts_all {
-        nodes.len()
-    } else {
+    if !sloppy && flaw != Some(Flaw::CountsSubstitutes) {
         replicas.iter().filter(|node| nodes.contains(**node)).count()
+    } else {
+        nodes.len()
     }
 }
 
-/// Both copies in one. Concurrent values stay side by side, since no client has seen both of them.
+/// Merges two copies. Concurrent values are kept as siblings, because neither writer had seen the other's value.
 pub(super) fn merged(one: &Rc<Siblings>, other: &Rc<Siblings>, flaw: Option<Flaw>) -> Rc<Siblings> {
-    if one == other {
-        return one.clone();
+    let mut copy = Siblings::union(one, other);
+    if flaw == Some(Flaw::LastWriteWins) && one != other {
+        Rc::make_mut(&mut copy).keep_newest();
     }
-    let mut copy = (**one).clone();
-    copy.merge(other);
-    if flaw == Some(Flaw::LastWriteWins) {
-        copy.keep_the_last();
-    }
-    Rc::new(copy)
+    copy
 }
 
-/// The number of old replicas of a key from which a new one needs their copies: each write that a quorum has acknowledged is
-/// on one of them.
+/// Returns how many old replicas a new replica must fetch from. A majority contains every write that a quorum
+/// acknowledged.
 pub(super) fn needed_sources(old: &NodeSet, flaw: Option<Flaw>) -> usize {
-    if flaw == Some(Flaw::FetchesFromOne) { 1 } else { Level::Quorum.of(old.len()) }
+    let majority = Level::Quorum.of(old.len());
+    if flaw == Some(Flaw::FetchesFromOne) { 1 } else { majority }
 }
 
 impl Config {
-    /// The silence after which the keeper takes a member off the ring, so that other nodes make up its copies.
-    pub(super) fn patience_with_members(&self) -> Option<Duration> {
+    /// Returns how long a member may be unresponsive before the keeper removes it, so that its keys are re-replicated.
+    pub(super) fn failover_timeout(&self) -> Option<Duration> {
         self.failover.filter(|_| self.flaw != Some(Flaw::NeverFailsOver))
     }
 }
 
-/// Coordinators.
+/// Rules for coordinators.
 impl Dynamo {
     fn has(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
 
-    /// Whether the client's latest request has come again. It is not executed twice: a second write would bring back a value
-    /// that was replaced in the meantime.
+    /// Returns whether `id` repeats the client's latest request. A retry must not be executed again, because it could
+    /// restore a value that has since been overwritten.
     pub(super) fn is_retry(&self, id: RequestId, latest: u32) -> bool {
         id.number == latest && !self.has(Flaw::WritesAgain)
     }
 
-    /// Reads a key from its replicas: the disk of another node says nothing about it.
+    /// Reads `key` from its replicas, because the coordinator itself may not store the key.
     #[track_caller]
     pub(super) fn read(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key, level: Level) {
-        if self.has(Flaw::AnswersForOthers) && !self.placement.is_replica(self.me, key) {
-            return cx.reply(id, Reply::Values(self.copy_of(key)));
+        if !self.has(Flaw::AnswersForOthers) || self.placement.is_replica(self.me, key) {
+            self.read_replicas(cx, id, key, level);
+        } else {
+            cx.reply(id, Reply::Values(self.copy_of(key)));
         }
-        self.read_replicas(cx, id, key, level);
     }
 
-    /// The writes that a new one replaces: those that its client had seen.
+    /// Returns the writes that a new write replaces, which are those that its client had seen.
     pub(super) fn replaced(&self, seen: Dots) -> Dots {
-        if self.has(Flaw::IgnoresContext) { Dots::default() } else { seen }
+        if !self.has(Flaw::IgnoresContext) { seen } else { Dots::default() }
     }
 
-    /// The version of a new write. It names this node, since another coordinator may give the same number. The number is one
-    /// more than the last that this node gave, whether it still has the key or not.
+    /// Returns the version for a new write. The version includes this node's ID, because other coordinators may use the
+    /// same number. The number keeps increasing even if this node has dropped the key.
     pub(super) fn next_version(&mut self, key: Key) -> Dot {
         let given = self.given.entry(key).or_insert(0);
         *given += 1;
@@ -120,8 +117,8 @@ impl Dynamo {
         }
     }
 
-    /// Whether the client gets its reply, now that these nodes have the result on disk: enough of them to show it to later
-    /// reads. A read at `one` promises nothing to these.
+    /// Returns whether enough nodes have stored the result for later reads to see it, so that the coordinator can
+    /// reply. A read at `one` guarantees nothing about later reads.
     pub(super) fn may_reply(
         &self,
         key: Key,
@@ -135,14 +132,15 @@ impl Dynamo {
             || self.has(Flaw::AnswersAlone)
     }
 
-    /// The nodes that are sent the result of a read: all that lack a part of it, so that no later read shows less.
+    /// Returns the nodes to repair after a read. All stale nodes are repaired, so that no later read returns older
+    /// data.
     pub(super) fn to_repair(&self, behind: NodeSet) -> NodeSet {
-        if self.has(Flaw::NoReadRepair) { NodeSet::new() } else { behind }
+        if !self.has(Flaw::NoReadRepair) { behind } else { NodeSet::new() }
     }
 
-    /// The nodes that were asked for a key: its replicas, and those that were to stand in for silent ones. These may be silent
-    /// too, and then the next ones are asked.
-    pub(super) fn asked(&self, key: Key, substitutes: usize) -> NodeSet {
+    /// Returns the nodes contacted so far for `key`: its replicas and any fallback nodes. Fallback nodes can be
+    /// unresponsive too, in which case further ones are needed.
+    pub(super) fn contacted(&self, key: Key, substitutes: usize) -> NodeSet {
         let mut asked = self.placement.replicas(key);
         if !self.has(Flaw::AsksTheNextOnly) {
             asked.extend(&self.placement.substitutes(key, substitutes));
@@ -150,15 +148,16 @@ impl Dynamo {
         asked
     }
 
-    /// Whether the coordinator gives up a write that too few replicas have acknowledged in time. It never does: those that
-    /// have the write show it to clients. It goes on asking the others.
+    /// Returns whether the coordinator abandoned a write that timed out. A correct coordinator keeps retrying instead,
+    /// because clients can already read the write from some replicas.
     #[track_caller]
     pub(super) fn gives_up(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key) -> bool {
-        match self.config.flaw {
-            Some(Flaw::RefusesAfterWriting) => {}
+        if !self.has(Flaw::RefusesAfterWriting) && !self.has(Flaw::RollsBack) {
+            return false;
+        }
+        if self.has(Flaw::RollsBack) {
             // The value that the write replaced is dropped too.
-            Some(Flaw::RollsBack) => self.drop_copy(cx, key),
-            _ => return false,
+            self.drop_copy(cx, key);
         }
         self.open.remove(&id);
         cx.redirect(id, None);
@@ -166,14 +165,14 @@ impl Dynamo {
     }
 }
 
-/// Replicas.
+/// Rules for replicas.
 impl Dynamo {
-    /// Whether a coordinator with this epoch is refused: on its older ring, other nodes make a quorum.
+    /// Returns whether a coordinator in `epoch` must be rejected because it computes quorums from an outdated ring.
     pub(super) fn is_behind(&self, epoch: u64) -> bool {
         epoch < self.placement.epoch() && !self.has(Flaw::ServesOldRings)
     }
 
-    /// Makes the copies that it wrote durable, before it acknowledges them: a crash must not undo them.
+    /// Flushes written copies before they are acknowledged, so that a crash cannot lose them.
     #[track_caller]
     pub(super) fn sync(&self, cx: &mut Context<Self>) {
         if !self.has(Flaw::AcknowledgesBeforeSync) {
@@ -181,28 +180,29 @@ impl Dynamo {
         }
     }
 
-    /// Replaces the copy of a key in memory. That of a deleted key has no value, but knows the writes that it covers: without
-    /// it, an outdated replica would bring their values back.
+    /// Replaces the in-memory copy of `key`. A deleted key keeps its causal context as a tombstone; otherwise a stale
+    /// replica would bring the deleted values back.
     pub(super) fn keep(&mut self, key: Key, copy: Rc<Siblings>) {
-        if self.has(Flaw::ForgetsTheDeleted) && copy.values().is_empty() {
+        if !self.has(Flaw::ForgetsTheDeleted) || !copy.values().is_empty() {
+            self.insert(key, copy);
+        } else {
             self.copies.remove(&key);
-            return;
         }
-        self.insert(key, copy);
     }
 
-    /// Hands copies to a replica of their keys. This node keeps its own until the replica has acknowledged them.
+    /// Sends a batch of copies to their replica. This node keeps its own copies until the replica acknowledges them.
     #[track_caller]
-    pub(super) fn hand(&mut self, cx: &mut Context<Self>, node: NodeId, parcel: Copies) {
-        let sent: Vec<Key> = parcel.keys().copied().collect();
-        cx.send(node, Message::Copies(Rc::new(parcel)));
+    pub(super) fn send_handoff(&mut self, cx: &mut Context<Self>, node: NodeId, parcel: Copies) {
+        let parcel = Rc::new(parcel);
+        cx.send(node, Message::Copies(parcel.clone()));
         if self.has(Flaw::DropsUnacknowledged) {
-            sent.into_iter().for_each(|key| self.drop_copy(cx, key));
+            parcel.keys().for_each(|key| self.drop_copy(cx, *key));
         }
     }
 
-    /// Whether a new ring holds at once: only the first one. The others wait until their nodes have their keys.
-    pub(super) fn holds_at_once(&self, now: &Membership) -> bool {
+    /// Returns whether a new ring takes effect immediately. Only the initial ring does; later rings must wait until
+    /// their members have received their keys.
+    pub(super) fn takes_effect_immediately(&self, now: &Membership) -> bool {
         now.members.is_empty() || self.has(Flaw::SwitchesAtOnce)
     }
 }

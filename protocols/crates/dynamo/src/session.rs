@@ -1,29 +1,32 @@
-//! The session of a client: the writes that it has seen, which its next write replaces.
+//! The client session, which tracks the writes that a client has seen so that its next write can replace them.
 
 use sim_protocol_parts::client::Session;
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
-use super::{Ask, Dynamo, Reply, Request, Siblings};
+use super::{ClientOperation, Dynamo, Reply, Request, Siblings};
 
 /// For each key, the writes that a client has seen.
-#[derive(Clone, Default, Hash, Debug)]
-pub struct HasSeen(BTreeMap<Key, Dots>);
+#[derive(Clone, Default, Hash, CustomDebug)]
+#[debug("HasSeen({_0:?})")]
+pub struct CausalContext(BTreeMap<Key, Dots>);
 
-impl Session<Dynamo, Ask> for HasSeen {
-    type Told = Told;
+impl Session<Dynamo, ClientOperation> for CausalContext {
+    type Told = OperationResult;
 
-    fn ask(&self, ask: &Ask) -> Request {
+    fn ask(&self, ask: &ClientOperation) -> Request {
         let seen = match ask {
-            Ask::Command { command, .. } => self.0.get(&command.key()).cloned(),
-            Ask::Add(_) | Ask::Remove(_) => None,
+            ClientOperation::Command { command, .. } => self.0.get(&command.key()).cloned(),
+            ClientOperation::Add(_) | ClientOperation::Remove(_) => None,
         };
         Request { ask: *ask, seen: seen.unwrap_or_default() }
     }
 
-    fn hear(&mut self, ask: &Ask, reply: Reply) -> Told {
-        let Ask::Command { command, .. } = ask else { return Told::default() };
+    fn hear(&mut self, ask: &ClientOperation, reply: Reply) -> OperationResult {
+        let ClientOperation::Command { command, .. } = ask else {
+            return OperationResult::default();
+        };
         let seen = self.0.entry(command.key()).or_default();
         match reply {
             Reply::Written(dot) => {
@@ -33,29 +36,29 @@ impl Session<Dynamo, Ask> for HasSeen {
                 };
                 let copy = Siblings::written(dot, seen, value);
                 seen.insert(dot);
-                Told { is_read: false, copy }
+                OperationResult { is_read: false, copy }
             }
             Reply::Values(copy) => {
                 seen.join(copy.seen());
-                Told { is_read: true, copy: (*copy).clone() }
+                OperationResult { is_read: true, copy: (*copy).clone() }
             }
-            Reply::Done => Told::default(),
+            Reply::Done => OperationResult::default(),
         }
     }
 }
 
-/// The result of an operation, as its client knows it.
+/// The result of an operation, as recorded in the history.
 #[derive(Clone, Default, Eq)]
-pub struct Told {
-    /// Whether these values were read.
+pub struct OperationResult {
+    /// Whether the operation was a read.
     pub(super) is_read: bool,
-    /// The values that were read; after a write its own value, with the writes that it replaces. Scripts express only the
-    /// values, so results with the same values are equal.
+    /// The values that were read, or the written value and its causal context. Equality compares only the values that
+    /// were read, because scripts cannot express anything else.
     pub(super) copy: Siblings,
 }
 
-impl Told {
-    /// The values that were read, in order; `None` after a write.
+impl OperationResult {
+    /// Returns the values that were read, in ascending order, or `None` for a write.
     #[must_use]
     pub fn values(&self) -> Option<Vec<u64>> {
         let mut values: Vec<u64> = self.copy.values().values().copied().collect();
@@ -63,7 +66,7 @@ impl Told {
         self.is_read.then_some(values)
     }
 
-    /// The same for a store with one value a key.
+    /// Converts the result to that of a single-valued store. Returns `None` if there are siblings.
     pub(super) fn output(&self) -> Option<Output> {
         match self.values().as_deref() {
             None => Some(Output::Done),
@@ -73,7 +76,7 @@ impl Told {
         }
     }
 
-    /// A result as a script expects it.
+    /// Parses an expected result in a script.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         const HELP: &str = "write `done`, `nothing`, a value such as `1`, or siblings: `1 and 2`";
         let mut copy = Siblings::default();
@@ -92,20 +95,20 @@ impl Told {
     }
 }
 
-impl PartialEq for Told {
+impl PartialEq for OperationResult {
     fn eq(&self, other: &Self) -> bool {
         self.values() == other.values()
     }
 }
 
-impl Hash for Told {
+impl Hash for OperationResult {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.values().hash(state);
     }
 }
 
-/// The format of scripts.
-impl fmt::Debug for Told {
+/// Formats the result as it is written in scripts.
+impl fmt::Debug for OperationResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.values().as_deref() {
             None => f.write_str("done"),

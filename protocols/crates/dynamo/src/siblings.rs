@@ -1,12 +1,12 @@
-//! The values of a key, with the writes that they cover (Preguiça et al. 2012).
+//! A key's values and their causal context (Preguiça et al. 2012).
 //!
-//! A coordinator that is no replica may not know its own earlier writes of a key. So the known writes are a set of dots
-//! with gaps, and not, as in `causal_store`, a vector.
+//! A coordinator that is not a replica may have dropped its own earlier writes to a key. The context can therefore have
+//! gaps, so it is a set of dots rather than a version vector as in `causal_store`.
 
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::prelude::*;
 
-/// The values of a key; more than one after concurrent writes.
+/// The current values of a key. Concurrent writes leave more than one.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings {
     seen: Dots,
@@ -14,7 +14,7 @@ pub struct Siblings {
 }
 
 impl Siblings {
-    /// A copy that knows one write alone, and the writes that it replaces.
+    /// Creates a copy that contains only the write `dot`, which replaces the writes in `over`.
     #[must_use]
     pub fn written(dot: Dot, over: &Dots, value: Option<u64>) -> Self {
         let mut copy = Self { seen: over.clone(), values: BTreeMap::new() };
@@ -23,7 +23,7 @@ impl Siblings {
         copy
     }
 
-    /// The writes that these values cover: a write in this set whose value is missing was replaced.
+    /// Returns the causal context. A write that is in the context but has no value here has been overwritten.
     #[must_use]
     pub const fn seen(&self) -> &Dots {
         &self.seen
@@ -35,7 +35,7 @@ impl Siblings {
         &self.values
     }
 
-    /// Merges another copy: a value that one side knows of but does not have was replaced.
+    /// Merges `other` into this copy, dropping every value that either side knows to be overwritten.
     pub fn merge(&mut self, other: &Self) {
         let is_there = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
         self.values.retain(|dot, _| is_there(dot));
@@ -44,14 +44,36 @@ impl Siblings {
         self.seen.join(&other.seen);
     }
 
-    /// Keeps the value with the highest version alone.
-    pub(super) fn keep_the_last(&mut self) {
+    /// Returns whether merging the two copies, in either order, would produce `self`.
+    pub(super) fn subsumes(&self, other: &Self) -> bool {
+        self.seen.covers(&other.seen)
+            && self.values.iter().all(|(dot, value)| match other.values.get(dot) {
+                Some(theirs) => theirs == value,
+                None => !other.seen.contains(*dot),
+            })
+    }
+
+    /// Merges two shared copies, reusing one of them if it already equals the result.
+    pub(super) fn union(one: &Rc<Self>, other: &Rc<Self>) -> Rc<Self> {
+        if Rc::ptr_eq(one, other) || one.subsumes(other) {
+            return one.clone();
+        }
+        if other.subsumes(one) {
+            return other.clone();
+        }
+        let mut copy = (**one).clone();
+        copy.merge(other);
+        Rc::new(copy)
+    }
+
+    /// Discards all values except the one with the highest version.
+    pub(super) fn keep_newest(&mut self) {
         let last = self.values.pop_last();
         self.values = last.into_iter().collect();
     }
 }
 
-/// `5 (2/n0), 7 (1/n2)`: each value with the version of its write.
+/// Formats as `5 (2/n0), 7 (1/n2)`: each value with the version of its write.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {
@@ -72,7 +94,7 @@ mod tests {
     fn a_write_replaces_only_the_values_that_were_seen_whatever_else_its_coordinator_wrote() {
         let dot = |number| Dot { by: NodeId(0), number };
         let mut replica = Siblings::written(dot(1), &Dots::default(), Some(7));
-        // The coordinator is no replica, and has forgotten its first write.
+        // The coordinator is not a replica, and has dropped its first write.
         replica.merge(&Siblings::written(dot(2), &Dots::default(), Some(8)));
         assert_eq!(format!("{replica:?}"), "7 (1/n0), 8 (2/n0)");
         let over = [dot(2)].into_iter().collect();

@@ -1,4 +1,4 @@
-//! The replicated ring as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
@@ -11,9 +11,9 @@ use super::figures::{LAWS, QUANTITIES};
 use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsHeld, Ask, Config, Dynamo, HasSeen, Level, MembersAreUp, NothingIsForgotten,
-    NothingUnseenIsLost, OneVersionPerWrite, PlacesByWeight, RefusedHasNoEffect, Replicated,
-    SameRing, Told, UpToDate,
+    AcknowledgedIsHeld, CausalContext, ClientOperation, Config, Dynamo, Level, MembersAreUp,
+    NothingIsForgotten, NothingUnseenIsLost, OneVersionPerWrite, OperationResult, PlacesByWeight,
+    RefusedHasNoEffect, Replicated, SameRing, UpToDate,
 };
 
 /// A replicated ring with a consistency level for each request.
@@ -22,7 +22,7 @@ pub struct ReplicatedRing;
 
 impl Subject for ReplicatedRing {
     type Protocol = Dynamo;
-    type Client = StaysWithIt<Ask, HasSeen>;
+    type Client = StaysWithIt<ClientOperation, CausalContext>;
 
     const NAME: &'static str = "dynamo";
     const PROMISE: &'static str = "a sharded, replicated store in which each request chooses \
@@ -45,12 +45,12 @@ impl Subject for ReplicatedRing {
         orders: 2,
         draw,
         parse,
-        parse_told: Told::parse,
-        reading: |_, request, told| match request.ask {
-            Ask::Command { command, .. } => {
-                Some(kv::reading(&command, told.and_then(Told::output).as_ref()))
+        parse_told: OperationResult::parse,
+        reading: |_, request, result| match request.ask {
+            ClientOperation::Command { command, .. } => {
+                Some(kv::reading(&command, result.and_then(OperationResult::output).as_ref()))
             }
-            Ask::Add(_) | Ask::Remove(_) => None,
+            ClientOperation::Add(_) | ClientOperation::Remove(_) => None,
         },
     };
     const POINTS: &'static [Point] = POINTS;
@@ -89,27 +89,28 @@ impl Subject for ReplicatedRing {
     }
 }
 
-/// A random operation. A random order never removes the first node.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
+/// Generates a random operation. Membership changes never involve the first node.
+fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> ClientOperation {
     let (name, level) = match ReplicatedRing::OPERATIONS.names[operation] {
-        "add" => return Ask::Add(node_after(1, scope, draw)),
-        "remove" => return Ask::Remove(node_after(1, scope, draw)),
+        "add" => return ClientOperation::Add(node_after(1, scope, draw)),
+        "remove" => return ClientOperation::Remove(node_after(1, scope, draw)),
         name => split_level(name).unwrap_or((name, Level::Quorum)),
     };
     let kind = kv::OPERATIONS.names.iter().position(|known| *known == name);
-    let command = kv::draw(kind.expect("an operation of the store"), scope, id, draw);
-    Ask::Command { command, level }
+    let command =
+        kv::draw(kind.expect("the remaining operations are key-value commands"), scope, id, draw);
+    ClientOperation::Command { command, level }
 }
 
-/// `put x 1 at one` as a command and a level.
+/// Splits text such as `put x 1 at one` into a command and a consistency level.
 fn split_level(text: &str) -> Option<(&str, Level)> {
     let (command, name) = text.rsplit_once(" at ")?;
     let (_, level) = Level::ALL.into_iter().find(|(known, _)| *known == name.trim())?;
     Some((command, level))
 }
 
-/// An operation as a script writes it. Without a level, a quorum takes part.
-fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
+/// Parses an operation in a script. The consistency level defaults to `quorum`.
+fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     const HELP: &str = "write `put x 1`, `get x` or `delete x`, optionally followed by \
          `at one`, `at quorum` or `at all`; or write `add D` or `remove A`";
     let (order, level) = match text.contains(" at ") {
@@ -117,16 +118,16 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
         false => (text, Level::Quorum),
     };
     match *order.split_whitespace().collect::<Vec<_>>() {
-        ["add", name] if order == text => parse_node(name, node).map(Ask::Add),
-        ["remove", name] if order == text => parse_node(name, node).map(Ask::Remove),
+        ["add", name] if order == text => parse_node(name, node).map(ClientOperation::Add),
+        ["remove", name] if order == text => parse_node(name, node).map(ClientOperation::Remove),
         ["put", _, _] | ["get" | "delete", _] => {
-            Ok(Ask::Command { command: kv::parse_command(order)?, level })
+            Ok(ClientOperation::Command { command: kv::parse_command(order)?, level })
         }
         _ => Err(HELP.into()),
     }
 }
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, and the reason for each.
 const UNJUDGED: &[Point] = &[
     point("get at one", "a single replica may be missing any write"),
     point("get at one seen", "a single replica may be missing any write"),
@@ -204,14 +205,14 @@ mod tests {
             Err("`dark` is not a value: write a whole number".into())
         );
         for text in ["done", "nothing", "5", "5 and 7"] {
-            assert_eq!(format!("{:?}", Told::parse(text).expect(text)), text);
+            assert_eq!(format!("{:?}", OperationResult::parse(text).expect(text)), text);
         }
-        assert_eq!(Told::parse("7 and 5"), Told::parse("5 and 7"));
-        assert!(Told::parse("five").is_err());
+        assert_eq!(OperationResult::parse("7 and 5"), OperationResult::parse("5 and 7"));
+        assert!(OperationResult::parse("five").is_err());
     }
 
     #[test]
-    fn random_operations_are_those_of_the_names() {
+    fn random_operations_match_their_names() {
         let scope = Scope { keys: 1, nodes: 3 };
         let id = RequestId { client: ClientId(0), number: 1 };
         let mut chance = sim_core::rng::Key::new(1).draw();

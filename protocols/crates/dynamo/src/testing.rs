@@ -5,7 +5,9 @@ use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::Alone;
 
-use super::{Ask, Config, Dynamo, Flaw, Level, Membership, Message, Placement, Request};
+use super::{
+    ClientOperation, Config, Dynamo, Flaw, Level, Membership, Message, Placement, Request,
+};
 
 pub(super) type Node = Alone<Dynamo>;
 
@@ -19,28 +21,28 @@ pub(super) fn membership(epoch: u64, members: &[u32], next: Option<&[u32]>) -> M
     Membership { epoch, members, next, ..Membership::default() }
 }
 
-/// The keeper announces a ring.
+/// Builds a ring announcement from the keeper.
 pub(super) fn ring(epoch: u64, members: &[u32], next: Option<&[u32]>) -> Message {
     let membership = Rc::new(membership(epoch, members, next));
     Message::Ring(Rc::new(Placement::new(super::KEEPER, membership, &Config::default())))
 }
 
-/// A node of three, all of which have every key.
+/// Creates one node of a three-node ring, in which every node replicates every key.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     let mut node = Node::new(me, 3, Config { flaw, ..Config::default() });
     node.hears(0, ring(1, &[0, 1, 2], None));
     node
 }
 
-pub(super) fn asks(command: Command, level: Level, seen: &Dots) -> Request {
-    Request { ask: Ask::Command { command, level }, seen: seen.clone() }
+pub(super) fn request_for(command: Command, level: Level, seen: &Dots) -> Request {
+    Request { ask: ClientOperation::Command { command, level }, seen: seen.clone() }
 }
 
-/// A write of key `x` by a client that has seen no other.
+/// Builds a write to key `x` with an empty causal context.
 pub(super) fn put(value: u64, level: Level) -> Request {
-    asks(Command::Put { key: X, value }, level, &Dots::default())
+    request_for(Command::Put { key: X, value }, level, &Dots::default())
 }
 
 pub(super) fn get(level: Level) -> Request {
-    asks(Command::Get { key: X }, level, &Dots::default())
+    request_for(Command::Get { key: X }, level, &Dots::default())
 }

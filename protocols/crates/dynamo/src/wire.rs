@@ -1,4 +1,4 @@
-//! Requests of clients, messages, and records on disk.
+//! Client requests, messages and disk records.
 
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::dots::{Dot, Dots};
@@ -7,18 +7,18 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Level, Placement, Siblings};
 
-/// The copies of some keys.
+/// A batch of keys and their copies.
 pub type Copies = BTreeMap<Key, Rc<Siblings>>;
 
-/// An operation of a client or an administrator.
+/// An operation requested by a client or an administrator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Ask {
-    /// A command of the store.
+pub enum ClientOperation {
+    /// A key-value command.
     #[debug("{command:?} at {}", level.name())]
     Command {
         /// The command.
         command: Command,
-        /// The number of replicas that take part.
+        /// The consistency level.
         level: Level,
     },
     /// Adds a node to the ring.
@@ -29,122 +29,122 @@ pub enum Ask {
     Remove(NodeId),
 }
 
-/// A request, as nodes receive it.
+/// An operation together with the client's causal context.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Request {
     /// The operation.
-    pub ask: Ask,
-    /// The writes of its key that the client has seen.
+    pub ask: ClientOperation,
+    /// The writes to this key that the client has seen.
     pub seen: Dots,
 }
 
-/// A reply.
+/// A reply to a client or an administrator.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
-    /// The write has this version.
+    /// The write succeeded and was assigned this version.
     #[debug("done ({_0:?})")]
     Written(Dot),
     /// The values that were read.
     #[debug("{_0:?}")]
     Values(Rc<Siblings>),
-    /// The order is carried out.
+    /// The membership change has completed.
     #[debug("done")]
     Done,
 }
 
-/// A write of a client.
+/// The metadata of a client's write.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Write {
-    /// Its request.
+    /// The request that made the write.
     pub id: RequestId,
-    /// Its version.
+    /// The version assigned to the write.
     pub dot: Dot,
-    /// The writes that its client had seen, which it replaces.
+    /// The writes that the client had seen, which this write replaces.
     pub over: Dots,
-    /// Its consistency level.
+    /// The requested consistency level.
     pub level: Level,
 }
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// The members of the ring: a heartbeat of the keeper, or news for a node that is behind.
+    /// Announces the current ring, either as the keeper's heartbeat or to update an outdated node.
     Ring(Rc<Placement>),
     /// The reply to a heartbeat.
     #[debug("Alive({epoch}, {})", if *settled { "settled" } else { "not settled" })]
     Alive {
-        /// The epoch of the node.
+        /// The sender's epoch.
         epoch: u64,
-        /// Whether it has all keys that the change gives it.
+        /// Whether the sender has received all of the keys that it gains in this epoch.
         settled: bool,
     },
-    /// A node passes on the order of an administrator.
+    /// Forwards an administrator's request to the keeper.
     #[debug("Order({id}, {order:?})")]
     Order {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
-        /// The order.
-        order: Ask,
+        /// The requested membership change.
+        order: ClientOperation,
     },
     /// A coordinator asks for the copy of a key.
     #[debug("Read({id}, {epoch}, {key:?})")]
     Read {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
-        /// The epoch of the coordinator.
+        /// The coordinator's epoch.
         epoch: u64,
         /// The key.
         key: Key,
     },
-    /// A node reports its copy.
+    /// A replica's response to `Read`.
     #[debug("Value({id}, {epoch}, {copy:?})")]
     Value {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
-        /// The epoch of the coordinator.
+        /// The coordinator's epoch.
         epoch: u64,
-        /// The copy.
+        /// The replica's copy of the key.
         copy: Rc<Siblings>,
     },
     /// A coordinator sends a copy to merge and store.
     #[debug("Write({id}, {epoch}, {key:?} = {copy:?})")]
     Write {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
-        /// The epoch of the coordinator.
+        /// The coordinator's epoch.
         epoch: u64,
         /// The key.
         key: Key,
-        /// The copy.
+        /// The copy to merge.
         copy: Rc<Siblings>,
     },
-    /// A node has that copy on disk.
+    /// Acknowledges that the copy sent in `Write` is on disk.
     #[debug("Written({id}, {epoch})")]
     Written {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
-        /// The epoch of the node.
+        /// The sender's epoch.
         epoch: u64,
     },
-    /// A node asks an old replica for the keys that the change gives it.
+    /// Asks an old replica for the keys that the sender gains in a membership change.
     #[debug("Fetch({epoch})")]
     Fetch {
         /// The epoch of the change.
         epoch: u64,
     },
-    /// All of those keys.
+    /// The response to `Fetch`.
     #[debug("Keys({epoch}, {copies:?})")]
     Keys {
         /// The epoch of the change.
         epoch: u64,
-        /// The copies.
+        /// The copies of all requested keys.
         copies: Rc<Copies>,
     },
-    /// Copies that the receiver lacks, as far as the sender knows.
+    /// Copies that the sender believes the receiver is missing.
     Copies(Rc<Copies>),
-    /// The receiver's own copies of these keys, after it has merged them.
+    /// Acknowledges `Copies`, and returns the merged copies of the same keys.
     Have(Rc<Copies>),
-    /// Hashes of the copies that sender and receiver both should have.
+    /// Hashes of the keys that the sender and the receiver both replicate.
     #[debug("Hashes({epoch}, {:016x})", content(hashes))]
     Hashes {
         /// The epoch of the sender.
@@ -154,40 +154,41 @@ pub enum Message {
     },
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The next heartbeat, transfer and comparison are due.
+    /// Triggers the periodic heartbeat, key transfers and anti-entropy.
     Tick,
     /// Replicas have not answered this request in time.
     Late(RequestId),
 }
 
-/// A record on the disk of a node.
+/// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// It entered an epoch.
+    /// The node entered a new epoch.
     Ring {
-        /// The members, and their places.
+        /// The members and their ring positions.
         placement: Rc<Placement>,
-        /// The order that led to it, on the disk of the keeper.
+        /// The administrator's request that caused the change. Only the keeper records this.
         order: Option<RequestId>,
     },
     /// A new copy of a key.
     Copy {
         /// The key.
         key: Key,
-        /// The copy.
+        /// The new copy.
         copy: Rc<Siblings>,
-        /// The client's write that led to it, if this node coordinates one.
+        /// The write that produced this copy, if this node is its coordinator.
         write: Option<Write>,
     },
-    /// It has handed a key over, and dropped its copy.
+    /// The node handed off this key and dropped its copy.
     Dropped(Key),
 }
 
-impl MayBeRead for Ask {
-    /// An order counts as a read: only the keeper executes it, and does so once, whichever nodes pass it on.
+impl MayBeRead for ClientOperation {
+    /// A membership change can be retried at any node, like a read, because the keeper executes it only once no matter
+    /// which nodes forward it.
     fn is_read(&self) -> bool {
         match self {
             Self::Command { command, .. } => command.is_read(),
@@ -196,7 +197,7 @@ impl MayBeRead for Ask {
     }
 }
 
-/// `put x 5 at one`, followed by the writes that its client had seen, if any.
+/// Formats as `put x 5 at one`, followed by the writes that its client had seen, if any.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.ask)?;

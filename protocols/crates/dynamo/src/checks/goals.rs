@@ -1,4 +1,4 @@
-//! The goals of a replicated ring, once the faults are over.
+//! Liveness properties, which must hold once the faults have stopped.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,20 +6,20 @@ use crate::{Dynamo, Placement, Record, Siblings};
 
 /// `replicated`: all running replicas of a key have the same copy, and no other node has a copy.
 ///
-/// A step changes the verdict on the keys that it writes. All keys are looked at only when the ring changes, or a node
-/// crashes or restarts.
+/// A step rechecks only the keys that it wrote. All keys are rechecked when the ring changes, or when a node crashes or
+/// restarts.
 #[derive(Clone, Default, Debug, Described)]
 pub struct Replicated {
     placement: Option<Rc<Placement>>,
-    up: BTreeMap<NodeId, u32>,
-    copies: BTreeMap<Key, BTreeMap<NodeId, Rc<Siblings>>>,
-    /// The keys that are not where they should be.
+    up: SortedMap<NodeId, u32>,
+    copies: BTreeMap<Key, SortedMap<NodeId, Rc<Siblings>>>,
+    /// The keys whose copies differ, are missing from a replica, or are on a node that is not a replica.
     wrong: BTreeSet<Key>,
     since: Option<Time>,
 }
 
 impl Replicated {
-    fn is_right(&self, key: Key) -> bool {
+    fn is_replicated(&self, key: Key) -> bool {
         let (Some(placement), Some(copies)) = (&self.placement, self.copies.get(&key)) else {
             return true;
         };
@@ -30,20 +30,20 @@ impl Replicated {
             && copies.iter().all(|(node, copy)| replicas.contains(*node) && Some(copy) == first)
     }
 
-    fn look(&mut self, key: Key) {
-        if self.is_right(key) {
+    fn check_key(&mut self, key: Key) {
+        if self.is_replicated(key) {
             self.wrong.remove(&key)
         } else {
             self.wrong.insert(key)
         };
     }
 
-    fn look_at_all(&mut self) {
-        let wrong = self.copies.keys().copied().filter(|key| !self.is_right(*key));
+    fn check_all_keys(&mut self) {
+        let wrong = self.copies.keys().copied().filter(|key| !self.is_replicated(*key));
         self.wrong = wrong.collect();
     }
 
-    fn note(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         let is_met = self.placement.is_some() && self.wrong.is_empty();
         self.since = if is_met { self.since.or(Some(time)) } else { None };
     }
@@ -58,19 +58,19 @@ impl Replicated {
 impl Goal<Dynamo> for Replicated {
     fn observe(&mut self, step: &Step<'_, Dynamo>) {
         let Some(state) = step.state else { return };
-        let mut is_other = false;
+        let mut needs_full_check = false;
         if self.up.get(&step.node) != Some(&step.incarnation) {
             self.lose(step.node);
             self.up.insert(step.node, step.incarnation);
             for (&key, copy) in state.copies() {
                 self.copies.entry(key).or_default().insert(step.node, copy.clone());
             }
-            is_other = true;
+            needs_full_check = true;
         }
         let (epoch, latest) = (state.placement().epoch(), self.placement.as_ref());
         if epoch > latest.map_or(0, |latest| latest.epoch()) {
             self.placement = Some(state.placement().clone());
-            is_other = true;
+            needs_full_check = true;
         }
         for record in step.records() {
             let key = match record {
@@ -85,20 +85,20 @@ impl Goal<Dynamo> for Replicated {
                 }
                 Record::Ring { .. } => continue,
             };
-            if !is_other {
-                self.look(key);
+            if !needs_full_check {
+                self.check_key(key);
             }
         }
-        if is_other {
-            self.look_at_all();
+        if needs_full_check {
+            self.check_all_keys();
         }
-        self.note(step.time);
+        self.update_since(step.time);
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.lose(node);
-        self.look_at_all();
-        self.note(time);
+        self.check_all_keys();
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -120,7 +120,7 @@ impl Goal<Dynamo> for Replicated {
 
 /// `members_are_up`: every member of the ring is up, so each key has all of its replicas.
 ///
-/// No change of the ring may be under way either.
+/// In addition, no membership change may be in progress.
 #[derive(Clone, Default, Debug, Described)]
 pub struct MembersAreUp {
     up: NodeSet,
@@ -135,7 +135,7 @@ impl MembersAreUp {
         membership.next.is_none().then(|| down.collect())
     }
 
-    fn note(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         let is_met = self.down().is_some_and(|down| down.is_empty());
         self.since = if is_met { self.since.or(Some(time)) } else { None };
     }
@@ -150,13 +150,13 @@ impl Goal<Dynamo> for MembersAreUp {
             self.placement = Some(state.placement().clone());
         }
         if self.up.insert(step.node) || is_later {
-            self.note(step.time);
+            self.update_since(step.time);
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.up.remove(node);
-        self.note(time);
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -164,7 +164,7 @@ impl Goal<Dynamo> for MembersAreUp {
     }
 
     fn waiting_for(&self) -> String {
-        let next = self.placement.as_ref().and_then(|it| it.membership().next.as_ref());
+        let next = self.placement.as_ref().and_then(|latest| latest.membership().next.as_ref());
         match (self.down(), next) {
             (Some(down), _) => format!("the ring still includes nodes that are down: {down:?}"),
             (None, Some(next)) => {

@@ -1,50 +1,61 @@
-//! Properties of the history: the guarantees to clients.
+//! Checks of the guarantees that clients can observe in the request history.
 
 use sim_core::history::{Operation, Outcome};
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
-use crate::{Ask, Level, Request, Siblings, Told};
+use crate::{ClientOperation, Level, OperationResult, Request, Siblings};
 
-/// `up_to_date`: a read at `quorum` or `all` covers every operation at these levels that had ended before it began: it shows
-/// their values, and none that they replaced. So the copies that clients see only grow, in the order of time.
+/// `up_to_date`: a read at `quorum` or `all` reflects every operation at those levels that completed before the read
+/// began. The read returns their values, unless they were overwritten, and none of the values that they replaced. The
+/// set of writes that clients observe therefore only grows over time.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct UpToDate;
 
-/// The key of an operation that at least a quorum took part in, with its result.
-fn at_quorum(operation: &Operation<Request, Told>) -> Option<(Key, &Told)> {
+/// Returns the key and result of `operation` if it succeeded at level `quorum` or `all`.
+fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &OperationResult)> {
     match (&operation.asked.ask, &operation.outcome) {
-        (Ask::Command { command, level }, Outcome::Ok(told)) if *level >= Level::Quorum => {
-            Some((command.key(), told))
+        (ClientOperation::Command { command, level }, Outcome::Ok(result))
+            if *level >= Level::Quorum =>
+        {
+            Some((command.key(), result))
         }
         _ => None,
     }
 }
 
-impl Judge<Request, Told> for UpToDate {
-    fn judge(&mut self, history: &History<Request, Told>) -> Judgement {
-        let mut ended: Vec<_> =
-            history.operations().iter().filter(|it| at_quorum(it).is_some()).collect();
+impl Judge<Request, OperationResult> for UpToDate {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
+        let mut ended: Vec<_> = history
+            .operations()
+            .iter()
+            .filter(|operation| at_quorum(operation).is_some())
+            .collect();
         ended.sort_by_key(|operation| operation.ended);
         let mut ended = ended.into_iter().peekable();
         let mut known: BTreeMap<Key, Siblings> = BTreeMap::new();
         for operation in history.operations() {
-            while let Some(earlier) = ended.next_if(|it| it.ended < Some(operation.invoked)) {
-                if let Some((key, told)) = at_quorum(earlier) {
-                    known.entry(key).or_default().merge(&told.copy);
+            while let Some(earlier) =
+                ended.next_if(|earlier| earlier.ended < Some(operation.invoked))
+            {
+                if let Some((key, result)) = at_quorum(earlier) {
+                    known.entry(key).or_default().merge(&result.copy);
                 }
             }
-            let read = at_quorum(operation).filter(|(_, told)| told.is_read);
-            let Some((key, told)) = read else { continue };
+            let read = at_quorum(operation).filter(|(_, result)| result.is_read);
+            let Some((key, result)) = read else { continue };
             let Some(known) = known.get(&key) else { continue };
-            let mut both = told.copy.clone();
+            if result.copy.subsumes(known) {
+                continue;
+            }
+            let mut both = result.copy.clone();
             both.merge(known);
-            if both != told.copy {
+            if both != result.copy {
                 let id = operation.id;
                 return Judgement::Violated(format!(
                     "{id} read `{:?}` from key {key:?}, although an earlier quorum operation had \
                      already observed `{known:?}`",
-                    told.copy
+                    result.copy
                 ));
             }
         }
@@ -56,11 +67,12 @@ impl Judge<Request, Told> for UpToDate {
 #[derive(Clone, Copy, Default, Debug)]
 pub struct RefusedHasNoEffect;
 
-impl Judge<Request, Told> for RefusedHasNoEffect {
-    fn judge(&mut self, history: &History<Request, Told>) -> Judgement {
+impl Judge<Request, OperationResult> for RefusedHasNoEffect {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {
-            let Ask::Command { command: Command::Put { key, value }, .. } = operation.asked.ask
+            let ClientOperation::Command { command: Command::Put { key, value }, .. } =
+                operation.asked.ask
             else {
                 continue;
             };
@@ -74,12 +86,14 @@ impl Judge<Request, Told> for RefusedHasNoEffect {
             return Judgement::Holds;
         }
         for operation in history.operations() {
-            let (Ask::Command { command: Command::Get { key }, .. }, Outcome::Ok(told)) =
-                (operation.asked.ask, &operation.outcome)
+            let (
+                ClientOperation::Command { command: Command::Get { key }, .. },
+                Outcome::Ok(result),
+            ) = (operation.asked.ask, &operation.outcome)
             else {
                 continue;
             };
-            for value in told.copy.values().values() {
+            for value in result.copy.values().values() {
                 if let Some(write) = refused.get(&(key, *value)) {
                     let id = operation.id;
                     return Judgement::Violated(format!(

@@ -1,7 +1,8 @@
-//! The properties, checked on the records that nodes write to disk, and on the history.
+//! Properties that are checked against the nodes' disk records and the request history.
 
 mod goals;
 mod history;
+mod last_seen;
 mod ring;
 mod writes;
 

@@ -1,26 +1,27 @@
-//! The invariants of the ring. They look at a node only when it has entered an epoch.
+//! Invariants of the ring, which are checked only when a node enters a new epoch.
 
 use sim_protocol_parts::prelude::*;
 
+use super::last_seen::LastSeen;
 use crate::{Dynamo, Placement};
 
-/// The epoch that each node was last seen in.
+/// The incarnation and epoch in which each node was last observed.
 #[derive(Clone, Default, Hash, Debug)]
-struct Epochs(BTreeMap<NodeId, (u32, u64)>);
+struct EpochTracker(LastSeen<(u32, u64)>);
 
-impl Epochs {
-    /// The placement of a node, if it is a new one.
+impl EpochTracker {
+    /// Returns the node's placement if the node has restarted or changed epoch since its previous step.
     fn entered<'a>(&mut self, step: &Step<'a, Dynamo>) -> Option<&'a Placement> {
         let placement = step.state?.placement();
         let now = (step.incarnation, placement.epoch());
-        (self.0.insert(step.node, now) != Some(now) && now.1 > 0).then_some(&**placement)
+        (self.0.update(step.node, now) && now.1 > 0).then_some(&**placement)
     }
 }
 
 /// `same_ring`: nodes in the same ring epoch agree on the replicas of every key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameRing {
-    epochs: Epochs,
+    epochs: EpochTracker,
     /// A hash of the ring of each epoch.
     rings: BTreeMap<u64, u64>,
 }
@@ -42,8 +43,8 @@ impl Invariant<Dynamo> for SameRing {
 /// `places_by_weight`: each member has virtual nodes in proportion to its weight, and at least one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PlacesByWeight {
-    epochs: Epochs,
-    /// The latest ring that was counted: most nodes have the same.
+    epochs: EpochTracker,
+    /// The epoch and digest of the ring that was checked last. Most nodes share a ring, so this avoids repeated work.
     counted: Option<(u64, u64)>,
 }
 
@@ -59,7 +60,7 @@ impl Invariant<Dynamo> for PlacesByWeight {
         for (ring, members) in
             placement.rings().iter().zip([&membership.members, membership.target()])
         {
-            let mut places: BTreeMap<NodeId, u32> = BTreeMap::new();
+            let mut places: SortedMap<NodeId, u32> = SortedMap::new();
             ring.iter().for_each(|(_, node)| *places.entry(node).or_default() += 1);
             for (node, &weight) in members {
                 let has = places.get(node).copied().unwrap_or(0);

@@ -1,31 +1,31 @@
-//! The invariants of writes and copies. Each looks at the keys that a step has written, and at no others.
+//! Invariants of writes and stored copies. Each one examines only the keys that a step wrote.
 
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::place;
 
+use super::last_seen::LastSeen;
 use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
 
 /// `acknowledged_is_held`: an acknowledged write stays on as many disks as its consistency level requires, until its
 /// key moves to other nodes.
 ///
-/// When a write is acknowledged, as many replicas as its level says have it on disk; and a node drops a key only when
-/// its replicas have all that it knows.
+/// When a write is acknowledged, enough replicas must have it on disk. A node may drop a key only after the key's
+/// replicas have stored every write in that node's copy.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AcknowledgedIsHeld {
-    disks: BTreeMap<NodeId, Disk>,
-    /// The latest write of each client that was given a version.
-    given: BTreeMap<ClientId, (Key, Write)>,
-    /// The placement of the latest epoch: a node that is behind may not know who holds a key now.
+    disks: SortedMap<NodeId, Disk>,
+    incarnations: LastSeen<u32>,
+    /// Each client's latest write that has been assigned a version.
+    given: SortedMap<ClientId, (Key, Write)>,
+    /// The placement of the latest epoch. A node with an older ring may not know a key's current replicas.
     latest: Option<Rc<Placement>>,
 }
 
-/// The disk of a node, as far as its steps show it.
+/// A model of a node's disk, reconstructed from the node's effects.
 #[derive(Clone, Default, Hash, Debug)]
 struct Disk {
-    incarnation: Option<u32>,
     durable: BTreeMap<Key, Rc<Siblings>>,
-    /// Copies that are written, but not durable yet.
+    /// Copies that have been written but not yet flushed.
     buffered: Vec<(Key, Rc<Siblings>)>,
 }
 
@@ -35,22 +35,22 @@ impl AcknowledgedIsHeld {
         copy.is_some_and(|copy| copy.seen().covers(seen))
     }
 
-    /// Whether as many replicas as a level says have these writes on disk, on each ring that a node knows. With `sloppy`
-    /// any nodes will do.
+    /// Returns whether enough replicas to satisfy `level` have the writes in `seen` on disk. With sloppy quorums, any
+    /// node counts.
     fn is_held(&self, placement: &Placement, level: Level, key: Key, seen: &Dots) -> bool {
         if placement.is_sloppy() {
             let holders = self.disks.keys().filter(|node| self.has(**node, key, seen)).count();
-            return placement.lists(place(&key)).all(|list| holders >= level.of(list.len()));
+            return placement.lists_of(key).all(|list| holders >= level.of(list.len()));
         }
-        let mut lists = placement.lists(place(&key)).map(|list| {
-            let replicas: BTreeSet<NodeId> = list.iter().copied().collect();
-            let holders = replicas.into_iter().filter(|node| self.has(*node, key, seen)).count();
+        let mut lists = placement.lists_of(key).map(|list| {
+            let replicas: NodeSet = list.iter().copied().collect();
+            let holders = replicas.iter().filter(|node| self.has(*node, key, seen)).count();
             holders >= level.of(list.len())
         });
         if level == Level::One { lists.any(|held| held) } else { lists.all(|held| held) }
     }
 
-    /// The placement that the node of a step knows, and the latest one.
+    /// Returns the placement of the node that took `step`, followed by the latest placement.
     fn placements<'a>(
         &'a self,
         step: &Step<'a, Dynamo>,
@@ -58,9 +58,9 @@ impl AcknowledgedIsHeld {
         step.state.map(Dynamo::placement).into_iter().chain(&self.latest)
     }
 
-    /// Whether all replicas of a key on one of the rings have these writes on disk.
+    /// Returns whether, on at least one ring, every replica of `key` has the writes in `seen` on disk.
     fn is_handed_over(&self, step: &Step<'_, Dynamo>, key: Key, seen: &Dots) -> bool {
-        let mut lists = self.placements(step).flat_map(|placement| placement.lists(place(&key)));
+        let mut lists = self.placements(step).flat_map(|placement| placement.lists_of(key));
         lists.any(|list| list.iter().all(|node| self.has(*node, key, seen)))
     }
 }
@@ -68,25 +68,25 @@ impl AcknowledgedIsHeld {
 impl Invariant<Dynamo> for AcknowledgedIsHeld {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let node = step.node;
-        let disk = self.disks.entry(node).or_default();
         if let Some(state) = step.state {
-            if disk.incarnation != Some(step.incarnation) {
-                // The copies that the process found on its disk.
-                let (incarnation, durable) = (Some(step.incarnation), state.copies().clone());
-                *disk = Disk { incarnation, durable, buffered: Vec::new() };
+            if self.incarnations.update(node, step.incarnation) {
+                // The node has just started, so its copies are exactly what it recovered from disk.
+                let durable = state.copies().clone();
+                self.disks.insert(node, Disk { durable, buffered: Vec::new() });
             }
             let placement = state.placement();
             if self.latest.as_ref().is_none_or(|latest| latest.epoch() < placement.epoch()) {
                 self.latest = Some(placement.clone());
             }
         }
-        // A step that a crash interrupted has no state, so the ring by which the node decided is unknown.
+        // A step interrupted by a crash has no state, so we cannot tell which ring the node used.
         let knows_the_ring = step.state.is_some();
         for effect in step.effects {
             match effect {
                 Effect::Write { record: Record::Copy { key, copy, write } } => {
                     self.disks.entry(node).or_default().buffered.push((*key, copy.clone()));
-                    self.given.extend(write.iter().map(|it| (it.id.client, (*key, it.clone()))));
+                    self.given
+                        .extend(write.iter().map(|write| (write.id.client, (*key, write.clone()))));
                 }
                 Effect::Write { record: Record::Dropped(key) } => {
                     let dropped = self.disks.entry(node).or_default().durable.remove(key);
@@ -102,11 +102,11 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                     disk.durable.extend(disk.buffered.drain(..));
                 }
                 Effect::Reply { request, reply: Reply::Written(dot) } => {
-                    // A retry gets the same reply, when the ring may have changed.
+                    // Check only the first reply: a retry gets the same reply, even if the ring has changed since.
                     let Some((key, write)) = self.given.remove(&request.client) else { continue };
                     let seen = [*dot].into_iter().collect();
                     let mut known = self.placements(step);
-                    let is_held = known.any(|it| self.is_held(it, write.level, key, &seen));
+                    let is_held = known.any(|ring| self.is_held(ring, write.level, key, &seen));
                     if knows_the_ring && write.id == *request && !is_held {
                         let level = write.level.name();
                         return Err(format!(
@@ -136,7 +136,7 @@ impl Invariant<Dynamo> for NothingIsForgotten {
             match record {
                 Record::Copy { key, copy, .. } => {
                     let before = self.copies.insert((node, *key), (incarnation, copy.clone()));
-                    // A crash may undo a copy that was not synced yet.
+                    // A crash may legitimately lose a copy that had not been flushed.
                     let before = before.filter(|(earlier, _)| *earlier == incarnation);
                     if let Some((_, before)) = before
                         && !copy.seen().covers(before.seen())
@@ -159,31 +159,31 @@ impl Invariant<Dynamo> for NothingIsForgotten {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     keys: BTreeMap<Key, KeyHistory>,
-    incarnations: BTreeMap<NodeId, u32>,
+    incarnations: LastSeen<u32>,
 }
 
-/// The writes of a key.
+/// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
 struct KeyHistory {
-    /// The writes that were replaced by clients which had seen them.
+    /// The writes that have been overwritten by a client that had seen them.
     replaced: Dots,
-    /// The values that were not replaced.
-    standing: BTreeSet<Dot>,
-    /// The request of each write. A node that has lost its disk may use a dot twice.
+    /// The writes whose values have not been overwritten.
+    live: SortedSet<Dot>,
+    /// The request that produced each dot. A node that has lost its disk may reuse a dot.
     written: BTreeMap<Dot, RequestId>,
 }
 
 impl KeyHistory {
     fn note(&mut self, write: &Write, copy: &Siblings) {
         self.replaced.join(&write.over);
-        self.standing.retain(|dot| !self.replaced.contains(*dot));
+        self.live.retain(|dot| !self.replaced.contains(*dot));
         let is_value = copy.values().contains_key(&write.dot);
         let before = self.written.insert(write.dot, write.id);
-        // A client that replaced the first value of a dot had not seen the second one.
+        // If a dot is reused, a client that overwrote its first value has not seen the second.
         let is_second = before.is_some_and(|before| before != write.id);
         let is_first = before.is_none() && !self.replaced.contains(write.dot);
         if is_value && (is_second || is_first) {
-            self.standing.insert(write.dot);
+            self.live.insert(write.dot);
         }
     }
 }
@@ -191,9 +191,9 @@ impl KeyHistory {
 impl Invariant<Dynamo> for NothingUnseenIsLost {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         if let Some(state) = step.state
-            && self.incarnations.insert(step.node, step.incarnation) != Some(step.incarnation)
+            && self.incarnations.update(step.node, step.incarnation)
         {
-            // The disk may have kept a write of a step that a crash interrupted.
+            // A write may have reached the disk even though a crash interrupted its step.
             for (key, write, copy) in state.open_writes() {
                 self.keys.entry(key).or_default().note(write, copy);
             }
@@ -206,7 +206,7 @@ impl Invariant<Dynamo> for NothingUnseenIsLost {
             }
             let is_lost =
                 |dot: &&Dot| copy.seen().contains(**dot) && !copy.values().contains_key(*dot);
-            if let Some(dot) = history.standing.iter().find(is_lost) {
+            if let Some(dot) = history.live.iter().find(is_lost) {
                 let node = step.node;
                 return Err(format!(
                     "{node} lost write {dot:?} to {key:?}, although no later write \
