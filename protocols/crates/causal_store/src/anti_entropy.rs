@@ -1,5 +1,5 @@
-//! Anti-entropy: two nodes find their differences by hashes, and exchange the keys that differ
-//! (Demers et al. 1987; DeCandia et al. 2007, §4.7).
+//! Anti-entropy: two nodes compare hashes to find the keys on which they differ, and exchange those keys (Demers et al.
+//! 1987; DeCandia et al. 2007, §4.7).
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,22 +8,23 @@ use super::wire::{Message, Record, Timer};
 use super::{Branch, CausalStore, Siblings};
 
 impl CausalStore {
-    /// Starts a comparison with a random node.
+    /// Starts an anti-entropy exchange with a random peer.
     pub(super) fn start_comparison(&mut self, cx: &mut Context<Self>) {
-        self.figures.begins(self.copies.len());
+        self.figures.record_exchange(self.copies.len());
         let another = cx.sample(1);
         cx.multicast(another, self.root());
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
     }
 
-    /// The hash of all copies of this node.
+    /// Returns a message with the root hash of this node's Merkle tree.
     pub(super) fn root(&self) -> Message {
         Message::Hashes([(Branch::ROOT, self.tree.hash_of(Branch::ROOT))].into())
     }
 
-    /// Compares the hashes of another node with its own. For each difference it replies with the
-    /// hashes one level below, or with its copies where both nodes have one key at most, or one of
-    /// them none. So no copy is sent that the other node has too.
+    /// Compares a peer's hashes with the local ones, and replies with the child hashes of each branch that differs.
+    ///
+    /// The copies themselves are sent only once a branch is empty on one node or has a single key on both, so the peer
+    /// is never sent a copy that it already has.
     pub(super) fn on_hashes(
         &mut self,
         cx: &mut Context<Self>,
@@ -41,25 +42,24 @@ impl CausalStore {
             }
             let is_exact = ours == 0 || theirs == 0 || has_one_key(ours) && has_one_key(theirs);
             match branch.parts() {
-                // The first answer has no copies: writes that are under way arrive in the meantime.
+                // Never send copies in the first reply, which gives in-flight writes time to arrive.
                 Some(parts) if !is_exact || branch == Branch::ROOT => {
                     closer.extend(parts.map(|part| (part, self.tree.hash_of(part))));
                 }
                 _ => {
                     let copies = Rc::new(self.copies_of(branch));
-                    self.figures.sends(copies.len());
+                    self.figures.record_copies(copies.len());
                     cx.send(from, Message::Leaf { branch, copies });
                 }
             }
         }
         if !closer.is_empty() {
-            self.figures.sends_hashes(closer.len());
+            self.figures.record_hashes(closer.len());
             cx.send(from, Message::Hashes(closer.into()));
         }
     }
 
-    /// Merges the copies that another node has in a leaf, and replies with those that differ from
-    /// its own.
+    /// Merges a peer's copies for one branch, and replies with any local copies that still differ from them.
     pub(super) fn on_leaf(
         &mut self,
         cx: &mut Context<Self>,
@@ -71,29 +71,33 @@ impl CausalStore {
         let mut lacks = self.copies_of(branch);
         lacks.retain(|key, siblings| copies.get(key) != Some(siblings));
         if !lacks.is_empty() {
-            self.figures.sends(lacks.len());
+            self.figures.record_copies(lacks.len());
             cx.send(from, Message::Copies(Rc::new(lacks)));
         }
     }
 
-    /// Merges the copies of another node into its own.
+    /// Merges a peer's copies into local storage.
     pub(super) fn merge_copies(
         &mut self,
         cx: &mut Context<Self>,
         copies: &BTreeMap<Key, Siblings>,
     ) {
-        let mut is_news = false;
+        let empty = Siblings::default();
+        let mut has_changed = false;
         for (&key, theirs) in copies {
-            let ours = self.copy_of(key);
-            let merged = self.merge(cx, &ours, theirs);
-            if merged != ours {
+            let ours = self.copies.get(&key).unwrap_or(&empty);
+            if ours == theirs {
+                continue;
+            }
+            let merged = self.merge(cx, ours, theirs);
+            if merged != *ours {
                 cx.write(Record { key, siblings: merged.clone(), write: None });
                 self.keep(key, merged);
-                self.feed(key);
-                is_news = true;
+                self.update_tree(key);
+                has_changed = true;
             }
         }
-        if is_news {
+        if has_changed {
             cx.flush();
             self.reply_to_waiting_reads(cx);
         }
@@ -107,19 +111,19 @@ mod tests {
 
     use super::super::VersionVector;
     use super::super::flaw::Flaw;
-    use super::super::testing::{Node, asks, node, put};
+    use super::super::testing::{Node, node, put, request_for};
     use super::*;
     use sim_protocol_parts::kv::Command;
 
-    /// The first node starts a comparison, and both go on until there are no more messages.
+    /// Runs an exchange from the first node to completion, and returns the names of the messages sent.
     fn compare(nodes: &mut [Node; 2]) -> Vec<&'static str> {
-        let mut told = Vec::new();
+        let mut effects = Vec::new();
         let (mut from, mut to) = (0, 1);
         let mut says = vec![nodes[from].root()];
         while !says.is_empty() {
             let mut cx = Context::bare(NodeId(to), 2);
             for message in says {
-                told.push(message.name());
+                effects.push(message.name());
                 nodes[to as usize].on_message(&mut cx, NodeId(from as u32), message);
             }
             let messages = cx.take_effects().into_iter().filter_map(|effect| match effect {
@@ -129,7 +133,7 @@ mod tests {
             says = messages.collect();
             (from, to) = (to as usize, from as u32);
         }
-        told
+        effects
     }
 
     /// Two nodes with concurrent writes.
@@ -148,13 +152,14 @@ mod tests {
         assert_eq!(nodes[0].copies(), nodes[1].copies());
         assert_eq!(format!("{:?}", nodes[0].copies()), "{x: 1 (1/n0), 2 (1/n1)}");
         assert_eq!(compare(&mut nodes), ["Hashes"]);
-        // Two hundred equal keys, and three that one of the nodes lacks or has as they were.
+        // The nodes agree on two hundred keys. Then three writes each reach only one node.
         let keys: BTreeMap<Key, Siblings> =
             (1..200).map(|key| (Key(key), nodes[0].copy_of(Key(0)))).collect();
         for node in &mut nodes {
             node.hears(2, Message::Copies(Rc::new(keys.clone())));
         }
-        let ask = |key| asks(Command::Put { key: Key(key), value: 7 }, &VersionVector::default());
+        let ask =
+            |key| request_for(Command::Put { key: Key(key), value: 7 }, &VersionVector::default());
         nodes[0].asked(3, ask(50));
         nodes[1].asked(3, ask(51));
         nodes[1].asked(4, ask(2_000));
@@ -162,7 +167,7 @@ mod tests {
         compare(&mut nodes);
         assert_eq!(nodes[0].copies(), nodes[1].copies());
         let after = nodes.each_ref().map(|node| node.figures.sent());
-        // The new copy of each key, and once the old one, which its node sent first.
+        // Three new copies are sent, plus one stale copy from the node that reached that leaf first.
         assert_eq!(after.iter().sum::<u64>() - before.iter().sum::<u64>(), 4);
     }
 

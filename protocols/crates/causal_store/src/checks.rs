@@ -1,39 +1,39 @@
-//! The invariants of siblings, checked on the records that nodes write to disk; and the session
-//! guarantees, judged on the history.
+//! Invariants of siblings, which are checked against disk records, and session guarantees, which are checked against
+//! the history.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
-use super::{CausalStore, Dot, Record, Request, Siblings, Told, VersionVector, Write};
+use super::{CausalStore, Dot, OperationResult, Record, Request, Siblings, VersionVector, Write};
 
 /// `nothing_unseen_is_lost`: a value is overwritten only by a client that has seen it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     keys: BTreeMap<Key, KeyHistory>,
-    incarnations: BTreeMap<NodeId, u32>,
+    incarnations: SortedMap<NodeId, u32>,
 }
 
-/// The writes of a key.
+/// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
 struct KeyHistory {
-    /// The writes that were overwritten by clients which had seen them.
+    /// The writes that have been overwritten by a client that had seen them.
     overwritten: VersionVector,
-    /// The values that were not overwritten.
-    standing: BTreeSet<Dot>,
-    /// The request of each write. A node that has lost its disk may use a dot twice.
+    /// The writes whose values have not been overwritten.
+    live: SortedSet<Dot>,
+    /// The request that produced each dot. A node that has lost its disk may reuse a dot.
     written: BTreeMap<Dot, RequestId>,
 }
 
 impl KeyHistory {
     fn note(&mut self, write: &Write, siblings: &Siblings) {
         self.overwritten.merge(&write.over);
-        self.standing.retain(|dot| !self.overwritten.contains(*dot));
+        self.live.retain(|dot| !self.overwritten.contains(*dot));
         let is_value = siblings.values.contains_key(&write.dot);
-        // A client that overwrote the first value of a dot had not seen the second one.
+        // If a dot is reused, a client that overwrote its first value has not seen the second.
         let is_new = self.written.insert(write.dot, write.id) != Some(write.id);
         if is_value && (is_new || !self.overwritten.contains(write.dot)) {
-            self.standing.insert(write.dot);
+            self.live.insert(write.dot);
         }
     }
 }
@@ -43,7 +43,7 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
         if let Some(state) = step.state
             && self.incarnations.insert(step.node, step.incarnation) != Some(step.incarnation)
         {
-            // The disk may have kept a write of a step that a crash interrupted.
+            // A write may have reached the disk even though a crash interrupted its step.
             for (key, write) in state.written() {
                 self.keys.entry(*key).or_default().note(write, &state.copy_of(*key));
             }
@@ -55,7 +55,7 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
             }
             let is_lost =
                 |dot: &&Dot| siblings.seen.contains(**dot) && !siblings.values.contains_key(*dot);
-            if let Some(dot) = history.standing.iter().find(is_lost) {
+            if let Some(dot) = history.live.iter().find(is_lost) {
                 let node = step.node;
                 return Err(format!(
                     "{node} discarded write {dot:?} to {key:?}, although no later \
@@ -71,7 +71,20 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
 /// node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OverwrittenStaysAway {
-    nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, Siblings>)>,
+    nodes: SortedMap<NodeId, (u32, BTreeMap<Key, CopyDots>)>,
+}
+
+/// The parts of a copy that determine which writes it has overwritten.
+#[derive(Clone, Default, Hash, Debug)]
+struct CopyDots {
+    seen: VersionVector,
+    live: Vec<Dot>,
+}
+
+impl CopyDots {
+    fn of(siblings: &Siblings) -> Self {
+        Self { seen: siblings.seen.clone(), live: siblings.values.keys().copied().collect() }
+    }
 }
 
 impl Invariant<CausalStore> for OverwrittenStaysAway {
@@ -79,15 +92,15 @@ impl Invariant<CausalStore> for OverwrittenStaysAway {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, copies) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
-            // The copies that the process found on its disk.
-            (*incarnation, *copies) = (step.incarnation, state.copies().clone());
+            // The node has restarted, so continue from the copies that it recovered.
+            let recovered = state.copies().iter().map(|(key, copy)| (*key, CopyDots::of(copy)));
+            (*incarnation, *copies) = (step.incarnation, recovered.collect());
             return Ok(());
         }
         for record in step.records() {
             let (key, now) = (record.key, &record.siblings);
             let before = copies.entry(key).or_default();
-            let is_back =
-                |dot: &&Dot| before.seen.contains(**dot) && !before.values.contains_key(*dot);
+            let is_back = |dot: &&Dot| before.seen.contains(**dot) && !before.live.contains(dot);
             if let Some(dot) = now.values.keys().find(is_back) {
                 let (node, value) = (step.node, now.values[dot]);
                 return Err(format!(
@@ -95,7 +108,7 @@ impl Invariant<CausalStore> for OverwrittenStaysAway {
                      that this value had been overwritten"
                 ));
             }
-            before.clone_from(now);
+            *before = CopyDots::of(now);
         }
         Ok(())
     }
@@ -146,48 +159,48 @@ impl Invariant<CausalStore> for WrittenOnce {
 /// `answered_is_kept`: after a crash, a node still has every write that it has acknowledged.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
-    nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
+    nodes: SortedMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
 }
 
 impl Invariant<CausalStore> for AnsweredIsKept {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let (incarnation, told) = self.nodes.entry(step.node).or_default();
+        let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
             *incarnation = step.incarnation;
-            for (&key, told) in &*told {
-                if !state.copy_of(key).seen.covers(told) {
+            for (&key, acknowledged) in &*acknowledged {
+                if !state.copy_of(key).seen.covers(acknowledged) {
                     let node = step.node;
                     return Err(format!(
                         "{node} lost acknowledged writes to {key:?} in a crash (it had \
-                         acknowledged versions up to {told:?})"
+                         acknowledged versions up to {acknowledged:?})"
                     ));
                 }
             }
         }
         for record in step.records().filter(|record| record.write.is_some()) {
             if step.replies().next().is_some() {
-                told.insert(record.key, record.siblings.seen.clone());
+                acknowledged.insert(record.key, record.siblings.seen.clone());
             }
         }
         Ok(())
     }
 }
 
-/// `shows_what_was_seen`: a read covers all writes of its key that the client has made or read
-/// before, at any node: *monotonic reads* and *read your writes* (Terry et al. 1994).
+/// `shows_what_was_seen`: a read reflects every write to the key that the client has previously made or read at any
+/// node. This combines *monotonic reads* and *read your writes* (Terry et al. 1994).
 #[derive(Clone, Copy, Default, Debug)]
 pub struct ShowsWhatWasSeen;
 
-impl Judge<Request, Told> for ShowsWhatWasSeen {
-    fn judge(&mut self, history: &History<Request, Told>) -> Judgement {
+impl Judge<Request, OperationResult> for ShowsWhatWasSeen {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         for operation in history.operations() {
-            let Outcome::Ok(told) = &operation.outcome else { continue };
+            let Outcome::Ok(result) = &operation.outcome else { continue };
             let Request { command, seen } = &operation.asked;
-            if command.is_read() && !told.seen.covers(seen) {
-                let (id, knows) = (operation.id, &told.seen);
+            if command.is_read() && !result.seen.covers(seen) {
+                let (id, knows) = (operation.id, &result.seen);
                 return Judgement::Violated(format!(
-                    "request {id} (`{command:?}`) returned the stale result `{told:?}`: it \
+                    "request {id} (`{command:?}`) returned the stale result `{result:?}`: it \
                      reflected the writes [{knows:?}], but the client had already seen [{seen:?}]"
                 ));
             }

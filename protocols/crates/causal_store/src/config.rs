@@ -1,16 +1,16 @@
-//! The configuration.
+//! Node configuration.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The interval at which a node compares its copies with another one.
+    /// How often a node compares its copies with a random peer's.
     pub anti_entropy: Duration,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -1,50 +1,50 @@
-//! The quantities that a sweep can measure: the cost of comparisons.
+//! Metrics for sweeps, which measure the cost of anti-entropy.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{CausalKv, CausalStore};
 
-/// Counts of a node for the quantities of a sweep.
+/// A node's counters for sweep metrics.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Figures {
-    /// The copies that this node would have sent if it always sent all.
+    /// The number of copies that this node would have sent if every exchange transferred all keys.
     full: u64,
-    /// The copies that it sent in comparisons.
+    /// The number of copies actually sent.
     sent: u64,
-    /// The hashes that it sent.
+    /// The number of hashes sent.
     hashes: u64,
-    /// The comparisons in which it found that another node differs.
+    /// The number of exchanges in which the root hashes differed.
     unequal: u64,
-    /// The messages that followed from these, the first hash included.
+    /// The number of messages in exchanges that found a difference, including the initial root hash.
     messages: u64,
 }
 
 impl Figures {
-    /// Notes a new comparison by a node with so many copies, which sends one hash.
-    pub(super) const fn begins(&mut self, copies: usize) {
+    /// Records that this node, which stores `copies` keys, started an exchange by sending its root hash.
+    pub(super) const fn record_exchange(&mut self, copies: usize) {
         self.full += copies as u64;
         self.hashes += 1;
     }
 
-    /// Notes that the hashes of all copies differ.
+    /// Records that a peer's root hash differed from the local one.
     pub(super) const fn differs(&mut self) {
         self.unequal += 1;
         self.messages += 1;
     }
 
-    /// Notes a message of a comparison with so many copies.
-    pub(super) const fn sends(&mut self, copies: usize) {
+    /// Records a message that carries the given number of copies.
+    pub(super) const fn record_copies(&mut self, copies: usize) {
         self.sent += copies as u64;
         self.messages += 1;
     }
 
-    /// Notes a message of a comparison with so many hashes.
-    pub(super) const fn sends_hashes(&mut self, hashes: usize) {
+    /// Records a message that carries the given number of hashes.
+    pub(super) const fn record_hashes(&mut self, hashes: usize) {
         self.hashes += hashes as u64;
         self.messages += 1;
     }
 
-    /// The bytes that comparisons took, and those of nodes that always send all copies.
+    /// Returns the bytes actually sent, and the bytes that sending all keys in every exchange would have taken.
     const fn bytes(&self) -> [u64; 2] {
         [self.sent * COPY + self.hashes * HASH, self.full * COPY]
     }
@@ -55,9 +55,9 @@ impl Figures {
     }
 }
 
-/// The bytes of a copy: a key and a small value, with their version.
+/// The assumed size of a copy in bytes: a key, a small value and a version.
 const COPY: u64 = 100;
-/// The bytes of a hash, with its place in the tree.
+/// The assumed size in bytes of a hash and its position in the tree.
 const HASH: u64 = 16;
 
 pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
@@ -77,11 +77,11 @@ pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
         name: "messages_each",
         about: "the messages per anti-entropy exchange that finds a \
              difference, as a percentage (400% means four)",
-        gauge: Gauge::Share(|run| share(run, |it| [it.figures.messages, it.figures.unequal])),
+        gauge: Gauge::Share(|run| share(run, |node| [node.figures.messages, node.figures.unequal])),
     },
 ];
 
-/// The sums of two counts over all nodes.
+/// Sums a numerator and a denominator over all nodes.
 fn share(run: &RunOf<CausalKv>, counts: fn(&CausalStore) -> [u64; 2]) -> (u64, u64) {
     run.processes().map(counts).fold((0, 0), |(part, whole), [more, of]| (part + more, whole + of))
 }

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: overwrites_unseen }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: overwrites_unseen }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "causal_store/swarm")]
 #[non_exhaustive]
@@ -21,14 +21,10 @@ pub enum Flaw {
     #[flaw(trigger = "overwritten_again", scenario = "causal_store/offline")]
     BringsBack,
     /// A node keeps no record of deleted keys, so a stale replica brings their values back.
-    ///
-    /// A key without a value is forgotten, together with its version vector.
     #[breaks(overwritten_stays_away, one_value_per_dot, nothing_unseen_is_lost, same_copies)]
     #[flaw(trigger = "overwritten_again", scenario = "causal_store/offline")]
     ForgetsTheDeleted,
     /// A client that switches to another node may not see its own writes there.
-    ///
-    /// A read returns older values than its client has seen at another node.
     #[breaks(shows_what_was_seen)]
     #[flaw(trigger = "behind", scenario = "causal_store/offline")]
     AnswersBehind,
@@ -38,8 +34,6 @@ pub enum Flaw {
     WritesAgain,
     /// A node sends a write before it is durable, loses it in a crash, and reuses its ID for the
     /// next write.
-    ///
-    /// A node sends a write before it is on disk.
     #[breaks(answered_is_kept, one_value_per_dot, nothing_unseen_is_lost, same_copies)]
     #[flaw(trigger = "Copies", scenario = "causal_store/offline")]
     TellsBeforeItStores,

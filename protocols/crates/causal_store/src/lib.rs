@@ -3,48 +3,45 @@
 //!
 //! # Guarantees
 //!
-//! Every node serves reads and writes on its own, also when it can reach no other node. A value is
-//! replaced only by a client that had seen it. Concurrent writes stay side by side as *siblings*,
-//! until a client that has seen them replaces them by one value. A client never reads older values
-//! than it has seen before, and all replicas converge. The order of causes holds for each key alone:
-//! a node may show a write before one of another key that led to it. `causal_memory` keeps that order.
+//! Every node serves reads and writes locally, even when it cannot reach any other node. A value is overwritten only by
+//! a client that has seen it, so concurrent writes are kept as *siblings* until such a client replaces them. A client
+//! never reads values older than those it has already seen, and all replicas converge. Causal order holds only within
+//! each key: a write can become visible before a write to another key on which it depends. For causal order across
+//! keys, see `causal_memory`.
 //!
 //! # How it works
 //!
-//! A write is identified by its *dot*: the node that executed it, and its number among the writes
-//! of that node. A *version vector* says which writes of a key are known: how many of each node. A
-//! node replies with the values and the vector that they cover; the client sends the vector along
-//! with its next request. So the node knows which values a client had seen when it wrote: it
-//! replaces those, and keeps all others ([`Siblings`]).
+//! A write is identified by its *dot*: the node that executed it and a per-node sequence number. A *version vector*
+//! records how many of each node's writes to a key are known. Every reply contains the values and their version vector,
+//! which the client includes in its next request. A node can therefore tell which values a writer had seen: it replaces
+//! those and keeps the rest ([`Siblings`]).
 //!
-//! When two nodes merge their copies, a value that one of them knows of but no longer has was
-//! overwritten; all others stay. The result does not depend on the order of merges. A deleted key
-//! leaves only its vector behind.
+//! When two copies are merged, a value is dropped if either copy's version vector includes it but that copy no longer
+//! holds it, because this means that it was overwritten. The result does not depend on the order of merges. A deleted
+//! key retains only its version vector.
 //!
-//! A node sends each write to all others once it is on disk. At intervals it also compares all its
-//! copies with those of another node, by a [tree of hashes](Branch) (*anti-entropy*): where two
-//! hashes are equal, so is everything below them, and only the copies that differ are sent.
+//! A node broadcasts each write once it is on disk. It also periodically compares its copies with a peer's using a
+//! [Merkle tree](Branch) (*anti-entropy*). Subtrees with equal hashes are skipped, so only the copies that differ are
+//! sent.
 //!
-//! A client that comes from another node may have seen writes that this node does not know. Its
-//! write is safe, because it carries its vector. Its read waits until this node has received those
-//! writes.
+//! A client that switches nodes may have seen writes that the new node has not. The client's writes are still safe
+//! because they carry its version vector, and its reads wait until the node has caught up.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; they are not Byzantine, and the members do not change.
-//! Messages are lost, delayed, duplicated and reordered, and partitions may last long. The protocol
-//! uses no clocks.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine, and the membership is fixed. Messages
+//! may be lost, delayed, duplicated or reordered, and partitions may last a long time. The protocol does not rely on
+//! clocks.
 //!
 //! # Differences from the papers
 //!
 //! * Every node has every key, and a single node replies: there are no quorums, no hinted handoff
 //!   and no ring.
-//! * Dynamo's vectors count writes per client or node, and may lose one of two concurrent writes
-//!   that came from the same one. Here each value has the dot of its write (Preguiça et al. 2012).
-//! * The reply to a write has the current values, like that to a read: so the next write of the
-//!   client replaces those too.
-//! * Of the tree only the leaves are kept, and a write replaces one. The hash of a branch is their
-//!   sum, where Dynamo hashes the hashes below it.
+//! * Dynamo's version vectors count writes per client or per node, and can lose one of two concurrent writes from the
+//!   same source. Here each value carries the dot of its write (Preguiça et al. 2012).
+//! * A write returns the current values, just like a read, so the client's next write replaces them too.
+//! * Only the leaves of the Merkle tree are stored, so a write updates a single hash. A branch's hash is the XOR of its
+//!   leaves, whereas Dynamo hashes the hashes of its children.
 //!
 //! # Read first
 //!
@@ -56,6 +53,7 @@
 mod anti_entropy;
 mod checks;
 mod config;
+mod convergence;
 mod early;
 mod figures;
 pub mod flaw;
@@ -83,42 +81,47 @@ pub use self::checks::{
 };
 pub use self::config::Config;
 pub use self::released::Flaw;
-pub use self::session::{HasSeen, Told};
+pub use self::session::{CausalContext, OperationResult};
 pub use self::siblings::{Dot, Siblings, VersionVector};
 pub use self::subject::CausalKv;
-/// The first name of [`CausalKv`], which keeps working.
+/// The originally released name of [`CausalKv`].
 #[doc(hidden)]
 pub use self::subject::CausalKv as SideBySide;
 pub use self::tree::Branch;
 pub use self::wire::{Message, Record, Request, Timer, Write};
 
+/// The released name of [`CausalContext`].
+pub use self::session::CausalContext as HasSeen;
+/// The released name of [`OperationResult`].
+pub use self::session::OperationResult as Told;
+
 sim_protocol_parts::engine!(CausalKv);
 
-/// A node: it has a replica of every key.
+/// A node of the store, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CausalStore {
     me: NodeId,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     copies: BTreeMap<Key, Siblings>,
-    /// The hashes of the copies.
+    /// The Merkle tree over `copies`.
     tree: Tree,
-    /// The last write of each client that this node executed, with its key.
-    written: BTreeMap<ClientId, (Key, Write)>,
-    /// The reads that wait until this node knows all writes that their clients have seen.
-    waiting: BTreeMap<RequestId, (Key, VersionVector)>,
+    /// For each client, the key and metadata of the last write that this node executed.
+    written: SortedMap<ClientId, (Key, Write)>,
+    /// Reads that are waiting for this node to receive writes that the client has already seen.
+    waiting: SortedMap<RequestId, (Key, VersionVector)>,
     figures: Measured<Figures>,
 }
 
 impl CausalStore {
-    /// The copies of all keys that this node knows.
+    /// Returns this node's copy of every key.
     #[must_use]
     pub const fn copies(&self) -> &BTreeMap<Key, Siblings> {
         &self.copies
     }
 
-    /// The last write of each client that this node executed, with its key.
+    /// Returns, for each client, the key and metadata of the last write that this node executed.
     pub fn written(&self) -> impl Iterator<Item = &(Key, Write)> {
         self.written.values()
     }
@@ -148,8 +151,8 @@ impl Protocol for CausalStore {
             flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             copies: BTreeMap::new(),
             tree: Tree::default(),
-            written: BTreeMap::new(),
-            waiting: BTreeMap::new(),
+            written: SortedMap::new(),
+            waiting: SortedMap::new(),
             figures: Measured::default(),
         }
     }
@@ -157,7 +160,7 @@ impl Protocol for CausalStore {
     fn restore(&mut self, found: Recovered<Record>) {
         for Record { key, siblings, write } in found.records() {
             self.copies.insert(key, siblings);
-            self.feed(key);
+            self.update_tree(key);
             self.written.extend(write.map(|write| (write.id.client, (key, write))));
         }
     }

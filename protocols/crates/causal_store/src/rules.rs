@@ -1,4 +1,5 @@
-//! The rules on which the store rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,27 +7,29 @@ use super::flaw::Flaw;
 use super::wire::Record;
 use super::{CausalStore, Siblings, VersionVector};
 
-/// Clients.
+/// Rules for serving requests.
 impl CausalStore {
-    /// A client reads here what it has written or read at other nodes, so its read waits until this node has that.
-    pub(super) fn has_seen(&self, there: &Siblings, seen: &VersionVector) -> bool {
-        there.seen.covers(seen) || self.flaw == Some(Flaw::AnswersBehind)
+    /// Returns whether a read can be served: the local copy must include everything that the client has written or read
+    /// at other nodes.
+    pub(super) fn has_seen(&self, local: &Siblings, seen: &VersionVector) -> bool {
+        local.seen.covers(seen) || self.flaw == Some(Flaw::AnswersBehind)
     }
 
-    /// A retried write is not executed again: its value may have been overwritten since.
+    /// Returns whether this write was already executed. Repeating it could restore a value that has since been
+    /// overwritten.
     pub(super) fn is_done(&self, id: RequestId) -> bool {
         let last = self.written.get(&id.client);
         let is_done = last.is_some_and(|(_, write)| write.id.number >= id.number);
         is_done && self.flaw != Some(Flaw::WritesAgain)
     }
 
-    /// A write replaces the values that its client had seen. Others are concurrent, and stay beside it.
-    pub(super) fn replaced(&self, there: &Siblings, seen: &VersionVector) -> VersionVector {
-        let by_node = self.flaw == Some(Flaw::OverwritesUnseen);
-        if by_node { there.seen.clone() } else { seen.clone() }
+    /// Returns the writes that a new write replaces: those that its client had seen. All others are concurrent, and
+    /// remain as siblings.
+    pub(super) fn replaced(&self, local: &Siblings, seen: &VersionVector) -> VersionVector {
+        if self.flaw != Some(Flaw::OverwritesUnseen) { seen.clone() } else { local.seen.clone() }
     }
 
-    /// A write is on disk before other nodes hear of it: after a crash, this node must not give its dot to another one.
+    /// Makes a write durable before it is broadcast, so that this node cannot reuse its dot after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
         cx.write(record);
@@ -36,31 +39,32 @@ impl CausalStore {
     }
 }
 
-/// Copies, and their comparison.
+/// Rules for storing and merging copies.
 impl CausalStore {
-    /// Keeps a copy without values too: it says that they were overwritten, or the key deleted.
+    /// Stores a copy, even if it has no values. An empty copy is a tombstone, which records that the values were
+    /// deleted.
     pub(super) fn keep(&mut self, key: Key, siblings: Siblings) {
-        if siblings.values.is_empty() && self.flaw == Some(Flaw::ForgetsTheDeleted) {
-            self.copies.remove(&key);
-        } else {
+        if self.flaw != Some(Flaw::ForgetsTheDeleted) || !siblings.values.is_empty() {
             self.copies.insert(key, siblings);
+        } else {
+            self.copies.remove(&key);
         }
     }
 
-    /// Feeds the tree with the new copy of a client's write, as with all others: a comparison finds only what the tree has.
-    pub(super) fn feed_write(&mut self, key: Key) {
+    /// Updates the Merkle tree after a client's write. Anti-entropy finds only the differences that are in the tree.
+    pub(super) fn update_tree_after_write(&mut self, key: Key) {
         if self.flaw != Some(Flaw::TreeNotFed) {
-            self.feed(key);
+            self.update_tree(key);
         }
     }
 
-    /// The hash of a copy covers its values: nodes with the same keys may differ in them.
+    /// Hashes a key together with its values, because nodes with the same keys may hold different values.
     pub(super) fn hash_of_copy(&self, key: Key, siblings: &Siblings) -> u64 {
-        let is_key_alone = self.flaw == Some(Flaw::HashesTheKeys);
-        if is_key_alone { content(&key) } else { content(&(key, siblings)) }
+        let hash = content(&(key, siblings));
+        if self.flaw == Some(Flaw::HashesTheKeys) { content(&key) } else { hash }
     }
 
-    /// Of two copies, the values that neither node knows to be overwritten.
+    /// Merges two copies, keeping the values that neither side knows to be overwritten.
     #[track_caller]
     pub(super) fn merge(
         &self,
@@ -80,7 +84,7 @@ impl CausalStore {
         if merged.values.len() > ours.values.len().max(theirs.values.len()) {
             cx.reached("met");
             if self.flaw == Some(Flaw::MoreWins) {
-                // That node may not know all writes of the other one.
+                // The copy with more writes does not necessarily include all of the other copy's writes.
                 let knows_more = theirs.seen.len() > ours.seen.len();
                 merged.values.clone_from(if knows_more { &theirs.values } else { &ours.values });
             }

@@ -1,4 +1,4 @@
-//! The requests of clients, which a node serves on its own.
+//! Handles client requests, which each node serves from its own replica.
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
@@ -7,7 +7,7 @@ use super::wire::{Message, Record, Request, Write};
 use super::{CausalStore, Siblings, VersionVector};
 
 impl CausalStore {
-    /// The copy of a key.
+    /// Returns the local copy of `key`, or an empty copy if there is none.
     pub(super) fn copy_of(&self, key: Key) -> Siblings {
         self.copies.get(&key).cloned().unwrap_or_default()
     }
@@ -20,37 +20,37 @@ impl CausalStore {
             Command::Get { .. } => self.read(cx, id, key, seen),
             Command::Put { value, .. } => self.write(cx, id, key, seen, Some(value)),
             Command::Delete { .. } => self.write(cx, id, key, seen, None),
-            // No node knows the latest value of all: compare-and-set needs consensus.
+            // Compare-and-set requires consensus, because no single node is sure to have the latest value.
             Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
     }
 
-    /// Replies with the siblings, once this node knows all writes that the client has seen.
+    /// Replies with the key's siblings as soon as this node has every write that the client has seen.
     fn read(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key, seen: &VersionVector) {
-        let there = self.copy_of(key);
-        if !there.seen.covers(seen) {
+        let local = self.copy_of(key);
+        if !local.seen.covers(seen) {
             cx.reached("behind");
         }
-        if self.has_seen(&there, seen) {
-            return cx.reply(id, there);
+        if self.has_seen(&local, seen) {
+            return cx.reply(id, local);
         }
         self.waiting.insert(id, (key, seen.clone()));
         cx.broadcast(self.root());
     }
 
-    /// Replies to waiting reads whose writes have arrived.
+    /// Replies to the waiting reads for which this node has now caught up.
     pub(super) fn reply_to_waiting_reads(&mut self, cx: &mut Context<Self>) {
         let copies = &self.copies;
         self.waiting.retain(|&id, (key, seen)| {
-            let there = copies.get(key).filter(|there| there.seen.covers(seen));
-            if let Some(there) = there {
-                cx.reply(id, there.clone());
+            let local = copies.get(key).filter(|local| local.seen.covers(seen));
+            if let Some(local) = local {
+                cx.reply(id, local.clone());
             }
-            there.is_none()
+            local.is_none()
         });
     }
 
-    /// Replaces the values that the client had seen.
+    /// Executes a write, replacing the values that the client had seen.
     fn write(
         &mut self,
         cx: &mut Context<Self>,
@@ -75,7 +75,7 @@ impl CausalStore {
         self.written.insert(id.client, (key, write.clone()));
         self.persist(cx, Record { key, siblings: siblings.clone(), write: Some(write) });
         self.keep(key, siblings.clone());
-        self.feed_write(key);
+        self.update_tree_after_write(key);
         cx.broadcast(Message::Copies(Rc::new(BTreeMap::from([(key, siblings.clone())]))));
         cx.reply(id, siblings);
     }
@@ -84,7 +84,7 @@ impl CausalStore {
 #[cfg(test)]
 mod tests {
     use super::super::flaw::Flaw;
-    use super::super::testing::{asks, node, put};
+    use super::super::testing::{node, put, request_for};
     use super::*;
 
     #[test]
@@ -117,14 +117,14 @@ mod tests {
 
     #[test]
     fn a_read_waits_for_the_writes_that_its_client_has_seen() {
-        let (mut there, mut behind) = (node(0, None), node(1, None));
-        there.asked(1, put(7, &VersionVector::default()));
-        let seen = there.copies()[&Key(0)].seen.clone();
-        let told = behind.asked(2, asks(Command::Get { key: Key(0) }, &seen));
-        assert_eq!(told[0], "reached behind");
-        assert!(told[1].starts_with("-> * Hashes(root "), "{told:?}");
-        let copies = Message::Copies(Rc::new(there.copies().clone()));
-        let told = ["write Copy(x = 7 (1/n0))", "flush", "=> c1#2 7 (1/n0)"];
-        assert_eq!(behind.hears(0, copies), told);
+        let (mut local, mut behind) = (node(0, None), node(1, None));
+        local.asked(1, put(7, &VersionVector::default()));
+        let seen = local.copies()[&Key(0)].seen.clone();
+        let effects = behind.asked(2, request_for(Command::Get { key: Key(0) }, &seen));
+        assert_eq!(effects[0], "reached behind");
+        assert!(effects[1].starts_with("-> * Hashes(root "), "{effects:?}");
+        let copies = Message::Copies(Rc::new(local.copies().clone()));
+        let effects = ["write Copy(x = 7 (1/n0))", "flush", "=> c1#2 7 (1/n0)"];
+        assert_eq!(behind.hears(0, copies), effects);
     }
 }

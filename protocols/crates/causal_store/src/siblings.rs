@@ -1,22 +1,21 @@
-//! The values of a key, with the writes that they cover: *dotted version vectors* (Preguiça et al.
-//! 2012).
+//! A key's values and their causal context, as *dotted version vectors* (Preguiça et al. 2012).
 
 use sim_protocol_parts::prelude::*;
 
-/// The identity of a write of a key.
+/// The unique ID of a write to a key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by}")]
 pub struct Dot {
-    /// Its number among the writes of its node, from one.
+    /// The write's sequence number at its node, starting at 1.
     pub number: u64,
-    /// The node that executed it.
+    /// The node that executed the write.
     pub by: NodeId,
 }
 
-/// A set of writes: of each node, the first so many.
+/// A set of writes, represented by the highest sequence number seen from each node.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{:?}", self.iter().format(" "))]
-pub struct VersionVector(BTreeMap<NodeId, u64>);
+pub struct VersionVector(SortedMap<NodeId, u64>);
 
 impl VersionVector {
     /// Whether a write is in the set.
@@ -25,18 +24,18 @@ impl VersionVector {
         self.latest(dot.by) >= dot.number
     }
 
-    /// Whether the set contains all writes of another one.
+    /// Returns whether this set contains every write in `other`.
     #[must_use]
     pub fn covers(&self, other: &Self) -> bool {
         other.iter().all(|dot| self.contains(dot))
     }
 
-    /// Adds all writes of another set.
+    /// Adds every write in `other` to this set.
     pub fn merge(&mut self, other: &Self) {
         other.iter().for_each(|dot| self.insert(dot));
     }
 
-    /// Adds a write, and with it all earlier ones of its node.
+    /// Adds a write and, implicitly, all earlier writes from the same node.
     pub fn insert(&mut self, Dot { number, by }: Dot) {
         let known = self.0.entry(by).or_default();
         *known = number.max(*known);
@@ -54,19 +53,19 @@ impl VersionVector {
         self.0.is_empty()
     }
 
-    /// The number of the last write of a node; zero if there is none.
+    /// Returns the highest sequence number from node `by`, or zero if there is none.
     #[must_use]
     pub fn latest(&self, by: NodeId) -> u64 {
         self.0.get(&by).copied().unwrap_or(0)
     }
 
-    /// The last write of each node.
+    /// Iterates over the latest write from each node.
     pub fn iter(&self) -> impl Iterator<Item = Dot> + '_ {
         self.0.iter().map(|(&by, &number)| Dot { number, by })
     }
 }
 
-/// The values of a key; more than one after concurrent writes.
+/// The current values of a key. Concurrent writes leave more than one.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings {
     pub(super) seen: VersionVector,
@@ -74,8 +73,7 @@ pub struct Siblings {
 }
 
 impl Siblings {
-    /// The writes that these values cover: a write in this set whose value is missing was
-    /// overwritten.
+    /// Returns the causal context. A write that is in the context but has no value here has been overwritten.
     #[must_use]
     pub const fn seen(&self) -> &VersionVector {
         &self.seen
@@ -87,7 +85,7 @@ impl Siblings {
         &self.values
     }
 
-    /// Replaces all values that a client had seen by a new one, or by none.
+    /// Replaces the values in `over` with `value`, or deletes them if it is `None`. Returns the new write's dot.
     pub(super) fn write(&mut self, by: NodeId, over: &VersionVector, value: Option<u64>) -> Dot {
         self.values.retain(|dot, _| !over.contains(*dot));
         self.seen.merge(over);
@@ -97,7 +95,7 @@ impl Siblings {
         dot
     }
 
-    /// Merges another copy: a value that one side knows of but does not have was overwritten.
+    /// Merges `other` into this copy, dropping every value that either side knows to be overwritten.
     pub(super) fn merge(&mut self, other: &Self) {
         let is_there = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
         self.values.retain(|dot, _| is_there(dot));
@@ -107,11 +105,11 @@ impl Siblings {
     }
 }
 
-/// `5 (2/n0), 7 (1/n2)`: each value with the dot of its write.
+/// Formats as `5 (2/n0), 7 (1/n2)`: each value with the dot of its write.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {
-            // Two deleted copies differ in the writes that they have seen.
+            // Show the version vector, which is all that distinguishes two tombstones.
             return match self.seen == VersionVector::default() {
                 true => f.write_str("nothing"),
                 false => write!(f, "nothing after {:?}", self.seen),
@@ -150,8 +148,8 @@ mod tests {
         assert_eq!(format!("{other:?}"), "nothing after 3/n0 2/n1");
     }
 
-    /// Merging is *commutative, associative and idempotent* (Shapiro et al. 2011). Tests many
-    /// states that three nodes can reach by a few writes.
+    /// Checks that merging is commutative, associative and idempotent (Shapiro et al. 2011), using many states that
+    /// three nodes can reach with a few writes.
     #[test]
     fn the_order_of_merges_does_not_matter() {
         let mut reachable = vec![Siblings::default()];
@@ -168,8 +166,7 @@ mod tests {
             one.merge(other);
             one
         };
-        // Dots are unique in a run, but not in this test: two writes with one dot count as the
-        // same.
+        // Unlike a real run, this test reuses dots, so compare the dots and ignore the values.
         let names =
             |it: &Siblings| (it.seen.clone(), it.values.keys().copied().collect::<Vec<_>>());
         for a in &reachable {

@@ -1,19 +1,19 @@
-//! The causal store as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::history::{Reading, Value};
 use sim_protocol_parts::client::{MayBeRead, StaysWithIt};
-use sim_protocol_parts::copies::SameCopies;
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
 
+use super::convergence::Convergence;
 use super::figures::QUANTITIES;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AnsweredIsKept, CausalStore, Config, HasSeen, NothingUnseenIsLost, OneValuePerDot,
-    OverwrittenStaysAway, ShowsWhatWasSeen, Told, VersionVector, WrittenOnce,
+    AnsweredIsKept, CausalContext, CausalStore, Config, NothingUnseenIsLost, OneValuePerDot,
+    OperationResult, OverwrittenStaysAway, ShowsWhatWasSeen, VersionVector, WrittenOnce,
 };
 
 /// A store that keeps concurrent writes as siblings.
@@ -22,7 +22,7 @@ pub struct CausalKv;
 
 impl Subject for CausalKv {
     type Protocol = CausalStore;
-    type Client = StaysWithIt<Command, HasSeen>;
+    type Client = StaysWithIt<Command, CausalContext>;
 
     const NAME: &'static str = "causal_store";
     const PROMISE: &'static str = "an always-available store in which a write replaces only \
@@ -34,7 +34,7 @@ impl Subject for CausalKv {
         draw: kv::OPERATIONS.draw,
         parse: kv::OPERATIONS.parse,
         parse_told: values,
-        reading: |_, request, told| Some(reading(&request.command, told)),
+        reading: |_, request, result| Some(reading(&request.command, result)),
         ..Operations::NONE
     };
     const POINTS: &'static [Point] = POINTS;
@@ -54,7 +54,7 @@ impl Subject for CausalKv {
 }
 
 /// Parses the values of a reply, in any order.
-fn values(text: &str) -> Result<Told, String> {
+fn values(text: &str) -> Result<OperationResult, String> {
     let mut values = match text.trim() {
         "nothing" => Vec::new(),
         text => text
@@ -64,20 +64,22 @@ fn values(text: &str) -> Result<Told, String> {
             .map_err(|_| "write `nothing`, a value such as `1`, or siblings: `1 and 2`")?,
     };
     values.sort_unstable();
-    Ok(Told { values, seen: VersionVector::default() })
+    Ok(OperationResult { values, seen: VersionVector::default() })
 }
 
-/// A read may return several values, which no access of a transaction does.
-fn reading(command: &Command, told: Option<&Told>) -> Reading {
-    let found = told.filter(|_| command.is_read()).map(|told| match *told.values.as_slice() {
-        [] => Value::Nil,
-        [value] => Value::Number(value),
-        ref values => Value::List(values.iter().copied().map(Value::Number).collect()),
-    });
+/// Describes an operation for history checkers. No register accesses are listed, because a read may return several
+/// values.
+fn reading(command: &Command, result: Option<&OperationResult>) -> Reading {
+    let found =
+        result.filter(|_| command.is_read()).map(|result| match *result.values.as_slice() {
+            [] => Value::Nil,
+            [value] => Value::Number(value),
+            ref values => Value::List(values.iter().copied().map(Value::Number).collect()),
+        });
     Reading { found, accesses: None, ..kv::reading(command, None) }
 }
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, and the reason for each.
 const UNJUDGED: &[Point] = &[
     point("get", "a client that sends no causal context may receive any earlier values"),
     point("put", "the reply lists the values on one replica, which may be missing any other write"),
@@ -124,7 +126,7 @@ const PROPERTIES: &[Property<CausalKv>] = &[
         "a read at any node reflects every write that its client has previously made or read",
         || Box::new(ShowsWhatWasSeen),
     ),
-    Property::goal::<SameCopies<_>>(),
+    Property::goal::<Convergence>(),
     Property::invariant::<StateIsDurable<CausalStore>>(),
 ];
 

@@ -9,16 +9,16 @@ use super::{CausalStore, Config, Request, VersionVector};
 
 pub(super) type Node = Alone<CausalStore>;
 
-/// A node of three.
+/// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-pub(super) fn asks(command: Command, seen: &VersionVector) -> Request {
+pub(super) fn request_for(command: Command, seen: &VersionVector) -> Request {
     Request { command, seen: seen.clone() }
 }
 
-/// A write of key `x`.
+/// Builds a write to key `x`.
 pub(super) fn put(value: u64, seen: &VersionVector) -> Request {
-    asks(Command::Put { key: Key(0), value }, seen)
+    request_for(Command::Put { key: Key(0), value }, seen)
 }

@@ -1,5 +1,4 @@
-//! A tree of hashes over the copies of a node (Merkle 1987): two nodes compare only the branches
-//! that differ.
+//! A Merkle tree over a node's copies (Merkle 1987), which lets two nodes compare only the branches that differ.
 
 use std::ops::RangeInclusive;
 
@@ -7,23 +6,23 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Siblings};
 
-/// A part of the key space: the keys whose hash begins with these digits. The root has all keys.
+/// A subtree of the Merkle tree, containing the keys whose hashes start with a given prefix.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Branch {
-    /// The number of digits, of two bits each.
+    /// The length of the prefix, in two-bit digits.
     digits: u32,
     prefix: u64,
 }
 
-/// The levels below the root: as many digits as a hash has. A comparison goes down only until a
-/// branch has one key.
+/// The depth of the tree, which is the number of digits in a hash. An exchange stops descending as soon as a branch has
+/// a single key.
 const LEVELS: u32 = u64::BITS / 2;
 
 impl Branch {
-    /// All keys.
+    /// The root, which contains every key.
     pub const ROOT: Self = Self { digits: 0, prefix: 0 };
 
-    /// The four parts of this branch; `None` for a leaf.
+    /// Returns the four children of this branch, or `None` for a leaf.
     #[must_use]
     pub fn parts(self) -> Option<[Self; 4]> {
         let part = |digit| Self { digits: self.digits + 1, prefix: self.prefix << 2 | digit };
@@ -36,7 +35,7 @@ impl Branch {
         self.places().contains(&place(key))
     }
 
-    /// The places of its keys, which are side by side.
+    /// Returns the contiguous range of positions that this branch covers.
     fn places(self) -> RangeInclusive<(u64, Key)> {
         let first = self.prefix.checked_shl(u64::BITS - 2 * self.digits).unwrap_or(0);
         let last = first | u64::MAX.checked_shr(2 * self.digits).unwrap_or(0);
@@ -44,14 +43,15 @@ impl Branch {
     }
 }
 
-/// The place of a key in the tree.
+/// Returns the position of `key` in the tree.
 fn place(key: Key) -> (u64, Key) {
     (content(&key), key)
 }
 
-/// The tree: the hash of each copy, by place. The hash of a branch is the sum of these, without
-/// carry, so that it needs no update of its own; its last two bits say whether the branch has no
-/// key, one, or more.
+/// A Merkle tree that stores only its leaves: the hash of each copy, ordered by position.
+///
+/// A branch's hash is the XOR of its leaves, so there are no inner nodes to update. The lowest two bits are replaced
+/// with the number of keys in the branch, capped at two.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Tree {
     leaves: BTreeMap<(u64, Key), u64>,
@@ -59,7 +59,7 @@ pub(super) struct Tree {
 }
 
 impl Tree {
-    /// Notes the hash of a key's new copy, or that the key has none.
+    /// Sets the hash for `key`, or removes the key if `hash` is `None`.
     fn set(&mut self, key: Key, hash: Option<u64>) {
         let before = match hash {
             Some(hash) => self.leaves.insert(place(key), hash),
@@ -68,8 +68,8 @@ impl Tree {
         self.sum ^= before.unwrap_or(0) ^ hash.unwrap_or(0);
     }
 
-    /// The hash of the copies in a branch: equal for equal copies, and, but for collisions, only
-    /// for those.
+    /// Returns the hash of a branch. Barring collisions, two branches have the same hash exactly when their copies are
+    /// equal.
     pub(super) fn hash_of(&self, branch: Branch) -> u64 {
         let (keys, sum) = if branch == Branch::ROOT {
             (self.leaves.len(), self.sum)
@@ -81,7 +81,7 @@ impl Tree {
     }
 }
 
-/// Whether the branch with this hash has one key at most.
+/// Returns whether the branch with this hash contains at most one key.
 pub(super) const fn has_one_key(hash: u64) -> bool {
     hash & 3 < 2
 }
@@ -93,14 +93,14 @@ impl CausalStore {
         keys.map(|key| (key, self.copy_of(key))).collect()
     }
 
-    /// Feeds the tree with the present copy of a key.
-    pub(super) fn feed(&mut self, key: Key) {
+    /// Updates the Merkle tree with the current copy of `key`.
+    pub(super) fn update_tree(&mut self, key: Key) {
         let hash = self.copies.get(&key).map(|siblings| self.hash_of_copy(key, siblings));
         self.tree.set(key, hash);
     }
 }
 
-/// `root`, or the digits: `03`.
+/// Formats the branch as `root`, or as its prefix digits, such as `03`.
 impl fmt::Debug for Branch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if *self == Self::ROOT {
@@ -121,7 +121,7 @@ mod tests {
             let (mut branch, mut levels) = (Branch::ROOT, 0);
             while let Some(parts) = branch.parts() {
                 let mut has = parts.into_iter().filter(|part| part.has(key));
-                branch = has.next().expect("one of them");
+                branch = has.next().expect("at least one candidate matches");
                 assert_eq!(has.next(), None, "{key:?} in {branch:?}");
                 levels += 1;
             }
@@ -132,14 +132,14 @@ mod tests {
     }
 
     #[test]
-    fn a_branch_has_the_hash_of_its_copies_however_they_came() {
+    fn a_branch_hash_does_not_depend_on_insertion_order() {
         let (mut one, mut other) = (Tree::default(), Tree::default());
         (0..50).for_each(|key| one.set(Key(key), Some(content(&key))));
         (0..50).rev().for_each(|key| other.set(Key(key), Some(1)));
         (0..50).for_each(|key| other.set(Key(key), Some(content(&key))));
         assert_eq!(one, other);
         other.set(Key(7), None);
-        let parts = Branch::ROOT.parts().expect("four");
+        let parts = Branch::ROOT.parts().expect("the root has children");
         for part in parts {
             assert_eq!(one.hash_of(part) == other.hash_of(part), !part.has(Key(7)), "{part:?}");
         }

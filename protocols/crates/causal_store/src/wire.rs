@@ -1,43 +1,43 @@
-//! Requests of clients, messages, and records on disk.
+//! Client requests, messages and disk records.
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
 use super::{Branch, Dot, Siblings, VersionVector};
 
-/// A request of a client.
+/// A client's request.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Request {
     /// The command.
     pub command: Command,
-    /// The writes of its key that the client has seen.
+    /// The writes to this key that the client has seen.
     pub seen: VersionVector,
 }
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// The copies of some keys.
+    /// A batch of copies for the receiver to merge.
     #[debug("Copies({_0:?})")]
     Copies(Rc<BTreeMap<Key, Siblings>>),
-    /// The hashes of some branches. A receiver with other hashes replies.
+    /// The hashes of some branches. The receiver replies if its own hashes differ.
     #[debug("Hashes({})", _0.iter().map(|(branch, hash)| format!("{branch:?} {hash:016x}")).join(", "))]
     Hashes(Rc<[(Branch, u64)]>),
-    /// All copies in a leaf where two nodes differ. The receiver replies with the copies that the
-    /// sender lacks.
+    /// All of the sender's copies in a branch on which the two nodes differ. The receiver replies with the copies that
+    /// the sender is missing.
     #[debug("Leaf({branch:?}, {copies:?})")]
     Leaf {
-        /// The leaf.
+        /// The branch that differs.
         branch: Branch,
-        /// The copies.
+        /// The sender's copies in that branch.
         copies: Rc<BTreeMap<Key, Siblings>>,
     },
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The next comparison with another node is due.
+    /// Starts the next anti-entropy exchange.
     AntiEntropy,
 }
 
@@ -46,24 +46,24 @@ pub enum Timer {
 pub struct Record {
     /// The key.
     pub key: Key,
-    /// The copy.
+    /// The key's new values.
     pub siblings: Siblings,
-    /// The client's write that led to it, if this node executed one.
+    /// The write that produced this copy, if this node executed it.
     pub write: Option<Write>,
 }
 
-/// A write of a client.
+/// The metadata of a client's write.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Write {
-    /// Its request.
+    /// The request that made the write.
     pub id: RequestId,
-    /// Its dot.
+    /// The write's unique ID.
     pub dot: Dot,
-    /// The writes that its client had seen, which it replaces.
+    /// The writes that the client had seen, which this write replaces.
     pub over: VersionVector,
 }
 
-/// `put x 5`, followed by the writes that its client had seen, if any.
+/// Formats as `put x 5`, followed by the writes that its client had seen, if any.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.command)?;
@@ -71,7 +71,7 @@ impl fmt::Debug for Request {
     }
 }
 
-/// `c1#2 as 1/n0`, followed by the writes that it replaced, if any.
+/// Formats as `c1#2 as 1/n0`, followed by the writes that it replaced, if any.
 impl fmt::Debug for Write {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} as {:?}", self.id, self.dot)?;

@@ -1,0 +1,65 @@
+//! An incremental version of [`SameCopies`](sim_protocol_parts::copies::SameCopies), which copies and compares only the
+//! keys that a step wrote.
+
+use sim_protocol_parts::prelude::*;
+
+use super::{CausalStore, Siblings};
+
+/// `same_copies`: all nodes that are up hold identical replicas.
+#[derive(Clone, Default, Hash, Debug, Described)]
+pub(super) struct Convergence {
+    nodes: SortedMap<NodeId, BTreeMap<Key, Siblings>>,
+    /// The keys that have not been found equal on all nodes since they were last written.
+    unconfirmed: BTreeSet<Key>,
+    since: Option<Time>,
+}
+
+impl Convergence {
+    fn update_since(&mut self, time: Time) {
+        while let Some(key) = self.unconfirmed.last()
+            && self.nodes.values().map(|copies| copies.get(key)).all_equal()
+        {
+            self.unconfirmed.pop_last();
+        }
+        let is_met = !self.nodes.is_empty() && self.unconfirmed.is_empty();
+        self.since = if is_met { self.since.or(Some(time)) } else { None };
+    }
+}
+
+impl Goal<CausalStore> for Convergence {
+    fn observe(&mut self, step: &Step<'_, CausalStore>) {
+        let Some(state) = step.state else { return };
+        match self.nodes.get_mut(&step.node) {
+            Some(_) if step.records().next().is_none() => return,
+            Some(copies) => {
+                for key in step.records().map(|record| record.key) {
+                    match state.copies.get(&key) {
+                        Some(siblings) => copies.insert(key, siblings.clone()),
+                        None => copies.remove(&key),
+                    };
+                    self.unconfirmed.insert(key);
+                }
+            }
+            None => {
+                // A confirmed key is on all of the other nodes or on none, so one of them is enough to list these keys.
+                let others = self.nodes.values().take(1).flat_map(BTreeMap::keys);
+                self.unconfirmed.extend(others.chain(state.copies.keys()));
+                self.nodes.insert(step.node, state.copies.clone());
+            }
+        }
+        self.update_since(step.time);
+    }
+
+    fn crashed(&mut self, time: Time, node: NodeId) {
+        self.nodes.remove(&node);
+        self.update_since(time);
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn waiting_for(&self) -> String {
+        self.nodes.iter().map(|(node, copies)| format!("{node} stores {copies:?}")).join("; ")
+    }
+}
