@@ -1,4 +1,4 @@
-//! The invariants of causal order, checked on the writes that nodes put on their disks.
+//! Invariants of causal order, checked against the writes that nodes store on disk.
 
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;
@@ -10,20 +10,36 @@ fn writes<'a>(step: &Step<'a, CausalMemory>) -> impl Iterator<Item = &'a Write> 
     step.records().filter_map(|record| record.write().map(AsRef::as_ref))
 }
 
-/// The writes that each node has applied.
+/// The request to which each dot was first assigned, indexed by node and sequence number.
 #[derive(Clone, Default, Hash, Debug)]
-struct Applied {
-    nodes: BTreeMap<NodeId, (u32, VersionVector)>,
+struct RequestsByDot(SortedMap<NodeId, Vec<Option<RequestId>>>);
+
+impl RequestsByDot {
+    /// Records `write`, and returns the first request that was seen with its dot.
+    fn first(&mut self, write: &Write) -> RequestId {
+        let requests = self.0.entry(write.dot.by).or_default();
+        let index = write.dot.number as usize;
+        if requests.len() <= index {
+            requests.resize(index + 1, None);
+        }
+        *requests[index].get_or_insert(write.id)
+    }
 }
 
-impl Applied {
-    /// Those of the node that moves, without the ones of this step.
+/// The writes that each node has applied.
+#[derive(Clone, Default, Hash, Debug)]
+struct AppliedWrites {
+    nodes: SortedMap<NodeId, (u32, VersionVector)>,
+}
+
+impl AppliedWrites {
+    /// Returns the writes that the node had applied before `step`.
     fn before(&mut self, step: &Step<'_, CausalMemory>) -> &mut VersionVector {
         let (incarnation, known) = self.nodes.entry(step.node).or_default();
         if let Some(state) = step.state
             && *incarnation != step.incarnation
         {
-            // The writes that the process found on its disk.
+            // The node has restarted, so continue from the writes that it recovered.
             *incarnation = step.incarnation;
             known.clone_from(state.known());
         }
@@ -34,11 +50,11 @@ impl Applied {
 /// `causes_first`: a node makes a write visible only after all the writes that it causally depends
 /// on.
 ///
-/// It costs a comparison of two vectors for each write, and names the node and the moment, where the judge of `causal`
-/// sees only what clients noticed. But it relies on what a write says of its causes.
+/// This costs one vector comparison per write and identifies the faulty node and step, whereas `causal` detects only
+/// what clients observe. However, it trusts the dependencies that each write declares.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CausesFirst {
-    applied: Applied,
+    applied: AppliedWrites,
 }
 
 impl Invariant<CausalMemory> for CausesFirst {
@@ -59,28 +75,28 @@ impl Invariant<CausalMemory> for CausesFirst {
     }
 }
 
-/// The values that each node has by the rule: a write replaces those that its client had read.
+/// A reference model of each node's siblings, in which a write replaces exactly the values that its client had read.
 #[derive(Clone, Default, Hash, Debug)]
-struct ByTheRule {
-    nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, BTreeSet<Dot>>)>,
-    /// The first request of each dot.
-    requests: BTreeMap<Dot, RequestId>,
-    /// The dots that a node gave a second time, because it had lost its disk. A client that read the first write has not
-    /// read the second.
-    given_twice: BTreeSet<Dot>,
+struct SiblingModel {
+    nodes: SortedMap<NodeId, (u32, BTreeMap<Key, SortedSet<Dot>>)>,
+    requests: RequestsByDot,
+    /// The dots that a node reused after losing its disk. Reading the first write with such a dot does not count as
+    /// reading the second.
+    reused_dots: SortedSet<Dot>,
 }
 
-impl ByTheRule {
-    /// The first value of a written key in which a node differs from the rule.
-    fn differs(
+impl SiblingModel {
+    /// Applies `step` to the model, and returns the first difference that `find` reports for a key written in that
+    /// step.
+    fn find_difference(
         &mut self,
         step: &Step<'_, CausalMemory>,
-        find: fn(&BTreeSet<Dot>, &Siblings) -> Option<Dot>,
+        find: fn(&SortedSet<Dot>, &Siblings) -> Option<Dot>,
     ) -> Option<(Key, Dot)> {
         let state = step.state?;
         for write in writes(step) {
-            if *self.requests.entry(write.dot).or_insert(write.id) != write.id {
-                self.given_twice.insert(write.dot);
+            if self.requests.first(write) != write.id {
+                self.reused_dots.insert(write.dot);
             }
         }
         let (incarnation, keys) = self.nodes.entry(step.node).or_default();
@@ -92,7 +108,7 @@ impl ByTheRule {
         }
         for write in writes(step).filter(|write| !write.is_retirement()) {
             let values = keys.entry(write.key).or_default();
-            values.retain(|dot| !write.over.contains(dot) || self.given_twice.contains(dot));
+            values.retain(|dot| !write.over.contains(dot) || self.reused_dots.contains(dot));
             values.insert(write.dot);
         }
         writes(step).find_map(|write| {
@@ -105,15 +121,15 @@ impl ByTheRule {
 /// `nothing_unseen_is_lost`: a value is overwritten only by a client that has read it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
-    rule: ByTheRule,
+    rule: SiblingModel,
 }
 
 impl Invariant<CausalMemory> for NothingUnseenIsLost {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
-        let lost = |rule: &BTreeSet<Dot>, siblings: &Siblings| {
+        let lost = |rule: &SortedSet<Dot>, siblings: &Siblings| {
             rule.iter().copied().find(|dot| !siblings.has(*dot))
         };
-        let Some((key, dot)) = self.rule.differs(step, lost) else { return Ok(()) };
+        let Some((key, dot)) = self.rule.find_difference(step, lost) else { return Ok(()) };
         let node = step.node;
         Err(format!(
             "{node} discarded write {dot:?} to {key:?}, although no client \
@@ -125,19 +141,18 @@ impl Invariant<CausalMemory> for NothingUnseenIsLost {
 /// `seen_is_replaced`: a write replaces all the values that its client has read, so conflicts get
 /// resolved.
 ///
-/// A value goes when a client that had read it writes the key. So all values of a key are concurrent, and there are no
-/// more of them than clients that write it.
+/// As a result, all of a key's values are concurrent, and a key has at most one value for each client that writes it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SeenIsReplaced {
-    rule: ByTheRule,
+    rule: SiblingModel,
 }
 
 impl Invariant<CausalMemory> for SeenIsReplaced {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
-        let left = |rule: &BTreeSet<Dot>, siblings: &Siblings| {
+        let left = |rule: &SortedSet<Dot>, siblings: &Siblings| {
             siblings.iter().map(|write| write.dot).find(|dot| !rule.contains(dot))
         };
-        let Some((key, dot)) = self.rule.differs(step, left) else { return Ok(()) };
+        let Some((key, dot)) = self.rule.find_difference(step, left) else { return Ok(()) };
         let node = step.node;
         Err(format!(
             "{node} kept write {dot:?} to {key:?}, although a client had read \
@@ -149,13 +164,13 @@ impl Invariant<CausalMemory> for SeenIsReplaced {
 /// `one_write_per_dot`: no two writes have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneWritePerDot {
-    requests: BTreeMap<Dot, RequestId>,
+    requests: RequestsByDot,
 }
 
 impl Invariant<CausalMemory> for OneWritePerDot {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         for write in writes(step) {
-            let first = *self.requests.entry(write.dot).or_insert(write.id);
+            let first = self.requests.first(write);
             if first != write.id {
                 let (node, dot, id) = (step.node, write.dot, write.id);
                 return Err(format!(
@@ -188,25 +203,25 @@ impl Invariant<CausalMemory> for WrittenOnce {
 /// `answered_is_kept`: after a crash, a node still has every write that its replies depended on.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
-    nodes: BTreeMap<NodeId, (u32, VersionVector)>,
+    nodes: SortedMap<NodeId, (u32, VersionVector)>,
 }
 
 impl Invariant<CausalMemory> for AnsweredIsKept {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let (incarnation, told) = self.nodes.entry(step.node).or_default();
+        let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
             *incarnation = step.incarnation;
-            if !state.known().covers(told) {
+            if !state.known().covers(acknowledged) {
                 let (node, known) = (step.node, state.known());
                 return Err(format!(
-                    "{node} lost writes in a crash: its replies reflected the writes [{told:?}], \
+                    "{node} lost writes in a crash: its replies reflected the writes [{acknowledged:?}], \
                      but it recovered only [{known:?}]"
                 ));
             }
         }
-        if step.replies().next().is_some() {
-            told.clone_from(state.known());
+        if step.replies().next().is_some() && acknowledged != state.known() {
+            acknowledged.clone_from(state.known());
         }
         Ok(())
     }
@@ -216,8 +231,8 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
 /// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HandedOver {
-    applied: Applied,
-    /// The nodes of which an administrator was told that they may be shut down.
+    applied: AppliedWrites,
+    /// The nodes that have finished retiring and may be shut down.
     retired: NodeSet,
 }
 
@@ -227,7 +242,7 @@ impl Invariant<CausalMemory> for HandedOver {
         writes(step).for_each(|write| known.insert(write.dot));
         let Some(state) = step.state else { return Ok(()) };
         if state.takes_writes() {
-            // A new node, or one that has lost its disk.
+            // A retired node accepts writes again if it is replaced or loses its disk.
             self.retired.remove(step.node);
         }
         if !state.is_retired() || !self.retired.insert(step.node) {
@@ -255,8 +270,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::step;
 
-    /// A client has a node execute a command, and the invariant observes it.
-    fn does<I: Invariant<CausalMemory>>(
+    /// Executes a client's command on `node`, and checks the step with `invariant`.
+    fn execute<I: Invariant<CausalMemory>>(
         invariant: &mut I,
         node: &mut Node,
         client: &mut Client,
@@ -266,13 +281,13 @@ mod tests {
         invariant.observe(&step(node.me.0, node, &effects))
     }
 
-    /// Of Ann and Bob, who have not read each other's value, Ann writes a second one.
+    /// Ann and Bob write concurrently, and then Ann overwrites her own value.
     fn conflict<I: Invariant<CausalMemory> + Default>(flaw: Option<Flaw>) -> Result<(), String> {
         let (mut invariant, mut node) = (I::default(), node(0, flaw));
         let [mut ann, mut bob] = [(); 2].map(|()| Client::default());
-        does(&mut invariant, &mut node, &mut ann, "put x 1")?;
-        does(&mut invariant, &mut node, &mut bob, "put x 2")?;
-        does(&mut invariant, &mut node, &mut ann, "put x 3")
+        execute(&mut invariant, &mut node, &mut ann, "put x 1")?;
+        execute(&mut invariant, &mut node, &mut bob, "put x 2")?;
+        execute(&mut invariant, &mut node, &mut ann, "put x 3")
     }
 
     #[test]
@@ -286,27 +301,27 @@ mod tests {
         assert_eq!(conflict::<SeenIsReplaced>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
     }
 
-    /// A node that has lost its disk gives its second first write the name of the first one.
+    /// A node that has lost its disk reuses the dot of its first write.
     #[test]
-    fn a_value_is_lost_although_a_writer_had_read_another_of_that_name() {
+    fn a_value_lost_through_a_reused_dot_is_detected() {
         let (mut invariant, mut before) = (NothingUnseenIsLost::default(), node(0, None));
         let mut ann = Client::default();
-        assert_eq!(does(&mut invariant, &mut before, &mut ann, "put x 1"), Ok(()));
-        assert_eq!(does(&mut invariant, &mut before, &mut ann, "put x 2"), Ok(()));
-        let second = Rc::clone(before.log.values().next_back().expect("two"));
-        let mut reborn = node(0, None);
+        assert_eq!(execute(&mut invariant, &mut before, &mut ann, "put x 1"), Ok(()));
+        assert_eq!(execute(&mut invariant, &mut before, &mut ann, "put x 2"), Ok(()));
+        let second = Rc::clone(before.log.values().next_back().expect("the log has two writes"));
+        let mut restarted = node(0, None);
         let mut sees = |node: &Node, effects: &[_]| {
             invariant.observe(&Step { incarnation: 1, ..step(0, &**node, effects) })
         };
-        assert_eq!(sees(&reborn, &[]), Ok(()));
+        assert_eq!(sees(&restarted, &[]), Ok(()));
         let mut bob = Client { id: 1, ..Client::default() };
-        let effects = bob.effects(&mut reborn, "put x 4");
-        assert_eq!(sees(&reborn, &effects), Ok(()));
+        let effects = bob.effects(&mut restarted, "put x 4");
+        assert_eq!(sees(&restarted, &effects), Ok(()));
         let mut cx = Context::bare(NodeId(0), 3);
-        reborn.on_message(&mut cx, NodeId(1), Message::Writes([second].into()));
+        restarted.on_message(&mut cx, NodeId(1), Message::Writes([second].into()));
         let lost = "n0 discarded write 1/n0 to x, although no client had read and \
                     then overwritten it";
-        assert_eq!(sees(&reborn, cx.effects()), Err(lost.into()));
+        assert_eq!(sees(&restarted, cx.effects()), Err(lost.into()));
     }
 
     #[test]
@@ -314,9 +329,9 @@ mod tests {
         let (mut causes, mut here, mut there) =
             (CausesFirst::default(), node(0, None), node(1, None));
         let (mut ann, mut fresh) = (Client::default(), node(2, Some(Flaw::ShowsAtOnce)));
-        assert_eq!(does(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
-        assert_eq!(does(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
-        let last = Rc::clone(here.log.values().next_back().expect("two"));
+        assert_eq!(execute(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
+        assert_eq!(execute(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
+        let last = Rc::clone(here.log.values().next_back().expect("the log has two writes"));
         for (node, says) in [
             (&mut there, None),
             (
@@ -343,8 +358,8 @@ mod tests {
             assert_eq!(once.observe(&step(0, &node, &first)).is_ok(), expected);
         }
         assert_eq!(one.observe(&step(0, &node, &first)), Ok(()));
-        // A node that has lost its disk counts from one again.
-        Client::default().does(&mut again, "get x");
+        // A node that has lost its disk restarts its sequence numbers at 1.
+        Client::default().execute(&mut again, "get x");
         let second = Client { id: 7, ..Client::default() }.effects(&mut again, "put x 2");
         let error = one.observe(&step(0, &again, &second)).expect_err("the dot is taken");
         assert!(error.contains("but that ID already belonged to"), "{error}");
@@ -353,7 +368,7 @@ mod tests {
     #[test]
     fn a_restarted_node_has_what_it_replied() {
         let (mut kept, mut node, fresh) = (AnsweredIsKept::default(), node(0, None), node(0, None));
-        assert_eq!(does(&mut kept, &mut node, &mut Client::default(), "put x 1"), Ok(()));
+        assert_eq!(execute(&mut kept, &mut node, &mut Client::default(), "put x 1"), Ok(()));
         let restarts = |kept: &mut AnsweredIsKept, node: &Node| {
             kept.observe(&Step { incarnation: 1, ..step(0, &**node, &[]) })
         };
@@ -367,13 +382,13 @@ mod tests {
     fn a_node_that_may_be_shut_down_has_handed_over() {
         let (mut handed, mut node) = (HandedOver::default(), node(0, Some(Flaw::RetiresAtOnce)));
         let mut ann = Client::default();
-        assert_eq!(does(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
+        assert_eq!(execute(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
         let error = "n0 retired before any remaining node had received all of its writes: [1/n0]";
-        assert_eq!(does(&mut handed.clone(), &mut node, &mut ann, "retire"), Err(error.into()));
+        assert_eq!(execute(&mut handed.clone(), &mut node, &mut ann, "retire"), Err(error.into()));
         // Another node has applied the write.
         handed.applied.nodes.insert(NodeId(1), (0, node.known().clone()));
-        assert_eq!(does(&mut handed.clone(), &mut node.clone(), &mut ann, "retire"), Ok(()));
+        assert_eq!(execute(&mut handed.clone(), &mut node.clone(), &mut ann, "retire"), Ok(()));
         handed.retired.insert(NodeId(1));
-        assert_eq!(does(&mut handed, &mut node, &mut ann, "retire"), Err(error.into()));
+        assert_eq!(execute(&mut handed, &mut node, &mut ann, "retire"), Err(error.into()));
     }
 }

@@ -1,19 +1,19 @@
-//! The configuration.
+//! Node configuration.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, Resolve};
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The result of concurrent writes.
+    /// How concurrent writes are resolved.
     pub resolve: Resolve,
-    /// The interval at which a node compares its writes with those of another one.
+    /// How often a node compares its writes with a random peer's.
     pub anti_entropy: Delay,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 

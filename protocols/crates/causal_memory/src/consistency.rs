@@ -1,41 +1,45 @@
-//! The history of the clients, judged by the checker of [`sim_core::check::consistency`]: causal consistency, and the
-//! four session guarantees.
+//! Checks the history for causal consistency and the four session guarantees, using [`sim_core::check::consistency`].
 //!
-//! The checker knows registers. Where a key has several values, a read counts as one of the last write: to show that one
-//! alone would be causally consistent, because a write has a later stamp than those that led to it.
+//! That checker supports only registers, so a read that returns siblings is treated as a read of the newest one. This
+//! is sound because every write has a later timestamp than its dependencies.
 
 use sim_core::check::consistency::{Access, Fate, Finding, Keeps, Level, Transactions, Verdict};
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
-use super::{Request, Told};
+use super::{OperationResult, Request};
 
-/// Judges a history by a promise to sessions.
-pub(super) fn promises(level: Level) -> Box<dyn Judge<Request, Told>> {
-    Box::new(Promises(level))
+/// Returns a history checker for the given consistency level.
+pub(super) fn checker_for(level: Level) -> Box<dyn Judge<Request, OperationResult>> {
+    Box::new(ConsistencyChecker(level))
 }
 
-struct Promises(Level);
+struct ConsistencyChecker(Level);
 
-impl Judge<Request, Told> for Promises {
-    fn judge(&mut self, history: &History<Request, Told>) -> Judgement {
+impl Judge<Request, OperationResult> for ConsistencyChecker {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         let operations = history.operations();
-        let places: BTreeMap<RequestId, u32> = operations.iter().map(|it| it.id).zip(0..).collect();
+        // Each client's request numbers increase, so this only ever appends.
+        let mut places: SortedMap<ClientId, SortedMap<u32, u32>> = SortedMap::new();
+        for (operation, place) in operations.iter().zip(0..) {
+            places.entry(operation.id.client).or_default().insert(operation.id.number, place);
+        }
         let mut transactions = Transactions::default();
         for (operation, place) in operations.iter().zip(0..) {
             let command = operation.asked.command;
-            let (fate, told) = match &operation.outcome {
-                Outcome::Ok(told) => (Fate::Committed, Some(told)),
+            let (fate, result) = match &operation.outcome {
+                Outcome::Ok(result) => (Fate::Committed, Some(result)),
                 Outcome::Refused => (Fate::Undone, None),
                 Outcome::Unknown => (Fate::Unknown, None),
             };
             let access = command.key().map(|key| match command.is_read() {
-                // Each write counts as a value of its own, deletions too.
+                // Give every write a unique value, including deletions.
                 false => Access::Write { object: key.0, value: place },
                 true => {
-                    let newest = told.and_then(|told| told.newest);
-                    let value = newest.and_then(|id| places.get(&id).copied());
+                    let newest = result.and_then(|result| result.newest);
+                    let value =
+                        newest.and_then(|id| places.get(&id.client)?.get(&id.number).copied());
                     Access::Read { object: key.0, value }
                 }
             });
@@ -43,7 +47,7 @@ impl Judge<Request, Told> for Promises {
             let (session, open) = (operation.id.client.0, operation.invoked.order..returned);
             transactions.add(session, fate, open, access.as_slice());
         }
-        // The budget is for stronger promises than these.
+        // Only stronger consistency levels need a search budget.
         match transactions.judge_keeping(self.0, Keeps::Sessions, 0) {
             Verdict::Holds => Judgement::Holds,
             Verdict::Violated(finding) => Judgement::Violated(explain(history, &finding)),
@@ -53,8 +57,8 @@ impl Judge<Request, Told> for Promises {
     }
 }
 
-/// The anomaly, with the operations that prove it.
-fn explain(history: &History<Request, Told>, finding: &Finding) -> String {
+/// Describes an anomaly and the operations that demonstrate it.
+fn explain(history: &History<Request, OperationResult>, finding: &Finding) -> String {
     let mut operations = finding.among.iter().map(|&place| {
         let operation = &history.operations()[place as usize];
         let (id, command) = (operation.id, operation.asked.command);
@@ -79,17 +83,18 @@ mod tests {
     use sim_protocol_parts::client::Session as _;
     use sim_protocol_parts::testing::step;
 
-    /// Three nodes with a client each, whose messages arrive in a random order; and sometimes a client moves. Judged by
-    /// the invariant, and by the checker.
-    fn judged(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, Judgement) {
+    /// Simulates three nodes with one client each. Messages arrive in random order, and clients occasionally switch
+    /// nodes. Returns the results of the invariant and of the history checker.
+    fn check_run(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, Judgement) {
         let mut draw = Key::new(seed).draw();
-        let mut below = |all: usize| usize::try_from(draw.below(all as u64)).expect("a few");
+        let mut below =
+            |all: usize| usize::try_from(draw.below(all as u64)).expect("the number is small");
         let mut nodes = [0, 1, 2].map(|me| node(me, flaw));
         let mut clients: [Past; 3] = Default::default();
         let mut asked = [None; 3];
         let mut in_flight: Vec<(NodeId, usize, Message)> = Vec::new();
         let (mut causes, mut kept) = (CausesFirst::default(), Ok(()));
-        let mut history = History::<Request, Told>::default();
+        let mut history = History::<Request, OperationResult>::default();
         for number in 1..100 {
             let client = below(3);
             let is_free = asked[client].is_none();
@@ -130,20 +135,21 @@ mod tests {
                     }
                     Effect::Reply { request, reply } => {
                         let client = request.client.index();
-                        let command = asked[client].take().expect("it waits");
-                        let told = clients[client].hear(&command, reply);
-                        history.complete(request.client, Outcome::Ok(told), Time::ZERO);
+                        let command =
+                            asked[client].take().expect("the client has a request in progress");
+                        let result = clients[client].hear(&command, reply);
+                        history.complete(request.client, Outcome::Ok(result), Time::ZERO);
                     }
                     _ => {}
                 }
             }
         }
-        (kept, promises(Level::Causal).judge(&history))
+        (kept, checker_for(Level::Causal).judge(&history))
     }
 
-    /// The numbers of runs in which the invariant finds a violation, the checker does, and both do.
+    /// Counts the runs in which a violation is found by the invariant, by the history checker, and by both.
     fn found(runs: u64, flaw: Option<Flaw>) -> [usize; 3] {
-        let runs: Vec<_> = (0..runs).map(|seed| judged(seed, flaw)).collect();
+        let runs: Vec<_> = (0..runs).map(|seed| check_run(seed, flaw)).collect();
         let found =
             runs.iter().map(|(kept, history)| [kept.is_err(), *history != Judgement::Holds]);
         let count = |is: fn(&[bool; 2]) -> bool| found.clone().filter(is).count();
@@ -155,10 +161,10 @@ mod tests {
         assert_eq!(found(200, None), [0; 3]);
         let [_, noticed, both] = found(200, Some(Flaw::ShowsAtOnce));
         assert!(noticed > 5 && both == noticed, "{noticed} runs, {both} of them found");
-        // A client that has read the answer waits for the question.
+        // Clients never observe this flaw, because a client that has read a write waits for that write's dependencies.
         let [found_by_invariant, noticed, _] = found(200, Some(Flaw::OrdersEachNode));
         assert!(found_by_invariant > 5 && noticed == 0, "{found_by_invariant}, {noticed}");
-        // The invariant believes what a write says of its causes.
+        // The invariant misses this flaw, because it trusts the dependencies that a write declares.
         let [found_by_invariant, noticed, _] = found(400, Some(Flaw::ForgetsTheCauses));
         assert!(found_by_invariant == 0 && noticed > 0, "{found_by_invariant}, {noticed}");
     }

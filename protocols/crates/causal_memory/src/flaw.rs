@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: orders_each_node }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: orders_each_node }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "causal_memory/swarm")]
@@ -10,15 +10,11 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// Writes are ordered only per key, so a reader can see a write without the writes to other
     /// keys that it depends on.
-    ///
-    /// A write does not name the writes that led to it.
     #[breaks(same_copies, causal)]
     #[flaw(trigger = "early", scenario = "causal_memory/moving")]
     ForgetsTheCauses,
     /// Writes are ordered only per origin node, so a write can become visible before its
     /// dependencies from other nodes.
-    ///
-    /// A write waits only for the earlier ones of its node.
     #[breaks(causes_first)]
     #[flaw(trigger = "early", scenario = "causal_memory/lossy")]
     OrdersEachNode,
@@ -28,22 +24,16 @@ pub enum Flaw {
     ShowsAtOnce,
     /// When a client switches nodes, the new node serves it without waiting for the writes that the
     /// client has already seen.
-    ///
-    /// A node serves a client that knows more writes than it has.
     #[breaks(causes_first, read_your_writes, monotonic_reads, causal)]
     #[flaw(trigger = "behind", scenario = "causal_memory/moving")]
     ServesBehind,
     /// A write replaces every value in its client's causal past, including values of this key that
     /// the client never read.
-    ///
-    /// A write replaces all values on which its client depends, also those that it has not read.
     #[breaks(nothing_unseen_is_lost, seen_is_replaced)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     ReplacesItsPast,
     /// A write does not replace the concurrent values that its client has read, so conflicts
     /// accumulate.
-    ///
-    /// A write replaces nothing.
     #[breaks(seen_is_replaced)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     KeepsTheSeen,
@@ -52,15 +42,11 @@ pub enum Flaw {
     #[flaw(trigger = "Writes", scenario = "causal_memory/lossy")]
     KeepsTheReceived,
     /// Each node keeps whichever of two concurrent writes arrived last, so replicas diverge.
-    ///
-    /// A write replaces all values that a node has when it comes.
     #[breaks(nothing_unseen_is_lost, same_copies)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     LastArrivalWins,
     /// A node that resolves a conflict for a reply also stores the result, under the ID of one of
     /// the conflicting writes.
-    ///
-    /// A node stores the result of concurrent writes when it replies, as if it had been written.
     #[breaks(nothing_unseen_is_lost, same_copies)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     StoresTheResult,
@@ -70,14 +56,10 @@ pub enum Flaw {
     WritesAgain,
     /// A node sends a write before it is durable, loses it in a crash, and reuses its ID for the
     /// next write.
-    ///
-    /// A node sends a write before it is on disk.
     #[breaks(answered_is_kept, one_write_per_dot, causes_first, same_copies)]
     #[flaw(trigger = "Writes", scenario = "causal_memory/moving")]
     TellsBeforeItStores,
     /// A node retires immediately, even if it holds the only copy of some writes.
-    ///
-    /// A node that is to be shut down does not wait until another one has its writes.
     #[breaks(handed_over)]
     #[flaw(trigger = "Known", scenario = "causal_memory/joins_and_leaves")]
     RetiresAtOnce,

@@ -1,44 +1,45 @@
-//! A store that is causally consistent across keys, and always available to clients that stay at their node (Ahamad et
+//! A store that is causally consistent across keys, and always available to clients that do not switch nodes (Ahamad et
 //! al. 1995; Lloyd et al. 2011).
 //!
 //! # Guarantees
 //!
-//! A node shows a write only together with all writes that led to it: those that its client had made or read before, of
-//! any key, and those that led to these. The same holds for clients that move: a node serves them when it has the writes
-//! that they know. So every client reads its own writes and never goes back, and no reader sees an answer without its
-//! question.
+//! A write becomes visible only after all of its dependencies: the writes to any key that its client had made or read,
+//! and their dependencies in turn. This also holds when a client switches nodes, because the new node first waits for
+//! the writes that the client has seen. Clients therefore read their own writes, never go back in time, and never see
+//! an effect without its cause.
 //!
-//! Writes that did not know of each other are concurrent. All of them are kept, and each node shows the same result of
-//! them, which [`Resolve`] computes. All replicas converge.
+//! Two writes are concurrent if neither depends on the other. Nodes keep all concurrent writes and combine them in the
+//! same way ([`Resolve`]), so all replicas converge.
 //!
 //! # How it works
 //!
-//! Each write has a *dot*: its node, and its number there. A client keeps a *version vector* of the writes that it
-//! depends on, and sends it along with each request. It becomes part of the client's next write. A node puts a write from
-//! elsewhere aside until it has applied all that the vector names, and the earlier writes of the same node.
+//! Each write is identified by a *dot*: its node and a per-node sequence number. A client tracks its dependencies in a
+//! *version vector*, which is sent with every request and stored in the client's writes. A node buffers a remote write
+//! until it has applied that write's dependencies and all earlier writes from the same node.
 //!
-//! The client also remembers which values of a key it has read last. These are replaced by its next write of that key.
-//! Values that the client has not read stay beside it, also if it depends on them by way of another key.
+//! The client also remembers which values it last read for each key, and its next write to that key replaces them.
+//! Values that the client has not read remain as siblings, even if it depends on them through another key.
 //!
-//! A node sends each write to all others once it is on disk. At intervals it also tells another node which writes it has,
-//! and each of the two sends what the other one lacks.
+//! A node broadcasts each write once it is on disk. It also periodically sends its version vector to a peer, after
+//! which the two exchange any missing writes (*anti-entropy*).
 //!
-//! A new node begins with nothing, and gets all writes in this way. A node that is to leave is told to *retire*: its last
-//! write says so (Petersen et al. 1997). It replies when another node, which stays, has this write and all others.
+//! A new node starts empty and catches up through anti-entropy. A node leaves by *retiring*, which it announces in a
+//! final write (Petersen et al. 1997). Retirement completes once a remaining node has all of the retiring node's
+//! writes, including that one.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; they are not Byzantine. Messages are lost, delayed, duplicated and
-//! reordered, and partitions may last long. Wrong clocks decide which of two concurrent writes is the last one, and
-//! nothing else.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine. Messages may be lost, delayed,
+//! duplicated or reordered, and partitions may last a long time. Clock errors affect only which of two concurrent
+//! writes counts as the later one.
 //!
 //! # Differences from the papers
 //!
 //! * Every node has every key. In COPS a data center is a cluster of servers, and dependencies are checked among them.
-//! * A write waits for the earlier writes of its node too, so that a vector can name its causes.
-//! * Concurrent writes are kept until a client that has read them writes the key again. Causal memory lets each node
-//!   apply them in an order of its own, and its replicas need not converge.
-//! * The log of writes is never cut off. A real store drops writes that all members have.
+//! * A write also waits for all earlier writes from its node, so that a version vector can describe its dependencies.
+//! * Concurrent writes are kept until a client that has read them overwrites them. The original causal memory lets each
+//!   node apply them in its own order, so replicas need not converge.
+//! * The write log is never truncated. A real store would discard writes that every member has.
 //!
 //! # Read first
 //!
@@ -72,7 +73,7 @@ use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 
 use self::quantities::Figures;
-use self::retiring::Standing;
+use self::retiring::RetirementStatus;
 
 pub use self::checks::{
     AnsweredIsKept, CausesFirst, HandedOver, NothingUnseenIsLost, OneWritePerDot, SeenIsReplaced,
@@ -81,35 +82,38 @@ pub use self::checks::{
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::resolve::Resolve;
-pub use self::session::{Past, Told};
+pub use self::session::{OperationResult, Past};
 pub use self::siblings::Siblings;
 pub use self::subject::CausallyConsistent;
 pub use self::wire::{Command, Message, Record, Reply, Request, Timer, Write};
 
+/// The released name of [`OperationResult`].
+pub use self::session::OperationResult as Told;
+
 sim_protocol_parts::engine!(CausallyConsistent);
 
-/// A node: it has a replica of every key.
+/// A node of the store, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CausalMemory {
     me: NodeId,
     config: Config,
-    /// The writes that it has applied, which are on its disk.
+    /// The version vector of the writes that this node has applied and stored.
     known: VersionVector,
-    /// The same, by node and number.
+    /// The applied writes, indexed by origin node and sequence number.
     log: BTreeMap<(NodeId, u64), Rc<Write>>,
     copies: BTreeMap<Key, Siblings>,
-    /// Writes that came before one that led to them.
+    /// Buffered writes that arrived before their dependencies.
     early: BTreeMap<(NodeId, u64), Rc<Write>>,
-    /// The last write of each client that this node executed.
-    written: BTreeMap<ClientId, u32>,
-    /// Requests of clients that know more writes than this node.
+    /// For each client, the request number of the last write that this node executed.
+    written: SortedMap<ClientId, u32>,
+    /// Requests that are waiting for this node to receive writes that the client has already seen.
     waiting: BTreeMap<RequestId, Request>,
-    /// The highest stamp of a write that it has applied.
+    /// The highest timestamp of any applied write.
     clock: u64,
-    /// The number of its own writes that a later one hid, although the client of that had not read them.
+    /// How many of this node's own writes were hidden by a concurrent write with a later timestamp.
     hidden: u64,
-    standing: Standing,
-    /// The nodes that retire, as far as it has heard.
+    standing: RetirementStatus,
+    /// The nodes that are known to be retiring.
     retiring: NodeSet,
     figures: Measured<Figures>,
 }
@@ -121,19 +125,19 @@ impl CausalMemory {
         &self.known
     }
 
-    /// The copies of all keys that this node knows.
+    /// Returns this node's copy of every key.
     #[must_use]
     pub const fn copies(&self) -> &BTreeMap<Key, Siblings> {
         &self.copies
     }
 
-    /// Whether it has told an administrator that it may be shut down.
+    /// Returns whether this node has finished retiring and may be shut down.
     #[must_use]
     pub fn is_retired(&self) -> bool {
-        self.standing == Standing::Retired
+        self.standing == RetirementStatus::Retired
     }
 
-    /// Applies a write that is on disk, and all writes that led to it before.
+    /// Applies a stored write. Its dependencies must already have been applied.
     fn apply(&mut self, write: Rc<Write>) {
         let dot = write.dot;
         self.known.insert(dot);
@@ -154,7 +158,7 @@ impl CausalMemory {
             && newest.dot != own
         {
             self.hidden += 1;
-            self.figures.hides(own.number, newest.dot);
+            self.figures.record_hidden(own.number, newest.dot);
         }
     }
 }
@@ -183,11 +187,11 @@ impl Protocol for CausalMemory {
             log: BTreeMap::new(),
             copies: BTreeMap::new(),
             early: BTreeMap::new(),
-            written: BTreeMap::new(),
+            written: SortedMap::new(),
             waiting: BTreeMap::new(),
             clock: 0,
             hidden: 0,
-            standing: Standing::Member,
+            standing: RetirementStatus::Member,
             retiring: NodeSet::new(),
             figures: Measured::default(),
         }
@@ -201,7 +205,7 @@ impl Protocol for CausalMemory {
             }
         }
         if self.retiring.contains(self.me) {
-            self.standing = Standing::Retiring(None);
+            self.standing = RetirementStatus::Retiring(None);
         }
     }
 
@@ -215,7 +219,7 @@ impl Protocol for CausalMemory {
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         match message {
-            Message::Writes(writes) => self.take_in(cx, &writes),
+            Message::Writes(writes) => self.receive_writes(cx, &writes),
             Message::Known(known) => self.on_known(cx, from, &known),
             Message::Missing { writes, known } => self.on_missing(cx, from, &writes, &known),
         }

@@ -1,27 +1,27 @@
-//! The quantities that a sweep can measure: the writes that a conflict hides.
+//! Metrics for sweeps, which count the writes that are hidden by conflicts.
 
 use sim_causal_store::Dot;
 use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, CausallyConsistent, Resolve};
 
-/// When a node made its writes, and which others hid them.
+/// Records when a node made its writes, and which concurrent writes hid them.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Figures {
-    /// The time of each of its writes, by number.
-    made: BTreeMap<u64, Time>,
-    /// The numbers of its hidden writes, each with the write that hid it.
+    /// The time of each local write, by sequence number.
+    made: SortedMap<u64, Time>,
+    /// The sequence number of each hidden local write, and the write that hid it.
     hidden: Vec<(u64, Dot)>,
 }
 
 impl Figures {
-    /// The node makes a write.
+    /// Records a local write.
     pub(super) fn makes(&mut self, number: u64, at: Time) {
         self.made.insert(number, at);
     }
 
-    /// Another write hides one of the node's own.
-    pub(super) fn hides(&mut self, number: u64, by: Dot) {
+    /// Records that the write `by` has hidden a local write.
+    pub(super) fn record_hidden(&mut self, number: u64, by: Dot) {
         self.hidden.push((number, by));
     }
 }
@@ -47,7 +47,7 @@ pub(super) const QUANTITIES: &[Quantity<CausallyConsistent>] = &[
 
 type Run = RunOf<CausallyConsistent>;
 
-/// A count of all nodes, as a share of their writes.
+/// Returns the sum of `count` over all nodes, and the total number of writes.
 fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
     run.processes().fold((0, 0), |(part, writes), node| {
         let made = node.known.latest(node.me) - u64::from(!node.takes_writes());
@@ -55,7 +55,7 @@ fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
     })
 }
 
-/// Whether a hidden write is lost.
+/// Returns whether the node's resolver discards hidden writes.
 fn loses(node: &CausalMemory) -> bool {
     node.config.resolve == Resolve::LastWriter
 }
@@ -85,7 +85,8 @@ mod tests {
     use super::super::testing::parsed;
     use super::*;
 
-    /// Two nodes write one key, the second of them 5 ms later, and the clock of the first is ahead by so much.
+    /// Measures `lost` and `lost_to_earlier` when two nodes write the same key 5 ms apart, and the first node's clock
+    /// is `ahead` milliseconds fast.
     fn lost(resolve: Resolve, ahead: i64) -> [(u64, u64); 2] {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut world = World::calm(2, at(200));
@@ -102,7 +103,7 @@ mod tests {
         run.run();
         [1, 2].map(|quantity| match QUANTITIES[quantity].gauge {
             Gauge::Share(of) => of(&run),
-            _ => panic!("a share"),
+            _ => panic!("expected a `Share` gauge"),
         })
     }
 

@@ -1,25 +1,27 @@
-//! The result of concurrent writes.
+//! Conflict resolution for concurrent writes.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Siblings;
 
-/// The values that a node shows where concurrent writes stand side by side. They follow from the writes alone, and a read
-/// changes nothing: so nodes with the same writes show the same, in whatever order these came.
+/// How a node combines concurrent writes into the values that it returns.
+///
+/// The result depends only on the set of writes, and reads do not modify that set. Nodes with the same writes therefore
+/// return the same values, regardless of arrival order.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Resolve {
-    /// All of them: the client decides.
+    /// Returns all values, leaving the conflict to the client.
     Siblings,
-    /// Their sum.
+    /// Returns the sum of the values.
     Sum,
-    /// That of the last write, by the clocks of the nodes. The others are lost.
+    /// Returns the value with the latest timestamp. The other values are lost.
     LastWriter,
 }
 
 impl Resolve {
-    /// The values of a key, in order.
+    /// Returns the resolved values of `siblings`, in ascending order.
     #[must_use]
     pub fn values(self, siblings: &Siblings) -> Vec<u64> {
         let mut values: Vec<u64> = siblings.iter().filter_map(|write| write.value).collect();
@@ -51,7 +53,7 @@ mod tests {
         for (resolve, values) in [
             (Resolve::Siblings, vec![3, 5]),
             (Resolve::Sum, vec![8]),
-            // All have the same stamp, so the name of the node decides: it was a deletion.
+            // The timestamps are equal, so the highest node ID wins, and that node deleted the key.
             (Resolve::LastWriter, vec![]),
         ] {
             assert_eq!(resolve.values(&one), values, "{resolve:?}");

@@ -1,4 +1,4 @@
-//! A node that is to be shut down hands over its writes first.
+//! Retirement: before a node is shut down, it hands its writes over to another node.
 
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;
@@ -6,52 +6,53 @@ use sim_protocol_parts::prelude::*;
 use super::CausalMemory;
 use super::wire::{Message, Record, Reply, Write};
 
-/// Whether a node takes writes.
+/// A node's progress towards retirement.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Standing {
-    /// It does.
+pub(super) enum RetirementStatus {
+    /// The node accepts writes.
     Member,
-    /// It does not, and an administrator waits until a node that stays has all its writes; none after a restart, until
-    /// it asks again.
+    /// The node rejects writes, and is waiting for a remaining node to receive all of its data. Holds the
+    /// administrator's request, or `None` after a restart until the request is retried.
     Retiring(Option<RequestId>),
-    /// A node that stays has all of them.
+    /// A remaining node has all of this node's writes.
     Retired,
 }
 
 impl CausalMemory {
     pub(super) fn takes_writes(&self) -> bool {
-        self.standing == Standing::Member
+        self.standing == RetirementStatus::Member
     }
 
-    /// Takes no further writes, and asks the others what they have.
+    /// Stops accepting writes, and starts an exchange with every peer.
     pub(super) fn retire(&mut self, cx: &mut Context<Self>, id: RequestId) {
         if self.may_retire() {
-            self.standing = Standing::Retired;
+            self.standing = RetirementStatus::Retired;
             return cx.reply(id, Reply::default());
         }
         if self.takes_writes() {
             let dot = Dot { number: self.known.latest(self.me) + 1, by: self.me };
             let last = Rc::new(Write::retirement(dot, id, self.known.clone(), self.clock + 1));
-            // A client that was refused relies on it that the node will not execute the write after a restart.
+            // Persist the retirement, so that a refused write cannot be executed after a restart.
             cx.persist(Record::Write(Rc::clone(&last)));
             self.apply(last);
         }
-        self.standing = Standing::Retiring(Some(id));
+        self.standing = RetirementStatus::Retiring(Some(id));
         cx.broadcast(Message::Known(self.known.clone()));
     }
 
-    /// Another node has these writes on its disk.
+    /// Completes retirement if the peer's version vector shows that it has all of this node's writes and is not
+    /// retiring itself.
     pub(super) fn note_known(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
         theirs: &VersionVector,
     ) {
-        if let Standing::Retiring(id) = self.standing
+        if let RetirementStatus::Retiring(id) = self.standing
             && theirs.covers(&self.known)
             && self.stays(from, theirs)
         {
-            self.standing = Standing::Retired;
+            self.standing = RetirementStatus::Retired;
             if let Some(id) = id {
                 cx.reply(id, Reply::default());
             }
@@ -67,22 +68,25 @@ mod tests {
     use super::super::testing::{Client, Node, node};
     use super::*;
 
-    /// A node that has written `x` and retires.
+    /// Returns a node that has written `x` and started to retire.
     fn retiring(me: u32, flaw: Option<Flaw>) -> Node {
         let mut node = node(me, flaw);
-        Client::default().does(&mut node, "put x 1");
-        node.asked(2, Client::default().asks("retire"));
+        Client::default().execute(&mut node, "put x 1");
+        node.asked(2, Client::default().request_for("retire"));
         node
     }
 
     #[test]
     fn a_node_retires_when_another_one_has_all_its_writes() {
         let mut node = node(0, None);
-        Client::default().does(&mut node, "put x 1");
-        let told = node.asked(2, Client::default().asks("retire"));
-        assert_eq!(told, ["write n0 retires (2/n0) after 1/n0", "flush", "-> * Known(2/n0)"]);
-        assert_eq!(node.asked(3, Client::default().asks("put x 2")), ["=> c1#3 ask another"]);
-        assert_eq!(node.asked(4, Client::default().asks("get x")), ["=> c1#4 1"]);
+        Client::default().execute(&mut node, "put x 1");
+        let effects = node.asked(2, Client::default().request_for("retire"));
+        assert_eq!(effects, ["write n0 retires (2/n0) after 1/n0", "flush", "-> * Known(2/n0)"]);
+        assert_eq!(
+            node.asked(3, Client::default().request_for("put x 2")),
+            ["=> c1#3 ask another"]
+        );
+        assert_eq!(node.asked(4, Client::default().request_for("get x")), ["=> c1#4 1"]);
         let nothing = Message::Known(VersionVector::default());
         let lacks = "-> n1 Missing(x = 1 (1/n0), n0 retires (2/n0) after 1/n0; of 2/n0)";
         assert_eq!(node.hears(1, nothing), [lacks]);
@@ -124,10 +128,13 @@ mod tests {
         for records in [records.collect(), vec![Record::Retires]] {
             let mut node = node(0, None);
             node.restore(Recovered::new(records.into_iter().map(Found::Record).collect()));
-            assert_eq!(node.asked(1, Client::default().asks("put x 1")), ["=> c1#1 ask another"]);
+            assert_eq!(
+                node.asked(1, Client::default().request_for("put x 1")),
+                ["=> c1#1 ask another"]
+            );
             node.hears(1, Message::Known(node.known.clone()));
             assert!(node.is_retired());
-            assert_eq!(node.asked(2, Client::default().asks("retire")), ["=> c1#2 nothing"]);
+            assert_eq!(node.asked(2, Client::default().request_for("retire")), ["=> c1#2 nothing"]);
         }
     }
 }

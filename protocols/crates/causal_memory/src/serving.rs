@@ -1,4 +1,4 @@
-//! The requests of clients. A node serves them on its own, as soon as it has the writes that the client knows.
+//! Handles client requests. A node serves a request locally as soon as it has every write that the client has seen.
 
 use sim_causal_store::Dot;
 use sim_protocol_parts::client::MayBeRead;
@@ -28,13 +28,16 @@ impl CausalMemory {
             kv::Command::Get { .. } => self.answer(cx, id, key),
             kv::Command::Put { value, .. } => self.write(cx, id, key, Some(value), request),
             kv::Command::Delete { .. } => self.write(cx, id, key, None, request),
-            // No node knows the latest value of all: compare-and-set needs consensus.
+            // Compare-and-set requires consensus, because no single node is sure to have the latest value.
             kv::Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
     }
 
-    /// Serves the clients that waited for writes which this node has now.
+    /// Serves the waiting requests for which this node has now caught up.
     pub(super) fn serve_waiting(&mut self, cx: &mut Context<Self>) {
+        if self.waiting.is_empty() {
+            return;
+        }
         let waiting = std::mem::take(&mut self.waiting).into_iter();
         let (ready, rest): (BTreeMap<_, _>, _) =
             waiting.partition(|(_, request)| self.known.covers(&request.past));
@@ -44,7 +47,7 @@ impl CausalMemory {
         }
     }
 
-    /// Replies with the present values of a key.
+    /// Replies with the current values of `key`.
     fn answer(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key) {
         if let Some(siblings) = self.copies.get_mut(&key) {
             rules::keep_conflict(siblings, &self.config);
@@ -52,7 +55,7 @@ impl CausalMemory {
         cx.reply(id, self.reply_of(key));
     }
 
-    /// Executes a write: it depends on all that its client knows, and replaces what the client has read.
+    /// Executes a write, which depends on everything that the client has seen and replaces the values that it has read.
     fn write(
         &mut self,
         cx: &mut Context<Self>,
@@ -65,10 +68,10 @@ impl CausalMemory {
         let dot = Dot { number: self.known.latest(self.me) + 1, by: self.me };
         let wall = match self.config.resolve {
             Resolve::LastWriter => cx.wall().as_nanos() / 1_000_000,
-            // Clocks matter to nothing: stamps only count.
+            // These resolvers ignore time, so timestamps are purely logical.
             Resolve::Siblings | Resolve::Sum => 0,
         };
-        // Later than all writes that led to it, however wrong the clocks are.
+        // The timestamp must exceed those of all dependencies, even if clocks are wrong.
         let at = wall.max(self.clock + 1);
         if at > wall && wall > 0 {
             cx.reached("clock_behind");
@@ -83,23 +86,24 @@ impl CausalMemory {
         self.answer(cx, id, key);
     }
 
-    /// Notes whether a write has left several values.
+    /// Records a coverage point if `key` now has more than one value.
     pub(super) fn note_conflict(&self, cx: &mut Context<Self>, key: Key) {
-        if self.copies.get(&key).is_some_and(|siblings| siblings.are_several()) {
+        if self.copies.get(&key).is_some_and(|siblings| siblings.has_conflict()) {
             cx.reached("side_by_side");
         }
     }
 
-    /// The present values of a key, with all writes that led to them.
+    /// Builds a reply with the current values of `key` and their dependencies.
     fn reply_of(&self, key: Key) -> Reply {
         let Some(siblings) = self.copies.get(&key) else { return Reply::default() };
         let mut reply = Reply {
-            values: rules::shown(siblings, &self.config),
+            values: rules::resolved_values(siblings, &self.config),
             newest: siblings.newest().map(|write| write.id),
-            read: siblings.iter().map(|write| write.dot).collect(),
+
             ..Reply::default()
         };
         for write in siblings.iter() {
+            reply.read.insert(write.dot);
             reply.past.merge(&write.after);
             reply.past.insert(write.dot);
         }
@@ -107,26 +111,27 @@ impl CausalMemory {
     }
 }
 
-/// A node shows what its concurrent writes come to.
+/// Checks that each reply matches the resolved value of the node's stored writes.
 impl Accountable for CausalMemory {
-    /// The requests that waited for the writes of another node.
+    /// One incoming write can unblock several waiting requests.
     const SERVES_SEVERAL: bool = true;
 
     fn account(&self, _: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let Command::Store(command) = request.command else { return Ok(()) };
         let siblings = self.copies.get(&command.key()).cloned().unwrap_or_default();
         let values = || siblings.iter().filter_map(|write| write.value);
-        let told = &reply.values;
+        let returned = &reply.values;
         let is_right = match self.config.resolve {
             Resolve::Siblings => {
-                told.len() == values().count() && values().all(|value| told.contains(&value))
+                returned.len() == values().count()
+                    && values().all(|value| returned.contains(&value))
             }
-            Resolve::Sum => told.iter().sum::<u64>() == values().sum(),
+            Resolve::Sum => returned.iter().sum::<u64>() == values().sum(),
             Resolve::LastWriter => {
                 let is_last =
-                    |write: &&Write| siblings.iter().all(|it| it.stamp() <= write.stamp());
+                    |write: &&Write| siblings.iter().all(|other| other.stamp() <= write.stamp());
                 let last = siblings.iter().find(is_last).and_then(|write| write.value);
-                last.iter().eq(told)
+                last.iter().eq(returned)
             }
         };
         if is_right { Ok(()) } else { Err(format!("the node holds {siblings:?}")) }
@@ -142,36 +147,36 @@ mod tests {
     #[test]
     fn a_write_is_durable_before_it_is_sent_and_executed_once() {
         let mut node = node(0, None);
-        let does = ["write x = 7 (1/n0)", "flush", "-> * Writes(x = 7 (1/n0))", "=> c1#1 7"];
-        let write = Client::default().asks("put x 7");
-        assert_eq!(node.asked(1, write.clone()), does);
+        let expected = ["write x = 7 (1/n0)", "flush", "-> * Writes(x = 7 (1/n0))", "=> c1#1 7"];
+        let write = Client::default().request_for("put x 7");
+        assert_eq!(node.asked(1, write.clone()), expected);
         assert_eq!(node.asked(1, write), ["reached asked_again", "=> c1#1 7"]);
     }
 
     #[test]
     fn a_write_replaces_what_its_client_has_read_and_depends_on_all_that_it_knows() {
         let (mut node, mut ann, mut bob) = (node(0, None), Client::default(), Client::default());
-        ann.does(&mut node, "put x 1");
-        assert_eq!(bob.does(&mut node, "put x 2"), "1 and 2");
-        assert_eq!(ann.does(&mut node, "put y 3"), "3");
-        assert_eq!(bob.does(&mut node, "get y"), "3");
-        assert_eq!(bob.does(&mut node, "put x 4"), "4");
+        ann.execute(&mut node, "put x 1");
+        assert_eq!(bob.execute(&mut node, "put x 2"), "1 and 2");
+        assert_eq!(ann.execute(&mut node, "put y 3"), "3");
+        assert_eq!(bob.execute(&mut node, "get y"), "3");
+        assert_eq!(bob.execute(&mut node, "put x 4"), "4");
         let last = &node.log[&(NodeId(0), 4)];
         assert_eq!(format!("{last:?}"), "x = 4 (4/n0) after 3/n0");
-        // Ann knows of 1 alone.
-        assert_eq!(ann.does(&mut node, "put x 5"), "4 and 5");
+        // Ann has read only the value 1.
+        assert_eq!(ann.execute(&mut node, "put x 5"), "4 and 5");
     }
 
     #[test]
     fn a_client_that_moves_waits_for_the_writes_that_it_knows() {
         let mut nodes = [0, 1].map(|me| node(me, None));
         let mut ann = Client::default();
-        ann.does(&mut nodes[0], "put x 1");
-        let told = nodes[1].asked(2, ann.asks("get y"));
-        assert_eq!(told, ["reached behind", "-> * Known()"]);
+        ann.execute(&mut nodes[0], "put x 1");
+        let effects = nodes[1].asked(2, ann.request_for("get y"));
+        assert_eq!(effects, ["reached behind", "-> * Known()"]);
         let write = Rc::clone(&nodes[0].log[&(NodeId(0), 1)]);
-        let told = nodes[1].hears(0, Message::Writes([write].into()));
-        assert_eq!(told, ["write x = 1 (1/n0)", "flush", "=> c1#2 nothing"]);
+        let effects = nodes[1].hears(0, Message::Writes([write].into()));
+        assert_eq!(effects, ["write x = 1 (1/n0)", "flush", "=> c1#2 nothing"]);
     }
 
     #[test]
@@ -179,11 +184,11 @@ mod tests {
         let resolve = Resolve::LastWriter;
         let mut node = with(0, Config { resolve, ..Config::default() });
         let [mut ann, mut bob, mut eve] = [(); 3].map(|()| Client::default());
-        ann.does(&mut node, "put x 1");
-        assert_eq!(bob.does(&mut node, "put x 2"), "2");
-        assert_eq!(eve.does(&mut node, "put x 3"), "3");
+        ann.execute(&mut node, "put x 1");
+        assert_eq!(bob.execute(&mut node, "put x 2"), "2");
+        assert_eq!(eve.execute(&mut node, "put x 3"), "3");
         assert_eq!(node.hidden, 2);
-        assert_eq!(eve.does(&mut node, "put x 4"), "4");
+        assert_eq!(eve.execute(&mut node, "put x 4"), "4");
         assert_eq!(node.hidden, 2, "its client had read the value that it replaces");
     }
 }

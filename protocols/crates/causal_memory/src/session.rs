@@ -1,5 +1,5 @@
-//! The session of a client: the writes that it depends on, and the values that it has read. It moves with the client from
-//! node to node.
+//! The client session, which tracks a client's dependencies and the values that it has read, across all nodes that it
+//! uses.
 
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::client::Session;
@@ -7,50 +7,50 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, Command, Reply, Request};
 
-/// All that led a client to its next request.
+/// The causal past of a client's next request.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Past {
-    /// The writes that it has made or read, and those that led to them.
+    /// The writes that the client has made or read, and their dependencies.
     known: VersionVector,
-    /// The values of each key that it has read last.
+    /// For each key, the writes whose values the client last read.
     read: BTreeMap<Key, BTreeSet<Dot>>,
 }
 
 impl Session<CausalMemory, Command> for Past {
-    type Told = Told;
+    type Told = OperationResult;
 
     fn ask(&self, command: &Command) -> Request {
         let read = command.key().and_then(|key| self.read.get(&key)).cloned().unwrap_or_default();
         Request { command: *command, past: self.known.clone(), read }
     }
 
-    fn hear(&mut self, command: &Command, reply: Reply) -> Told {
+    fn hear(&mut self, command: &Command, reply: Reply) -> OperationResult {
         self.known.merge(&reply.past);
         self.read.extend(command.key().map(|key| (key, reply.read)));
-        let values = sim_causal_store::Told { values: reply.values, seen: reply.past };
-        Told { values, newest: reply.newest }
+        let values = sim_causal_store::OperationResult { values: reply.values, seen: reply.past };
+        OperationResult { values, newest: reply.newest }
     }
 }
 
-/// The reply that a client got. Scripts express only its values, so replies with the same values are equal.
+/// The result of an operation. Equality compares only the values, because scripts cannot express anything else.
 #[derive(Clone, CustomDebug)]
 #[debug("{values:?}")]
-pub struct Told {
+pub struct OperationResult {
     /// The values of the key.
-    pub values: sim_causal_store::Told,
-    /// The last of the writes that they come from, by their stamps.
+    pub values: sim_causal_store::OperationResult,
+    /// The request that wrote the sibling with the latest timestamp.
     pub newest: Option<RequestId>,
 }
 
-impl PartialEq for Told {
+impl PartialEq for OperationResult {
     fn eq(&self, other: &Self) -> bool {
         self.values == other.values
     }
 }
 
-impl Eq for Told {}
+impl Eq for OperationResult {}
 
-impl Hash for Told {
+impl Hash for OperationResult {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.values.hash(state);
     }

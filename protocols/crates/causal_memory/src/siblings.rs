@@ -1,56 +1,57 @@
-//! The copy of a key: the writes that no later one has replaced.
+//! The stored state of a key: the writes that have not been overwritten.
 
 use sim_causal_store::Dot;
 use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, Write, rules};
 
-/// The latest writes of a key; more than one if they were concurrent. A deletion is one of them, so that it can be the
-/// last of several writes.
+/// The latest writes to a key. Concurrent writes leave more than one. Deletions are included, so that a deletion can
+/// win a conflict.
 ///
-/// A write names those that it replaces, and comes after them. So two nodes that have applied the same writes have the
-/// same siblings, and a node need not remember what was replaced.
+/// Each write lists the writes that it replaces, and is applied after them. Nodes that have applied the same writes
+/// therefore have the same siblings, without having to remember what was replaced.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Siblings(BTreeMap<Dot, Rc<Write>>);
+pub struct Siblings(Rc<SortedMap<Dot, Rc<Write>>>);
 
 impl Siblings {
-    /// The writes.
+    /// Iterates over the writes.
     pub fn iter(&self) -> impl Iterator<Item = &Write> {
         self.0.values().map(AsRef::as_ref)
     }
 
-    /// Whether a write is one of them.
+    /// Returns whether the write `dot` is among the siblings.
     #[must_use]
     pub fn has(&self, dot: Dot) -> bool {
         self.0.contains_key(&dot)
     }
 
-    /// The last of the writes, by their stamps.
+    /// Returns the write with the latest timestamp.
     #[must_use]
     pub fn newest(&self) -> Option<&Write> {
         self.iter().max_by_key(|write| write.stamp())
     }
 
     /// Whether the key has several values.
-    pub(super) fn are_several(&self) -> bool {
+    pub(super) fn has_conflict(&self) -> bool {
         self.iter().filter(|write| write.value.is_some()).nth(1).is_some()
     }
 
-    /// Adds a write in place of those that it replaces.
+    /// Adds `write` and removes the siblings that it replaces.
     pub(super) fn apply(&mut self, write: &Rc<Write>, flaw: Option<Flaw>) {
-        self.0.retain(|_, other| !rules::replaces(write, other, flaw));
-        self.0.insert(write.dot, Rc::clone(write));
+        let writes = Rc::make_mut(&mut self.0);
+        writes.retain(|_, other| !rules::replaces(write, other, flaw));
+        writes.insert(write.dot, Rc::clone(write));
     }
 
-    /// Stores the result of a conflict as if it had been written.
+    /// Replaces all siblings with `value`, stored under the newest write's ID.
     pub(super) fn settle(&mut self, value: Option<u64>) {
         let Some(newest) = self.newest() else { return };
         let settled = Write { value, ..newest.clone() };
-        self.0 = BTreeMap::from([(settled.dot, Rc::new(settled))]);
+        self.0 = Rc::new([(settled.dot, Rc::new(settled))].into());
     }
 }
 
-/// `5 (2/n0), deleted (1/n2)`: each value with the dot of its write.
+/// Formats as `5 (2/n0), deleted (1/n2)`: each value with the dot of its write.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut writes = self.iter().map(|write| match write.value {

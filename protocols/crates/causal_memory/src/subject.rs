@@ -1,4 +1,4 @@
-//! Causal memory as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_causal_store::CausalKv;
 use sim_core::check::consistency::Level;
@@ -10,13 +10,13 @@ use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
 
-use super::consistency::promises;
+use super::consistency::checker_for;
 use super::flaw::Flaw;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{
     AnsweredIsKept, CausalMemory, CausesFirst, Command, Config, HandedOver, NothingUnseenIsLost,
-    OneWritePerDot, Past, Request, SeenIsReplaced, Told, WrittenOnce,
+    OneWritePerDot, OperationResult, Past, Request, SeenIsReplaced, WrittenOnce,
 };
 
 /// A store that is causally consistent across keys.
@@ -42,16 +42,16 @@ impl Subject for CausallyConsistent {
         parse,
         parse_told: |text| {
             let values = (CausalKv::OPERATIONS.parse_told)(text)?;
-            Ok(Told { values, newest: None })
+            Ok(OperationResult { values, newest: None })
         },
-        reading: |_, request, told| {
+        reading: |_, request, result| {
             let Command::Store(command) = &request.command else { return None };
-            let read = told.filter(|_| command.is_read());
-            let output = match read.map(|told| &told.values.values[..]) {
+            let read = result.filter(|_| command.is_read());
+            let output = match read.map(|result| &result.values.values[..]) {
                 None => None,
                 Some([]) => Some(Output::Absent),
                 Some([value]) => Some(Output::Value(*value)),
-                // A register has one value.
+                // A read of several values cannot be expressed as a register operation.
                 Some(_) => return None,
             };
             Some(kv::reading(command, output.as_ref()))
@@ -72,7 +72,7 @@ impl Subject for CausallyConsistent {
     }
 }
 
-/// An operation as a script writes it.
+/// Parses an operation in a script.
 pub(super) fn parse(text: &str, _: NodeByName<'_>) -> Result<Command, String> {
     match text.split_whitespace().next() {
         Some("put" | "get" | "delete") => kv::parse_command(text).map(Command::Store),
@@ -108,28 +108,28 @@ const PROPERTIES: &[Property<CausallyConsistent>] = &[
     Property::of_the_history(
         "read_your_writes",
         "a client that has written a key reads that write or a later one",
-        || promises(Level::ReadYourWrites),
+        || checker_for(Level::ReadYourWrites),
     ),
     Property::of_the_history(
         "monotonic_reads",
         "a client that has read a value of a key never reads an older one",
-        || promises(Level::MonotonicReads),
+        || checker_for(Level::MonotonicReads),
     ),
     Property::of_the_history(
         "monotonic_writes",
         "a client's writes to a key take effect in the order in which it made them",
-        || promises(Level::MonotonicWrites),
+        || checker_for(Level::MonotonicWrites),
     ),
     Property::of_the_history(
         "writes_follow_reads",
         "a write takes effect after the writes to the same key that its client had read",
-        || promises(Level::WritesFollowReads),
+        || checker_for(Level::WritesFollowReads),
     ),
     Property::of_the_history(
         "causal",
         "the history is causally consistent: a read reflects every write \
          that causally precedes it, across all keys",
-        || promises(Level::Causal),
+        || checker_for(Level::Causal),
     ),
     Property::goal::<SameCopies<_>>(),
     Property::invariant::<StateIsDurable<CausalMemory>>(),
@@ -154,13 +154,13 @@ mod tests {
     }
 
     #[test]
-    fn a_write_is_one_of_a_register_whatever_stands_beside_it() {
+    fn a_write_is_a_register_operation_even_with_siblings() {
         let operations = CausallyConsistent::OPERATIONS;
-        let told = (operations.parse_told)("1 and 2").expect("two values");
+        let result = (operations.parse_told)("1 and 2").expect("two values");
         for (text, is_register) in [("put x 1", true), ("delete x", true), ("get x", false)] {
-            let request = Client::default().asks(text);
+            let request = Client::default().request_for(text);
             let id = RequestId { client: ClientId(0), number: 1 };
-            assert_eq!((operations.reading)(id, &request, Some(&told)).is_some(), is_register);
+            assert_eq!((operations.reading)(id, &request, Some(&result)).is_some(), is_register);
         }
     }
 }

@@ -10,7 +10,7 @@ use super::{CausalMemory, Command, Config, Flaw, Past, Request, Write};
 
 pub(super) type Node = Alone<CausalMemory>;
 
-/// A node of three.
+/// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     with(me, Config { flaw, ..Config::default() })
 }
@@ -20,10 +20,10 @@ pub(super) fn with(me: u32, config: Config) -> Node {
 }
 
 pub(super) fn parsed(command: &str) -> Command {
-    super::subject::parse(command, &|_| None).expect("a command")
+    super::subject::parse(command, &|_| None).expect("the command is valid")
 }
 
-/// A write of `x` with the first stamp, whose client knew nothing.
+/// Builds a write to `x` with timestamp 1 and no dependencies.
 pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> Rc<Write> {
     let dot = Dot { number, by: NodeId(by) };
     let (after, over) = Default::default();
@@ -31,7 +31,7 @@ pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> Rc<Write> {
     Rc::new(Write { dot, id, key: Key(0), value, after, over, at: 1 })
 }
 
-/// A client with its session. It asks a node without an engine, which replies at once.
+/// A test client with a session, which calls a node directly and expects an immediate reply.
 #[derive(Default)]
 pub(super) struct Client {
     pub(super) id: u32,
@@ -39,17 +39,17 @@ pub(super) struct Client {
 }
 
 impl Client {
-    /// The request for a command.
-    pub(super) fn asks(&self, command: &str) -> Request {
+    /// Builds the request for `command`.
+    pub(super) fn request_for(&self, command: &str) -> Request {
         self.past.ask(&parsed(command))
     }
 
-    /// The effects of a command. All clients without an id count as one client of the node.
+    /// Executes `command` and returns its effects. The node treats all clients with the default ID as the same client.
     pub(super) fn effects(&mut self, node: &mut Node, command: &str) -> Vec<Effect<CausalMemory>> {
-        let number = u32::try_from(node.known.len()).expect("a few") + 1;
+        let number = u32::try_from(node.known.len()).expect("the number is small") + 1;
         let id = RequestId { client: ClientId(9 + self.id), number };
         let mut cx = Context::bare(node.me, 3);
-        node.on_request(&mut cx, id, self.asks(command));
+        node.on_request(&mut cx, id, self.request_for(command));
         let effects = cx.take_effects();
         for effect in &effects {
             if let Effect::Reply { reply, .. } = effect {
@@ -59,13 +59,13 @@ impl Client {
         effects
     }
 
-    /// The values in the reply to a command.
-    pub(super) fn does(&mut self, node: &mut Node, command: &str) -> String {
+    /// Executes `command` and returns the formatted reply.
+    pub(super) fn execute(&mut self, node: &mut Node, command: &str) -> String {
         let effects = self.effects(node, command);
         let reply = effects.iter().find_map(|effect| match effect {
             Effect::Reply { reply, .. } => Some(format!("{reply:?}")),
             _ => None,
         });
-        reply.expect("it replies at once")
+        reply.expect("the node replies immediately")
     }
 }

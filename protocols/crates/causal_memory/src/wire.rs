@@ -5,19 +5,20 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::prelude::*;
 
-/// An operation of a client or an administrator.
+/// An operation requested by a client or an administrator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// An operation on the store.
     #[debug("{_0:?}")]
     Store(kv::Command),
-    /// The node is to be shut down: it takes no more writes, and replies when another node has all that it has.
+    /// Prepares the node for shutdown. The node stops accepting writes, and replies once another node has all of its
+    /// data.
     #[debug("retire")]
     Retire,
 }
 
 impl Command {
-    /// The key that it reads or writes.
+    /// Returns the key that the command reads or writes, if any.
     #[must_use]
     pub const fn key(&self) -> Option<Key> {
         match self {
@@ -33,63 +34,62 @@ impl MayBeRead for Command {
     }
 }
 
-/// A request of a client.
+/// A client's request.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Request {
     /// The command.
     pub command: Command,
     /// The writes that the client depends on.
     pub past: VersionVector,
-    /// The values of the key that the client has read last.
+    /// The writes whose values the client last read for this key.
     pub read: BTreeSet<Dot>,
 }
 
-/// A reply: the present values of a key.
+/// A reply with the current values of a key.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Reply {
-    /// The values that the resolver makes of them, in order.
+    /// The values after conflict resolution, in ascending order.
     pub values: Vec<u64>,
-    /// The request of the last of the writes, by their stamps.
+    /// The request that wrote the sibling with the latest timestamp.
     pub newest: Option<RequestId>,
-    /// The writes from which the values come.
+    /// The writes that produced the values.
     pub read: BTreeSet<Dot>,
-    /// These writes, and all that led to them.
+    /// The writes in `read` and all of their dependencies.
     pub past: VersionVector,
 }
 
-/// A write of a client. It is never changed.
+/// An immutable record of a client's write.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Write {
-    /// Its identity.
+    /// The write's unique ID.
     pub dot: Dot,
-    /// The request.
+    /// The ID of the client's request.
     pub id: RequestId,
     /// The key.
     pub key: Key,
-    /// The new value, or none after a deletion.
+    /// The new value, or `None` for a deletion.
     pub value: Option<u64>,
-    /// The writes that led to it: those that its client had made or read, and those that led to them.
+    /// The write's dependencies: the writes that its client had made or read, and their dependencies in turn.
     pub after: VersionVector,
-    /// The values that its client had read, which it replaces.
+    /// The writes whose values the client had read, which this write replaces.
     pub over: BTreeSet<Dot>,
-    /// Its stamp: later than those of the writes that led to it. The name of the node decides between
-    /// equal ones.
+    /// The timestamp, which is later than those of all dependencies. Ties are broken by node ID.
     pub at: u64,
 }
 
 impl Write {
-    /// The last write of a node that is to be shut down, after all that the node has. It replaces itself, and so has no
-    /// value.
+    /// Creates a retiring node's final write, which depends on everything that the node has applied. It has no value,
+    /// and is marked by listing its own dot in `over`.
     pub(super) fn retirement(dot: Dot, id: RequestId, after: VersionVector, at: u64) -> Self {
         Self { dot, id, key: Key(0), value: None, after, over: BTreeSet::from([dot]), at }
     }
 
-    /// Its place in the order of all writes of a key.
+    /// Returns the sort key that totally orders the writes to a key.
     pub(super) const fn stamp(&self) -> (u64, NodeId, u64) {
         (self.at, self.dot.by, self.dot.number)
     }
 
-    /// Whether its node takes no more writes.
+    /// Returns whether this write announces its node's retirement.
     #[must_use]
     pub fn is_retirement(&self) -> bool {
         self.over.contains(&self.dot)
@@ -102,13 +102,14 @@ pub enum Record {
     /// A write that the node has applied.
     #[debug("{_0:?}")]
     Write(Rc<Write>),
-    /// The node takes no more writes. Now a [`Write`] says so to the other nodes too, and no node stores this record.
+    /// The node has stopped accepting writes. Kept for compatibility: retirement is now recorded as a [`Write`], which
+    /// also informs other nodes.
     #[debug("retires")]
     Retires,
 }
 
 impl Record {
-    /// The write, if it is one.
+    /// Returns the write in this record, if any.
     #[must_use]
     pub const fn write(&self) -> Option<&Rc<Write>> {
         match self {
@@ -124,26 +125,26 @@ pub enum Message {
     /// Writes that are new, or that the receiver lacks.
     #[debug("Writes({:?})", _0.iter().format(", "))]
     Writes(Rc<[Rc<Write>]>),
-    /// The writes that the sender has. A receiver that has others replies.
+    /// The sender's version vector. The receiver replies if its own vector differs.
     Known(VersionVector),
-    /// The reply: what the receiver lacks, and which writes the sender has.
+    /// The response to `Known`.
     #[debug("Missing({:?}; of {known:?})", writes.iter().format(", "))]
     Missing {
         /// The writes that the receiver lacks.
         writes: Rc<[Rc<Write>]>,
-        /// All that the sender has.
+        /// The sender's version vector.
         known: VersionVector,
     },
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The next comparison with another node is due.
+    /// Starts the next anti-entropy exchange.
     AntiEntropy,
 }
 
-/// `put x 5 after 1/n0`: the command, with the writes that its client depends on.
+/// Formats as `put x 5 after 1/n0`: the command, with the writes that its client depends on.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.command.fmt(f)?;
@@ -154,11 +155,11 @@ impl fmt::Debug for Request {
 impl fmt::Debug for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (values, seen) = (self.values.clone(), VersionVector::default());
-        sim_causal_store::Told { values, seen }.fmt(f)
+        sim_causal_store::OperationResult { values, seen }.fmt(f)
     }
 }
 
-/// `x = 5 (2/n1) after 1/n0`: the write, with those that led to it.
+/// Formats the write and its dependencies, as in `x = 5 (2/n1) after 1/n0`.
 impl fmt::Debug for Write {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
