@@ -4,19 +4,19 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Command, Flaw};
 
-/// A node's constants.
+/// The configuration of a replica.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The one data type that the cluster replicates; all of them, unless it is set.
+    /// Restricts the cluster to a single data type. By default, all types are available.
     #[serde(rename = "type")]
     pub data_type: Option<DataType>,
-    /// The data that replicas send each other.
+    /// Whether replicas send their full state or only deltas.
     pub spread: Spread,
-    /// The time between two messages of a replica to another one, drawn at random.
+    /// The delay between anti-entropy messages, each of which goes to a random peer.
     pub anti_entropy: Delay,
-    /// A mistake to make.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -27,34 +27,34 @@ impl Default for Config {
     }
 }
 
-/// A conflict-free replicated data type. Operations of another type are refused.
+/// A conflict-free replicated data type. If one is configured, operations on other types are refused.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum DataType {
     /// A counter that only grows.
     GCounter,
-    /// A counter that can be decremented too.
+    /// A counter that supports both increments and decrements.
     PnCounter,
-    /// A set. Of an addition and a removal that did not know of each other, the addition wins.
+    /// An observed-remove set, in which an addition wins over a concurrent removal.
     OrSet,
-    /// A register. The last write wins.
+    /// A last-writer-wins register.
     LwwRegister,
 }
 
-/// The data that replicas send each other.
+/// How replicas propagate their changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Spread {
-    /// The whole state, each time.
+    /// Every message contains the full state.
     State,
-    /// The changes that the other replica has not acknowledged.
+    /// Messages contain only the changes that the receiver has not acknowledged.
     Delta,
 }
 
 impl DataType {
-    /// Whether the type has an operation.
+    /// Returns whether this data type supports `command`.
     #[must_use]
     pub const fn has(self, command: &Command) -> bool {
         match command {

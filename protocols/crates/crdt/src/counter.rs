@@ -1,23 +1,23 @@
-//! Counters: a grow-only counter (G-counter), and two of them as one that can fall too (PN-counter).
+//! The grow-only counter (G-counter), and the PN-counter, which combines two G-counters to support decrements.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
-/// The totals of one node. Both numbers only grow, so the higher one is the later one.
+/// One node's totals. Neither total ever decreases, so a higher value is always more recent.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct Tally {
-    /// The sum of its increments.
+    /// The sum of the node's increments.
     pub up: i64,
-    /// The sum of its decrements.
+    /// The sum of the node's decrements.
     pub down: i64,
 }
 
-/// A tally for each node. Its value is the sum of all.
+/// A counter with one tally per node, whose value is the sum of the tallies.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{}", tallies.iter().map(|(node, tally)| format!("{node}{tally:?}")).join(" "))]
 pub struct Counter {
-    tallies: BTreeMap<NodeId, Tally>,
+    tallies: SortedMap<NodeId, Tally>,
     value: i64,
 }
 
@@ -26,49 +26,60 @@ impl Tally {
         self.up - self.down
     }
 
-    /// The least tally that is at least as high as both in each number.
+    /// Returns the component-wise maximum of two tallies.
     pub(super) fn join(self, other: Self) -> Self {
         Self { up: self.up.max(other.up), down: self.down.max(other.down) }
     }
 }
 
 impl Counter {
-    /// Increments less decrements, of all nodes.
+    /// Returns the sum of all increments minus the sum of all decrements.
     #[must_use]
     pub const fn value(&self) -> i64 {
         self.value
     }
 
-    /// How many tallies there are.
+    /// Returns the number of tallies.
     #[must_use]
     pub fn len(&self) -> usize {
         self.tallies.len()
     }
 
-    /// Whether no node has counted anything.
+    /// Returns whether no node has updated the counter.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.tallies.is_empty()
     }
 
-    /// The totals of a node: zero if it has counted nothing.
+    /// Returns the totals of `node`, which are zero if it has never updated the counter.
     #[must_use]
     pub fn tally(&self, node: NodeId) -> Tally {
         self.tallies.get(&node).copied().unwrap_or_default()
     }
 
-    /// A counter with one tally: a delta.
+    /// Creates a delta that contains a single tally.
     pub(super) fn of(node: NodeId, tally: Tally) -> Self {
-        Self { tallies: BTreeMap::from([(node, tally)]), value: tally.value() }
+        Self { tallies: SortedMap::from([(node, tally)]), value: tally.value() }
     }
 
-    /// A node has counted this.
+    /// Replaces the tally of `node`.
     pub(super) fn set(&mut self, node: NodeId, tally: Tally) {
         let before = self.tallies.insert(node, tally).unwrap_or_default();
         self.value = self.value.saturating_add(tally.value() - before.value());
     }
 
-    /// Takes the higher number of each pair, and returns the tallies that are new.
+    /// Like `join`, but does not collect the tallies that changed.
+    pub(super) fn absorb(&mut self, other: &Self) {
+        for (&node, &theirs) in &other.tallies {
+            let ours = self.tally(node);
+            let joined = ours.join(theirs);
+            if joined != ours {
+                self.set(node, joined);
+            }
+        }
+    }
+
+    /// Merges `other` by taking component-wise maxima, and returns the tallies that changed.
     pub(super) fn join(&mut self, other: &Self, flaw: Option<Flaw>) -> Self {
         let mut news = Self::default();
         for (&node, &theirs) in &other.tallies {
@@ -83,7 +94,7 @@ impl Counter {
     }
 }
 
-/// `+5`, `+5-2`.
+/// Formats the tally as `+5` or `+5-2`.
 impl fmt::Debug for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
@@ -106,6 +117,6 @@ mod tests {
         other.set(NodeId(1), Tally { up: 3, down: 0 });
         assert_eq!(format!("{:?}", one.join(&other, None)), "n0+5-2 n1+3");
         assert_eq!((one.value(), other.value()), (6, 5));
-        assert!(one.join(&other, None).is_empty(), "it knows all that already");
+        assert!(one.join(&other, None).is_empty(), "joining again changes nothing");
     }
 }

@@ -1,6 +1,6 @@
-//! The quantities that a sweep can measure: how much is sent for nothing or kept, and how long an update travels.
+//! Metrics for sweeps: redundant traffic, buffered deltas, and the time that an update takes to propagate.
 
-#![expect(clippy::float_arithmetic, reason = "a law says how long something takes on average")]
+#![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::world::World;
 use sim_protocol_parts::measured::seconds;
@@ -8,16 +8,16 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, ReplicatedData};
 
-/// Measurements of a replica for the quantities of a sweep.
+/// A replica's measurements for sweep metrics.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Figures {
-    /// How many tallies, elements and writes this replica was sent,
+    /// The number of tallies, set elements and register writes that this replica received.
     received: u64,
-    /// and how many of them were new.
+    /// How many of the received items were new.
     new: u64,
-    /// When a client last updated something here.
+    /// When a client last made an update at this replica.
     updated: Option<Time>,
-    /// When this replica last learned something.
+    /// When this replica last applied new data.
     learned: Option<Time>,
 }
 
@@ -27,7 +27,7 @@ impl Figures {
         self.learned = Some(now);
     }
 
-    pub(super) const fn heard(&mut self, now: Time, received: usize, new: usize) {
+    pub(super) const fn received(&mut self, now: Time, received: usize, new: usize) {
         self.received += received as u64;
         self.new += new as u64;
         if new > 0 {
@@ -66,32 +66,34 @@ fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
 }
 
 fn redundant(run: &Run) -> (u64, u64) {
-    let received: u64 = figures(run).map(|it| it.received).sum();
-    let new: u64 = figures(run).map(|it| it.new).sum();
+    let received: u64 = figures(run).map(|node| node.received).sum();
+    let new: u64 = figures(run).map(|node| node.new).sum();
     (received - new, received)
 }
 
 fn spreading(run: &Run) -> Vec<Duration> {
-    let updated = figures(run).filter_map(|it| it.updated).max();
-    let learned = figures(run).map(|it| it.learned).min().flatten();
-    // A replica that has heard of nothing has not heard of the last update either.
-    let all = learned.and_then(|_| figures(run).filter_map(|it| it.learned).max());
+    let updated = figures(run).filter_map(|node| node.updated).max();
+    let learned = figures(run).map(|node| node.learned).min().flatten();
+    // If any replica has received nothing at all, the last update has not finished propagating.
+    let all = learned.and_then(|_| figures(run).filter_map(|node| node.learned).max());
     all.zip(updated).map(|(all, updated)| all.since(updated)).into_iter().collect()
 }
 
 pub(super) const LAWS: &[Law<ReplicatedData>] =
     &[Law { of: "spreading", source: "a simple epidemic", says: epidemic }];
 
-/// How many seconds one update takes to reach all replicas, on average, if each of them tells a random other one at random
-/// times, `λ` times a second, and messages take no time. With `k` of `n` informed, the next one is after
-/// `(n - 1) / (λ k (n - k))`, and the sum over all `k` is `2 (n - 1) H(n - 1) / (λ n)`.
+/// Returns the expected time in seconds for an update to reach all replicas, assuming that each replica contacts a
+/// random peer at Poisson rate `λ` and that messages arrive instantly.
+///
+/// When `k` of `n` replicas have the update, the next one receives it after `(n - 1) / (λ k (n - k))` on average.
+/// Summing over `k` gives `2 (n - 1) H(n - 1) / (λ n)`.
 fn epidemic(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let link = &world.network.link;
     let is_ideal = link.latency == Delay::NONE && link.loss.is_never() && world.faults.is_empty();
     let Delay::Exponential { mean, max } = cluster.config(NodeId(0)).anti_entropy else {
         return None;
     };
-    // A draw that is cut down to `max` is rare enough beyond ten times the mean.
+    // Capping delays at `max` has a negligible effect if `max` is at least ten times the mean.
     if !is_ideal || max.as_nanos() / 10 < mean.as_nanos() {
         return None;
     }
@@ -114,8 +116,8 @@ mod tests {
         let millis = |world: &World, cluster: &Cluster<Config>| {
             epidemic(world, cluster).map(|seconds| (seconds * 1e3).round())
         };
-        // The first of two others is told after 100 ms, for one replica tells either of them. The last one is told after
-        // another 100 ms, for two replicas tell it, each every other time.
+        // Reaching the second replica takes 100 ms, because either peer will do. Reaching the third takes another 100
+        // ms, because there are two senders and each picks it half of the time.
         assert_eq!(millis(&world, &cluster(3, Delay::exponential(mean))), Some(200.0));
         assert_eq!(millis(&world, &cluster(2, Delay::exponential(mean))), Some(100.0));
         assert_eq!(millis(&world, &cluster(3, mean.into())), None);

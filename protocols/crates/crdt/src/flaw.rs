@@ -1,8 +1,8 @@
-//! The mistakes that a replica can be configured to make.
+//! The flaws that a replica can be configured with.
 
 use sim_protocol_parts::prelude::*;
 
-/// A mistake to make: `config: { flaw: counts_retries }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: counts_retries }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "crdt/swarm")]
@@ -24,8 +24,6 @@ pub enum Flaw {
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     AddsUpTallies,
     /// An update is acknowledged before it is durable, so a crash can lose it.
-    ///
-    /// A client is told of an update that is not on disk.
     #[breaks(nothing_is_forgotten, one_update_per_dot, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/offline")]
     AnswersBeforeSync,
@@ -35,14 +33,10 @@ pub enum Flaw {
     #[flaw(trigger = "State", scenario = "crdt/eleven")]
     SharesAnIdentity,
     /// A request whose reply was lost is applied again when the client retries it.
-    ///
-    /// A request that is sent again updates the data again.
     #[breaks(counted_once)]
     #[flaw(trigger = "asked_again", scenario = "crdt/lossy")]
     CountsRetries,
     /// A removed element is restored by a replica that has not received the removal.
-    ///
-    /// An element that was removed here is taken for an unknown one.
     #[breaks(additions_win, same_updates_same_state, same_state)]
     #[flaw(trigger = "State", scenario = "crdt/by_state")]
     RemovedComesBack,
@@ -55,14 +49,10 @@ pub enum Flaw {
     #[flaw(trigger = "same_time", scenario = "crdt/one_instant")]
     TieByArrival,
     /// A write on a node with a slow clock loses to the value that it was meant to replace.
-    ///
-    /// A write has the time of the wall clock, whatever its node has heard of.
     #[breaks(writes_take_effect)]
     #[flaw(trigger = "clock_behind", scenario = "crdt/slow_clock")]
     StampsByClock,
     /// A delta is acknowledged before it is durable, so a crash loses it and it is never resent.
-    ///
-    /// A replica acknowledges a delta that is not on disk.
     #[breaks(nothing_is_forgotten, same_state)]
     #[flaw(trigger = "Acknowledged", scenario = "crdt/offline")]
     AcknowledgesBeforeSync,

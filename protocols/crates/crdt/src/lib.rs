@@ -1,46 +1,47 @@
-//! Conflict-free replicated data types (CRDTs): counters, a set and a register, spread by state or by delta (Shapiro et
+//! State-based and delta-based conflict-free replicated data types (CRDTs): counters, a set and a register (Shapiro et
 //! al. 2011; Almeida, Shoker and Baquero 2018).
 //!
 //! # Guarantees
 //!
-//! Every node updates and reads its replica alone, so clients are served as long as one node is up. Replicas that have
-//! heard of the same updates have the same state, in whatever order and however often they heard of them: *strong eventual
-//! consistency*. No acknowledged update is lost, and in the end every replica has heard of all. Each type defines its
-//! state:
+//! Every node reads and updates its replica without coordination, so clients are served as long as any node is up.
+//! Replicas that have received the same updates have the same state, regardless of order or duplication (*strong
+//! eventual consistency*). No acknowledged update is lost, and every replica eventually receives every update. The data
+//! types are:
 //!
-//! * A **G-counter** is the sum of all increments, and never falls. A **PN-counter** can be decremented too.
-//! * An **OR-set** has the elements that were added and not removed again. A removal concerns the additions that its node
-//!   had heard of; an addition that it had not heard of wins.
-//! * An **LWW-register** has the last write. Of two writes that did not know of each other one is lost, and the clocks
-//!   decide which.
+//! * A **G-counter** holds the sum of all increments, and never decreases. A **PN-counter** also supports decrements.
+//! * An **OR-set** holds the elements that have been added and not removed. A removal cancels only the additions that
+//!   its node had received, so a concurrent addition wins.
+//! * An **LWW-register** holds the latest write. When two writes are concurrent, the one with the earlier timestamp is
+//!   lost.
 //!
 //! # How it works
 //!
-//! States are a semilattice: two of them can be *joined* to the least state that contains both, and it does not matter in
-//! which order, nor how often. The counter is a pair of numbers for each node, which only grow, and the higher one is
-//! taken. An element of the set carries the names (*dots*) of the additions that put it there. A replica that knows of an
-//! addition and does not have it knows that it was removed, so removed elements leave nothing behind. The register has a
-//! time, and the node's name decides between equal times.
+//! States form a semilattice: *joining* two states gives the smallest state that contains both, and joins can be
+//! reordered or repeated. The counter stores two increasing totals per node, and a join takes their maxima. Each set
+//! element carries the IDs (*dots*) of the additions that inserted it. If a replica knows of an addition but no longer
+//! stores it, the element was removed, so no tombstones are needed. The register stores a timestamp, with ties broken
+//! by node ID.
 //!
-//! An update is a small state, the *delta*, that is joined with the replica's own. It is on disk before the client is told.
-//! Now and then a replica sends another one, drawn at random, what that one lacks (*anti-entropy*): with `spread: state` its
-//! whole state; with `spread: delta` the join of all deltas that the other one has not acknowledged, or the whole state
-//! where some of them are gone: a crash takes them, and a replica keeps only the last thousand.
+//! An update is a small state, called a *delta*, which is joined into the replica's state and made durable before the
+//! client gets a reply. Each replica periodically synchronises with a random peer (*anti-entropy*). With
+//! `spread: state` it sends its full state. With `spread: delta` it sends the join of the deltas that the peer has not
+//! acknowledged. Only the last thousand deltas are buffered, and a crash loses them, so the replica falls back to the
+//! full state when necessary.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks, messages are lost, late, duplicated and reordered, and partitions last for any
-//! time. No node is Byzantine, and none joins or leaves. Wrong clocks decide which of two concurrent writes to the register
-//! survives, and nothing else.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine, and the membership is fixed. Messages
+//! may be lost, delayed, duplicated or reordered, and partitions may last arbitrarily long. Clock errors affect only
+//! which of two concurrent register writes wins.
 //!
 //! # Differences from the papers
 //!
-//! * Every node has one object of each type. Their product is a semilattice too, and has one causal context. The setting
-//!   `type` leaves one of them.
-//! * All updates have dots, also those of the counter and the register. So it is known of which updates a replica has heard,
-//!   and its state can be judged by them.
-//! * A replica keeps of a delta only what was new to it, and does not send it back to where it came from (Enes et al. 2019).
-//! * A write gets a later time than every write that its node has heard of, whatever the clock says.
+//! * Every node has one object of each type. Their product is also a semilattice, with a single causal context. The
+//!   `type` setting restricts the cluster to one of them.
+//! * Counter and register updates also have dots. This lets checkers determine which updates a replica has received,
+//!   and verify its state against them.
+//! * A replica buffers only the new part of a delta, and never sends it back to its source (Enes et al. 2019).
+//! * A write's timestamp is later than that of every write its node has received, even if the clock is behind.
 //!
 //! # Read first
 //!
@@ -81,12 +82,15 @@ pub use self::checks::{
 pub use self::config::{Config, DataType, Spread};
 pub use self::counter::{Counter, Tally};
 pub use self::flaw::Flaw;
-pub use self::register::{Register, Stamp, Write};
+pub use self::register::{Register, Timestamp, Write};
 pub use self::set::OrSet;
 pub use self::state::State;
 pub use self::subject::ReplicatedData;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
 pub use sim_protocol_parts::dots::{Dot, Dots};
+
+/// The released name of [`Timestamp`].
+pub use self::register::Timestamp as Stamp;
 
 sim_protocol_parts::engine!(ReplicatedData);
 
@@ -95,10 +99,10 @@ sim_protocol_parts::engine!(ReplicatedData);
 pub struct Replica {
     me: NodeId,
     config: Config,
-    /// The data, as they are on disk.
+    /// The replicated data, which is also stored on disk.
     state: State,
-    /// The last request of each client that updated the data here.
-    done: BTreeMap<ClientId, u32>,
+    /// For each client, the request number of the last update applied at this replica.
+    done: SortedMap<ClientId, u32>,
     changes: Changes,
     figures: Measured<Figures>,
 }
@@ -124,7 +128,7 @@ impl Protocol for Replica {
             me,
             config: *cluster.config(me),
             state: State::default(),
-            done: BTreeMap::new(),
+            done: SortedMap::new(),
             changes: Changes::default(),
             figures: Measured::default(),
         }
@@ -132,8 +136,8 @@ impl Protocol for Replica {
 
     fn restore(&mut self, found: Recovered<Record>) {
         for record in found.records() {
-            self.state.join(&record.delta, None);
-            self.changes.found_one();
+            self.state.absorb(&record.delta);
+            self.changes.count_recovered();
             if let Some(update) = record.update {
                 self.done.insert(update.id.client, update.id.number);
             }
@@ -157,7 +161,7 @@ impl Protocol for Replica {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Timer::AntiEntropy: Timer) {
-        self.tell_another(cx);
+        self.sync_with_peer(cx);
     }
 
     fn kind(message: &Message) -> Kind {

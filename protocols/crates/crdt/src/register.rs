@@ -1,37 +1,38 @@
-//! A register of which the last write wins (LWW-register).
+//! A last-writer-wins register (LWW-register).
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
-/// When a value was written. No two writes have the same stamp.
+/// The unique timestamp of a write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Stamp {
-    /// Milliseconds on the wall clock of the node, or one more than the latest that the node had heard of.
+pub struct Timestamp {
+    /// The node's wall-clock time in milliseconds, raised if necessary to exceed every timestamp that the node had
+    /// seen.
     pub millis: u64,
-    /// The node: it decides between writes of one millisecond.
+    /// The node that made the write, which breaks ties within a millisecond.
     pub by: NodeId,
 }
 
-/// A value, and when it was written.
+/// A value and its timestamp.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{value} @{}/{}", self.stamp.millis, self.stamp.by)]
 pub struct Write {
-    /// When.
-    pub stamp: Stamp,
+    /// When the value was written.
+    pub stamp: Timestamp,
     /// The value.
     pub value: i64,
 }
 
-/// The last write of those that a replica has heard of, if there was any.
+/// The latest write that a replica has received, if any.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct Register(pub Option<Write>);
 
 impl Register {
-    /// The stamp of the next write.
-    pub(super) fn next_stamp(self, by: NodeId, wall: Time, flaw: Option<Flaw>) -> Stamp {
+    /// Returns the timestamp for the next write.
+    pub(super) fn next_stamp(self, by: NodeId, wall: Time, flaw: Option<Flaw>) -> Timestamp {
         let clock = wall.as_nanos() / 1_000_000;
-        Stamp { millis: rules::time_of_write(clock, self.0, flaw), by }
+        Timestamp { millis: rules::time_of_write(clock, self.0, flaw), by }
     }
 
     /// Keeps the later write, and returns it if it is new.
@@ -43,7 +44,7 @@ impl Register {
         other
     }
 
-    /// Whether both have a write of the same millisecond, by different nodes.
+    /// Returns whether the two registers hold writes that different nodes made in the same millisecond.
     pub(super) fn ties_with(self, other: Self) -> bool {
         self.0.zip(other.0).is_some_and(|(ours, theirs)| {
             ours.stamp.millis == theirs.stamp.millis && ours.stamp.by != theirs.stamp.by
@@ -64,7 +65,7 @@ mod tests {
     use super::*;
 
     const fn write(millis: u64, by: u32, value: i64) -> Register {
-        Register(Some(Write { stamp: Stamp { millis, by: NodeId(by) }, value }))
+        Register(Some(Write { stamp: Timestamp { millis, by: NodeId(by) }, value }))
     }
 
     #[test]

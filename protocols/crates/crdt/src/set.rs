@@ -1,16 +1,16 @@
-//! A set from which elements can be removed again (OR-set), without tombstones (Bieniusa et al. 2012).
+//! An observed-remove set (OR-set) without tombstones (Bieniusa et al. 2012).
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Dot, Dots, Flaw, rules};
 
-/// Elements, each with the additions that no known removal had seen.
+/// An observed-remove set, which stores each element with the additions that no removal has cancelled.
 ///
-/// An addition that a replica knows and does not have here was removed: the causal context is what tells a removed
-/// element from one that the replica has not heard of.
+/// An addition that is in the replica's causal context but not in this set has been removed. This is how a removed
+/// element is distinguished from one that has not arrived yet.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct OrSet {
-    elements: BTreeMap<Key, BTreeSet<Dot>>,
+    elements: SortedMap<Key, SortedSet<Dot>>,
 }
 
 impl OrSet {
@@ -20,39 +20,39 @@ impl OrSet {
         self.elements.contains_key(&element)
     }
 
-    /// The elements, in their order.
+    /// Iterates over the elements in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = Key> + '_ {
         self.elements.keys().copied()
     }
 
-    /// How many elements there are.
+    /// Returns the number of elements.
     #[must_use]
     pub fn len(&self) -> usize {
         self.elements.len()
     }
 
-    /// Whether there is none.
+    /// Returns whether the set has no elements.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.elements.is_empty()
     }
 
-    /// The additions to which an element owes its place.
+    /// Returns the additions of `element` that have not been removed.
     pub(super) fn additions(&self, element: Key) -> impl Iterator<Item = Dot> + '_ {
         self.elements.get(&element).into_iter().flatten().copied()
     }
 
-    /// A set with one element, added once: a delta.
+    /// Creates a delta that contains a single addition.
     pub(super) fn of(element: Key, addition: Dot) -> Self {
-        Self { elements: BTreeMap::from([(element, BTreeSet::from([addition]))]) }
+        Self { elements: SortedMap::from([(element, SortedSet::from([addition]))]) }
     }
 
     fn has(&self, element: Key, addition: Dot) -> bool {
         self.elements.get(&element).is_some_and(|additions| additions.contains(&addition))
     }
 
-    /// Keeps the additions that both sides have, and those that only one has and the other has never known. Returns what
-    /// is new, and the additions that are gone.
+    /// Merges `other`, keeping each addition unless one side knows of it but has removed it. Returns the additions that
+    /// this set gained and those that it lost.
     pub(super) fn join(
         &mut self,
         known: &Dots,
@@ -82,8 +82,7 @@ impl OrSet {
         (news, gone)
     }
 
-    /// Whether some element will stay although the other side has removed it, thanks to an addition that the removal had
-    /// not seen.
+    /// Returns whether an element that `other` has removed will survive the merge because of a concurrent addition.
     pub(super) fn outlasts(&self, other: &Self, known_there: &Dots) -> bool {
         self.elements.iter().any(|(element, additions)| {
             let seen = additions.iter().filter(|addition| known_there.contains(**addition)).count();
@@ -92,10 +91,10 @@ impl OrSet {
     }
 }
 
-/// `x(1/n0) y(2/n0 1/n1)`.
+/// Formats as `x(1/n0) y(2/n0 1/n1)`.
 impl fmt::Debug for OrSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let element = |(element, additions): (&Key, &BTreeSet<Dot>)| {
+        let element = |(element, additions): (&Key, &SortedSet<Dot>)| {
             format!("{element:?}({:?})", additions.iter().format(" "))
         };
         f.write_str(&self.elements.iter().map(element).join(" "))

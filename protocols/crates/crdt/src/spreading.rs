@@ -5,23 +5,24 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Message, Record, Timer};
 use super::{Replica, Spread, State};
 
-/// So many deltas a replica keeps for those that have not acknowledged them. One that lacks more gets the whole state.
-const MOST_DELTAS: usize = 1_000;
+/// The maximum number of unacknowledged deltas that a replica buffers. A peer that falls further behind is sent the
+/// full state.
+const MAX_DELTAS: usize = 1_000;
 
-/// The latest changes of a replica, and how many of them the others have.
+/// A replica's recent changes, and how far each peer has acknowledged them.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Changes {
-    /// The number of the last one. It is that of its record on disk, so it goes on after a crash.
+    /// The sequence number of the latest change. It equals the number of records on disk, so it survives a crash.
     last: u64,
-    /// The last ones, and the replica from which each came. A crash takes them.
+    /// The most recent deltas, each with the replica that it came from. They are lost in a crash.
     pub(super) deltas: VecDeque<(NodeId, Rc<State>)>,
-    /// The number up to which another replica has all of them.
-    acknowledged: BTreeMap<NodeId, u64>,
+    /// The highest sequence number that each peer has acknowledged.
+    acknowledged: SortedMap<NodeId, u64>,
 }
 
 impl Changes {
-    /// A record was found on disk.
-    pub(super) const fn found_one(&mut self) {
+    /// Counts a record recovered from disk.
+    pub(super) const fn count_recovered(&mut self) {
         self.last += 1;
     }
 
@@ -29,7 +30,7 @@ impl Changes {
         self.acknowledged.get(&node).copied().unwrap_or(0)
     }
 
-    /// A replica has all changes up to this one. Those that all others have are not needed any more.
+    /// Records that `node` has every change through `up_to`, and discards the deltas that all peers have.
     fn acknowledge(&mut self, node: NodeId, up_to: u64, others: usize) {
         let before = self.acknowledged.entry(node).or_insert(0);
         *before = up_to.max(*before);
@@ -42,19 +43,19 @@ impl Changes {
 }
 
 impl Replica {
-    /// This replica's state has changed, and the change is on disk.
+    /// Buffers a change for anti-entropy after it has been written to disk.
     pub(super) fn changed(&mut self, from: NodeId, delta: Rc<State>) {
         self.changes.last += 1;
         if self.config.spread == Spread::Delta {
             self.changes.deltas.push_back((from, delta));
-            if self.changes.deltas.len() > MOST_DELTAS {
+            if self.changes.deltas.len() > MAX_DELTAS {
                 self.changes.deltas.pop_front();
             }
         }
     }
 
-    /// Sends another replica what it lacks, as far as is known here.
-    pub(super) fn tell_another(&mut self, cx: &mut Context<Self>) {
+    /// Sends a random peer the changes that it is not known to have.
+    pub(super) fn sync_with_peer(&mut self, cx: &mut Context<Self>) {
         for to in cx.sample(1).iter() {
             let message = match self.config.spread {
                 Spread::State if self.state.is_empty() => None,
@@ -70,8 +71,8 @@ impl Replica {
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
     }
 
-    /// All changes that a replica has not acknowledged, as one delta. Where some of them are gone, as they are after a
-    /// crash, the whole state takes their place.
+    /// Builds a message that combines all changes that `to` has not acknowledged. Falls back to the full state if some
+    /// of them are no longer buffered.
     fn due(&mut self, cx: &mut Context<Self>, to: NodeId) -> Option<Message> {
         let Changes { last, deltas, .. } = &self.changes;
         let (up_to, others) = (*last, cx.peers().len());
@@ -88,7 +89,7 @@ impl Replica {
         // Changes that came from that replica need not go back to it (Enes et al. 2019).
         for (from, change) in deltas.iter().skip(deltas.len().saturating_sub(lacks)) {
             if *from != to {
-                delta.join(change, None);
+                delta.absorb(change);
             }
         }
         if self.is_received(&delta) {
@@ -97,7 +98,7 @@ impl Replica {
         (!delta.is_empty()).then(|| Message::Delta { delta: Rc::new(delta), up_to })
     }
 
-    /// Another replica sends its state, or a part of it.
+    /// Merges a full state or a delta received from a peer.
     pub(super) fn on_state(
         &mut self,
         cx: &mut Context<Self>,
@@ -112,11 +113,11 @@ impl Replica {
             cx.reached("addition_won");
         }
         let news = self.state.join(state, self.config.flaw);
-        self.figures.heard(cx.now(), state.len(), news.as_ref().map_or(0, State::len));
+        self.figures.received(cx.now(), state.len(), news.as_ref().map_or(0, State::len));
         if let Some(news) = news {
             let delta = Rc::new(news);
             cx.write(Record { delta: Rc::clone(&delta), update: None });
-            self.make_news_durable(cx);
+            self.make_merge_durable(cx);
             self.changed(from, delta);
         } else {
             cx.reached("heard_again");
@@ -126,7 +127,7 @@ impl Replica {
         }
     }
 
-    /// Another replica has all that it was sent up to a change.
+    /// Handles a peer's acknowledgement of all changes through `up_to`.
     pub(super) fn on_acknowledged(&mut self, cx: &Context<Self>, from: NodeId, up_to: u64) {
         self.changes.acknowledge(from, up_to, cx.peers().len());
     }
@@ -138,10 +139,10 @@ mod tests {
     use super::super::{Command, Flaw};
     use super::*;
 
-    /// The messages that a node sends when its timer fires, without the setting of the timer.
-    fn tells(node: &mut Node) -> Vec<String> {
+    /// Fires the anti-entropy timer and returns the effects, except for the one that resets the timer.
+    fn sync_effects(node: &mut Node) -> Vec<String> {
         let mut does = node.rings(Timer::AntiEntropy);
-        assert_eq!(does.pop().expect("something"), "timer AntiEntropy in 200ms");
+        assert_eq!(does.pop().expect("the timer is reset"), "timer AntiEntropy in 200ms");
         does
     }
 
@@ -149,17 +150,21 @@ mod tests {
     fn a_replica_is_sent_what_it_has_not_acknowledged() {
         let [mut one, mut other] = pair(None);
         one.asked(1, Command::Increment(5));
-        assert_eq!(tells(&mut one), ["-> n1 Delta 1(n0+5; of ..1/n0)"]);
+        assert_eq!(sync_effects(&mut one), ["-> n1 Delta 1(n0+5; of ..1/n0)"]);
         one.asked(2, Command::Increment(3));
-        assert_eq!(tells(&mut one), ["-> n1 Delta 2(n0+8; of ..2/n0)"], "nothing is acknowledged");
+        assert_eq!(
+            sync_effects(&mut one),
+            ["-> n1 Delta 2(n0+8; of ..2/n0)"],
+            "nothing is acknowledged"
+        );
         let delta = Rc::new(one.state().clone());
         let hears = ["write Heard(n0+8; of ..2/n0)", "flush", "-> n0 Acknowledged 2"];
         assert_eq!(other.hears(0, Message::Delta { delta, up_to: 2 }), hears);
-        assert!(tells(&mut other).is_empty(), "it came from there");
+        assert!(sync_effects(&mut other).is_empty(), "a delta is not sent back to its source");
         one.hears(1, Message::Acknowledged { up_to: 2 });
-        assert!(tells(&mut one).is_empty());
+        assert!(sync_effects(&mut one).is_empty());
         one.asked(3, Command::Decrement(1));
-        assert_eq!(tells(&mut one), ["-> n1 Delta 3(n0+8-1; of 3/n0)"]);
+        assert_eq!(sync_effects(&mut one), ["-> n1 Delta 3(n0+8-1; of 3/n0)"]);
     }
 
     #[test]
@@ -169,7 +174,7 @@ mod tests {
             before.asked(1, Command::Increment(5));
             let delta = Rc::new(before.state().clone());
             after.finds([Record { delta, update: None }]);
-            tells(&mut after)
+            sync_effects(&mut after)
         };
         assert_eq!(record(None), ["reached sent_everything", "-> n1 State(n0+5; of ..1/n0)"]);
         assert!(record(Some(Flaw::TellsOnlyTheLatest)).is_empty());
@@ -181,10 +186,10 @@ mod tests {
         for number in 1..=1_000 {
             one.asked(number, Command::Increment(1));
         }
-        assert_eq!(tells(&mut one), ["-> n1 Delta 1000(n0+1000; of ..1000/n0)"]);
+        assert_eq!(sync_effects(&mut one), ["-> n1 Delta 1000(n0+1000; of ..1000/n0)"]);
         one.asked(1_001, Command::Increment(1));
         let all = ["reached sent_everything", "-> n1 State(n0+1001; of ..1001/n0)"];
-        assert_eq!(tells(&mut one), all);
+        assert_eq!(sync_effects(&mut one), all);
     }
 
     #[test]

@@ -1,16 +1,16 @@
-//! The replicated state: a counter, a set and a register, and the updates that are in them.
+//! The replicated state: a counter, a set, a register and their shared causal context.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Counter, Dots, Flaw, OrSet, Register};
 
-/// The state of a replica, or a part of it: a *delta*. Both are joined in the same way.
+/// A replica's full state, or a fragment of it called a *delta*. Both are joined in the same way.
 ///
-/// States are a semilattice: joining is commutative, associative and idempotent. So it does not matter in which order
-/// deltas arrive, nor how often.
+/// States form a semilattice: joining is commutative, associative and idempotent, so deltas can safely be reordered or
+/// duplicated.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct State {
-    /// The updates that are in it.
+    /// The causal context: the updates that this state reflects.
     pub known: Dots,
     /// The counter.
     pub counter: Counter,
@@ -21,33 +21,40 @@ pub struct State {
 }
 
 impl State {
-    /// Takes in another state, or a delta. Returns the part of it that was new, which is a delta itself; `None` if there
-    /// is no such part.
+    /// Merges another state or delta. Returns the part that was new, as a delta, or `None` if nothing changed.
     pub(super) fn join(&mut self, other: &Self, flaw: Option<Flaw>) -> Option<Self> {
         let (set, gone) = self.set.join(&self.known, &other.set, &other.known, flaw);
         let counter = self.counter.join(&other.counter, flaw);
         let register = self.register.join(other.register, flaw);
-        // A delta has to name the additions that it removes, which are no news by themselves.
+        // A delta's context must include the additions that it removes, even if they were already known.
         let known: Dots = other.known.missing_in(&self.known).chain(gone).collect();
-        self.known.extend(known.iter());
+        self.known.join(&known);
         let news = Self { known, counter, set, register };
         (news != Self::default()).then_some(news)
     }
 
-    /// How much there is to send: tallies, elements and a write.
+    /// Like `join`, but faster because it does not work out which updates were new.
+    pub(super) fn absorb(&mut self, other: &Self) {
+        self.set.join(&self.known, &other.set, &other.known, None);
+        self.counter.absorb(&other.counter);
+        self.register.join(other.register, None);
+        self.known.join(&other.known);
+    }
+
+    /// Returns the total number of tallies, set elements and register writes.
     #[must_use]
     pub fn len(&self) -> usize {
         self.counter.len() + self.set.len() + usize::from(self.register.0.is_some())
     }
 
-    /// Whether there was no update.
+    /// Returns whether the state reflects no updates.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.known.is_empty()
     }
 }
 
-/// `n0+5 n1+3; x(1/n0); 7 @1200/n1; of ..3/n0 ..1/n1`, without the parts that are empty.
+/// Formats as `n0+5 n1+3; x(1/n0); 7 @1200/n1; of ..3/n0 ..1/n1`, without the parts that are empty.
 impl fmt::Debug for State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { known, counter, set, register } = self;
@@ -68,7 +75,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::kv::Key;
 
-    /// The states of three replicas after random updates, between which they now and then hear of each other.
+    /// Returns the states that three replicas pass through during random updates and occasional merges.
     fn reached(seed: u64) -> Vec<State> {
         let mut draw = Seed::new(seed).draw();
         let mut nodes: Vec<Node> = (0..3).map(|me| node(me, None)).collect();
@@ -76,7 +83,7 @@ mod tests {
         for number in 1..=12 {
             let (here, there) = (draw.below(3) as usize, draw.below(3) as usize);
             let element = Key(draw.below(2) as u32);
-            let told = match draw.below(6) {
+            let command = match draw.below(6) {
                 0 => Command::Increment(2),
                 1 => Command::Decrement(1),
                 2 => Command::Add(element),
@@ -88,7 +95,7 @@ mod tests {
                     continue;
                 }
             };
-            nodes[here].asked(number, told);
+            nodes[here].asked(number, command);
             states.push(nodes[here].state().clone());
         }
         states
@@ -124,13 +131,13 @@ mod tests {
     }
 
     #[test]
-    fn what_was_new_is_a_delta_that_says_the_same_to_others() {
+    fn the_returned_delta_has_the_same_effect_as_the_full_state() {
         for seed in 0..4 {
             let states = reached(seed);
             for (a, b) in states.iter().flat_map(|a| states.iter().map(move |b| (a, b))) {
                 let (mut whole, mut by_delta) = (a.clone(), a.clone());
                 if let Some(news) = whole.join(b, None) {
-                    by_delta.join(&news, None);
+                    by_delta.absorb(&news);
                     assert!(news.len() <= b.len());
                 }
                 assert_eq!(whole, by_delta, "seed {seed}");

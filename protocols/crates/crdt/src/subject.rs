@@ -1,4 +1,4 @@
-//! The replicated data types under their name.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::history::{Access, Reading, Value};
 use sim_protocol_parts::client::StaysWithIt;
@@ -51,12 +51,12 @@ const OPERATIONS: OperationsOf<ReplicatedData> = Operations {
     names: &["increment", "decrement", "count", "add", "remove", "members", "write", "read"],
     draw,
     parse: |text, _| command(text),
-    parse_told: told,
+    parse_told: parse_reply,
     reading: |_, command, reply| Some(reading(command, reply)),
     ..Operations::NONE
 };
 
-/// A random operation of a kind. Amounts are small, and what it writes, no other request writes.
+/// Generates a random operation of the given kind. Amounts are small, and each register write has a unique value.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
     match OPERATIONS.names[operation] {
         "increment" => Command::Increment(1 + below(9, draw)),
@@ -70,7 +70,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Comma
     }
 }
 
-/// An operation as a script writes it.
+/// Parses an operation in a script.
 fn command(text: &str) -> Result<Command, String> {
     const HELP: &str = "write `increment 5`, `decrement 2`, `count`, `add x`, `remove x`, `members`, `write 7` or `read`";
     let amount = |text: &str| {
@@ -94,8 +94,8 @@ fn command(text: &str) -> Result<Command, String> {
     }
 }
 
-/// A reply as a script expects it.
-fn told(text: &str) -> Result<Reply, String> {
+/// Parses an expected reply in a script.
+fn parse_reply(text: &str) -> Result<Reply, String> {
     const HELP: &str = "write `done`, `nothing`, a number such as `11`, or elements such as `x y`";
     match (text.trim(), text.trim().parse()) {
         ("done", _) => Ok(Reply::Done),
@@ -206,16 +206,16 @@ mod tests {
             assert_eq!(format!("{:?}", command(text).expect(text)), text);
         }
         for text in ["done", "nothing", "11", "-3", "x y"] {
-            assert_eq!(format!("{:?}", told(text).expect(text)), text);
+            assert_eq!(format!("{:?}", parse_reply(text).expect(text)), text);
         }
         for text in ["increment -1", "increment 4294967296", "add", "write x", "count x", ""] {
             assert!(command(text).is_err(), "{text}");
         }
-        assert!(told("").is_err() && told("x 1").is_err());
+        assert!(parse_reply("").is_err() && parse_reply("x 1").is_err());
     }
 
     #[test]
-    fn the_register_reads_as_one() {
+    fn a_read_is_a_register_access() {
         let read = reading(&Command::Read, Some(&Reply::Nothing));
         assert_eq!((read.function, read.found), ("read", Some(Value::Nil)));
         assert_eq!(read.accesses.map(|accesses| accesses.len()), Some(1));

@@ -1,5 +1,5 @@
-//! Operations of clients. A replica does them at once and alone; each update is a small state, the delta, that is joined
-//! with what the replica has (the *delta-mutators* of Almeida et al. 2018).
+//! Handles client operations, which a replica executes immediately and without coordination. Each update produces a
+//! delta that is joined into the replica's state (the *delta-mutators* of Almeida et al. 2018).
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::Accountable;
@@ -10,7 +10,7 @@ use super::wire::{Command, Record, Reply, Update};
 use super::{Counter, Dot, Dots, Register, Replica, State, Tally};
 
 impl Replica {
-    /// A client asks for an operation.
+    /// Handles a client's request.
     pub(super) fn on_command(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
         if self.config.data_type.is_some_and(|data_type| !data_type.has(&command)) {
             cx.reached("refused");
@@ -20,7 +20,7 @@ impl Replica {
             return cx.reply(id, reply);
         }
         if self.done.get(&id.client).is_some_and(|done| *done > id.number) {
-            return; // The client has given this request up, and gone on to the next.
+            return; // A delayed duplicate: its client has sent a later request.
         }
         if self.is_done(id) {
             cx.reached("asked_again");
@@ -30,7 +30,7 @@ impl Replica {
         cx.reply(id, Reply::Done);
     }
 
-    /// The reply to an operation that changes nothing.
+    /// Executes `command` if it is a read. Returns `None` for an update.
     fn read(&self, command: &Command) -> Option<Reply> {
         let State { counter, set, register, .. } = &self.state;
         match command {
@@ -44,7 +44,7 @@ impl Replica {
         }
     }
 
-    /// Makes an update durable. Other replicas hear of it by anti-entropy.
+    /// Applies an update and makes it durable. Other replicas receive it through anti-entropy.
     fn update(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
         let by = self.identity();
         let dot = Dot { by, number: self.state.known.up_to(by) + 1 };
@@ -58,7 +58,7 @@ impl Replica {
         self.figures.updated(cx.now());
     }
 
-    /// The smallest state that says what an update does.
+    /// Returns the minimal delta that expresses an update.
     fn delta(&self, cx: &mut Context<Self>, dot: Dot, command: Command) -> State {
         let mut delta = State { known: Dots::from_iter([dot]), ..State::default() };
         match command {
@@ -75,13 +75,13 @@ impl Replica {
                     cx.reached("added_again");
                 }
                 if self.adds(element) {
-                    // It takes the place of an earlier one of this node. So there is at most one for each node.
+                    // Replace this node's earlier addition, so that an element has at most one dot per node.
                     let additions = self.state.set.additions(element);
                     delta.known.extend(additions.filter(|addition| addition.by == dot.by));
                     delta.set = OrSet::of(element, dot);
                 }
             }
-            // A removal names the additions that it has seen, and so spares all others.
+            // A removal lists the additions that it has seen, so concurrent additions survive.
             Command::Remove(element) => delta.known.extend(self.state.set.additions(element)),
             Command::Write(value) => {
                 let stamp = self.state.register.next_stamp(dot.by, cx.wall(), self.config.flaw);
@@ -129,7 +129,7 @@ mod tests {
     use sim_protocol_parts::testing::Alone;
 
     #[test]
-    fn an_update_is_durable_before_its_client_is_told() {
+    fn an_update_is_durable_before_the_reply() {
         let mut node = node(0, None);
         assert_eq!(
             node.asked(1, Command::Increment(5)),
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_grow_only_counter_refuses_to_fall() {
+    fn a_grow_only_counter_refuses_decrements() {
         let mut node = typed(DataType::GCounter);
         assert_eq!(
             node.asked(1, Command::Decrement(2)),

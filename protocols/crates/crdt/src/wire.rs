@@ -5,22 +5,22 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Dot, State};
 
-/// An operation that a client asks for.
+/// An operation requested by a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// Adds to the counter.
     #[debug("increment {_0}")]
     Increment(u32),
-    /// Takes away from the counter.
+    /// Subtracts from the counter.
     #[debug("decrement {_0}")]
     Decrement(u32),
     /// Reads the counter.
     #[debug("count")]
     Count,
-    /// Puts an element into the set.
+    /// Adds an element to the set.
     #[debug("add {_0:?}")]
     Add(Key),
-    /// Takes an element out of the set.
+    /// Removes an element from the set.
     #[debug("remove {_0:?}")]
     Remove(Key),
     /// Reads the set.
@@ -54,34 +54,34 @@ pub enum Reply {
 /// A message between replicas.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// All that a replica has.
+    /// Carries a replica's full state.
     #[debug("State({state:?})")]
     State {
-        /// This.
+        /// The sender's state.
         state: Rc<State>,
-        /// The number of the sender's last change, if the receiver is to acknowledge it.
+        /// The sequence number of the sender's latest change, if the sender wants an acknowledgement.
         up_to: Option<u64>,
     },
-    /// All that a replica has learned since the receiver last acknowledged something.
+    /// Carries the changes that the receiver has not acknowledged.
     #[debug("Delta {up_to}({delta:?})")]
     Delta {
-        /// This.
+        /// The join of the unacknowledged changes.
         delta: Rc<State>,
-        /// The number of the sender's last change.
+        /// The sequence number of the sender's latest change.
         up_to: u64,
     },
-    /// A replica has on disk what it was sent.
+    /// Acknowledges that a state or delta has been stored on disk.
     #[debug("Acknowledged {up_to}")]
     Acknowledged {
-        /// The number that came with it.
+        /// The sequence number from the acknowledged message.
         up_to: u64,
     },
 }
 
-/// A timer.
+/// A replica's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The next message to another replica is due.
+    /// Triggers the next anti-entropy message.
     AntiEntropy,
 }
 
@@ -90,23 +90,23 @@ pub enum Timer {
 pub struct Record {
     /// The part of the state that was new.
     pub delta: Rc<State>,
-    /// The update of a client at this replica that it is, if it did not come from another replica.
+    /// The client update that caused the change, or `None` if the change came from another replica.
     pub update: Option<Update>,
 }
 
-/// An update, as a client asked for it.
+/// An update requested by a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Update {
-    /// Its name.
+    /// The update's unique ID.
     pub dot: Dot,
-    /// The request.
+    /// The ID of the client's request.
     pub id: RequestId,
     /// The operation that the client asked for.
     pub command: Command,
 }
 
 impl Command {
-    /// By how much it changes the counter.
+    /// Returns the signed amount by which the command changes the counter.
     #[must_use]
     pub fn amount(&self) -> i64 {
         match *self {
@@ -123,7 +123,7 @@ impl MayBeRead for Command {
     }
 }
 
-/// `increment 5 as 1/n0`, or `Heard(n0+5; of ..1/n0)`.
+/// Formats the record as `increment 5 as 1/n0` or `Heard(n0+5; of ..1/n0)`.
 impl fmt::Debug for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.update {

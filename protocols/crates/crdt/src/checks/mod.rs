@@ -1,14 +1,14 @@
-//! The invariants and goals of replicated data types, checked on the records that replicas write.
+//! Invariants and liveness properties of the CRDTs, checked against the records that replicas write.
 //!
-//! Each type is judged by its specification: the value that follows from the updates that a replica has heard of
-//! (Burckhardt et al. 2014). An observer follows only the updates that are new in a step.
+//! Each data type is checked against its specification, which defines a replica's value as a function of the updates
+//! that it has received (Burckhardt et al. 2014). Checkers process only the updates that are new in each step.
 
-mod converging;
-mod heard;
-mod keeping;
+mod convergence;
+mod exactly_once;
+mod received;
 mod values;
 
-pub use self::converging::{SameState, SameUpdatesSameState};
-pub(super) use self::keeping::within_what_was_asked;
-pub use self::keeping::{CountedOnce, NothingIsForgotten, OneUpdatePerDot};
+pub use self::convergence::{SameState, SameUpdatesSameState};
+pub(super) use self::exactly_once::within_what_was_asked;
+pub use self::exactly_once::{CountedOnce, NothingIsForgotten, OneUpdatePerDot};
 pub use self::values::{AdditionsWin, CountsWhatItKnows, LastWriteWins, WritesTakeEffect};

@@ -1,20 +1,20 @@
-//! Whether each type has the value that follows from the updates of which a replica has heard.
+//! Checks that each data type's value matches the updates that its replica has received.
 
 use sim_protocol_parts::prelude::*;
 
-use super::heard::{Heard, asked};
+use super::received::{UpdateTracker, client_updates};
 use crate::{Command, Dot, Register, Replica};
 
 /// `counts_what_it_knows`: a counter equals the sum of the updates that its replica has received.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsWhatItKnows {
-    heard: Heard,
-    sums: BTreeMap<NodeId, i64>,
+    received: UpdateTracker,
+    sums: SortedMap<NodeId, i64>,
 }
 
 impl Invariant<Replica> for CountsWhatItKnows {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
-        let news = self.heard.learn(step);
+        let news = self.received.learn(step);
         let sum = self.sums.entry(step.node).or_default();
         if news.is_restart {
             *sum = 0;
@@ -34,26 +34,26 @@ impl Invariant<Replica> for CountsWhatItKnows {
 
 /// `additions_win`: an element stays in the set until every addition of it has been observed by a removal (add wins).
 ///
-/// The converse holds too.
+/// Conversely, an element must be absent once all of its additions have been removed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AdditionsWin {
-    heard: Heard,
+    received: UpdateTracker,
     /// The additions that each removal had seen.
     seen: BTreeMap<Dot, Vec<Dot>>,
-    replicas: BTreeMap<NodeId, Additions>,
+    replicas: SortedMap<NodeId, Additions>,
 }
 
-/// The additions of which a replica has heard, or has heard that they were removed.
+/// The additions that a replica has received, divided into live and removed ones.
 #[derive(Clone, Default, Hash, Debug)]
 struct Additions {
-    standing: BTreeSet<(Key, Dot)>,
+    live: SortedSet<(Key, Dot)>,
     removed: BTreeSet<Dot>,
 }
 
 impl Additions {
     fn of(&self, element: Key) -> impl Iterator<Item = Dot> + '_ {
         let first = Dot { by: NodeId(0), number: 0 };
-        let all = self.standing.range((element, first)..);
+        let all = self.live.range((element, first)..);
         all.take_while(move |(key, _)| *key == element).map(|(_, dot)| *dot)
     }
 }
@@ -61,41 +61,42 @@ impl Additions {
 impl Invariant<Replica> for AdditionsWin {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let additions = self.replicas.entry(step.node).or_default();
-        for (update, _) in asked(step) {
+        for (update, _) in client_updates(step) {
             if let Command::Remove(element) = update.command {
                 self.seen.insert(update.dot, additions.of(element).collect());
             }
         }
-        let news = self.heard.learn(step);
+        let news = self.received.learn(step);
         if news.is_restart {
             *additions = Additions::default();
         }
-        let mut touched = BTreeSet::new();
+        let mut touched = SortedSet::new();
         for (update, _) in news.updates {
             match update.command {
                 Command::Add(element) => {
                     touched.insert(element);
                     if !additions.removed.contains(&update.dot) {
-                        additions.standing.insert((element, update.dot));
+                        additions.live.insert((element, update.dot));
                     }
                 }
                 Command::Remove(element) => {
                     touched.insert(element);
                     for &addition in self.seen.get(&update.dot).into_iter().flatten() {
                         additions.removed.insert(addition);
-                        additions.standing.remove(&(element, addition));
+                        additions.live.remove(&(element, addition));
                     }
                 }
                 _ => {}
             }
         }
         let Some(state) = step.state else { return Ok(()) };
-        // A removed element may come back in a step that brings no other news.
+        // A removed element can reappear in a step that delivers no new update, so check every element in the deltas
+        // too.
         let records = step.records().flat_map(|record| record.delta.set.iter());
-        for element in records.chain(touched) {
-            let stands = additions.of(element).next();
+        records.chain(touched).try_for_each(|element| {
+            let addition = additions.of(element).next();
             let (node, is_member) = (step.node, state.state().set.contains(element));
-            match stands {
+            match addition {
                 Some(dot) if !is_member => {
                     return Err(format!(
                         "{element:?} is missing from the set on {node}, although no \
@@ -110,29 +111,29 @@ impl Invariant<Replica> for AdditionsWin {
                 }
                 _ => {}
             }
-        }
-        Ok(())
+            Ok(())
+        })
     }
 }
 
 /// `last_write_wins`: the register holds the latest write that its replica has received.
 ///
-/// The latest write is the one with the latest stamp.
+/// Writes are ordered by timestamp.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LastWriteWins {
-    heard: Heard,
-    last: BTreeMap<NodeId, Register>,
+    received: UpdateTracker,
+    last: SortedMap<NodeId, Register>,
 }
 
 impl Invariant<Replica> for LastWriteWins {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
-        let news = self.heard.learn(step);
+        let news = self.received.learn(step);
         let last = self.last.entry(step.node).or_default();
         if news.is_restart {
             *last = Register::default();
         }
-        for (_, record) in news.updates {
-            last.0 = last.0.max(record.delta.register.0);
+        for (_, register) in news.updates {
+            last.0 = last.0.max(register.0);
         }
         match step.state.map(|state| state.state().register) {
             Some(has) if has != *last => Err(format!(
@@ -152,7 +153,7 @@ pub struct WritesTakeEffect;
 impl Invariant<Replica> for WritesTakeEffect {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        for (update, record) in asked(step) {
+        for (update, record) in client_updates(step) {
             let (wrote, has) = (record.delta.register, state.state().register);
             if wrote.0.is_some() && wrote != has {
                 let (node, id) = (step.node, update.id);
@@ -170,11 +171,11 @@ impl Invariant<Replica> for WritesTakeEffect {
 mod tests {
     use super::*;
     use crate::Flaw;
-    use crate::testing::{Watched, X};
+    use crate::testing::{TestCluster, X};
 
     #[test]
     fn a_decrement_is_lost_where_the_higher_number_is_known() {
-        for (flaw, says) in [
+        for (flaw, expected) in [
             (None, None),
             (
                 Some(Flaw::DecrementsInPlace),
@@ -185,68 +186,68 @@ mod tests {
                 Some("n1 has a count of 5, but the updates that it has received sum to 3"),
             ),
         ] {
-            let mut watched = Watched::<CountsWhatItKnows>::new(flaw);
-            watched.ask(0, Command::Increment(5)).expect("one update");
-            watched.tell(0, 1).expect("5 is known");
-            watched.ask(0, Command::Decrement(2)).expect("its own number is right");
-            assert_eq!(watched.tell(0, 1).err().as_deref(), says, "{flaw:?}");
+            let mut cluster = TestCluster::<CountsWhatItKnows>::new(flaw);
+            cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
+            cluster.sync(0, 1).expect("replicating the increment is valid");
+            cluster.submit(0, Command::Decrement(2)).expect("the local count is correct");
+            assert_eq!(cluster.sync(0, 1).err().as_deref(), expected, "{flaw:?}");
         }
     }
 
     #[test]
-    fn what_is_told_twice_counts_once() {
+    fn a_duplicated_state_is_counted_once() {
         for (flaw, holds) in [(None, true), (Some(Flaw::AddsUpTallies), false)] {
-            let mut watched = Watched::<CountsWhatItKnows>::new(flaw);
-            watched.ask(0, Command::Increment(5)).expect("one update");
-            watched.tell(0, 1).expect("it is told once");
-            assert_eq!(watched.tell(0, 1).is_ok(), holds, "{flaw:?}");
+            let mut cluster = TestCluster::<CountsWhatItKnows>::new(flaw);
+            cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
+            cluster.sync(0, 1).expect("the first delivery is valid");
+            assert_eq!(cluster.sync(0, 1).is_ok(), holds, "{flaw:?}");
         }
     }
 
     #[test]
     fn an_addition_outlasts_a_removal_that_had_not_seen_it() {
         for (flaw, holds) in [(None, true), (Some(Flaw::IgnoresAddingAgain), false)] {
-            let mut watched = Watched::<AdditionsWin>::new(flaw);
-            watched.ask(0, Command::Add(X)).expect("it is there");
-            watched.tell(0, 1).expect("and here");
-            watched.ask(0, Command::Remove(X)).expect("it is gone");
-            watched.ask(1, Command::Add(X)).expect("it is still here");
-            assert_eq!(watched.tell(0, 1).is_ok(), holds, "{flaw:?}");
-            assert_eq!(watched.tell(1, 0).is_ok(), holds, "{flaw:?}");
+            let mut cluster = TestCluster::<AdditionsWin>::new(flaw);
+            cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
+            cluster.sync(0, 1).expect("replicating the addition is valid");
+            cluster.submit(0, Command::Remove(X)).expect("removing the element is valid");
+            cluster.submit(1, Command::Add(X)).expect("adding the element again is valid");
+            assert_eq!(cluster.sync(0, 1).is_ok(), holds, "{flaw:?}");
+            assert_eq!(cluster.sync(1, 0).is_ok(), holds, "{flaw:?}");
         }
     }
 
     #[test]
     fn a_removed_element_stays_away() {
-        for (flaw, says) in [
+        for (flaw, expected) in [
             (None, None),
             (
                 Some(Flaw::RemovedComesBack),
                 Some("x is still in the set on n0, although n0 has received its removal"),
             ),
         ] {
-            let mut watched = Watched::<AdditionsWin>::new(flaw);
-            watched.ask(0, Command::Add(X)).expect("it is there");
-            watched.tell(0, 1).expect("and here");
-            watched.ask(0, Command::Remove(X)).expect("it is gone");
-            assert_eq!(watched.tell(1, 0).err().as_deref(), says);
+            let mut cluster = TestCluster::<AdditionsWin>::new(flaw);
+            cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
+            cluster.sync(0, 1).expect("replicating the addition is valid");
+            cluster.submit(0, Command::Remove(X)).expect("removing the element is valid");
+            assert_eq!(cluster.sync(1, 0).err().as_deref(), expected);
         }
     }
 
     #[test]
     fn the_later_write_is_kept_and_the_node_decides_a_tie() {
         for (flaw, holds) in [(None, true), (Some(Flaw::TieByArrival), false)] {
-            let mut watched = Watched::<LastWriteWins>::new(flaw);
-            watched.ask(0, Command::Write(7)).expect("one write");
-            watched.ask(1, Command::Write(8)).expect("another, at the same time");
-            watched.tell(0, 1).expect("the one at n1 is the later one");
-            assert_eq!(watched.tell(1, 0).is_ok(), holds, "{flaw:?}");
+            let mut cluster = TestCluster::<LastWriteWins>::new(flaw);
+            cluster.submit(0, Command::Write(7)).expect("the first write is valid");
+            cluster.submit(1, Command::Write(8)).expect("a concurrent write is valid");
+            cluster.sync(0, 1).expect("n1 wins the tie");
+            assert_eq!(cluster.sync(1, 0).is_ok(), holds, "{flaw:?}");
         }
     }
 
     #[test]
     fn a_write_takes_the_place_of_what_its_node_had() {
-        for (flaw, says) in [
+        for (flaw, expected) in [
             (None, None),
             (
                 Some(Flaw::StampsByClock),
@@ -256,10 +257,10 @@ mod tests {
                 ),
             ),
         ] {
-            let mut watched = Watched::<WritesTakeEffect>::new(flaw);
-            watched.ask(1, Command::Write(7)).expect("one write");
-            watched.tell(1, 0).expect("it is known");
-            assert_eq!(watched.ask(0, Command::Write(8)).err().as_deref(), says);
+            let mut cluster = TestCluster::<WritesTakeEffect>::new(flaw);
+            cluster.submit(1, Command::Write(7)).expect("the first write is valid");
+            cluster.sync(1, 0).expect("replicating the write is valid");
+            assert_eq!(cluster.submit(0, Command::Write(8)).err().as_deref(), expected);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Whether each update counts, once, and for good.
+//! Checks that every update is applied exactly once and is never lost.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
@@ -7,7 +7,7 @@ use crate::{Command, Dot, Dots, Replica, Reply};
 
 /// `one_update_per_dot`: no two updates have the same dot (node and sequence number).
 ///
-/// Two replicas that count under one name lose the lower number.
+/// If two replicas share a counter entry, merging discards the lower count.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneUpdatePerDot {
     updates: BTreeMap<Dot, RequestId>,
@@ -49,10 +49,10 @@ impl Invariant<Replica> for CountedOnce {
 /// `nothing_is_forgotten`: a restarted replica still has every update that it had before, so no
 /// acknowledged update is lost.
 ///
-/// So a counter that only grows does not fall for the clients that read it here.
+/// In particular, clients of one replica never see a grow-only counter decrease.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingIsForgotten {
-    replicas: BTreeMap<NodeId, (u32, Dots)>,
+    replicas: SortedMap<NodeId, (u32, Dots)>,
 }
 
 impl Invariant<Replica> for NothingIsForgotten {
@@ -68,30 +68,30 @@ impl Invariant<Replica> for NothingIsForgotten {
             }
             (*incarnation, *known) = (step.incarnation, known_now.clone());
         }
-        for dot in step.records().flat_map(|record| record.delta.known.iter()) {
-            known.insert(dot);
+        for record in step.records() {
+            known.join(&record.delta.known);
         }
         Ok(())
     }
 }
 
-/// `within_what_was_asked`: the counter that a client reads is at most the sum of the increments that were asked for until
-/// then, and at least that of the decrements, below zero.
+/// `within_what_was_asked`: a counter read returns at most the sum of the increments requested so far, and at least the
+/// negated sum of the decrements.
 pub(crate) fn within_what_was_asked() -> Box<dyn Judge<Command, Reply>> {
-    Box::new(WithinWhatWasAsked)
+    Box::new(CounterBoundsChecker)
 }
 
-struct WithinWhatWasAsked;
+struct CounterBoundsChecker;
 
-impl Judge<Command, Reply> for WithinWhatWasAsked {
+impl Judge<Command, Reply> for CounterBoundsChecker {
     fn judge(&mut self, history: &History<Command, Reply>) -> Judgement {
-        // Operations are in the order in which they were asked for; reads are judged in the order of their replies.
+        // The history is ordered by invocation, but reads must be checked in order of completion.
         let operations = history.operations();
         let mut reads: Vec<_> = operations
             .iter()
-            .filter_map(|it| match (it.asked, &it.outcome, it.ended) {
+            .filter_map(|operation| match (operation.asked, &operation.outcome, operation.ended) {
                 (Command::Count, Outcome::Ok(Reply::Number(value)), Some(ended)) => {
-                    Some((ended, it.id, *value))
+                    Some((ended, operation.id, *value))
                 }
                 _ => None,
             })
@@ -100,7 +100,7 @@ impl Judge<Command, Reply> for WithinWhatWasAsked {
         let mut updates = operations.iter().peekable();
         let (mut least, mut most) = (0, 0);
         for (ended, id, value) in reads {
-            while let Some(asked) = updates.next_if(|it| it.invoked < ended) {
+            while let Some(asked) = updates.next_if(|operation| operation.invoked < ended) {
                 let amount = asked.asked.amount();
                 least += amount.min(0);
                 most += amount.max(0);
@@ -122,12 +122,12 @@ mod tests {
 
     use super::*;
     use crate::Flaw;
-    use crate::testing::Watched;
+    use crate::testing::TestCluster;
     use sim_protocol_parts::testing::request;
 
     #[test]
-    fn a_name_is_given_once_and_by_one_replica() {
-        for (flaw, says) in [
+    fn update_ids_are_unique() {
+        for (flaw, expected) in [
             (None, None),
             (
                 Some(Flaw::SharesAnIdentity),
@@ -136,30 +136,30 @@ mod tests {
                 ),
             ),
         ] {
-            let mut watched = Watched::<OneUpdatePerDot>::new(flaw);
-            watched.ask(0, Command::Increment(4)).expect("one update");
-            assert_eq!(watched.ask(1, Command::Increment(3)).err().as_deref(), says);
+            let mut cluster = TestCluster::<OneUpdatePerDot>::new(flaw);
+            cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
+            assert_eq!(cluster.submit(1, Command::Increment(3)).err().as_deref(), expected);
         }
     }
 
     #[test]
     fn a_request_that_is_sent_again_is_done_once() {
-        for (flaw, says) in
+        for (flaw, expected) in
             [(None, None), (Some(Flaw::CountsRetries), Some("n0 applied c1#1 a second time"))]
         {
-            let mut watched = Watched::<CountedOnce>::new(flaw);
-            watched.ask(0, Command::Increment(4)).expect("one update");
-            assert_eq!(watched.ask_again(0, Command::Increment(4)).err().as_deref(), says);
+            let mut cluster = TestCluster::<CountedOnce>::new(flaw);
+            cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
+            assert_eq!(cluster.retry(0, Command::Increment(4)).err().as_deref(), expected);
         }
     }
 
     #[test]
     fn a_replica_that_has_lost_its_disk_has_forgotten_something() {
-        let mut watched = Watched::<NothingIsForgotten>::new(None);
-        watched.forget(0).expect("there was nothing");
-        watched.ask(0, Command::Increment(4)).expect("one update");
-        let says = "n0 lost update 1/n0 in a crash";
-        assert_eq!(watched.forget(0), Err(says.into()));
+        let mut cluster = TestCluster::<NothingIsForgotten>::new(None);
+        cluster.forget(0).expect("an empty replica has nothing to lose");
+        cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
+        let expected = "n0 lost update 1/n0 in a crash";
+        assert_eq!(cluster.forget(0), Err(expected.into()));
     }
 
     #[test]
@@ -175,8 +175,9 @@ mod tests {
             within_what_was_asked().judge(&history)
         };
         assert_eq!([0, 5].map(judge), [Judgement::Holds, Judgement::Holds]);
-        let says = "c1#2 read 6, but the updates requested by then allow only values from 0 to 5";
-        assert_eq!(judge(6), Judgement::Violated(says.into()));
+        let expected =
+            "c1#2 read 6, but the updates requested by then allow only values from 0 to 5";
+        assert_eq!(judge(6), Judgement::Violated(expected.into()));
         assert_ne!(judge(-1), Judgement::Holds);
     }
 }

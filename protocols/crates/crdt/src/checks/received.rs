@@ -1,0 +1,90 @@
+//! Tracks which updates each replica has received.
+
+use sim_core::check::Shortcut;
+use sim_protocol_parts::prelude::*;
+
+use crate::{Dot, Record, Register, Replica, Update};
+
+/// All updates in a run, and the subset that each replica has received.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct UpdateTracker {
+    /// The updates, indexed by the node and sequence number of their dots.
+    updates: Vec<Vec<TrackedUpdate>>,
+    /// The incarnation in which each replica was last observed.
+    incarnations: Vec<Option<u32>>,
+    /// A reusable buffer for the result of `learn`.
+    new: Shortcut<Vec<(Update, Register)>>,
+}
+
+#[derive(Clone, Default, Hash, Debug)]
+struct TrackedUpdate {
+    /// The record written by the replica that made the update.
+    record: Option<Record>,
+    receivers: NodeSet,
+}
+
+/// The updates that a replica received in one step.
+pub(super) struct NewUpdates<'a> {
+    /// Whether the replica has just started, in which case all updates that it recovered from disk count as new.
+    pub(super) is_restart: bool,
+    /// The updates, each with the register write that it made, if any.
+    pub(super) updates: &'a [(Update, Register)],
+}
+
+/// Returns the client updates written in `step`. If a crash interrupted the step, they may or may not have reached the
+/// disk.
+pub(super) fn client_updates<'a>(
+    step: &'a Step<'_, Replica>,
+) -> impl Iterator<Item = (Update, &'a Record)> {
+    step.effects.iter().filter_map(|effect| match effect {
+        Effect::Write { record } => record.update.map(|update| (update, record)),
+        _ => None,
+    })
+}
+
+impl UpdateTracker {
+    /// Records `step`, and returns the updates that are new to its replica.
+    pub(super) fn learn(&mut self, step: &Step<'_, Replica>) -> NewUpdates<'_> {
+        self.new.clear();
+        for (update, record) in client_updates(step) {
+            self.entry(update.dot).record = Some(record.clone());
+        }
+        // Skip interrupted steps: the restart will show what reached the disk.
+        let Some(state) = step.state else { return NewUpdates { is_restart: false, updates: &[] } };
+        let before = slot(&mut self.incarnations, step.node.index()).replace(step.incarnation);
+        let is_restart = before != Some(step.incarnation);
+        if is_restart {
+            for update in self.updates.iter_mut().flatten() {
+                update.receivers.remove(step.node);
+            }
+            state.state().known.iter().for_each(|dot| self.receive(step.node, dot));
+        } else {
+            for record in step.records() {
+                record.delta.known.iter().for_each(|dot| self.receive(step.node, dot));
+            }
+        }
+        NewUpdates { is_restart, updates: &self.new }
+    }
+
+    fn entry(&mut self, dot: Dot) -> &mut TrackedUpdate {
+        slot(slot(&mut self.updates, dot.by.index()), dot.number as usize)
+    }
+
+    fn receive(&mut self, node: NodeId, dot: Dot) {
+        let entry = self.entry(dot);
+        if entry.receivers.insert(node)
+            && let Some(Record { update: Some(update), delta }) = &entry.record
+        {
+            let new = (*update, delta.register);
+            self.new.push(new);
+        }
+    }
+}
+
+/// Returns the element at `index`, growing the vector with default values if necessary.
+fn slot<T: Default>(items: &mut Vec<T>, index: usize) -> &mut T {
+    if items.len() <= index {
+        items.resize_with(index + 1, T::default);
+    }
+    &mut items[index]
+}
