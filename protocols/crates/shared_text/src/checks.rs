@@ -6,20 +6,22 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
-use super::wire::{Change, Edit, Name, Reply};
-use super::{Configures, SharedText};
+use super::edit_map::EditMap;
+use super::wire::{Change, Edit, Reply};
+use super::{NodeConfig, SharedText};
 
-/// A node of an implementation of a shared text, as those invariants see it that judge other implementations too.
+/// The view of a collaborative editor that the generic invariants need, so that they can also check other
+/// implementations.
 pub trait Editor: HasCopy<Copy = String> {
-    /// Numbers that are equal on two nodes exactly if these know the same edits.
+    /// Returns a version vector, which is equal on two nodes exactly when they have received the same edits.
     fn knows(&self) -> Cow<'_, [u32]>;
-    /// The number of edits that it may not lose, as soon as it has confirmed one of them.
+    /// Returns the number of edits that must survive a crash once this node confirms an edit.
     fn keeps(&self) -> u32;
     /// Whether a reply confirms an edit.
     fn confirms(reply: &Self::Reply) -> bool;
 }
 
-impl<C: Configures> Editor for SharedText<C> {
+impl<C: NodeConfig> Editor for SharedText<C> {
     fn knows(&self) -> Cow<'_, [u32]> {
         self.known().into()
     }
@@ -36,13 +38,13 @@ impl<C: Configures> Editor for SharedText<C> {
 /// `one_edit_per_name`: no two edits have the same ID.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneEditPerName {
-    edits: BTreeMap<Name, Edit>,
+    edits: EditMap<Edit>,
 }
 
-impl<C: Configures> Invariant<SharedText<C>> for OneEditPerName {
+impl<C: NodeConfig> Invariant<SharedText<C>> for OneEditPerName {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         for edit in edits(step) {
-            let first = self.edits.entry(edit.name).or_insert(*edit);
+            let first = self.edits.get_or_insert(edit.name, *edit);
             if first != edit {
                 return Err(format!(
                     "{} stored the edit ({edit:?}), but its ID had already been used for \
@@ -58,23 +60,23 @@ impl<C: Configures> Invariant<SharedText<C>> for OneEditPerName {
 /// `answered_is_kept`: after a crash, a node still has every edit that it confirmed to its users.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
-    /// The number of its own edits that each node had when it last confirmed one.
-    told: BTreeMap<NodeId, u32>,
+    /// For each node, how many edits it had made when it last confirmed one to a user.
+    acknowledged: SortedMap<NodeId, u32>,
 }
 
 impl<E: Editor> Invariant<E> for AnsweredIsKept {
     fn observe(&mut self, step: &Step<'_, E>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (node, has) = (step.node, state.keeps());
-        if let Some(&told) = self.told.get(&node)
-            && has < told
+        if let Some(&acknowledged) = self.acknowledged.get(&node)
+            && has < acknowledged
         {
             return Err(format!(
-                "{node} had acknowledged {told} of its edits, but retained only {has}"
+                "{node} had acknowledged {acknowledged} of its edits, but retained only {has}"
             ));
         }
         if step.replies().any(|(_, reply)| E::confirms(reply)) {
-            self.told.insert(node, has);
+            self.acknowledged.insert(node, has);
         }
         Ok(())
     }
@@ -86,8 +88,8 @@ impl<E: Editor> Invariant<E> for AnsweredIsKept {
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameEditsSameText {
-    /// The known edits and the text of each node after its last change.
-    nodes: BTreeMap<NodeId, (Vec<u32>, String)>,
+    /// Each node's version vector and text after its last change.
+    nodes: SortedMap<NodeId, (Vec<u32>, String)>,
 }
 
 impl<E: Editor> Invariant<E> for SameEditsSameText {
@@ -96,8 +98,8 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
             return Ok(());
         };
         let (node, known) = (step.node, state.knows());
-        // To look at each edit of a long text would take a time that grows with the square of its length. All nodes
-        // look at the same numbers of edits, and texts that differ go on to differ.
+        // Checking a long text after every edit would take quadratic time, so check only at certain edit counts. These
+        // are the same on all nodes, and texts that have diverged stay different.
         let number: u64 = known.iter().map(|edits| u64::from(*edits)).sum();
         if !number.is_multiple_of(1 + number / 2_000) {
             return Ok(());
@@ -120,25 +122,29 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
 /// been erased.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ShowsWhatWasTyped {
-    nodes: BTreeMap<NodeId, (u32, BTreeSet<Name>)>,
+    nodes: SortedMap<NodeId, (u32, EditMap<()>)>,
 }
 
-impl<C: Configures> Invariant<SharedText<C>> for ShowsWhatWasTyped {
+impl<C: NodeConfig> Invariant<SharedText<C>> for ShowsWhatWasTyped {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let shown = || state.text().letters().iter().filter(|letter| !letter.is_erased);
         let (incarnation, typed) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
-            // The node restarted, with the letters on its disk.
-            (*incarnation, *typed) =
-                (step.incarnation, shown().map(|letter| letter.name).collect());
+            // The node has restarted, so continue from the letters that it recovered.
+            (*incarnation, *typed) = (step.incarnation, EditMap::default());
+            for letter in shown() {
+                typed.get_or_insert(letter.name, ());
+            }
             return Ok(());
         }
         for edit in edits(step) {
             match edit.change {
-                Change::Type { .. } => typed.insert(edit.name),
-                Change::Erase(letter) => typed.remove(&letter),
-            };
+                Change::Type { .. } => {
+                    typed.get_or_insert(edit.name, ());
+                }
+                Change::Erase(letter) => typed.remove(letter),
+            }
         }
         let (node, shows, typed) = (step.node, state.text().visible(), typed.len());
         if edits(step).next().is_none() || shows == typed {
@@ -153,7 +159,7 @@ impl<C: Configures> Invariant<SharedText<C>> for ShowsWhatWasTyped {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct KeepsItsPlace;
 
-impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
+impl<C: NodeConfig> Invariant<SharedText<C>> for KeepsItsPlace {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for edit in edits(step) {
@@ -175,13 +181,13 @@ impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
 /// `words_stay_whole`: consecutively typed letters stay adjacent, unless other letters were inserted at the same
 /// position.
 ///
-/// So words do not interleave (*forward non-interleaving*; Weidner and Kleppmann 2023, Definition 2). Where erased
-/// letters are dropped this is no promise: concurrent words are ordered by the letters that they were typed after, and
-/// those may be gone.
+/// This is *forward non-interleaving* (Weidner and Kleppmann 2023, Definition 2). It is not guaranteed when tombstones
+/// are collected, because concurrent words are ordered by the letters that they were typed after, which may no longer
+/// exist.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WordsStayWhole;
 
-impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
+impl<C: NodeConfig> Invariant<SharedText<C>> for WordsStayWhole {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         if state.settings().collect_tombstones {
@@ -190,9 +196,8 @@ impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
         let text = state.text();
         for edit in edits(step) {
             let Some(here) = text.place(edit.name) else { continue };
-            // Two pairs of neighbours may be new: this letter with the one before it, and with the
-            // next.
-            if [here - 1, here].into_iter().any(|place| text.is_torn(place)) {
+            // An insertion creates two new adjacent pairs, one on each side of the letter.
+            if [here - 1, here].into_iter().any(|place| text.is_interleaved(place)) {
                 let (node, text) = (step.node, text.shown());
                 return Err(format!("{node} interleaved the letters of different words: {text:?}"));
             }
@@ -205,11 +210,11 @@ impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
 /// visible ones.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FewTombstones {
-    /// The nodes that keep more, each with its numbers of erased and of visible letters.
+    /// The nodes with too many tombstones, each with its counts of erased and visible letters.
     many: Waiting<(usize, usize)>,
 }
 
-impl<C: Configures> Goal<SharedText<C>> for FewTombstones {
+impl<C: NodeConfig> Goal<SharedText<C>> for FewTombstones {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) {
         let Some(text) = step.state.map(SharedText::text) else { return };
         let (erased, visible) = (text.tombstones(), text.visible());
@@ -225,15 +230,15 @@ impl<C: Configures> Goal<SharedText<C>> for FewTombstones {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self.many.nodes().map(|(node, (erased, visible))| {
+        let mut reasons = self.many.nodes().map(|(node, (erased, visible))| {
             format!("{node} retains more erased letters ({erased}) than visible ones ({visible})")
         });
-        told.join("; ")
+        reasons.join("; ")
     }
 }
 
 /// The edits that a node made or received in a step.
-fn edits<'a, C: Configures>(step: &'a Step<'_, SharedText<C>>) -> impl Iterator<Item = &'a Edit> {
+fn edits<'a, C: NodeConfig>(step: &'a Step<'_, SharedText<C>>) -> impl Iterator<Item = &'a Edit> {
     step.records().flat_map(|record| record.edits.iter())
 }
 
@@ -248,7 +253,7 @@ mod tests {
     use sim_protocol_parts::testing::{request, step};
 
     fn writes(message: &Message) -> [Effect<SharedText>; 1] {
-        let Message::Edits(edits) = message else { panic!("these are no edits") };
+        let Message::Edits(edits) = message else { panic!("expected an `Edits` message") };
         [Effect::Write { record: Record { edits: edits.clone(), asked: None } }]
     }
 
@@ -293,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_given_once_and_confirmed_edits_are_kept() {
+    fn edit_ids_are_unique_and_confirmed_edits_are_kept() {
         let mut before = node(0, None);
         let mut after = node(0, None);
         let [a, b] = [typed(&mut before, 1, "a", 0), typed(&mut after, 1, "b", 0)];
@@ -318,6 +323,9 @@ mod tests {
         let c = typed(&mut writer, 2, "c", 1);
         let other = node(1, None);
         assert!(shows.observe(&step(0, &other, &writes(&c))).is_err(), "nothing is shown");
-        assert!(KeepsItsPlace.observe(&step(0, &other, &writes(&c))).is_err(), "it is nowhere");
+        assert!(
+            KeepsItsPlace.observe(&step(0, &other, &writes(&c))).is_err(),
+            "the letter is missing"
+        );
     }
 }

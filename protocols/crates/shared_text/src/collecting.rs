@@ -1,21 +1,19 @@
-//! Dropping erased letters, and edits that every node has, once they are *causally stable* (Baquero,
-//! Almeida and Shoker 2017).
+//! Garbage collection of tombstones and edits once they are *causally stable* (Baquero, Almeida and Shoker 2017).
 //!
-//! An erased letter must stay as long as a user who does not know of the erasure may type beside
-//! it. So each node notes the edits that the others report to have on disk. As soon as all of them
-//! have an erasure, and this node has every edit that they made before, no further edit can refer
-//! to the letter: users type beside letters that they see.
+//! A tombstone is needed as long as a user who has not seen the deletion might type next to it. Each node therefore
+//! tracks which edits its peers have on disk. Once every peer has a deletion, and this node has every edit that they
+//! made before receiving it, no future edit can refer to the letter, because users type only next to visible letters.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Change, Edit};
-use super::{Configures, SharedText};
+use super::{NodeConfig, SharedText};
 
-impl<C: Configures> SharedText<C> {
-    /// Another node has so many edits of each node on disk.
+impl<C: NodeConfig> SharedText<C> {
+    /// Records the version vector of the edits that `from` has on disk.
     pub(super) fn note_report(&mut self, from: NodeId, has: &[u32]) {
         if has[from.index()] > self.known[from.index()] {
-            // It may have made the missing ones before it knew of an erasure.
+            // We are missing edits from that node, which it may have made before it saw a deletion.
             return;
         }
         for (reported, has) in self.reported[from.index()].iter_mut().zip(has) {
@@ -23,7 +21,7 @@ impl<C: Configures> SharedText<C> {
         }
     }
 
-    /// Drops the edits that all nodes have, and the letters that they erased.
+    /// Discards the edits that all nodes have, and the tombstones that those edits created.
     pub(super) fn collect(&mut self, cx: &mut Context<Self>) {
         let others = || self.reported.iter().enumerate().filter(|(at, _)| *at != self.me.index());
         let everywhere = |(by, &known): (usize, &u32)| {
@@ -60,8 +58,7 @@ mod tests {
 
     type Node = SharedText<Settings>;
 
-    /// Three nodes type, erase, report and drop letters, while messages arrive in any order, twice or
-    /// never.
+    /// Three nodes edit the text and collect tombstones while messages are reordered, duplicated and lost.
     #[test]
     fn the_invariants_hold_while_letters_are_dropped() {
         let settings = Settings { collect_tombstones: true, ..Settings::default() };
@@ -69,7 +66,9 @@ mod tests {
         let mut collected = 0;
         for seed in 0..100 {
             let mut draw = Key::new(seed).draw();
-            let mut below = |most: usize| u32::try_from(draw.below(most as u64)).expect("small");
+            let mut below = |most: usize| {
+                u32::try_from(draw.below(most as u64)).expect("the number fits in 32 bits")
+            };
             let mut nodes = [0, 1, 2].map(|me| Node::new(NodeId(me), &cluster));
             let mut invariants: [Box<dyn Invariant<Node>>; 3] = [
                 Box::new(SameEditsSameText::default()),
@@ -81,7 +80,7 @@ mod tests {
                 let (mut me, does) = (below(3), below(10));
                 if does > 3 && !messages.is_empty() {
                     let at = below(messages.len()) as usize;
-                    // One of five messages arrives again later, and one of five never.
+                    // One in five messages is duplicated, and one in five is lost.
                     let again = messages[at].clone();
                     let (from, to, message) = messages.swap_remove(at);
                     let fate = below(5);
@@ -121,7 +120,7 @@ mod tests {
         assert!(collected > 100, "{collected}");
     }
 
-    /// Judges a step, and takes its messages.
+    /// Checks a step against the invariants, and queues the messages that it sent.
     fn check(
         invariants: &mut [Box<dyn Invariant<Node>>],
         nodes: &[Node; 3],

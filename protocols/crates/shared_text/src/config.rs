@@ -6,13 +6,13 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The first settings of a node. Scenarios set [`Settings`], which has more.
+/// The originally released subset of a node's configuration. Scenarios use [`Settings`], which has more options.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The interval at which a node asks another one for the edits that it lacks.
+    /// How often a node asks a random peer for missing edits.
     pub anti_entropy: Duration,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -22,29 +22,29 @@ impl Default for Config {
     }
 }
 
-/// All settings of a node.
+/// The full configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Settings {
-    /// The interval at which a node turns to another one, for the edits that one of them lacks.
+    /// How often a node exchanges missing edits with a random peer.
     pub anti_entropy: Duration,
-    /// The data that nodes send each other.
+    /// Whether nodes send individual edits or their full state.
     pub spread: Spread,
     /// Whether a node drops an erased letter once every node knows that it is erased.
     pub collect_tombstones: bool,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
-/// The data that nodes send each other.
+/// How nodes propagate edits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Spread {
-    /// Each edit at once, and later those that were lost.
+    /// Broadcasts each edit immediately, and resends lost edits later.
     Edits,
-    /// The whole state at intervals. The receiver merges it with its own.
+    /// Periodically sends the full state, which the receiver merges with its own.
     State,
 }
 
@@ -60,7 +60,7 @@ impl From<Config> for Settings {
     }
 }
 
-/// A config of a node: [`Config`] or [`Settings`].
-pub trait Configures: Copy + Debug + Into<Settings> + 'static {}
+/// A type that can configure a node: either [`Config`] or [`Settings`].
+pub trait NodeConfig: Copy + Debug + Into<Settings> + 'static {}
 
-impl<C: Copy + Debug + Into<Settings> + 'static> Configures for C {}
+impl<C: Copy + Debug + Into<Settings> + 'static> NodeConfig for C {}

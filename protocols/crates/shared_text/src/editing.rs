@@ -1,12 +1,12 @@
-//! Requests of the users at a node.
+//! Handles requests from a node's local users.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, Command, Edit, Message, Name, Record, Reply};
-use super::{Configures, SharedText, Spread};
+use super::wire::{Change, Command, Edit, EditId, Message, Record, Reply};
+use super::{NodeConfig, SharedText, Spread};
 
-impl<C: Configures> SharedText<C> {
-    /// Executes a request here and at once, and broadcasts the edits.
+impl<C: NodeConfig> SharedText<C> {
+    /// Executes a request locally without waiting for other nodes, and broadcasts the resulting edits.
     pub(super) fn edit(&mut self, cx: &mut Context<Self>, id: RequestId, command: &Command) {
         if self.done.get(&id.client).is_some_and(|done| *done >= id.number) {
             cx.reached("asked_again");
@@ -25,7 +25,7 @@ impl<C: Configures> SharedText<C> {
         cx.reply(id, Reply::Done);
     }
 
-    /// Types a word, each letter after the one before it.
+    /// Inserts `word` at position `at`, creating one edit per letter.
     fn type_word(&mut self, word: &str, at: u32) -> Rc<[Edit]> {
         let (mut after, before) = self.text.gap(at);
         let letters = word.chars().map(|letter| {
@@ -38,14 +38,14 @@ impl<C: Configures> SharedText<C> {
     }
 
     fn erase(&mut self, letters: u32, at: u32) -> Rc<[Edit]> {
-        let erased: Vec<Name> = self.text.shown_from(at, letters).collect();
+        let erased: Vec<EditId> = self.text.shown_from(at, letters).collect();
         erased.into_iter().map(|letter| self.next_edit(Change::Erase(letter))).collect()
     }
 
-    /// Makes the next edit of this node.
+    /// Creates a local edit with the next sequence number, and applies it.
     fn next_edit(&mut self, change: Change) -> Edit {
         let number = self.known[self.me.index()] + 1;
-        let edit = Edit { name: Name { number, by: self.me }, change };
+        let edit = Edit { name: EditId { number, by: self.me }, change };
         self.apply(&edit);
         edit
     }
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     fn command(text: &str) -> Command {
-        super::super::subject::command(text).expect("a command")
+        super::super::subject::command(text).expect("the command is valid")
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: tie_by_arrival }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: tie_by_arrival }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "shared_text/swarm")]
 #[non_exhaustive]
@@ -55,7 +55,7 @@ pub enum Flaw {
     /// Two letters can be assigned the same position identifier, which makes it impossible to
     /// insert between them.
     ///
-    /// The same, and paths do not say which node chose a digit.
+    /// This is `position_paths` without node IDs in the identifiers.
     #[breaks(keeps_its_place, words_stay_whole)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/between")]
     NoSiteInPath,

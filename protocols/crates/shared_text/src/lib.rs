@@ -3,46 +3,42 @@
 //!
 //! # Guarantees
 //!
-//! Users see their edits at once, with or without a connection. Nodes that know the same edits have
-//! the same text, in whatever order the edits arrived, and in the end every node knows all edits. A
-//! letter stays between the letters that it was typed between, and words that are typed at the same
-//! place at the same time do not interleave.
+//! Users see their own edits immediately, even while offline. Nodes that have received the same edits have the same
+//! text, regardless of arrival order, and every node eventually receives every edit. A letter stays between its
+//! original neighbours, and words typed concurrently at the same position do not interleave.
 //!
 //! # How it works
 //!
-//! An edit cannot name a position such as *the fifth place*, because concurrent edits move it. So
-//! each letter has a name, and is typed *after* one letter and *before* another. An erased letter
-//! keeps its name and its place, so that others can still type beside it; it is only hidden.
+//! An edit cannot refer to a numeric position, because concurrent edits shift positions. Instead, each letter has a
+//! unique ID, and is inserted *after* one letter and *before* another. An erased letter remains as a hidden tombstone,
+//! so that other users can still type next to it.
 //!
-//! The letters are a tree ([`Text`]). A new letter becomes a child of the letter that it is typed
-//! after; or, if that one has children there already, of the next letter. So each word is a branch.
-//! When two users type at one place, their branches have the same parent, and the names decide
-//! which comes first, on every node alike.
+//! The letters form a tree ([`Text`]). A new letter becomes a right child of its left neighbour or, if that letter
+//! already has right children, a left child of its right neighbour. Each word therefore forms a subtree. When two users
+//! type at the same position, their subtrees are siblings, which every node orders by ID.
 //!
-//! A node numbers its edits, and broadcasts each once it is on disk. The receiver ignores an edit
-//! if it lacks an earlier one of that node, or a letter that the edit refers to. At intervals each
-//! node tells another one how many edits of each node it knows, and receives those that it lacks
-//! (*anti-entropy*). So a node that was disconnected catches up.
+//! A node numbers its edits, and broadcasts each one once it is on disk. A receiver ignores an edit if it is missing an
+//! earlier edit from the same node, or a letter that the edit refers to. Each node periodically sends its version
+//! vector to a peer, which replies with the missing edits (*anti-entropy*). This is how a disconnected node catches up.
 //!
-//! With [`Spread::State`], nodes send no single edits, but at intervals their whole state: all edits.
-//! The receiver merges it with its own, as a union of sets, so a state may arrive in any order, and
-//! any number of times.
+//! With [`Spread::State`], nodes periodically send their entire set of edits instead of individual ones. The receiver
+//! takes the union with its own set, so states can safely be reordered or duplicated.
 //!
-//! With [`Settings::collect_tombstones`], a node drops an erased letter once every node has the
-//! erasure on disk. So the text needs room for what it shows, and not for its whole past.
+//! With [`Settings::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory
+//! use then depends on the visible text rather than on its entire history.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered;
-//! nodes may be disconnected for long. No node is Byzantine, and no node joins or leaves. Clocks do
-//! not matter.
+//! Nodes may crash and restart with their disks intact, or be disconnected for a long time. They are not Byzantine, and
+//! the membership is fixed. Messages may be lost, delayed, duplicated or reordered. The protocol does not rely on
+//! clocks.
 //!
 //! # Differences from the paper
 //!
 //! * The paper leaves the delivery of edits to other layers.
-//! * An edit names both neighbours of a letter, so that the invariants know where it was typed.
-//! * Where erased letters are dropped, a letter is typed beside visible ones only. In the paper its
-//!   next neighbour may be an erased one, which then could never be dropped.
+//! * An edit records both of a letter's neighbours, so that the invariants can check where it was typed.
+//! * When tombstones are collected, a new letter's neighbours are always visible letters. In the paper, the right
+//!   neighbour may be a tombstone, which could then never be discarded.
 //!
 //! # Read first
 //!
@@ -54,6 +50,7 @@
 mod checks;
 mod collecting;
 mod config;
+mod edit_map;
 mod editing;
 pub mod flaw;
 mod order;
@@ -74,42 +71,47 @@ pub use self::checks::{
     AnsweredIsKept, Editor, FewTombstones, KeepsItsPlace, OneEditPerName, SameEditsSameText,
     ShowsWhatWasTyped, WordsStayWhole,
 };
-pub use self::config::{Config, Configures, Settings, Spread};
+pub use self::config::{Config, NodeConfig, Settings, Spread};
 pub use self::released::Flaw;
 pub use self::subject::{CollaborativeText, WrittenTogether};
 pub use self::text::{Letter, Text};
-pub use self::wire::{Change, Command, Edit, Message, Name, Record, Reply, Side, Timer};
+pub use self::wire::{Change, Command, Edit, EditId, Message, Record, Reply, Side, Timer};
+
+/// The released name of [`NodeConfig`].
+pub use self::config::NodeConfig as Configures;
+/// The released name of [`EditId`].
+pub use self::wire::EditId as Name;
 
 sim_protocol_parts::engine!(CollaborativeText);
 
-/// A node with a copy of the text. Its config is a [`Config`], or has all [`Settings`].
+/// A node with a copy of the text. `C` is either [`Config`] or [`Settings`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SharedText<C = Config> {
     me: NodeId,
     config: C,
-    /// Its flaw, if any.
+    /// The flaw enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     text: Text,
-    /// The known edits that some node may lack, each behind those that it builds on.
+    /// The applied edits that a peer may still need, in causal order.
     edits: Vec<Edit>,
-    /// The number of known edits of each node. They are its first ones.
+    /// The version vector: how many consecutive edits from each node have been applied.
     known: Vec<u32>,
-    /// The last request of each client that changed the text here.
-    done: BTreeMap<ClientId, u32>,
-    /// For each node, the number of edits of each node that it reported to have on disk.
+    /// For each client, the number of the last request that changed the text at this node.
+    done: SortedMap<ClientId, u32>,
+    /// For each peer, the version vector that it has reported as durable.
     reported: Vec<Vec<u32>>,
-    /// The number of edits of each node that all nodes have, and that this one has dropped.
+    /// The version vector of the edits that have been discarded because every node has them.
     collected: Vec<u32>,
 }
 
-impl<C: Configures> SharedText<C> {
+impl<C: NodeConfig> SharedText<C> {
     /// This node's copy of the text.
     #[must_use]
     pub const fn text(&self) -> &Text {
         &self.text
     }
 
-    /// The number of known edits of each node.
+    /// Returns the version vector: how many edits from each node have been applied.
     #[must_use]
     pub fn known(&self) -> &[u32] {
         &self.known
@@ -120,7 +122,7 @@ impl<C: Configures> SharedText<C> {
     }
 }
 
-impl<C: Configures> HasCopy for SharedText<C> {
+impl<C: NodeConfig> HasCopy for SharedText<C> {
     type Copy = String;
 
     fn copy(&self) -> String {
@@ -128,7 +130,7 @@ impl<C: Configures> HasCopy for SharedText<C> {
     }
 }
 
-impl<C: Configures> Protocol for SharedText<C> {
+impl<C: NodeConfig> Protocol for SharedText<C> {
     type Config = C;
     type Message = Message;
     type Timer = Timer;
@@ -148,7 +150,7 @@ impl<C: Configures> Protocol for SharedText<C> {
             flaw,
             text: Text::new(collect_tombstones, flaw),
             edits: Vec::new(),
-            done: BTreeMap::new(),
+            done: SortedMap::new(),
             reported: vec![known.clone(); reporting],
             collected: vec![0; reporting],
             known,
@@ -165,7 +167,7 @@ impl<C: Configures> Protocol for SharedText<C> {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.ask_another(cx);
+        self.sync_with_peer(cx);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
@@ -180,7 +182,7 @@ impl<C: Configures> Protocol for SharedText<C> {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Timer::AntiEntropy: Timer) {
-        self.ask_another(cx);
+        self.sync_with_peer(cx);
     }
 
     fn kind(message: &Message) -> Kind {

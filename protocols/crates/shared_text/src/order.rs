@@ -1,59 +1,59 @@
-//! The order of the letters, as a B-tree that counts the visible ones: any place is found in
-//! logarithmic time. Each leaf has its part of the text, so that the whole is put together quickly.
+//! The sequence of letters, stored as a counted B-tree so that any position can be found in logarithmic time. Each leaf
+//! caches its part of the visible text, which makes assembling the whole text fast.
 
 use super::wire::Side;
 
-/// The most entries of a node.
-const MOST: usize = 32;
+/// The maximum number of entries in a B-tree node.
+const MAX_ENTRIES: usize = 32;
 
-/// Letters in reading order. Each is a number, chosen by the owner.
+/// Letters in reading order, each identified by a number that the caller chooses.
 #[derive(Clone, Debug)]
-pub(super) struct Order {
+pub(super) struct LetterSequence {
     nodes: Vec<Node>,
     root: u32,
-    /// Nodes that became empty, for reuse.
+    /// Indexes of empty nodes that can be reused.
     unused: Vec<u32>,
-    /// The place of each letter.
-    places: Vec<Place>,
+    /// The location of each letter in the tree.
+    places: Vec<LetterLocation>,
 }
 
 #[derive(Clone, Debug)]
 struct Node {
     parent: Option<u32>,
     is_leaf: bool,
-    /// The letters of a leaf; nodes, otherwise.
+    /// Letters if this is a leaf, or child nodes otherwise.
     entries: Vec<u32>,
-    below: Count,
+    below: LetterCount,
     /// The visible letters of a leaf.
     text: String,
 }
 
 #[derive(Clone, Copy, Default, Debug)]
-struct Count {
+struct LetterCount {
     letters: u32,
     visible: u32,
 }
 
 #[derive(Clone, Copy, Default, Debug)]
-struct Place {
+struct LetterLocation {
     leaf: Option<u32>,
-    /// The letter as it is read, if it is visible.
+    /// The character, or `None` if the letter is hidden.
     visible: Option<char>,
 }
 
-impl Order {
-    /// The order of one hidden letter, 0.
+impl LetterSequence {
+    /// Creates a sequence that contains only the hidden letter 0.
     pub(super) fn new() -> Self {
-        let below = Count { letters: 1, visible: 0 };
+        let below = LetterCount { letters: 1, visible: 0 };
         let leaf =
             Node { parent: None, is_leaf: true, entries: vec![0], below, text: String::new() };
-        let place = Place { leaf: Some(0), visible: None };
+        let place = LetterLocation { leaf: Some(0), visible: None };
         Self { nodes: vec![leaf], root: 0, unused: Vec::new(), places: vec![place] }
     }
 
     /// The number of letters, and how many of them are visible.
     pub(super) fn size(&self) -> (usize, usize) {
-        let Count { letters, visible } = self.nodes[self.root as usize].below;
+        let LetterCount { letters, visible } = self.nodes[self.root as usize].below;
         (letters as usize, visible as usize)
     }
 
@@ -65,30 +65,34 @@ impl Order {
         self.places.get(letter as usize).and_then(|place| place.leaf)
     }
 
-    /// Inserts a visible letter beside another one.
-    pub(super) fn insert(&mut self, letter: u32, reads: char, side: Side, beside: u32) {
-        let leaf = self.leaf(beside).expect("the other letter is there");
+    /// Inserts a visible letter on the given side of the letter `beside`.
+    pub(super) fn insert(&mut self, letter: u32, character: char, side: Side, beside: u32) {
+        let leaf = self.leaf(beside).expect("the neighbour is in the sequence");
         let entries = &mut self.nodes[leaf as usize].entries;
         let at = place_of(entries, beside) + usize::from(side == Side::After);
         entries.insert(at, letter);
         let length = self.places.len().max(letter as usize + 1);
-        self.places.resize(length, Place::default());
-        self.places[letter as usize] = Place { leaf: Some(leaf), visible: Some(reads) };
+        self.places.resize(length, LetterLocation::default());
+        self.places[letter as usize] =
+            LetterLocation { leaf: Some(leaf), visible: Some(character) };
         self.count(leaf, |below| {
             below.letters += 1;
             below.visible += 1;
         });
-        self.spell(leaf);
+        let offset = self.text_offset(leaf, at);
+        self.nodes[leaf as usize].text.insert(offset, character);
         self.split_if_full(leaf);
     }
 
-    /// Hides a letter, which keeps its place.
+    /// Hides a letter without removing it from the sequence.
     pub(super) fn hide(&mut self, letter: u32) {
         let place = &mut self.places[letter as usize];
         if let Some(leaf) = place.leaf.filter(|_| place.visible.is_some()) {
             place.visible = None;
             self.count(leaf, |below| below.visible -= 1);
-            self.spell(leaf);
+            let at = place_of(&self.nodes[leaf as usize].entries, letter);
+            let offset = self.text_offset(leaf, at);
+            self.nodes[leaf as usize].text.remove(offset);
         }
     }
 
@@ -104,7 +108,7 @@ impl Order {
             self.unused.push(node);
             (node, entry) = (parent, node);
         }
-        // Without this, the tree would keep the depth that it had when it was largest.
+        // Collapse roots with a single child, so that the tree gets shallower as it shrinks.
         while let Node { is_leaf: false, entries, .. } = &self.nodes[self.root as usize]
             && let &[only] = entries.as_slice()
         {
@@ -114,17 +118,17 @@ impl Order {
         }
     }
 
-    /// The visible letter behind so many others.
+    /// Returns the `nth` visible letter, counting from zero.
     pub(super) fn visible(&self, nth: usize) -> Option<u32> {
         self.find(nth, |count| count.visible)
     }
 
-    /// The letter behind so many others, visible or not.
+    /// Returns the `nth` letter, counting from zero and including hidden letters.
     pub(super) fn letter(&self, nth: usize) -> Option<u32> {
         self.find(nth, |count| count.letters)
     }
 
-    fn find(&self, nth: usize, of: impl Fn(Count) -> u32) -> Option<u32> {
+    fn find(&self, nth: usize, of: impl Fn(LetterCount) -> u32) -> Option<u32> {
         let mut left = u32::try_from(nth).ok()?;
         let mut node = &self.nodes[self.root as usize];
         loop {
@@ -141,15 +145,15 @@ impl Order {
         }
     }
 
-    /// The number of letters before this one.
+    /// Returns the position of `letter`, including hidden letters in the count.
     pub(super) fn index(&self, letter: u32) -> Option<usize> {
         let (mut entry, mut at) = (letter, self.leaf(letter));
         let mut before = 0;
         while let Some(index) = at {
             let node = &self.nodes[index as usize];
             let earlier = &node.entries[..place_of(&node.entries, entry)];
-            let letters = earlier.iter().map(|&entry| self.below(node.is_leaf, entry).letters);
-            before += letters.sum::<u32>() as usize;
+            let letters = earlier.iter().map(|&entry| self.nodes[entry as usize].below.letters);
+            before += if node.is_leaf { earlier.len() } else { letters.sum::<u32>() as usize };
             (entry, at) = (index, node.parent);
         }
         self.has(letter).then_some(before)
@@ -160,7 +164,7 @@ impl Order {
         self.leaves().flat_map(|leaf| leaf.entries.iter().copied())
     }
 
-    /// The visible letters, as they are read.
+    /// Returns the visible text.
     pub(super) fn text(&self) -> String {
         let mut text = String::with_capacity(self.size().1);
         text.extend(self.leaves().map(|leaf| leaf.text.as_str()));
@@ -182,24 +186,30 @@ impl Order {
         })
     }
 
-    /// Puts the text of a leaf together.
-    fn spell(&mut self, leaf: u32) {
+    /// Returns the byte offset of entry `at` in the cached text of a leaf.
+    fn text_offset(&self, leaf: u32, at: usize) -> usize {
+        let earlier = self.nodes[leaf as usize].entries[..at].iter();
+        earlier.filter_map(|letter| self.places[*letter as usize].visible).map(char::len_utf8).sum()
+    }
+
+    /// Rebuilds the cached text of a leaf.
+    fn rebuild_text(&mut self, leaf: u32) {
         let Node { entries, text, .. } = &mut self.nodes[leaf as usize];
         text.clear();
         text.extend(entries.iter().filter_map(|letter| self.places[*letter as usize].visible));
     }
 
-    fn below(&self, is_letter: bool, entry: u32) -> Count {
+    fn below(&self, is_letter: bool, entry: u32) -> LetterCount {
         if is_letter {
             let visible = self.places[entry as usize].visible.is_some().into();
-            Count { letters: 1, visible }
+            LetterCount { letters: 1, visible }
         } else {
             self.nodes[entry as usize].below
         }
     }
 
-    /// Changes the counts of a node and of all above it.
-    fn count(&mut self, node: u32, change: impl Fn(&mut Count)) {
+    /// Applies `change` to the counts of `node` and all of its ancestors.
+    fn count(&mut self, node: u32, change: impl Fn(&mut LetterCount)) {
         let mut next = Some(node);
         while let Some(node) = next {
             let node = &mut self.nodes[node as usize];
@@ -210,10 +220,10 @@ impl Order {
 
     fn split_if_full(&mut self, full: u32) {
         let Node { parent, is_leaf, entries, below, .. } = &mut self.nodes[full as usize];
-        if entries.len() <= MOST {
+        if entries.len() <= MAX_ENTRIES {
             return;
         }
-        let (is_leaf, entries, all) = (*is_leaf, entries.split_off(MOST / 2), *below);
+        let (is_leaf, entries, all) = (*is_leaf, entries.split_off(MAX_ENTRIES / 2), *below);
         let parent = match *parent {
             Some(parent) => parent,
             None => {
@@ -224,7 +234,7 @@ impl Order {
                 self.root
             }
         };
-        let mut below = Count::default();
+        let mut below = LetterCount::default();
         for &entry in &entries {
             let count = self.below(is_leaf, entry);
             below.letters += count.letters;
@@ -244,8 +254,8 @@ impl Order {
         rest.letters -= below.letters;
         rest.visible -= below.visible;
         if is_leaf {
-            self.spell(full);
-            self.spell(new);
+            self.rebuild_text(full);
+            self.rebuild_text(new);
         }
         let siblings = &mut self.nodes[parent as usize].entries;
         siblings.insert(place_of(siblings, full) + 1, new);
@@ -263,7 +273,7 @@ impl Order {
 }
 
 fn place_of(entries: &[u32], entry: u32) -> usize {
-    entries.iter().position(|it| *it == entry).expect("a node has its entries")
+    entries.iter().position(|other| *other == entry).expect("an entry is listed in its parent node")
 }
 
 #[cfg(test)]
@@ -275,13 +285,14 @@ mod tests {
     #[test]
     fn it_agrees_with_a_plain_list_through_all_changes() {
         let mut draw = Key::new(1).draw();
-        let mut order = Order::new();
+        let mut order = LetterSequence::new();
         let mut list = vec![(0, false)];
         let mut letters = 1;
         let read = |letter| char::from_u32(u32::from('a') + letter % 100).expect("a letter");
-        // It grows to a thousand letters and shrinks to a handful, twice.
+        // The sequence grows to a thousand letters and shrinks to a handful, twice.
         for step in 0..8_000 {
-            let at = usize::try_from(draw.below(list.len() as u64)).expect("an index");
+            let at =
+                usize::try_from(draw.below(list.len() as u64)).expect("the index fits in usize");
             let is_growing = step / 2_000 % 2 == 0;
             if draw.below(10) < if is_growing { 8 } else { 1 } || list.len() == 1 {
                 let side = if at == 0 || draw.below(2) == 0 { Side::After } else { Side::Before };

@@ -1,23 +1,23 @@
-//! Position paths: the order of the letters in Logoot (Weiss, Urso and Molli 2009).
+//! Orders letters by position identifiers (paths), as Logoot does (Weiss, Urso and Molli 2009).
 //!
-//! A letter has a path between those of its neighbours, and the text is sorted by path. Users who
-//! type at one place choose the same digits, so their words interleave letter by letter. Here an
-//! edit names the neighbours, and each node computes the path from theirs.
+//! Each letter is assigned a path between those of its neighbours, and the text is sorted by path. Users who type at
+//! the same position choose the same digits, so their words interleave letter by letter. In this implementation an edit
+//! contains only the neighbours, from which each node computes the path.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::Name;
+use super::wire::EditId;
 
 /// A digit, and the node that chose it.
-type Step = (u32, NodeId);
+type PathSegment = (u32, NodeId);
 
 /// The paths of all letters.
 #[derive(Clone, Debug)]
 pub(super) struct Positions {
-    paths: BTreeMap<Name, Vec<Step>>,
-    order: BTreeSet<(Vec<Step>, Name)>,
-    /// Whether each step has its node. Flawed without: two letters can have the same path, and
-    /// there is no other path between them.
+    paths: BTreeMap<EditId, Vec<PathSegment>>,
+    order: BTreeSet<(Vec<PathSegment>, EditId)>,
+    /// Whether each path segment includes a node ID. Without one, two letters can get the same path, leaving no room
+    /// between them.
     has_sites: bool,
 }
 
@@ -26,27 +26,36 @@ impl Positions {
         Self { paths: BTreeMap::new(), order: BTreeSet::new(), has_sites }
     }
 
-    /// Places a letter between two others, and returns the one before it.
-    pub(super) fn insert(&mut self, letter: Name, after: Name, before: Option<Name>) -> Name {
+    /// Assigns `letter` a path between its neighbours, and returns the letter that now precedes it.
+    pub(super) fn insert(
+        &mut self,
+        letter: EditId,
+        after: EditId,
+        before: Option<EditId>,
+    ) -> EditId {
         let site = if self.has_sites { letter.by } else { NodeId(0) };
-        let path = |letter: Name| self.paths.get(&letter).map(Vec::as_slice);
+        let path = |letter: EditId| self.paths.get(&letter).map(Vec::as_slice);
         let path = between(path(after).unwrap_or_default(), before.and_then(path), site);
         let entry = (path.clone(), letter);
         let last = self.order.range(..&entry).next_back().map(|(_, last)| *last);
         self.paths.insert(letter, path);
         self.order.insert(entry);
-        last.unwrap_or(Name::BEGINNING)
+        last.unwrap_or(EditId::BEGINNING)
     }
 
-    pub(super) fn remove(&mut self, letter: Name) {
+    pub(super) fn remove(&mut self, letter: EditId) {
         if let Some(path) = self.paths.remove(&letter) {
             self.order.remove(&(path, letter));
         }
     }
 }
 
-/// A path between two others.
-fn between(left: &[Step], mut right: Option<&[Step]>, site: NodeId) -> Vec<Step> {
+/// Returns a path that sorts between `left` and `right`.
+fn between(
+    left: &[PathSegment],
+    mut right: Option<&[PathSegment]>,
+    site: NodeId,
+) -> Vec<PathSegment> {
     let mut path = Vec::new();
     loop {
         let lower = left.get(path.len()).copied();
@@ -56,8 +65,8 @@ fn between(left: &[Step], mut right: Option<&[Step]>, site: NodeId) -> Vec<Step>
             path.push((digit, site));
             return path;
         }
-        // There is no room for a digit here, so the path goes on below that of its left neighbour,
-        // or at the lower end of its right one.
+        // No digit fits at this level, so descend: follow the left neighbour's path, or else stay below the right
+        // neighbour's.
         let step = lower.or_else(|| upper.filter(|(digit, _)| *digit == 0)).unwrap_or((0, site));
         if upper != Some(step) {
             right = None;
@@ -75,10 +84,11 @@ mod tests {
     #[test]
     fn there_is_a_path_between_any_two() {
         let mut draw = Key::new(1).draw();
-        let mut paths: Vec<Vec<Step>> = Vec::new();
+        let mut paths: Vec<Vec<PathSegment>> = Vec::new();
         for _ in 0..2_000 {
-            let at = usize::try_from(draw.below(paths.len() as u64 + 1)).expect("an index");
-            // Often at one place, where it gets tight.
+            let at = usize::try_from(draw.below(paths.len() as u64 + 1))
+                .expect("the index fits in usize");
+            // Insert at the same position half of the time, to exhaust the digits there.
             let at = if draw.below(2) == 0 { at } else { at.min(1) };
             let site = NodeId(u32::try_from(draw.below(3)).expect("a node"));
             let left = at.checked_sub(1).map_or(&[][..], |left| &paths[left]);

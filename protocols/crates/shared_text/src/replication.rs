@@ -1,24 +1,24 @@
-//! Replication: every edit reaches all nodes, and is applied after those that it builds on.
+//! Replication, which delivers every edit to all nodes and applies it after its dependencies.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, Edit, Message, Name, Record, Timer};
-use super::{Configures, Settings, SharedText, Spread};
+use super::wire::{Change, Edit, EditId, Message, Record, Timer};
+use super::{NodeConfig, Settings, SharedText, Spread};
 
 /// The result of receiving an edit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Received {
+pub(super) enum ApplyOutcome {
     /// The edit was applied.
     New,
-    /// The edit was known.
+    /// The edit had already been applied.
     Known,
-    /// The edit builds on one that is not known yet.
+    /// The edit depends on another edit that has not arrived yet.
     TooEarly,
 }
 
-impl<C: Configures> SharedText<C> {
-    /// Asks another node for the edits that this one lacks, or sends it the state.
-    pub(super) fn ask_another(&mut self, cx: &mut Context<Self>) {
+impl<C: NodeConfig> SharedText<C> {
+    /// Asks a random peer for missing edits, or sends it the full state, depending on the configuration.
+    pub(super) fn sync_with_peer(&mut self, cx: &mut Context<Self>) {
         let Settings { spread, collect_tombstones, anti_entropy, .. } = self.settings();
         let another = cx.sample(1);
         if collect_tombstones {
@@ -33,16 +33,16 @@ impl<C: Configures> SharedText<C> {
         cx.set_timer(Timer::AntiEntropy, anti_entropy);
     }
 
-    /// Reports the known edits to other nodes, and so asks for those that this one lacks.
+    /// Sends this node's version vector to peers, which reply with any missing edits.
     fn report(&self, cx: &mut Context<Self>, to: NodeSet) {
         if self.settings().collect_tombstones {
-            // The others rely on it that this node will never forget an edit that it reports.
+            // Peers discard tombstones based on this report, so the reported edits must survive a crash.
             cx.flush();
         }
         cx.multicast(to, Message::Known(self.known.as_slice().into()));
     }
 
-    /// Another node knows so many edits of each node, and asks for the others.
+    /// Handles a peer's version vector by sending the edits that the peer is missing.
     pub(super) fn on_known(&mut self, cx: &mut Context<Self>, from: NodeId, known: &[u32]) {
         let Settings { spread, collect_tombstones, .. } = self.settings();
         if collect_tombstones {
@@ -51,7 +51,7 @@ impl<C: Configures> SharedText<C> {
         if spread == Spread::State {
             return;
         }
-        // The latest edits are the last ones, so the search ends with the oldest missing one.
+        // Search backwards from the newest edit, and stop once all missing edits have been found.
         let missing = self.known.iter().zip(known).map(|(has, had)| has.saturating_sub(*had));
         let missing = missing.map(|edits| edits as usize).sum();
         let lacks = |edit: &&Edit| edit.name.number > known[edit.name.by.index()];
@@ -59,38 +59,37 @@ impl<C: Configures> SharedText<C> {
             self.edits.iter().rev().filter(lacks).take(missing).copied().collect();
         edits.reverse();
         if edits.is_empty() {
-            // A node that is only behind asks in return. So an edit spreads from both ends, and
-            // reaches all nodes after a logarithmic number of rounds.
+            // If this node is the one that is behind, ask the peer in return. Edits then spread by both push and pull,
+            // reaching all nodes in a logarithmic number of rounds.
             if self.known.iter().zip(known).any(|(has, other)| has < other) {
                 self.report(cx, NodeSet::from_iter([from]));
             }
         } else {
-            self.tell_again(cx, from, edits);
+            self.resend(cx, from, edits);
         }
     }
 
-    /// Another node sends edits.
+    /// Applies and stores edits received from a peer.
     pub(super) fn on_edits(&mut self, cx: &mut Context<Self>, edits: &[Edit]) {
         let mut new = Vec::new();
         for edit in edits {
             match self.apply(edit) {
-                Received::New => {
+                ApplyOutcome::New => {
                     self.note_concurrency(cx, edit);
                     new.push(*edit);
                 }
-                Received::Known => cx.reached("heard_again"),
-                // Anti-entropy will bring this edit again, together with the missing ones.
-                Received::TooEarly => cx.reached("heard_too_early"),
+                ApplyOutcome::Known => cx.reached("heard_again"),
+                // Anti-entropy will deliver this edit again, together with its dependencies.
+                ApplyOutcome::TooEarly => cx.reached("heard_too_early"),
             }
         }
         if !new.is_empty() {
-            // No flush: the node that made the edits has them on disk, so anti-entropy brings them
-            // again after a crash.
+            // No flush is needed: the author has these edits on disk, so anti-entropy redelivers them after a crash.
             cx.write(Record { edits: new.into(), asked: None });
         }
     }
 
-    /// Notes edits that were made concurrently at one place.
+    /// Records coverage points for concurrent edits at the same position.
     fn note_concurrency(&self, cx: &mut Context<Self>, edit: &Edit) {
         let Change::Type { after, before, side, .. } = edit.change else { return };
         if self.text.is_contested(after, before, side) {
@@ -101,25 +100,25 @@ impl<C: Configures> SharedText<C> {
         }
     }
 
-    /// Applies an edit once, and only after those that it builds on.
-    pub(super) fn apply(&mut self, edit: &Edit) -> Received {
-        let Name { number, by } = edit.name;
+    /// Applies an edit, unless it is a duplicate or its dependencies are missing.
+    pub(super) fn apply(&mut self, edit: &Edit) -> ApplyOutcome {
+        let EditId { number, by } = edit.name;
         let known = self.known[by.index()];
         if number <= known {
             self.known[by.index()] = self.known_after_copy(known);
-            return Received::Known;
+            return ApplyOutcome::Known;
         }
         if !self.is_next(number, known) || !self.change(edit) {
-            return Received::TooEarly;
+            return ApplyOutcome::TooEarly;
         }
         self.known[by.index()] = number;
         self.edits.push(*edit);
-        Received::New
+        ApplyOutcome::New
     }
 
     /// Whether every letter that an edit refers to is known.
     pub(super) fn knows_letters_of(&self, edit: &Edit) -> bool {
-        let knows = |letter: Name| letter.number <= self.known[letter.by.index()];
+        let knows = |letter: EditId| letter.number <= self.known[letter.by.index()];
         match edit.change {
             Change::Type { after, before, .. } => knows(after) && before.is_none_or(knows),
             Change::Erase(letter) => knows(letter),
@@ -155,12 +154,12 @@ mod tests {
         other.hears(0, a);
         typed(&mut writer, 2, "b", 1);
         assert!(other.rings(Timer::AntiEntropy)[0].ends_with("Known([1, 0, 0])"));
-        let told = writer.hears(1, Message::Known([1, 0, 0].into()));
-        assert_eq!(told, ["reached told_again", "-> n1 Edits(b 2/n0 after 1/n0)"]);
+        let effects = writer.hears(1, Message::Known([1, 0, 0].into()));
+        assert_eq!(effects, ["reached told_again", "-> n1 Edits(b 2/n0 after 1/n0)"]);
         assert!(writer.hears(1, Message::Known([2, 0, 0].into())).is_empty());
-        // It is behind, and asks in return.
-        let told = other.hears(0, Message::Known([2, 0, 0].into()));
-        assert_eq!(told, ["-> {n0} Known([1, 0, 0])"]);
+        // The receiver is behind, so it replies with its own version vector.
+        let effects = other.hears(0, Message::Known([2, 0, 0].into()));
+        assert_eq!(effects, ["-> {n0} Known([1, 0, 0])"]);
     }
 
     #[test]
@@ -201,7 +200,7 @@ mod tests {
         };
         nodes[0].hears(1, Message::Known([4, 0, 0].into()));
         assert_eq!(tombstones(&mut nodes), 1, "the third node has not reported");
-        // It had typed something before, perhaps beside the erased letter.
+        // The third node made an edit before reporting, possibly next to the erased letter.
         nodes[0].hears(2, Message::Known([4, 0, 1].into()));
         assert_eq!(tombstones(&mut nodes), 1, "an edit of the third node is missing");
         let d = Message::Edits(nodes[2].edits[4..].into());
@@ -217,7 +216,7 @@ mod tests {
         let (a, b) = (typed(&mut writer, 1, "a", 0), typed(&mut writer, 2, "b", 0));
         let mut flawed = node(1, Some(Flaw::TakesTheLatest));
         let hears_b = flawed.hears(0, b);
-        assert_eq!(hears_b[0], "reached heard_too_early", "it stands before a");
+        assert_eq!(hears_b[0], "reached heard_too_early", "b depends on a");
         flawed.hears(0, a);
         let erases = typed(&mut writer, 3, "c", 9);
         flawed.hears(0, erases);

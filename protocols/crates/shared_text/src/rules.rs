@@ -1,16 +1,17 @@
-//! The rules on which the text rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::positions::Positions;
 use super::text::Text;
-use super::wire::{Change, Edit, Message, Name, Record, Side};
-use super::{Configures, SharedText, Spread};
+use super::wire::{Change, Edit, EditId, Message, Record, Side};
+use super::{NodeConfig, SharedText, Spread};
 
-/// Edits.
-impl<C: Configures> SharedText<C> {
-    /// An edit is on disk before other nodes hear of it: after a crash, this node must not give its name to another letter.
+/// Rules for edits.
+impl<C: NodeConfig> SharedText<C> {
+    /// Makes edits durable before they are broadcast, so that this node cannot reuse their IDs after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, edits: Record) {
         cx.write(edits);
@@ -19,38 +20,40 @@ impl<C: Configures> SharedText<C> {
         }
     }
 
-    /// Sends edits again that another node lacks: the first message may be lost.
+    /// Resends the edits that a peer is missing, because the original broadcast may have been lost.
     #[track_caller]
-    pub(super) fn tell_again(&self, cx: &mut Context<Self>, to: NodeId, edits: Vec<Edit>) {
+    pub(super) fn resend(&self, cx: &mut Context<Self>, to: NodeId, edits: Vec<Edit>) {
         if self.flaw != Some(Flaw::TellsOnce) {
             cx.reached("told_again");
             cx.send(to, Message::Edits(edits.into()));
         }
     }
 
-    /// Merges the edits of another node, or its whole state, into the own ones, which it may lack.
+    /// Merges a peer's edits or full state. Local edits must be kept, because the peer may not have them.
     #[track_caller]
     pub(super) fn merge(&mut self, cx: &mut Context<Self>, edits: &[Edit]) {
-        if self.flaw == Some(Flaw::ReplacesTheState) && self.settings().spread == Spread::State {
-            self.text = Text::new(false, None);
-            self.edits.clear();
-            self.known.fill(0);
+        if self.flaw != Some(Flaw::ReplacesTheState) || self.settings().spread != Spread::State {
+            return self.on_edits(cx, edits);
         }
+        self.text = Text::new(false, None);
+        self.edits.clear();
+        self.known.fill(0);
         self.on_edits(cx, edits);
     }
 
-    /// A copy of a known edit changes nothing. Returns the number of known edits of its node.
+    /// Returns the author's version vector entry after a duplicate edit arrives. A duplicate must leave it unchanged.
     pub(super) fn known_after_copy(&self, known: u32) -> u32 {
-        if self.flaw == Some(Flaw::CountsCopies) { known + 1 } else { known }
+        if self.flaw != Some(Flaw::CountsCopies) { known } else { known + 1 }
     }
 
-    /// The edits of a node are applied in their order: one that is skipped would never be sent again.
+    /// Returns whether `number` is the next edit from its node. Edits must be applied in order, because a skipped edit
+    /// would never be resent.
     pub(super) fn is_next(&self, number: u32, known: u32) -> bool {
         number == known + 1 || self.flaw == Some(Flaw::TakesTheLatest)
     }
 
-    /// Changes the text, if all letters that the edit refers to are known: an erasure may arrive before its letter. Returns
-    /// whether the edit is done.
+    /// Applies `edit` to the text if all letters that it refers to are known, and returns whether it did. The check is
+    /// needed because a deletion can arrive before its letter.
     pub(super) fn change(&mut self, edit: &Edit) -> bool {
         if self.knows_letters_of(edit) {
             self.text.change(edit);
@@ -59,7 +62,7 @@ impl<C: Configures> SharedText<C> {
         self.flaw == Some(Flaw::DropsEarlyErasures) && matches!(edit.change, Change::Erase(_))
     }
 
-    /// Drops the erased letters that no edit can refer to any more, so that the text does not grow for ever.
+    /// Discards the tombstones that no future edit can refer to, so that memory use does not grow forever.
     #[track_caller]
     pub(super) fn clean_up(&mut self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::KeepsTombstones) {
@@ -68,18 +71,20 @@ impl<C: Configures> SharedText<C> {
     }
 }
 
-/// The order of the letters: a tree, in which a word is one branch. Sorted by paths, as in Logoot, words that were typed at
-/// one place interleave, and without its node in each step, a path may stand for two letters.
+/// Returns `None`, because letters should be ordered by the tree, in which each word is a subtree.
+///
+/// With Logoot's paths, words typed at the same position interleave. If the paths omit node IDs, two letters can also
+/// share a path.
 pub(super) fn paths(flaw: Option<Flaw>) -> Option<Positions> {
-    match flaw {
-        Some(Flaw::PositionPaths) => Some(Positions::new(true)),
-        Some(Flaw::NoSiteInPath) => Some(Positions::new(false)),
-        _ => None,
+    if !matches!(flaw, Some(Flaw::PositionPaths | Flaw::NoSiteInPath)) {
+        return None;
     }
+    Some(Positions::new(flaw == Some(Flaw::PositionPaths)))
 }
 
 impl Text {
-    /// Hides an erased letter. It keeps its place, because a user who does not know of the erasure may be typing beside it.
+    /// Hides an erased letter but keeps its tombstone, because a user who has not seen the deletion may be typing next
+    /// to it.
     pub(super) fn hide(&mut self, index: u32) {
         if self.order.has(index) {
             self.order.hide(index);
@@ -89,17 +94,23 @@ impl Text {
         }
     }
 
-    /// The parent of a letter, and its side: the letter that it is typed after, or the next one.
-    pub(super) fn parent(&self, after: Name, before: Option<Name>, side: Side) -> (Name, Side) {
+    /// Returns a new letter's parent, which is one of its two neighbours, and the side on which it is attached.
+    pub(super) fn parent(
+        &self,
+        after: EditId,
+        before: Option<EditId>,
+        side: Side,
+    ) -> (EditId, Side) {
         match (side, before) {
             (Side::Before, Some(before)) => (before, side),
-            // Each letter of a word is sorted by itself among those of all others.
-            (_, None) if self.flaw == Some(Flaw::InterleavesWords) => (Name::BEGINNING, side),
-            _ => (after, side),
+            _ if self.flaw != Some(Flaw::InterleavesWords) || before.is_some() => (after, side),
+            // Every letter becomes a child of the root, so letters are sorted individually instead of as words.
+            _ => (EditId::BEGINNING, side),
         }
     }
 
-    /// The place of a letter among its siblings, which were typed concurrently: by name, and so the same on every node.
+    /// Returns the index at which `letter` belongs among its concurrently typed siblings. Sorting by ID gives the same
+    /// order on every node.
     pub(super) fn place_among(&self, siblings: &[u32], letter: u32) -> usize {
         let key = self.key(letter);
         let place = siblings.partition_point(|other| self.key(*other) < key);

@@ -1,4 +1,4 @@
-//! The shared text as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::SameCopies;
@@ -9,7 +9,7 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    AnsweredIsKept, Config, Configures, FewTombstones, KeepsItsPlace, OneEditPerName,
+    AnsweredIsKept, Config, FewTombstones, KeepsItsPlace, NodeConfig, OneEditPerName,
     SameEditsSameText, Settings, SharedText, ShowsWhatWasTyped, WordsStayWhole,
 };
 
@@ -17,7 +17,7 @@ use super::{
 #[derive(Clone, Copy, Debug)]
 pub struct CollaborativeText;
 
-/// The same, with the settings of [`Config`] alone.
+/// Like [`CollaborativeText`], but limited to the options in [`Config`].
 #[derive(Clone, Copy, Debug)]
 pub struct WrittenTogether;
 
@@ -66,8 +66,8 @@ const OPERATIONS: OperationsOf<WrittenTogether> = Operations {
     ..Operations::NONE
 };
 
-/// A random command of one kind. A word is a letter for its client and the number of the request,
-/// so that words differ. The fewer keys there are, the more often users type at one place.
+/// Generates a random command of the given kind. Each word consists of a letter for the client and the request number,
+/// so that words are distinct. Fewer keys make users type at the same position more often.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
     let at = below(scope.keys, draw);
     match OPERATIONS.names[operation] {
@@ -95,7 +95,7 @@ pub(super) fn command(text: &str) -> Result<Command, String> {
     }
 }
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, and the reason for each.
 const UNJUDGED: &[Point] = &[point(
     "read",
     "a node may be missing any of the other nodes' edits; the nodes' texts are compared \
@@ -119,7 +119,7 @@ const POINTS: &[Point] = &[
     ),
 ];
 
-const fn properties<C: Configures, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {
+const fn properties<C: NodeConfig, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {
     [
         Property::invariant::<SameEditsSameText>(),
         Property::invariant::<ShowsWhatWasTyped>(),

@@ -1,48 +1,49 @@
 //! The text as a tree of letters (Weidner and Kleppmann 2023, §3).
 //!
-//! A letter has children on two sides, before and after it; those on one side are ordered by name.
-//! The text is the in-order traversal: at each letter first the children before it, then the
-//! letter, then the children after it.
+//! Each letter has left and right children, and the children on each side are sorted by ID. The text is the in-order
+//! traversal of the tree: a letter's left subtrees, the letter itself, and then its right subtrees.
 
 use std::sync::OnceLock;
 
 use sim_protocol_parts::prelude::*;
 
+use super::edit_map::EditMap;
 use super::flaw::Flaw;
-use super::order::Order;
+use super::order::LetterSequence;
 use super::positions::Positions;
 use super::rules::paths;
-use super::wire::{Change, Edit, Name, Side};
+use super::wire::{Change, Edit, EditId, Side};
 
-/// The typed letters, each in its place.
+/// A replica of the text, including its tombstones.
 #[derive(Clone)]
 pub struct Text {
-    /// The tree. Letters refer to each other by their index; that of the beginning is 0.
+    /// The nodes of the tree, which refer to each other by index. Index 0 is the root, which marks the start of the
+    /// text.
     tree: Vec<Node>,
-    indexes: BTreeMap<Name, u32>,
+    indexes: EditMap<u32>,
     /// Indexes of dropped letters, for reuse.
     unused: Vec<u32>,
-    pub(super) order: Order,
-    /// The letters in order, if they were asked for since the last change.
+    pub(super) order: LetterSequence,
+    /// A cache for `letters()`, which is cleared on every change.
     listed: OnceLock<Vec<Letter>>,
-    /// Whether erased letters are dropped some day, so that no new one may depend on them.
+    /// Whether tombstones are eventually discarded, in which case new letters must not refer to them.
     drops_erased: bool,
     pub(super) flaw: Option<Flaw>,
-    /// The order by paths, in place of the tree, if the text has such a flaw.
+    /// Logoot paths, which replace the tree order when certain flaws are enabled.
     positions: Option<Positions>,
 }
 
 /// A letter of the text.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Letter {
-    /// Its name.
-    pub name: Name,
+    /// The letter's unique ID.
+    pub name: EditId,
     /// The character.
     pub letter: char,
-    /// Whether it is hidden.
+    /// Whether the letter has been erased.
     pub is_erased: bool,
-    /// The letter that it was typed after.
-    pub after: Name,
+    /// The letter's left neighbour when it was typed.
+    pub after: EditId,
 }
 
 /// A letter in the tree.
@@ -50,12 +51,12 @@ pub struct Letter {
 struct Node {
     letter: Letter,
     parent: (u32, Side),
-    /// Its place among its siblings: its own name, or that of a dropped letter that it replaces.
-    key: Name,
+    /// The sort key among siblings: the letter's own ID, or the ID of the discarded tombstone that it replaced.
+    key: EditId,
     children: [Vec<u32>; 2],
-    /// The number of letters that were typed after it.
+    /// The number of letters that were typed directly after this one.
     followers: u32,
-    /// Whether no new letter can be typed beside it.
+    /// Whether this is a tombstone that no future edit can refer to.
     is_done: bool,
 }
 
@@ -66,19 +67,19 @@ impl Text {
     pub(super) fn new(drops_erased: bool, flaw: Option<Flaw>) -> Self {
         let mut text = Self {
             tree: Vec::new(),
-            indexes: BTreeMap::new(),
+            indexes: EditMap::default(),
             unused: Vec::new(),
-            order: Order::new(),
+            order: LetterSequence::new(),
             listed: OnceLock::new(),
             drops_erased,
             flaw,
             positions: paths(flaw),
         };
-        text.index(Name::BEGINNING);
+        text.index(EditId::BEGINNING);
         text
     }
 
-    /// The beginning, and behind it all letters in order, with the erased ones that are kept.
+    /// Returns the start marker followed by all letters in order, including tombstones.
     #[must_use]
     pub fn letters(&self) -> &[Letter] {
         self.listed.get_or_init(|| self.order.iter().map(|index| self.at(index).letter).collect())
@@ -95,19 +96,20 @@ impl Text {
         self.order.size().1
     }
 
-    /// The number of erased letters that are kept.
+    /// Returns the number of tombstones.
     pub(super) fn tombstones(&self) -> usize {
         let (letters, visible) = self.order.size();
         letters - visible - 1
     }
 
-    /// The place of a letter, behind so many others.
-    pub(super) fn place(&self, letter: Name) -> Option<usize> {
-        self.order.index(*self.indexes.get(&letter)?)
+    /// Returns the position of `letter`, including tombstones in the count.
+    pub(super) fn place(&self, letter: EditId) -> Option<usize> {
+        self.order.index(*self.indexes.get(letter)?)
     }
 
-    /// Whether letters were typed after the one at a place, and another one stands behind it.
-    pub(super) fn is_torn(&self, place: usize) -> bool {
+    /// Returns whether an unrelated letter separates the letter at `place` from the letters that were typed directly
+    /// after it.
+    pub(super) fn is_interleaved(&self, place: usize) -> bool {
         let letter = |place| self.order.letter(place).map(|index| self.at(index));
         let (Some(left), Some(right)) = (letter(place), letter(place + 1)) else { return false };
         left.followers > 0 && right.letter.after != left.letter.name
@@ -117,21 +119,21 @@ impl Text {
         &self.tree[index as usize]
     }
 
-    /// Whether a place has more than one child: they were typed concurrently.
-    pub(super) fn is_contested(&self, after: Name, before: Option<Name>, side: Side) -> bool {
+    /// Returns whether several letters were typed concurrently at this position, which makes them siblings.
+    pub(super) fn is_contested(&self, after: EditId, before: Option<EditId>, side: Side) -> bool {
         let (parent, side) = self.parent(after, before, side);
-        let parent = self.indexes.get(&parent);
+        let parent = self.indexes.get(parent);
         parent.is_some_and(|parent| self.at(*parent).children[side as usize].len() > 1)
     }
 
     /// Whether a letter is hidden.
-    pub(super) fn is_erased(&self, letter: Name) -> bool {
-        let index = self.indexes.get(&letter);
-        letter != Name::BEGINNING && index.is_none_or(|index| self.at(*index).letter.is_erased)
+    pub(super) fn is_erased(&self, letter: EditId) -> bool {
+        let index = self.indexes.get(letter);
+        letter != EditId::BEGINNING && index.is_none_or(|index| self.at(*index).letter.is_erased)
     }
 
-    /// The neighbours of a letter that is typed after so many visible ones.
-    pub(super) fn gap(&self, at: u32) -> (Name, Option<Name>) {
+    /// Returns the left and right neighbours for an insertion at visible position `at`.
+    pub(super) fn gap(&self, at: u32) -> (EditId, Option<EditId>) {
         let at = self.visible().min(at as usize);
         let left = at.checked_sub(1).and_then(|left| self.order.visible(left)).unwrap_or(BEGINNING);
         let right = if self.drops_erased {
@@ -143,30 +145,30 @@ impl Text {
         (name(left), right.map(name))
     }
 
-    /// The side on which a new letter becomes a child: after the letter that it is typed after, so
-    /// that a word is one branch; or, if that one has children there already, before the next
-    /// letter.
-    pub(super) fn side(&self, after: Name, before: Option<Name>) -> Side {
-        let index = |name| self.indexes.get(&name).copied();
+    /// Returns the side on which to attach a new letter. It goes after its left neighbour, so that a word forms one
+    /// subtree. If that neighbour already has right children, it goes before its right neighbour instead.
+    pub(super) fn side(&self, after: EditId, before: Option<EditId>) -> Side {
+        let index = |name| self.indexes.get(name).copied();
         let after = index(after).unwrap_or(BEGINNING);
         if self.at(after).children[Side::After as usize].is_empty() {
             return Side::After;
         }
-        // The next letter is the next visible one, and erased ones may be between the two. If it is
-        // in the branch after the first letter, so are these; otherwise the whole branch is erased.
+        // When tombstones are collected, `before` is the next visible letter, so tombstones may lie between the
+        // neighbours. If `before` is in the right subtree of `after`, so are they. Otherwise that entire subtree has
+        // been erased.
         let is_below = |before| self.is_below(before, after);
         let is_last = self.drops_erased && !before.and_then(index).is_some_and(is_below);
         if is_last { Side::After } else { Side::Before }
     }
 
-    /// Whether a visible letter is a descendant of the visible letter before it.
+    /// Returns whether the visible `letter` is a descendant of `last`, the visible letter that precedes it.
     fn is_below(&self, mut letter: u32, last: u32) -> bool {
         while letter != BEGINNING {
             let (parent, side) = self.at(letter).parent;
             if parent == last {
                 return true;
             }
-            // A visible letter that stands before this one stands before `last`, too.
+            // This ancestor is visible and precedes `letter`, so it also precedes `last`.
             if side == Side::After && !self.at(parent).letter.is_erased {
                 return false;
             }
@@ -175,14 +177,14 @@ impl Text {
         false
     }
 
-    /// So many visible letters, behind the first `at`.
-    pub(super) fn shown_from(&self, at: u32, letters: u32) -> impl Iterator<Item = Name> {
+    /// Returns the IDs of up to `letters` visible letters, starting at position `at`.
+    pub(super) fn shown_from(&self, at: u32, letters: u32) -> impl Iterator<Item = EditId> {
         let shown =
             (at..at.saturating_add(letters)).map_while(|at| self.order.visible(at as usize));
         shown.map(|index| self.at(index).letter.name)
     }
 
-    /// Applies an edit that refers to known letters only.
+    /// Applies an edit. All letters that it refers to must be known.
     pub(super) fn change(&mut self, edit: &Edit) {
         self.listed.take();
         match edit.change {
@@ -196,8 +198,7 @@ impl Text {
                     let parent = self.index(parent);
                     self.attach(index, (parent, side))
                 };
-                // The beginning stays first, even if a flawed text has forgotten this letter's
-                // parent.
+                // Keep the start marker first, even if a flaw has removed this letter's parent.
                 if beside == BEGINNING || !self.order.has(beside) {
                     self.order.insert(index, letter, Side::After, BEGINNING);
                 } else {
@@ -216,13 +217,12 @@ impl Text {
         }
     }
 
-    /// The index of a letter. Only flawed texts ask for unknown ones, which have no place in the
-    /// text.
-    fn index(&mut self, name: Name) -> u32 {
-        if let Some(index) = self.indexes.get(&name) {
+    /// Returns the index of a letter, allocating a detached tree node if the letter is unknown.
+    fn index(&mut self, name: EditId) -> u32 {
+        if let Some(index) = self.indexes.get(name) {
             return *index;
         }
-        let letter = Letter { name, letter: ' ', is_erased: true, after: Name::BEGINNING };
+        let letter = Letter { name, letter: ' ', is_erased: true, after: EditId::BEGINNING };
         let (parent, children) = ((BEGINNING, Side::After), [Vec::new(), Vec::new()]);
         let node = Node { letter, parent, key: name, children, followers: 0, is_done: false };
         let index = if let Some(unused) = self.unused.pop() {
@@ -230,18 +230,19 @@ impl Text {
             unused
         } else {
             self.tree.push(node);
-            u32::try_from(self.tree.len() - 1).expect("a name has 32 bits")
+            u32::try_from(self.tree.len() - 1).expect("the number of letters fits in 32 bits")
         };
-        self.indexes.insert(name, index);
+        self.indexes.get_or_insert(name, index);
         index
     }
 
-    /// The name by which a letter is sorted among its siblings.
-    pub(super) fn key(&self, letter: u32) -> Name {
+    /// Returns the ID by which a letter is sorted among its siblings.
+    pub(super) fn key(&self, letter: u32) -> EditId {
         self.at(letter).key
     }
 
-    /// Adds a letter to its parent, and returns the letter beside which it stands in the text.
+    /// Attaches a letter to its parent, and returns where to insert it in the reading order, as a side and an adjacent
+    /// letter.
     fn attach(&mut self, letter: u32, (parent, side): (u32, Side)) -> (Side, u32) {
         let siblings = &self.at(parent).children[side as usize];
         let nth = self.place_among(siblings, letter);
@@ -258,7 +259,7 @@ impl Text {
         }
     }
 
-    /// The first or the last letter of a branch.
+    /// Returns the first or last letter of the subtree rooted at `letter`.
     fn outermost(&self, mut letter: u32, side: Side) -> u32 {
         loop {
             let children = &self.at(letter).children[side as usize];
@@ -268,11 +269,12 @@ impl Text {
         }
     }
 
-    /// Drops an erased letter beside which no new one can be typed, as soon as it has one child at
-    /// most, which takes its place. A letter that is kept joins two branches, and each branch ends
-    /// with a visible letter, so fewer are kept than there are visible ones.
-    pub(super) fn forget(&mut self, name: Name) -> bool {
-        let Some(&letter) = self.indexes.get(&name) else { return false };
+    /// Marks a tombstone as no longer needed by future edits, and returns whether it was discarded.
+    ///
+    /// A tombstone is discarded once it has at most one child, which takes its place. Every remaining tombstone joins
+    /// two subtrees that end in visible letters, so there are fewer such tombstones than visible letters.
+    pub(super) fn forget(&mut self, name: EditId) -> bool {
+        let Some(&letter) = self.indexes.get(name) else { return false };
         self.listed.take();
         self.tree[letter as usize].is_done = true;
         let (mut next, mut is_dropped) = (letter, false);
@@ -283,12 +285,12 @@ impl Text {
                 *self.at(next);
             let heir = self.at(next).children.iter().flatten().next().copied();
             let siblings = &mut self.tree[parent as usize].children[side as usize];
-            // An order by paths has no tree.
+            // With Logoot paths, letters are never attached to a parent.
             if let Some(nth) = siblings.iter().position(|sibling| *sibling == next) {
                 siblings.splice(nth..=nth, heir);
             }
             if let Some(heir) = heir {
-                // Other nodes may still have the dropped letter, and sort its siblings by its name.
+                // Inherit the sort key, because nodes that still have the tombstone order its siblings by that key.
                 let heir = &mut self.tree[heir as usize];
                 (heir.parent, heir.key) = ((parent, side), key);
             }
@@ -296,25 +298,25 @@ impl Text {
                 positions.remove(name);
             }
             self.take_out(next);
-            self.indexes.remove(&name);
+            self.indexes.remove(name);
             self.unused.push(next);
             (next, is_dropped) = (parent, true);
         }
         is_dropped
     }
 
-    /// Removes an erased letter from the order.
+    /// Removes a tombstone from the reading order.
     pub(super) fn take_out(&mut self, letter: u32) {
         if self.order.has(letter) {
             self.order.remove(letter);
-            if let Some(&after) = self.indexes.get(&self.at(letter).letter.after) {
+            if let Some(&after) = self.indexes.get(self.at(letter).letter.after) {
                 self.tree[after as usize].followers -= 1;
             }
         }
     }
 }
 
-/// A name stands for one edit, so texts with the same letters have the same tree.
+/// Compares only the letters. Each ID identifies one edit, so equal letters imply equal trees.
 impl PartialEq for Text {
     fn eq(&self, other: &Self) -> bool {
         self.letters() == other.letters()
@@ -346,11 +348,11 @@ mod tests {
         Text::new(false, None)
     }
 
-    const fn name(number: u32, by: u32) -> Name {
-        Name { number, by: NodeId(by) }
+    const fn name(number: u32, by: u32) -> EditId {
+        EditId { number, by: NodeId(by) }
     }
 
-    /// The edits that type a word at a node, numbered from `first` on.
+    /// Returns the edits with which node `by` types a word, numbered from `first`.
     fn word(text: &Text, word: &str, at: u32, (first, by): (u32, u32)) -> Vec<Edit> {
         let (mut after, before) = text.gap(at);
         let edits = (first..).zip(word.chars()).map(|(number, letter)| {
@@ -402,7 +404,9 @@ mod tests {
         let [mut one, mut other] = [(), ()].map(|()| Text::new(true, None));
         let mut erased = Vec::new();
         for number in 1..3_000 {
-            let mut below = |most: usize| u32::try_from(draw.below(most as u64)).expect("small");
+            let mut below = |most: usize| {
+                u32::try_from(draw.below(most as u64)).expect("the number fits in 32 bits")
+            };
             let text = [&one, &other][below(2) as usize];
             let at = below(text.visible() + 1);
             let change = match text.shown_from(at, 1).next() {
@@ -458,7 +462,7 @@ mod tests {
     }
 
     #[test]
-    fn a_letter_stands_where_it_is_typed() {
+    fn a_letter_appears_where_it_is_typed() {
         let mut text = empty();
         for (number, (at, shown)) in
             (1..).zip([(0, "a"), (0, "ba"), (1, "bca"), (1, "bdca"), (4, "bdcae"), (9, "bdcaef")])

@@ -3,54 +3,54 @@
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
-/// The name of an edit, and of the letter that it types: a number for each edit of a node.
+/// The unique ID of an edit, which also identifies the letter that the edit inserts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Name {
-    /// Counted from 1.
+pub struct EditId {
+    /// The edit's sequence number at its node, starting at 1.
     pub number: u32,
     /// The node that made the edit.
     pub by: NodeId,
 }
 
-impl Name {
-    /// The beginning of the text, which the first letter stands after.
+impl EditId {
+    /// The marker for the start of the text, which precedes the first letter.
     pub const BEGINNING: Self = Self { number: 0, by: NodeId(0) };
 }
 
-/// A change of the text, made at one node and applied at all.
+/// A change to the text, which is made at one node and applied at every node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Edit {
-    /// Its name.
-    pub name: Name,
+    /// The edit's unique ID.
+    pub name: EditId,
     /// The change.
     pub change: Change,
 }
 
-/// A change of the text.
+/// An insertion or deletion of one letter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Change {
-    /// A letter is typed.
+    /// Inserts a letter.
     Type {
         /// The character.
         letter: char,
-        /// The letter that it is typed after.
-        after: Name,
-        /// The next letter, visible or erased; `None` at the end.
-        before: Option<Name>,
-        /// Its side of its parent: with `After` that is the letter `after`, else the letter
-        /// `before`.
+        /// The left neighbour.
+        after: EditId,
+        /// The right neighbour, which may be a tombstone, or `None` at the end of the text.
+        before: Option<EditId>,
+        /// The side of its parent on which the letter is attached. The parent is `after` for `Side::After`, and
+        /// `before` otherwise.
         side: Side,
     },
-    /// A letter is erased.
-    Erase(Name),
+    /// Erases a letter.
+    Erase(EditId),
 }
 
-/// A side of a letter, on which it has children.
+/// The side of its parent on which a letter is attached.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Side {
-    /// These children are read before it.
+    /// A left child, which precedes its parent in the text.
     Before,
-    /// These children are read after it.
+    /// A right child, which follows its parent in the text.
     After,
 }
 
@@ -62,15 +62,15 @@ pub enum Command {
     Type {
         /// The word.
         word: String,
-        /// The number of visible letters before it; if there are fewer, it goes to the end.
+        /// The position in the visible text. A position past the end appends the word.
         at: u32,
     },
     /// Erase letters.
     #[debug("erase {letters} at {at}")]
     Erase {
-        /// The number of letters, or as many as there are.
+        /// The maximum number of letters to erase.
         letters: u32,
-        /// The number of visible letters before them.
+        /// The position in the visible text of the first letter to erase.
         at: u32,
     },
     /// Read the text.
@@ -78,10 +78,10 @@ pub enum Command {
     Read,
 }
 
-/// The reply to a user. It prints in the syntax of scripts.
+/// A reply to a user, which is formatted as in scripts.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
-    /// The edit is done here, and will reach the other nodes.
+    /// The edit has been applied locally, and will reach the other nodes eventually.
     #[debug("done")]
     Done,
     /// The text.
@@ -95,24 +95,24 @@ pub enum Message {
     /// Edits, in an order in which they can be applied.
     #[debug("Edits({:?})", _0.iter().format(", "))]
     Edits(Rc<[Edit]>),
-    /// The number of edits of each node that the sender knows. It asks for the others.
+    /// The sender's version vector, which requests any edits that it does not cover.
     Known(Rc<[u32]>),
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// Time to ask another node for the edits that this one lacks.
+    /// Starts the next anti-entropy exchange.
     AntiEntropy,
 }
 
-/// A record on disk: edits that a node knows from now on, all of them or none.
+/// A disk record with a batch of edits, which is stored atomically.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("Edits({:?})", edits.iter().format(", "))]
 pub struct Record {
     /// The edits.
     pub edits: Rc<[Edit]>,
-    /// The user's request that made them, if it was made at this node.
+    /// The request that produced the edits, or `None` if they came from another node.
     pub asked: Option<RequestId>,
 }
 
@@ -122,7 +122,7 @@ impl MayBeRead for Command {
     }
 }
 
-impl fmt::Debug for Name {
+impl fmt::Debug for EditId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::BEGINNING => f.write_str("the beginning"),
@@ -131,7 +131,7 @@ impl fmt::Debug for Name {
     }
 }
 
-/// `h 1/n0 after the beginning`, and the next letter, if there is one.
+/// Formats the edit as in `h 1/n0 after the beginning`, followed by the right neighbour if there is one.
 impl fmt::Debug for Edit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.change {

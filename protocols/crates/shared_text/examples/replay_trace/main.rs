@@ -1,12 +1,12 @@
-//! Replays a recording of a writer, keystroke by keystroke, and compares the text with the recorded one:
+//! Replays a recorded editing session keystroke by keystroke, and compares the result with the recorded text:
 //!
 //! ```sh
 //! cargo run --release -p sim-shared-text --example replay_trace automerge-paper.json
 //! ```
 //!
-//! A number in place of the file draws a trace of so many keystrokes.
+//! Pass a number instead of a file to generate a synthetic trace with that many keystrokes.
 
-#![expect(clippy::print_stdout, clippy::print_stderr, reason = "it is a program")]
+#![expect(clippy::print_stdout, clippy::print_stderr, reason = "this is a command-line program")]
 
 mod replay;
 mod trace;
@@ -33,7 +33,7 @@ fn run() -> Result<(), String> {
         );
     };
     let trace = match from.parse() {
-        Ok(keystrokes) => Trace::drawn(keystrokes),
+        Ok(keystrokes) => Trace::generate(keystrokes),
         Err(_) => Trace::read(&from)?,
     };
     println!("{} edits, {} bytes in the end", trace.patches.len(), trace.end.len());

@@ -1,5 +1,5 @@
-//! Three nodes without a simulator around them: one types, one receives each edit, and one receives
-//! all of them as a state.
+//! Runs three nodes without the simulator: one types, one receives the edits individually, and one receives them all as
+//! a single state.
 
 use std::time::{Duration, Instant};
 
@@ -8,7 +8,7 @@ use sim_shared_text::{Command, Config, Edit, Message, SharedText};
 
 use super::trace::{Patch, Trace};
 
-/// Returns the time that each node took, or says which of them has another text.
+/// Returns the time that each node took, or an error if a node ends up with the wrong text.
 pub(crate) fn replay(trace: &Trace) -> Result<[Duration; 3], String> {
     let cluster = Cluster::new(vec![Config::default(); 3]);
     let mut nodes = [0, 1, 2].map(|me| SharedText::new(NodeId(me), &cluster));

@@ -1,16 +1,16 @@
-//! Recordings of people who write, in the format of `github.com/josephg/editing-traces`.
+//! Recorded editing sessions in the format of `github.com/josephg/editing-traces`.
 
 use sim_protocol_parts::prelude::*;
 
-/// A recording.
+/// A recorded editing session.
 pub(crate) struct Trace {
     /// The edits, in order.
     pub(crate) patches: Vec<Patch>,
-    /// The text after all of them.
+    /// The final text.
     pub(crate) end: String,
 }
 
-/// Behind so many letters, so many are erased, and then a text is typed.
+/// An edit, consisting of a position, the number of characters to delete there, and the text to insert.
 #[derive(Deserialize)]
 pub(crate) struct Patch(pub(crate) u32, pub(crate) u32, pub(crate) String);
 
@@ -28,22 +28,22 @@ struct Transaction {
 }
 
 impl Trace {
-    /// Reads a file.
+    /// Loads a trace from a JSON file.
     pub(crate) fn read(path: &str) -> Result<Self, String> {
         let bytes = std::fs::read(path).map_err(|error| format!("{path}: {error}"))?;
         if bytes.starts_with(&[0x1f, 0x8b]) {
             return Err(format!("{path} is compressed: `gunzip --keep {path}` unpacks it"));
         }
         let file: File = serde_json::from_slice(&bytes)
-            .map_err(|error| format!("{path} is no editing trace: {error}"))?;
+            .map_err(|error| format!("{path} is not an editing trace: {error}"))?;
         let mut patches = vec![Patch(0, 0, file.start_content)];
         patches.extend(file.txns.into_iter().flat_map(|transaction| transaction.patches));
         Ok(Self { patches, end: file.end_content })
     }
 
-    /// A trace of so many keystrokes that is drawn: in bursts at a cursor, which moves a little, and
-    /// seldom far. Three of ten keystrokes erase the last letter, as in the recording of a paper.
-    pub(crate) fn drawn(keystrokes: usize) -> Self {
+    /// Generates a synthetic trace. Text is typed in bursts at a cursor that usually moves only a short distance. Three
+    /// in ten keystrokes are backspaces, as in the recorded writing of a paper.
+    pub(crate) fn generate(keystrokes: usize) -> Self {
         // Knuth's linear congruential generator.
         let mut state = 1_u64;
         let mut below = |most: usize| {
@@ -52,7 +52,7 @@ impl Trace {
                 .wrapping_add(1_442_695_040_888_963_407);
             (state >> 33) as usize % most
         };
-        // The letters before the cursor, and those behind it, the last one first.
+        // A gap buffer: the text before the cursor, and the text after it in reverse order.
         let (mut before, mut behind) = (String::new(), String::new());
         let mut patches = Vec::new();
         while patches.len() < keystrokes {
