@@ -3,19 +3,23 @@
 use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
-use super::wire::{Message, Record, Stored, Timer};
+use super::wire::{Message, Record, Timer, VersionedValue};
 
 impl QuorumStore {
-    /// Sends all copies to a random node. A store with more than a few keys would first find the
-    /// differences by hashes (DeCandia et al. 2007, §4.7).
+    /// Sends all local copies to a random peer. A store with more than a few keys would first compare hashes to find
+    /// the differences (DeCandia et al. 2007, §4.7).
     pub(super) fn send_copies(&self, cx: &mut Context<Self>) {
         let another = cx.sample(1);
         cx.multicast(another, Message::Copies(Rc::new(self.copies.clone())));
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
     }
 
-    /// Takes in the copies that are newer than its own.
-    pub(super) fn on_copies(&mut self, cx: &mut Context<Self>, copies: &BTreeMap<Key, Stored>) {
+    /// Stores any of a peer's copies that are newer than the local ones.
+    pub(super) fn on_copies(
+        &mut self,
+        cx: &mut Context<Self>,
+        copies: &BTreeMap<Key, VersionedValue>,
+    ) {
         let mut missed = false;
         for (&key, &stored) in copies {
             if self.keep(key, stored) {
@@ -42,7 +46,7 @@ mod tests {
         let write = Message::Write { id: request(1), key: X, stored: stored(1, 2, 7) };
         nodes[0].hears(2, write);
         let tells = nodes[0].rings(Timer::AntiEntropy);
-        assert_eq!(tells[0].split_once(' ').expect("to a node").0, "->");
+        assert_eq!(tells[0].split_once(' ').expect("the effect has a destination").0, "->");
         assert!(tells[0].ends_with("Copies({x: 7 (1/n2)})"), "{tells:?}");
         let copies = Message::Copies(Rc::new(nodes[0].copies().clone()));
         let hears_it = ["write Copy(x = 7 (1/n2))", "reached caught_up", "flush"];

@@ -1,53 +1,51 @@
-//! The invariants of the quorum store. Linearizability is judged by the history.
+//! Invariants of the quorum store. Linearizability is checked separately, against the history.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Message, Record, Stored, Version};
+use super::wire::{Message, Record, Version, VersionedValue};
 use super::{Config, QuorumStore};
 
 /// `answered_is_held`: a write quorum of replicas has each acknowledged write, or a newer one, on
 /// disk.
-///
-/// When a write is acknowledged to its client, it is on disk at a write quorum of different nodes, or a newer one is.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct AnsweredIsHeld {
     quorum: usize,
-    nodes: BTreeMap<NodeId, Disk>,
-    /// For each client, its latest write that was given a version, with the key and that version.
-    chosen: BTreeMap<ClientId, (u32, Key, Version)>,
+    disks: Vec<Disk>,
+    /// The request number, key and version of each client's latest write that has been assigned a version.
+    chosen: SortedMap<ClientId, (u32, Key, Version)>,
 }
 
-/// The disk of a node, as far as its steps show it.
+/// A model of a node's disk, reconstructed from the node's effects.
 #[derive(Clone, Default, Hash, Debug)]
 struct Disk {
     incarnation: Option<u32>,
     durable: BTreeMap<Key, Version>,
-    /// Records that are written, but not durable yet.
+    /// Records that have been written but not yet flushed.
     buffered: Vec<Record>,
 }
 
 impl AnsweredIsHeld {
-    /// The check for a cluster.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
         let quorum = cluster.config(NodeId(0)).quorums(cluster.len()).write;
-        Self { quorum, nodes: BTreeMap::new(), chosen: BTreeMap::new() }
+        Self { quorum, disks: vec![Disk::default(); cluster.len()], chosen: SortedMap::new() }
     }
 }
 
 impl Invariant<QuorumStore> for AnsweredIsHeld {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
-        let disk = self.nodes.entry(step.node).or_default();
+        let disk = &mut self.disks[step.node.index()];
         if let Some(state) = step.state
             && disk.incarnation != Some(step.incarnation)
         {
-            // The copies that the process found on its disk.
+            // The node has just started, so its copies are exactly what it recovered from disk.
             let durable = state.copies().iter().map(|(&key, stored)| (key, stored.version));
             let (incarnation, buffered) = (Some(step.incarnation), Vec::new());
             *disk = Disk { incarnation, durable: durable.collect(), buffered };
         }
         for effect in step.effects {
-            let disk = self.nodes.entry(step.node).or_default();
+            let disk = &mut self.disks[step.node.index()];
             match effect {
                 Effect::Write { record } => disk.buffered.push(*record),
                 Effect::Flush => {
@@ -63,10 +61,13 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
                     let Some(&(number, key, version)) = self.chosen.get(&request.client) else {
                         continue;
                     };
+                    if number != request.number {
+                        continue;
+                    }
                     let has =
                         |disk: &&Disk| disk.durable.get(&key).is_some_and(|has| *has >= version);
-                    let held = self.nodes.values().filter(has).count();
-                    if number == request.number && held < self.quorum {
+                    let held = self.disks.iter().filter(has).count();
+                    if held < self.quorum {
                         let quorum = self.quorum;
                         return Err(format!(
                             "{request} was acknowledged when key {key:?} had been stored \
@@ -84,15 +85,14 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
 /// `answers_never_regress`: a request never returns a version older than one that was returned
 /// before the request began.
 ///
-/// So the order of the versions is an order in which all reads and writes could have happened at one instant each
-/// (Lynch 1996, Lemma 13.16).
+/// This implies that ordering operations by version gives a valid linearization (Lynch 1996, Lemma 13.16).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnswersNeverRegress {
     /// The newest version of each key that a client received.
     answered: BTreeMap<Key, Version>,
-    /// For each client, its latest request, and the newest version in replies when the coordinator
-    /// first sent messages for it.
-    asked: BTreeMap<ClientId, (u32, Option<Version>)>,
+    /// For each client, the number of its latest request, and the newest version that any client had received when the
+    /// coordinator started that request.
+    asked: SortedMap<ClientId, (u32, Option<Version>)>,
 }
 
 impl Invariant<QuorumStore> for AnswersNeverRegress {
@@ -133,7 +133,7 @@ pub struct VersionsNeverRegress {
 
 impl Invariant<QuorumStore> for VersionsNeverRegress {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
-        for &Record { key, stored: Stored { version, .. }, .. } in step.records() {
+        for &Record { key, stored: VersionedValue { version, .. }, .. } in step.records() {
             let latest = self.latest.entry((step.node, key)).or_insert(version);
             if version < *latest {
                 let node = step.node;
@@ -151,15 +151,16 @@ impl Invariant<QuorumStore> for VersionsNeverRegress {
 /// `one_value_per_version`: replicas with the same version of a key have the same value.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerVersion {
-    values: BTreeMap<(Key, Version), Option<u64>>,
+    values: BTreeMap<Key, SortedMap<Version, Option<u64>>>,
 }
 
 impl Invariant<QuorumStore> for OneValuePerVersion {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         for &Record { key, stored, .. } in step.records() {
-            let first = *self.values.entry((key, stored.version)).or_insert(stored.value);
+            let values = self.values.entry(key).or_default();
+            let first = *values.entry(stored.version).or_insert(stored.value);
             if first != stored.value {
-                let (node, first) = (step.node, Stored { value: first, ..stored });
+                let (node, first) = (step.node, VersionedValue { value: first, ..stored });
                 return Err(format!(
                     "{node} stored {key:?} = {stored:?}, but another node stored \
                      {first:?} under the same version"
@@ -180,7 +181,7 @@ mod tests {
     use sim_protocol_parts::kv::Output;
     use sim_protocol_parts::testing::{request, step};
 
-    fn writes(stored: Stored, chosen: bool) -> Effect<QuorumStore> {
+    fn writes(stored: VersionedValue, chosen: bool) -> Effect<QuorumStore> {
         let chosen_for = chosen.then_some(request(1));
         Effect::Write { record: Record { key: X, stored, chosen_for } }
     }

@@ -1,4 +1,4 @@
-//! The configuration, above all the sizes of the quorums.
+//! Node configuration and quorum sizes.
 
 use std::num::NonZeroUsize;
 
@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
@@ -18,9 +18,9 @@ pub struct Config {
     /// The size of a write quorum. By default a majority, or more if that is needed to overlap with
     /// each read quorum.
     pub write: Option<NonZeroUsize>,
-    /// The interval at which a node sends all its copies to another one.
+    /// How often a node sends all of its copies to a random peer.
     pub anti_entropy: Duration,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -31,8 +31,7 @@ impl Default for Config {
     }
 }
 
-/// The guarantee that holds during a partition: consistency or availability. No store has both
-/// (Gilbert and Lynch 2002).
+/// Whether the store stays consistent or available during a partition. No store can do both (Gilbert and Lynch 2002).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Level {
@@ -46,15 +45,17 @@ pub enum Level {
 /// The number of nodes that must reply, the coordinator included.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Quorums {
-    /// Replies of the first phase: the nodes that report their version.
+    /// The number of nodes that must report their version in the first phase.
     pub read: usize,
-    /// Replies of the second phase: the nodes that have the version on disk.
+    /// The number of nodes that must store the version in the second phase.
     pub write: usize,
 }
 
 impl Config {
-    /// The quorums in a cluster of this many nodes. Reads are only linearizable if each read quorum
-    /// overlaps with each write quorum (Gifford 1979, §2), which is so unless both sizes are set.
+    /// Returns the quorum sizes for a cluster of `nodes` nodes.
+    ///
+    /// Reads are linearizable only if every read quorum overlaps every write quorum (Gifford 1979, §2). This is
+    /// guaranteed unless both sizes are set explicitly.
     #[must_use]
     pub fn quorums(&self, nodes: usize) -> Quorums {
         if self.level == Level::Weak {

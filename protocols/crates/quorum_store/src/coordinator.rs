@@ -1,11 +1,10 @@
-//! The coordinator: it reads the newest version from a quorum, and replies when a quorum has the
-//! result.
+//! The coordinator, which reads the newest version from a quorum and replies once a quorum has stored the result.
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
-use super::wire::{Message, Record, Stored, Version};
+use super::wire::{Message, Record, Version, VersionedValue};
 
 /// A request that this node coordinates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -15,9 +14,9 @@ pub(super) struct Operation {
     pub(super) task: Task,
     /// The nodes that have reported their version.
     pub(super) replied: NodeSet,
-    /// The newest reported version; from the second phase on, the result.
-    pub(super) newest: Stored,
-    /// The nodes that have that version on disk, or a newer one.
+    /// The newest copy reported so far. In the second phase, this is the operation's result.
+    pub(super) newest: VersionedValue,
+    /// The nodes that have `newest` or a later version on disk.
     pub(super) holders: NodeSet,
     phase: Phase,
 }
@@ -25,22 +24,22 @@ pub(super) struct Operation {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Task {
     Read,
-    /// `None` deletes.
+    /// Writes a value, or deletes the key if the value is `None`.
     Write(Option<u64>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Phase {
-    /// Reads the versions of a read quorum.
+    /// Collecting versions from a read quorum.
     Query,
-    /// Brings the result to a write quorum.
+    /// Storing the result on a write quorum.
     Propagate,
-    /// The client has its reply.
+    /// The reply has been sent.
     Done,
 }
 
 impl Operation {
-    /// A write that this node has given a version, now or before a crash.
+    /// Creates the operation for a write that this node has assigned a version, possibly before a crash.
     pub(super) fn chosen(me: NodeId, id: RequestId, record: &Record) -> Self {
         let &Record { key, stored, .. } = record;
         let (task, phase) = (Task::Write(stored.value), Phase::Propagate);
@@ -50,8 +49,8 @@ impl Operation {
 }
 
 impl QuorumStore {
-    /// The key and the version of the reply to a request; before the reply, the newest version
-    /// known so far.
+    /// Returns the key and version of the reply to `id`. If there is no reply yet, returns the newest version found so
+    /// far.
     #[must_use]
     pub fn answer_to(&self, id: RequestId) -> Option<(Key, Version)> {
         let operation = self.operations.get(&id.client).filter(|operation| operation.id == id)?;
@@ -81,12 +80,12 @@ impl QuorumStore {
         self.query(cx, id);
     }
 
-    /// Resumes a request that its client retries: a message was lost, or a node is slow.
+    /// Resumes a request that the client retried because a message was lost or a node is slow.
     fn resume(&mut self, cx: &mut Context<Self>, id: RequestId) {
         match self.operations.get(&id.client).map(|operation| operation.phase) {
             Some(Phase::Propagate) => {
                 cx.reached("told_again");
-                self.persevere(cx, id);
+                self.keep_trying(cx, id);
             }
             Some(Phase::Done) => {
                 cx.reached("answered_again");
@@ -96,7 +95,7 @@ impl QuorumStore {
         }
     }
 
-    /// The first phase: asks the nodes that have not reported their version.
+    /// Runs the first phase by querying the nodes that have not reported their version.
     fn query(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get(&id.client) else { return };
         if operation.replied.len() >= self.quorums.read {
@@ -106,14 +105,14 @@ impl QuorumStore {
         cx.multicast(silent.collect(), Message::Read { id, key: operation.key });
     }
 
-    /// Takes in the version that a node reports.
+    /// Handles a replica's response in the first phase.
     pub(super) fn on_value(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
         id: RequestId,
         key: Key,
-        stored: Stored,
+        stored: VersionedValue,
     ) {
         let operation = self.operations.get_mut(&id.client);
         let Some(operation) = operation.filter(|operation| operation.phase == Phase::Query) else {
@@ -132,8 +131,8 @@ impl QuorumStore {
         }
     }
 
-    /// Ends the first phase: a read quorum has replied. No client received a newer version before
-    /// this one asked.
+    /// Ends the first phase once a read quorum has replied. The version found is at least as new as any that was
+    /// returned before this request began.
     fn finish_query(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get_mut(&id.client) else { return };
         let Operation { key, newest, task, .. } = *operation;
@@ -143,23 +142,30 @@ impl QuorumStore {
         match task {
             Task::Read => self.write_back(cx, id, key, newest),
             Task::Write(value) => {
-                let stored = Stored { version: self.next_version(cx, key, newest.version), value };
+                let stored =
+                    VersionedValue { version: self.next_version(cx, key, newest.version), value };
                 self.assign_version(cx, id, key, stored);
                 self.propagate(cx, id);
             }
         }
     }
 
-    /// Gives a write its version, which is durable before the write goes to other nodes.
-    fn assign_version(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key, stored: Stored) {
+    /// Durably records a write's version, which must happen before the write is sent to other nodes.
+    fn assign_version(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        key: Key,
+        stored: VersionedValue,
+    ) {
         let record = Record { key, stored, chosen_for: Some(id) };
         self.persist(cx, id, record);
         self.keep(key, stored);
         self.operations.insert(id.client, Operation::chosen(self.me, id, &record));
     }
 
-    /// The second phase: sends the result to the nodes that are not known to have it. A read skips
-    /// this if a write quorum has it already.
+    /// Runs the second phase by sending the result to the nodes that are not known to have it. A read skips this if a
+    /// write quorum already has the result.
     pub(super) fn propagate(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get(&id.client) else { return };
         let is_held = operation.holders.len() >= self.quorums.write;
@@ -176,7 +182,7 @@ impl QuorumStore {
         }
     }
 
-    /// Counts a node that has the result on disk.
+    /// Handles a replica's acknowledgement in the second phase.
     pub(super) fn on_written(
         &mut self,
         cx: &mut Context<Self>,
@@ -198,7 +204,7 @@ impl QuorumStore {
         }
     }
 
-    /// Replies to the client: a write quorum has the result.
+    /// Replies to the client once a write quorum has stored the result.
     pub(super) fn answer(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get_mut(&id.client) else { return };
         operation.phase = Phase::Done;
@@ -217,7 +223,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    fn has(node: &mut Node, from: u32, number: u32, stored: Stored) -> Vec<String> {
+    fn has(node: &mut Node, from: u32, number: u32, stored: VersionedValue) -> Vec<String> {
         node.hears(from, Message::Value { id: request(number), key: X, stored })
     }
 
@@ -232,7 +238,10 @@ mod tests {
         let tells =
             ["write Chosen(c1#1, x = 1 (4/n0))", "flush", "-> {n1, n2} Write(c1#1, x = 1 (4/n0))"];
         assert_eq!(has(&mut node, 2, 1, stored(3, 1, 7)), tells);
-        assert!(has(&mut node, 1, 1, Stored::NOTHING).is_empty(), "the read quorum is complete");
+        assert!(
+            has(&mut node, 1, 1, VersionedValue::NOTHING).is_empty(),
+            "the read quorum is complete"
+        );
         let version = stored(4, 0, 1).version;
         assert!(written(&mut node, 2, 1, stored(3, 0, 1).version).is_empty(), "another write");
         assert_eq!(written(&mut node, 2, 1, version), ["=> c1#1 done"]);
@@ -244,10 +253,10 @@ mod tests {
     fn a_read_returns_the_newest_version_and_writes_it_back() {
         let mut reader = node(0, None);
         reader.asked(1, GET);
-        assert_eq!(has(&mut reader, 1, 1, Stored::NOTHING), ["=> c1#1 absent"]);
+        assert_eq!(has(&mut reader, 1, 1, VersionedValue::NOTHING), ["=> c1#1 absent"]);
         reader.asked(2, GET);
-        assert_eq!(has(&mut reader, 1, 1, Stored::NOTHING), ["reached late_answer"]);
-        // The node lacked this version. It stores it now, so that two nodes have it.
+        assert_eq!(has(&mut reader, 1, 1, VersionedValue::NOTHING), ["reached late_answer"]);
+        // The coordinator was missing this version. Storing it completes a quorum of two.
         let catches_up = ["write Copy(x = 7 (1/n1))", "flush", "=> c1#2 7"];
         assert_eq!(has(&mut reader, 1, 2, stored(1, 1, 7)), catches_up);
         // No other node is known to have this version.
@@ -264,14 +273,14 @@ mod tests {
 
     #[test]
     fn a_retry_after_a_crash_finds_the_same_write() {
-        let mut reborn = node(0, None);
+        let mut restarted = node(0, None);
         let chosen_for = Some(request(5));
-        reborn.finds([Record { key: X, stored: stored(4, 0, 1), chosen_for }]);
+        restarted.finds([Record { key: X, stored: stored(4, 0, 1), chosen_for }]);
         let again = ["reached told_again", "-> {n1, n2} Write(c1#5, x = 1 (4/n0))"];
-        assert_eq!(reborn.asked(5, PUT), again);
-        assert!(reborn.asked(4, PUT).is_empty(), "its client has sent a later request");
-        reborn.asked(6, PUT);
-        assert!(has(&mut reborn, 1, 6, Stored::NOTHING)[0].ends_with("x = 1 (5/n0))"));
+        assert_eq!(restarted.asked(5, PUT), again);
+        assert!(restarted.asked(4, PUT).is_empty(), "its client has sent a later request");
+        restarted.asked(6, PUT);
+        assert!(has(&mut restarted, 1, 6, VersionedValue::NOTHING)[0].ends_with("x = 1 (5/n0))"));
     }
 
     #[test]
@@ -280,7 +289,7 @@ mod tests {
             let mut node = node(0, None);
             node.hears(1, Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) });
             node.asked(1, PUT);
-            has(&mut node, 2, 1, Stored::NOTHING);
+            has(&mut node, 2, 1, VersionedValue::NOTHING);
             node.flaw = flaw;
             (node.asked(1, PUT).remove(1), node.copy(X).value)
         };

@@ -2,15 +2,13 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: no_write_back }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: no_write_back }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "quorum_store/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// A read returns a version without writing it back to a quorum, so the next read may return an
     /// older one.
-    ///
-    /// A read returns the newest version that it found, even if no write quorum has it.
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "wrote_back", scenario = "quorum_store/half_written")]
     NoWriteBack,
@@ -24,20 +22,14 @@ pub enum Flaw {
     LateAnswersCounted,
     /// Versions are wall-clock timestamps, so a write from a node with a fast clock overrides later
     /// writes.
-    ///
-    /// A version is the wall-clock time of its coordinator.
     #[breaks(versions_never_regress, answers_never_regress, one_value_per_version, linearizable)]
     #[flaw(trigger = "Write", scenario = "quorum_store/wrong_clocks")]
     VersionByClock,
     /// Two of four nodes count as a quorum, so two quorums may not overlap.
-    ///
-    /// Half of an even number of nodes counts as a quorum.
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "Value", scenario = "quorum_store/even_cluster")]
     HalfQuorumOfEven,
     /// When a write is retried, nodes that never acknowledged it are counted towards the quorum.
-    ///
-    /// A node that has not acknowledged a write by the time of a retry counts as a holder.
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     SilenceCountsAsAck,
@@ -54,8 +46,6 @@ pub enum Flaw {
     #[flaw(trigger = "late_write", scenario = "quorum_store/lossy")]
     LateWriteOverwrites,
     /// A replica forgets a deleted key, and a delayed message brings its value back.
-    ///
-    /// A replica forgets a deleted key, together with the version of the deletion.
     #[breaks(
         versions_never_regress,
         answered_is_held,
@@ -71,8 +61,6 @@ pub enum Flaw {
     RetryWritesAgain,
     /// A coordinator sends a version before storing it, loses it in a crash, and reuses it for
     /// another value.
-    ///
-    /// A coordinator sends a version before it is on its own disk.
     #[breaks(one_value_per_version, linearizable)]
     #[flaw(trigger = "Write", scenario = "quorum_store/reborn")]
     TellsBeforeItStores,

@@ -3,50 +3,48 @@
 //!
 //! # Guarantees
 //!
-//! At the *strong* level each key is a linearizable register, served by any node, without
-//! elections. Each read and write takes effect at one instant between request and reply, and no
-//! acknowledged write is lost. Clients get replies while a majority is up and reachable; on the
-//! minority side of a partition they get none. At the *weak* level a single node always replies,
-//! and reads may be stale.
+//! At the *strong* level, each key is a linearizable register that any node can serve, without leader election. Every
+//! operation takes effect at a single instant between its request and reply, and no acknowledged write is lost. Clients
+//! get replies as long as they can reach a majority, so the minority side of a partition is unavailable. At the *weak*
+//! level, any node replies on its own, and reads may be stale.
 //!
 //! # How it works
 //!
-//! Every node has a copy of every key, with its *version*: a number, and the node that gave it. The
-//! node that receives a request is its *coordinator*. It asks all nodes for their copies, waits for
-//! a read quorum, and takes the newest version:
+//! Every node stores a copy of every key together with a *version*, which consists of a number and the ID of the node
+//! that assigned it. The node that receives a request acts as the *coordinator*. It queries all nodes, waits for a read
+//! quorum, and picks the newest version:
 //!
 //! * A write gets a higher version, and is acknowledged when a write quorum has it on disk.
-//! * A read returns that version, but only when a write quorum has it. Otherwise the next read
-//!   could ask other nodes, and return an older one.
+//! * A read returns that version, but only after a write quorum has stored it. Otherwise the next read could reach
+//!   different nodes and return an older version.
 //!
-//! Each read quorum overlaps with each write quorum, so each read finds the newest acknowledged
-//! version. A replica never replaces a version by an older one, so delayed and duplicated messages
-//! do no harm.
+//! Every read quorum overlaps every write quorum, so a read always finds the newest acknowledged version. A replica
+//! never replaces a version with an older one, so delayed and duplicated messages are harmless.
 //!
-//! A coordinator writes the version of a write to disk before it sends it. So it never gives the
-//! version to another value after a crash, and a retry of a write finds the same write again. Other
-//! nodes do not know the request, so the client [retries at the same
-//! node](sim_protocol_parts::client::StaysWithIt). Nodes do not resend messages by themselves: lost
-//! ones are sent again when the client retries.
+//! A coordinator stores a write's version on disk before sending it. After a crash, it therefore never reuses the
+//! version for another value, and it recognises retries of the write. Other nodes have no record of the request, so the
+//! client [retries at the same node](sim_protocol_parts::client::StaysWithIt). Nodes resend lost messages only when the
+//! client retries.
 //!
-//! At intervals a node sends all its copies to another one (*anti-entropy*), so that nodes which
-//! could not be reached receive the writes that they missed.
+//! Each node periodically sends all of its copies to a peer (*anti-entropy*), so that nodes that were unreachable
+//! receive the writes that they missed.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; they are not Byzantine, and the members do not change.
-//! Messages are lost, delayed, duplicated and reordered. The protocol uses no clocks.
+//! Nodes may crash and restart with their disks intact, but are not Byzantine, and the membership is fixed. Messages
+//! may be lost, delayed, duplicated or reordered. The protocol does not rely on clocks.
 //!
 //! # Differences from the papers
 //!
-//! * Nodes coordinate, not clients, as in Dynamo; in the paper a crashed process does not restart.
-//! * A read whose result a write quorum already has skips the second phase.
-//! * A deleted key keeps the version of its deletion for ever (a tombstone).
-//! * Dynamo keeps concurrently written values as siblings, for the client to merge, and lets other
-//!   nodes stand in for unreachable ones (hinted handoff). Here the higher version wins at either
-//!   level, and there is no handoff; the level is set for the store, not per request.
-//! * There is no compare-and-set, and there cannot be: it would solve consensus, which is
-//!   impossible where this store works (Herlihy 1991).
+//! * As in Dynamo, requests are coordinated by nodes rather than clients. Unlike in the paper, crashed nodes can
+//!   restart.
+//! * A read skips the second phase if a write quorum already has its result.
+//! * A deleted key keeps its version forever, as a tombstone.
+//! * Dynamo keeps concurrent values as siblings for the client to merge, and uses fallback nodes when replicas are
+//!   unreachable (hinted handoff). Here the higher version always wins, there is no handoff, and the consistency level
+//!   applies to the whole store rather than to each request.
+//! * Compare-and-set is not supported. It would solve consensus, which is impossible under this store's assumptions
+//!   (Herlihy 1991).
 //!
 //! # Read first
 //!
@@ -82,28 +80,31 @@ pub use self::checks::{
 pub use self::config::{Config, Level, Quorums};
 pub use self::released::Flaw;
 pub use self::subject::QuorumKv;
-pub use self::wire::{Message, Record, Stored, Timer, Version};
+pub use self::wire::{Message, Record, Timer, Version, VersionedValue};
+
+/// The released name of [`VersionedValue`].
+pub use self::wire::VersionedValue as Stored;
 
 sim_protocol_parts::engine!(QuorumKv);
 
-/// A node: a replica of every key, and the coordinator of the requests that it receives.
+/// A node of the store, which replicates every key and coordinates the requests that it receives.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct QuorumStore {
     me: NodeId,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     quorums: Quorums,
-    /// The copies of this node, which are also on its disk.
-    copies: BTreeMap<Key, Stored>,
-    /// The latest request of each client that this node coordinates.
-    operations: BTreeMap<ClientId, Operation>,
+    /// This node's copy of each key, which is also stored on disk.
+    copies: BTreeMap<Key, VersionedValue>,
+    /// For each client, the latest request that this node has coordinated.
+    operations: SortedMap<ClientId, Operation>,
 }
 
 impl QuorumStore {
-    /// The copies of all keys that this node knows.
+    /// Returns this node's copy of every key.
     #[must_use]
-    pub const fn copies(&self) -> &BTreeMap<Key, Stored> {
+    pub const fn copies(&self) -> &BTreeMap<Key, VersionedValue> {
         &self.copies
     }
 }
@@ -128,7 +129,7 @@ impl Protocol for QuorumStore {
         let (config, nodes) = (*cluster.config(me), cluster.len());
         let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         let quorums = rules::quorums(&config, nodes, flaw);
-        let (copies, operations) = (BTreeMap::new(), BTreeMap::new());
+        let (copies, operations) = (BTreeMap::new(), SortedMap::new());
         Self { me, config, flaw, quorums, copies, operations }
     }
 

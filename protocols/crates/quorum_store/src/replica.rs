@@ -1,30 +1,30 @@
-//! The replica: it reports its copies, and never replaces a version by an older one.
+//! The replica, which serves its copies to coordinators and never replaces a version with an older one.
 
 use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
-use super::wire::{Message, Record, Stored};
+use super::wire::{Message, Record, VersionedValue};
 
 impl QuorumStore {
-    /// The copy of a key.
-    pub(super) fn copy(&self, key: Key) -> Stored {
-        self.copies.get(&key).copied().unwrap_or(Stored::NOTHING)
+    /// Returns the local copy of `key`, or `VersionedValue::NOTHING` if there is none.
+    pub(super) fn copy(&self, key: Key) -> VersionedValue {
+        self.copies.get(&key).copied().unwrap_or(VersionedValue::NOTHING)
     }
 
-    /// Reports the copy of a key to a coordinator.
+    /// Sends the local copy of `key` to a coordinator.
     pub(super) fn on_read(&self, cx: &mut Context<Self>, from: NodeId, id: RequestId, key: Key) {
         cx.send(from, Message::Value { id, key, stored: self.copy(key) });
     }
 
-    /// Stores a version for a coordinator, and acknowledges it; also if it is a duplicate, or older
-    /// than the stored one.
+    /// Stores a coordinator's write if it is newer than the local copy. Duplicate and outdated writes are acknowledged
+    /// too.
     pub(super) fn on_write(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
         id: RequestId,
         key: Key,
-        stored: Stored,
+        stored: VersionedValue,
     ) {
         if stored.version < self.copy(key).version {
             cx.reached("late_write");
@@ -34,7 +34,7 @@ impl QuorumStore {
     }
 
     /// Stores a version durably, unless the stored one is at least as new.
-    pub(super) fn store(&mut self, cx: &mut Context<Self>, key: Key, stored: Stored) {
+    pub(super) fn store(&mut self, cx: &mut Context<Self>, key: Key, stored: VersionedValue) {
         if !self.keep(key, stored) {
             return;
         }
@@ -42,8 +42,8 @@ impl QuorumStore {
         self.make_durable(cx);
     }
 
-    /// Replaces an older version in memory. Returns whether the stored one was older.
-    pub(super) fn keep(&mut self, key: Key, stored: Stored) -> bool {
+    /// Updates the in-memory copy if `stored` is newer, and returns whether it was.
+    pub(super) fn keep(&mut self, key: Key, stored: VersionedValue) -> bool {
         let is_newer = stored.version > self.copy(key).version;
         if is_newer {
             self.insert(key, stored);

@@ -1,4 +1,5 @@
-//! The rules on which the store rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use std::cmp::Ordering;
 
@@ -7,10 +8,10 @@ use sim_protocol_parts::prelude::*;
 
 use super::coordinator::{Operation, Task};
 use super::flaw::Flaw;
-use super::wire::{Message, Record, Stored, Version};
+use super::wire::{Message, Record, Version, VersionedValue};
 use super::{Config, QuorumStore, Quorums};
 
-/// Each read quorum shares a node with each write quorum, so a read meets the latest write.
+/// Returns the quorum sizes. Read and write quorums must overlap, so that a read always finds the latest write.
 pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> Quorums {
     let quorums = config.quorums(nodes);
     match flaw {
@@ -18,27 +19,32 @@ pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> Quor
         Some(Flaw::HalfQuorumOfEven) => {
             Quorums { read: nodes.div_ceil(2), write: nodes.div_ceil(2) }
         }
-        // One node that is down stops the store.
+        // A single failed node makes the store unavailable.
         Some(Flaw::WaitsForAll) => Quorums { read: nodes, write: nodes },
         _ => quorums,
     }
 }
 
-/// The coordinator.
+/// Rules for coordinators.
 impl QuorumStore {
-    /// A retry goes on with the version of the first attempt: a new one would overwrite what others wrote since.
+    /// Returns whether `id` is a retry. A retry must keep its original version, because a new one would overwrite later
+    /// writes by other clients.
     pub(super) fn is_retry(&self, id: RequestId) -> bool {
         let last = self.operations.get(&id.client);
         last.is_some_and(|last| last.id == id) && self.flaw != Some(Flaw::RetryWritesAgain)
     }
 
-    /// A request that has reached no quorum yet has neither failed nor succeeded, so the coordinator goes on with it.
+    /// Keeps trying to complete a request that has not reached a quorum, because it has neither failed nor succeeded
+    /// yet.
     #[track_caller]
-    pub(super) fn persevere(&mut self, cx: &mut Context<Self>, id: RequestId) {
-        match self.flaw {
-            Some(Flaw::SilenceCountsAsAck) => self.answer(cx, id),
-            Some(Flaw::DoubtIsFailure | Flaw::UndoesByDeleting) => self.give_up(cx, id),
-            _ => self.propagate(cx, id),
+    pub(super) fn keep_trying(&mut self, cx: &mut Context<Self>, id: RequestId) {
+        let gives_up = matches!(self.flaw, Some(Flaw::DoubtIsFailure | Flaw::UndoesByDeleting));
+        if !gives_up && self.flaw != Some(Flaw::SilenceCountsAsAck) {
+            self.propagate(cx, id);
+        } else if gives_up {
+            self.give_up(cx, id);
+        } else {
+            self.answer(cx, id);
         }
     }
 
@@ -50,54 +56,59 @@ impl QuorumStore {
             && self.flaw == Some(Flaw::UndoesByDeleting)
         {
             self.copies.remove(&key);
-            cx.persist(Record { key, stored: Stored::NOTHING, chosen_for: None });
+            cx.persist(Record { key, stored: VersionedValue::NOTHING, chosen_for: None });
         }
         cx.redirect(id, None);
     }
 
-    /// A read returns its version when a write quorum has it: the next read may use other nodes.
+    /// Stores a read's result on a write quorum before returning it, because the next read may reach different nodes.
     #[track_caller]
     pub(super) fn write_back(
         &mut self,
         cx: &mut Context<Self>,
         id: RequestId,
         key: Key,
-        newest: Stored,
+        newest: VersionedValue,
     ) {
-        if self.flaw == Some(Flaw::NoWriteBack) {
-            return self.answer(cx, id);
+        if self.flaw != Some(Flaw::NoWriteBack) {
+            self.store(cx, key, newest);
+            self.propagate(cx, id);
+        } else {
+            self.answer(cx, id);
         }
-        self.store(cx, key, newest);
-        self.propagate(cx, id);
     }
 
-    /// A version is above all those of a read quorum, and above all that this node has given, which are on its disk.
+    /// Returns a version higher than any reported by the read quorum, and higher than any that this node has assigned
+    /// and stored.
     pub(super) fn next_version(&self, cx: &Context<Self>, key: Key, newest: Version) -> Version {
-        let highest = newest.max(self.copy(key).version);
-        // The clock may be behind that of an earlier writer.
-        let by_clock = self.flaw == Some(Flaw::VersionByClock);
-        let number = if by_clock { cx.wall().as_nanos().max(1) } else { highest.number + 1 };
+        let mut number = newest.max(self.copy(key).version).number + 1;
+        if self.flaw == Some(Flaw::VersionByClock) {
+            // This clock may be behind that of an earlier writer.
+            number = cx.wall().as_nanos().max(1);
+        }
         Version { number, by: self.me }
     }
 
-    /// A version is on disk before other nodes hear of it: after a crash, this node must not give it to another value.
+    /// Makes a version durable before it is sent, so that this node cannot reuse it for another value after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, id: RequestId, record: Record) {
-        if self.flaw == Some(Flaw::TellsBeforeItStores) {
-            cx.broadcast(Message::Write { id, key: record.key, stored: record.stored });
+        if self.flaw != Some(Flaw::TellsBeforeItStores) {
+            return cx.persist(record);
         }
+        cx.broadcast(Message::Write { id, key: record.key, stored: record.stored });
         cx.persist(record);
     }
 }
 
 impl Operation {
-    /// A reply counts for the request that it answers: since an earlier one, other clients may have got newer versions.
+    /// Returns whether a response belongs to this request. A response to an earlier request may predate versions that
+    /// other clients have since seen.
     pub(super) fn is_answered_by(&self, id: RequestId, key: Key, flaw: Option<Flaw>) -> bool {
         id == self.id || key == self.key && flaw == Some(Flaw::LateAnswersCounted)
     }
 
-    /// Takes in the version that a node reports: the newest one counts, with the nodes that have it.
-    pub(super) fn learn(&mut self, from: NodeId, stored: Stored, flaw: Option<Flaw>) {
+    /// Records a replica's response, keeping track of the newest version and the nodes that have it.
+    pub(super) fn learn(&mut self, from: NodeId, stored: VersionedValue, flaw: Option<Flaw>) {
         self.replied.insert(from);
         match stored.version.cmp(&self.newest.version) {
             Ordering::Less => return,
@@ -112,7 +123,7 @@ impl Operation {
         self.holders.insert(from);
     }
 
-    /// Counts a node once, however often its acknowledgement arrives. Returns whether it is new.
+    /// Counts an acknowledgement from `from`, ignoring duplicates. Returns whether it was the first one from that node.
     pub(super) fn count(
         &mut self,
         cx: &Context<QuorumStore>,
@@ -127,19 +138,21 @@ impl Operation {
     }
 }
 
-/// The replica.
+/// Rules for replicas.
 impl QuorumStore {
-    /// A replica replaces its version only by a newer one: an earlier write may arrive later.
+    /// Stores a version only if it is newer than the local one, because writes can arrive out of order.
     #[track_caller]
-    pub(super) fn store_newer(&mut self, cx: &mut Context<Self>, key: Key, stored: Stored) {
-        let is_older = stored.version < self.copy(key).version;
-        if is_older && self.flaw == Some(Flaw::LateWriteOverwrites) {
+    pub(super) fn store_newer(&mut self, cx: &mut Context<Self>, key: Key, stored: VersionedValue) {
+        if self.flaw != Some(Flaw::LateWriteOverwrites) {
+            return self.store(cx, key, stored);
+        }
+        if stored.version < self.copy(key).version {
             self.copies.remove(&key);
         }
         self.store(cx, key, stored);
     }
 
-    /// The coordinator counts on an acknowledged version even after a crash of this node.
+    /// Flushes before acknowledging, because the coordinator relies on the version surviving a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::AckNotDurable) {
@@ -147,8 +160,9 @@ impl QuorumStore {
         }
     }
 
-    /// A deletion has a version like any other write (a tombstone): without it, each delayed write would count as newer.
-    pub(super) fn insert(&mut self, key: Key, stored: Stored) {
+    /// Updates the in-memory copy. A deletion keeps its version as a tombstone; otherwise any delayed write would
+    /// appear newer.
+    pub(super) fn insert(&mut self, key: Key, stored: VersionedValue) {
         self.copies.insert(key, stored);
         if stored.value.is_none() && self.flaw == Some(Flaw::NoTombstone) {
             self.copies.remove(&key);

@@ -1,4 +1,4 @@
-//! The quorum store as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use std::num::NonZeroUsize;
 
@@ -48,7 +48,8 @@ impl Subject for QuorumKv {
 
     fn review(review: &mut Review<'_, Config>) {
         let nodes = review.cluster().len();
-        for (key, size) in [("read", (|it| it.read) as fn(&Config) -> _), ("write", |it| it.write)]
+        for (key, size) in
+            [("read", (|config| config.read) as fn(&Config) -> _), ("write", |config| config.write)]
         {
             let reason = "with `level: weak`, each node answers without consulting the others";
             review.ignored(key, |config| config.level == Level::Weak, reason);

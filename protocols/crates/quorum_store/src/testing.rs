@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
-use super::wire::{Stored, Version};
+use super::wire::{Version, VersionedValue};
 use super::{Config, QuorumStore};
 
 pub(super) type Node = Alone<QuorumStore>;
@@ -14,11 +14,11 @@ pub(super) const X: Key = Key(0);
 pub(super) const PUT: Command = Command::Put { key: X, value: 1 };
 pub(super) const GET: Command = Command::Get { key: X };
 
-/// A node of three.
+/// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-pub(super) const fn stored(number: u64, by: u32, value: u64) -> Stored {
-    Stored { version: Version { number, by: NodeId(by) }, value: Some(value) }
+pub(super) const fn stored(number: u64, by: u32, value: u64) -> VersionedValue {
+    VersionedValue { version: Version { number, by: NodeId(by) }, value: Some(value) }
 }

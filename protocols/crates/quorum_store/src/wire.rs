@@ -1,75 +1,75 @@
-//! Messages, and records on disk.
+//! Messages and disk records.
 
 use sim_protocol_parts::prelude::*;
 
-/// The version of a key. Newer writes have higher versions, and no two writes have the same.
+/// The version of a key. Each write has a unique version, and newer writes have higher ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by}")]
 pub struct Version {
-    /// Higher than that of every write acknowledged before.
+    /// A counter that exceeds that of every previously acknowledged write.
     pub number: u64,
-    /// The coordinator that gave it, since two coordinators may use the same number.
+    /// The coordinator that assigned the version, which breaks ties between equal numbers.
     pub by: NodeId,
 }
 
-/// A copy of a key.
+/// A key's value and version, as stored by a replica.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Stored {
-    /// The version of the write that it comes from.
+pub struct VersionedValue {
+    /// The version of the write that produced the value.
     pub version: Version,
     /// The value; `None` if the key was deleted, or never written.
     pub value: Option<u64>,
 }
 
-impl Stored {
-    /// The copy of a key that was never written: its version is below all others.
+impl VersionedValue {
+    /// The state of a key that has never been written. Its version is lower than any other.
     pub const NOTHING: Self = Self { version: Version { number: 0, by: NodeId(0) }, value: None };
 }
 
-/// A message between nodes. All but the last belong to a request.
+/// A message between nodes. Every message except `Copies` belongs to a client request.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A coordinator asks for the copy of a key.
     #[debug("Read({id}, {key:?})")]
     Read {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
         /// The key.
         key: Key,
     },
-    /// A node reports its copy.
+    /// A replica's response to `Read`.
     #[debug("Value({id}, {key:?} = {stored:?})")]
     Value {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
         /// The key.
         key: Key,
-        /// The copy.
-        stored: Stored,
+        /// The replica's copy of the key.
+        stored: VersionedValue,
     },
     /// A coordinator sends a version to store.
     #[debug("Write({id}, {key:?} = {stored:?})")]
     Write {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
         /// The key.
         key: Key,
         /// The copy to store.
-        stored: Stored,
+        stored: VersionedValue,
     },
-    /// A node has that version on disk, or a newer one.
+    /// Acknowledges that the replica has this version or a newer one on disk.
     #[debug("Written({id}, {version:?})")]
     Written {
-        /// The request.
+        /// The ID of the client's request.
         id: RequestId,
-        /// The version that it was sent.
+        /// The version being acknowledged.
         version: Version,
     },
-    /// All copies of a node.
-    Copies(Rc<BTreeMap<Key, Stored>>),
+    /// All of the sender's copies, for anti-entropy.
+    Copies(Rc<BTreeMap<Key, VersionedValue>>),
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// The next anti-entropy message is due.
@@ -81,14 +81,14 @@ pub enum Timer {
 pub struct Record {
     /// The key.
     pub key: Key,
-    /// The copy.
-    pub stored: Stored,
-    /// The request, if this node coordinated the write and gave it its version.
+    /// The key's new value and version.
+    pub stored: VersionedValue,
+    /// The client's request, if this node coordinated the write and assigned its version.
     pub chosen_for: Option<RequestId>,
 }
 
-/// `7 (3/n1)`: a value, and its version.
-impl fmt::Debug for Stored {
+/// Formats as `7 (3/n1)`: a value, and its version.
+impl fmt::Debug for VersionedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.value, self.version.number) {
             (Some(value), _) => write!(f, "{value} ({:?})", self.version),
