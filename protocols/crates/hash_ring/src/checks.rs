@@ -1,4 +1,4 @@
-//! The invariants and the goal of a ring with changing members.
+//! Invariants and a liveness property for membership changes.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
@@ -6,7 +6,7 @@ use sim_protocol_parts::waiting::Waiting;
 use super::wire::Record;
 use super::{HashRing, KEEPER, Place};
 
-/// The keys that a node serves, if it is a server.
+/// Returns a server's view of the ring, or `None` for the keeper.
 fn place(state: &HashRing) -> Option<&Place> {
     match state {
         HashRing::Server(server) => Some(server.place()),
@@ -19,9 +19,8 @@ fn place(state: &HashRing) -> Option<&Place> {
 pub struct OneAtATime {
     /// The keys that were written.
     keys: BTreeSet<Key>,
-    /// The incarnation of each node, with the keys that it serves; of a node that is down, those
-    /// that it will serve after its restart.
-    nodes: BTreeMap<NodeId, (u32, Place)>,
+    /// Each server's incarnation and view of the ring. For a crashed server, this is the view that it will recover.
+    nodes: SortedMap<NodeId, (u32, Place)>,
 }
 
 impl Invariant<HashRing> for OneAtATime {
@@ -30,7 +29,7 @@ impl Invariant<HashRing> for OneAtATime {
         for record in step.records() {
             match record {
                 Record::Entry { key, .. } if self.keys.insert(*key) => drop(new.insert(*key)),
-                // A node that is gone for good serves no key again.
+                // A node that has failed permanently never serves a key again.
                 Record::Ring(change) if step.node == KEEPER => {
                     let lost = change.lost().unwrap_or_default();
                     lost.iter().for_each(|node| drop(self.nodes.remove(&node)));
@@ -53,7 +52,10 @@ impl Invariant<HashRing> for OneAtATime {
         } else {
             None
         };
-        // Only a new key can have two owners, or one that the node did not serve before.
+        if !has_moved && new.is_empty() {
+            return Ok(());
+        }
+        // A conflict can arise only for a new key, or for a key that this node has just started to serve.
         let keys = if has_moved { &self.keys } else { &new };
         let is_old = |key: Key| {
             !new.contains(&key) && before.as_ref().is_some_and(|(_, known)| known.answers_for(key))
@@ -77,7 +79,7 @@ impl Invariant<HashRing> for OneAtATime {
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct MovesLittle;
 
-/// The number of keys that are compared, whether they were written or not.
+/// The number of sample keys to check, whether or not they have been written.
 const KEYS: u32 = 50;
 
 impl Invariant<HashRing> for MovesLittle {
@@ -89,12 +91,12 @@ impl Invariant<HashRing> for MovesLittle {
         });
         for change in changes {
             let [before, now] = [&change.before, &change.now];
-            let tables = [before, now].map(|ring| (ring, ring.table()));
+            let tables = [before, now].map(|ring| (ring, place.table_of(ring)));
             for key in (0..KEYS).map(Key) {
                 let [was, is] = tables.each_ref().map(|(ring, at)| place.owner_on(ring, at, key));
                 let (Some(was), Some(is)) = (was, is) else { continue };
                 let stayed =
-                    |node: NodeId| [before, now].iter().all(|it| it.members.contains(node));
+                    |node: NodeId| [before, now].iter().all(|ring| ring.members.contains(node));
                 if was != is && stayed(was) && stayed(is) {
                     let number = now.number;
                     return Err(format!(
@@ -129,9 +131,9 @@ impl Goal<HashRing> for Settled {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self.0.nodes().map(|(node, awaited)| {
+        let mut reasons = self.0.nodes().map(|(node, awaited)| {
             format!("{node} is still transferring keys to or from {awaited:?}")
         });
-        told.join("; ")
+        reasons.join("; ")
     }
 }

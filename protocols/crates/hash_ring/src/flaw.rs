@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: answers_at_once }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: answers_at_once }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "hash_ring/swarm")]
 #[non_exhaustive]
@@ -12,8 +12,6 @@ pub enum Flaw {
     #[flaw(trigger = "Parcel", scenario = "hash_ring/busy")]
     AnswersAtOnce,
     /// The ring changes again during a transfer, so keys are lost or end up on two nodes.
-    ///
-    /// The ring changes again before all keys are transferred.
     #[breaks(one_at_a_time, linearizable, settled, reply)]
     #[flaw(trigger = "busy", scenario = "hash_ring/busy")]
     NextTooSoon,
@@ -40,8 +38,6 @@ pub enum Flaw {
     #[flaw(trigger = "Ring", scenario = "hash_ring/grows_and_shrinks")]
     EndsAtTheTop,
     /// A write is acknowledged before it is durable, so a crash can lose it.
-    ///
-    /// A server replies before the change is on its disk.
     #[breaks(linearizable)]
     #[flaw(trigger = "moved", scenario = "hash_ring/crashes")]
     AnswersBeforeSync,

@@ -1,4 +1,4 @@
-//! The keeper: it decides on the members of the ring.
+//! The keeper, which manages ring membership.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,18 +6,18 @@ use super::flaw::Flaw;
 use super::wire::{Message, Record, Timer};
 use super::{Change, Config, HashRing, KEEPER, Order, Reply, Ring};
 
-/// The node that decides on the members of the ring.
+/// The node that manages ring membership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Keeper {
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw enabled on this node, if any.
     pub(super) flaw: Option<Flaw>,
     pub(super) change: Change,
     /// The nodes that have not reported that their transfers are complete.
     unsettled: NodeSet,
-    /// The nodes of this change that are gone for good.
+    /// The nodes involved in the current change that have been declared permanently failed.
     lost: NodeSet,
-    /// The orders that get their reply when the change is complete.
+    /// The requests to reply to when the current change completes.
     waiting: BTreeSet<RequestId>,
 }
 
@@ -28,7 +28,7 @@ impl Keeper {
         Self { config, flaw, change, unsettled, lost, waiting }
     }
 
-    /// The present ring.
+    /// Returns the current ring.
     #[must_use]
     pub const fn ring(&self) -> &Ring {
         &self.change.now
@@ -58,15 +58,15 @@ impl Keeper {
         self.change = change;
     }
 
-    /// Adds or removes a node by an administrator's order, which may be a retry.
+    /// Handles an administrator's request to change the membership. The request may be a retry.
     pub(super) fn on_order(&mut self, cx: &mut Context<HashRing>, id: RequestId, order: &Order) {
         let Some(members) = self.members_after(order) else { return cx.redirect(id, None) };
         self.give_up(cx, order);
-        let is_so = members == self.ring().members;
-        if is_so && self.unsettled.is_empty() {
+        let is_unchanged = members == self.ring().members;
+        if is_unchanged && self.unsettled.is_empty() {
             return cx.reply(id, Reply::Done);
         }
-        if !is_so {
+        if !is_unchanged {
             if !self.may_change() {
                 // The administrator has to retry.
                 return cx.reached("busy");
@@ -82,27 +82,28 @@ impl Keeper {
         self.waiting.insert(id);
     }
 
-    /// Waits no longer for nodes that `members` leaves out: the administrator knows that they are
-    /// gone for good.
+    /// Stops waiting for the nodes that a `members` request omits, which the administrator has declared permanently
+    /// failed.
     fn give_up(&mut self, cx: &mut Context<HashRing>, order: &Order) {
         let Order::Members(members) = order else { return };
         let lost: NodeSet = self.unsettled.iter().filter(|node| !members.contains(*node)).collect();
         if !lost.is_empty() {
-            let news = self.change.without(&lost);
-            cx.persist(Record::Ring(news.clone()));
-            self.enter(news);
+            let notice = self.change.without(&lost);
+            cx.persist(Record::Ring(notice.clone()));
+            self.enter(notice);
             self.announce(cx);
             self.finish(cx);
         }
     }
 
-    /// The members after an order; `None` if the order is invalid, or would leave the ring empty.
+    /// Returns the membership that `order` would produce, or `None` if the request is invalid or would leave the ring
+    /// empty.
     fn members_after(&self, order: &Order) -> Option<NodeSet> {
         let mut members = self.ring().members.clone();
         match order {
             Order::Add(node) if *node != KEEPER => drop(members.insert(*node)),
             Order::Remove(node) => drop(members.remove(*node)),
-            // The keeper is never a member, and may be named as a node of the cluster.
+            // The request may list the keeper, but the keeper is never a member of the ring.
             Order::Members(all) => members = all.iter().filter(|node| *node != KEEPER).collect(),
             _ => return None,
         }
@@ -114,14 +115,14 @@ impl Keeper {
         if !self.unsettled.is_empty() {
             cx.multicast(self.unsettled.clone(), Message::Ring(self.change.clone()));
             if !self.lost.is_empty() {
-                let news = self.change.without(&self.lost);
-                cx.multicast(self.unsettled.clone(), Message::Ring(news));
+                let notice = self.change.without(&self.lost);
+                cx.multicast(self.unsettled.clone(), Message::Ring(notice));
             }
             cx.set_timer(Timer::Retry, self.config.retry);
         }
     }
 
-    /// Notes that a node has completed its transfers. The last one completes the change.
+    /// Records that a node has finished its transfers, and completes the change if it was the last to do so.
     pub(super) fn on_settled(&mut self, cx: &mut Context<HashRing>, from: NodeId, ring: u64) {
         if ring != self.ring().number {
             return;
@@ -154,9 +155,9 @@ mod tests {
     #[test]
     fn the_ring_changes_again_when_all_nodes_have_settled() {
         let mut keeper = node(0, None);
-        let told = keeper.asked(1, order(Order::Remove(NodeId(2))));
-        assert_eq!(told[0], "write Ring(2: {n1, n3})");
-        assert_eq!(told[2], "-> {n1, n2, n3} Ring(2: {n1, n3})");
+        let effects = keeper.asked(1, order(Order::Remove(NodeId(2))));
+        assert_eq!(effects[0], "write Ring(2: {n1, n3})");
+        assert_eq!(effects[2], "-> {n1, n2, n3} Ring(2: {n1, n3})");
         let add = || order(Order::Add(NodeId(2)));
         assert_eq!(keeper.asked(2, add()), ["reached busy"]);
         for node in [1, 2] {
@@ -181,10 +182,10 @@ mod tests {
             assert!(keeper.hears(node, settled).is_empty(), "n2 has not answered");
         }
         let rest: NodeSet = [1, 3].map(NodeId).into_iter().collect();
-        let told = keeper.asked(2, order(Order::Members(rest)));
+        let effects = keeper.asked(2, order(Order::Members(rest)));
         let does = ["write Ring(2: {n1, n3})", "flush", "reached moved", "cancel Retry"];
-        assert_eq!(told[..4], does);
-        assert_eq!(told[4..], ["=> c1#1 done", "=> c1#2 done"]);
+        assert_eq!(effects[..4], does);
+        assert_eq!(effects[4..], ["=> c1#1 done", "=> c1#2 done"]);
     }
 
     #[test]

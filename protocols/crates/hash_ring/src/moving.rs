@@ -1,4 +1,4 @@
-//! The transfer of keys to their new owners after a change of the ring.
+//! Transfers keys to their new owners after a ring change.
 
 use sim_protocol_parts::prelude::*;
 
@@ -21,10 +21,10 @@ impl Server {
         }
     }
 
-    /// Takes in a new ring, and starts the transfers.
+    /// Handles a ring announcement by entering the new ring and starting its transfers.
     pub(super) fn on_ring(&mut self, cx: &mut Context<HashRing>, change: Change) {
         if let Some(lost) = change.lost() {
-            // News of a later ring is sent again until this node knows that ring.
+            // A failure notice for a later ring can be ignored, because the keeper will resend it.
             if change.now.number == self.place.ring() && self.lose(&lost) {
                 cx.persist(Record::Ring(change));
             }
@@ -36,8 +36,8 @@ impl Server {
         self.report_if_settled(cx);
     }
 
-    /// Neither waits for nodes that are gone for good, nor sends them keys. Returns whether that is
-    /// news.
+    /// Cancels transfers to and from permanently failed nodes. Returns whether any of them was not already known to
+    /// have failed.
     fn lose(&mut self, lost: &NodeSet) -> bool {
         for node in lost.iter() {
             self.owed.remove(node);
@@ -45,7 +45,7 @@ impl Server {
         self.place.lose(lost)
     }
 
-    /// Sends each node the keys that it owns now, until it acknowledges them.
+    /// Sends each new owner its keys, and keeps retrying until they are acknowledged.
     pub(super) fn hand_over(&self, cx: &mut Context<HashRing>) {
         for to in self.owed.iter() {
             let is_theirs = |key: Key| self.place.owner(key) == Some(to);
@@ -59,7 +59,7 @@ impl Server {
         }
     }
 
-    /// Takes in the keys that a node hands over.
+    /// Stores and acknowledges the keys that another node has handed over.
     pub(super) fn on_parcel(
         &mut self,
         cx: &mut Context<HashRing>,
@@ -68,8 +68,7 @@ impl Server {
         entries: &Rc<BTreeMap<Key, Entry>>,
     ) {
         if ring != self.place.ring() {
-            // A parcel for a later ring is sent again until this node knows that ring; one for an
-            // earlier ring is a delayed duplicate.
+            // A parcel for a later ring will be resent, and one for an earlier ring is a delayed duplicate.
             return;
         }
         let is_new = self.place.receive(from);
@@ -89,7 +88,7 @@ impl Server {
         self.entries.extend(entries.iter().map(|(&key, entry)| (key, entry.clone())));
     }
 
-    /// Deletes the keys that their new owner has on disk.
+    /// Deletes the transferred keys once their new owner has acknowledged them.
     pub(super) fn on_received(&mut self, cx: &mut Context<HashRing>, by: NodeId, ring: u64) {
         if ring == self.place.ring() && self.owed.contains(by) {
             // The deletion must be durable before this node reports that it has settled. Otherwise
@@ -121,31 +120,37 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::Alone;
 
-    /// A server with a key that n3 owns once it rejoins, and the effects when the server hears that
-    /// it does.
+    /// Creates a server with a key that moves to n3 when n3 rejoins. Returns the server and the effects of that ring
+    /// change.
     fn hands_over(flaw: Option<Flaw>) -> (Alone<HashRing>, Vec<String>) {
         let mut server = node(1, flaw);
         server.hears(0, Message::Ring(ring(2, [1, 2])));
         let key = (0..100).map(Key).find(|key| of(1, &[1, 2], *key) && of(3, &[1, 2, 3], *key));
-        let told = server.asked(1, put(key.expect("one of them")));
-        assert!(told.last().is_some_and(|it| it == "=> c1#1 done"), "{told:?}");
-        let told = server.hears(0, Message::Ring(ring(3, [1, 2, 3])));
-        (server, told)
+        let effects = server.asked(1, put(key.expect("at least one candidate matches")));
+        assert!(effects.last().is_some_and(|it| it == "=> c1#1 done"), "{effects:?}");
+        let effects = server.hears(0, Message::Ring(ring(3, [1, 2, 3])));
+        (server, effects)
     }
 
     #[test]
     fn a_key_is_kept_until_its_new_owner_has_it() {
-        let (mut server, told) = hands_over(None);
-        assert_eq!(told[..2], ["write Ring(3: {n1, n2, n3})", "flush"]);
-        assert_eq!(told[2], "-> n2 Parcel(3, {})");
-        assert!(told[3].starts_with("-> n3 Parcel(3, {") && told[3].ends_with(": 7})"), "{told:?}");
+        let (mut server, effects) = hands_over(None);
+        assert_eq!(effects[..2], ["write Ring(3: {n1, n2, n3})", "flush"]);
+        assert_eq!(effects[2], "-> n2 Parcel(3, {})");
+        assert!(
+            effects[3].starts_with("-> n3 Parcel(3, {") && effects[3].ends_with(": 7})"),
+            "{effects:?}"
+        );
         assert_eq!(server.rings(Timer::Retry).len(), 3, "both parcels again, and the timer");
         let received = || Message::Received { ring: 3 };
         assert_eq!(server.hears(2, received()), ["write Received(n2)", "flush"]);
         assert!(server.hears(2, received()).is_empty());
         server.hears(3, received());
         let settles = server.hears(2, Message::Parcel { ring: 3, entries: Rc::default() });
-        assert_eq!(settles.last().expect("it has all"), "-> n0 Settled(3)");
+        assert_eq!(
+            settles.last().expect("the server reports that it has settled"),
+            "-> n0 Settled(3)"
+        );
     }
 
     #[test]

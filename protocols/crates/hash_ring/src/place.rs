@@ -1,4 +1,4 @@
-//! The keys that a node serves, while the ring changes.
+//! Determines which keys a node serves, including during a ring change.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
@@ -13,9 +13,9 @@ pub struct Place {
     pub(super) change: Change,
     /// The positions on the old ring and on the new one.
     tables: [Rc<Places>; 2],
-    /// The nodes whose parcel has not arrived.
+    /// The nodes whose key transfers have not arrived yet.
     pub(super) awaited: NodeSet,
-    /// The nodes that are gone for good, and send no parcel.
+    /// The nodes that have failed permanently, and so will never transfer their keys.
     lost: NodeSet,
     pub(super) flaw: Option<Flaw>,
 }
@@ -27,25 +27,25 @@ impl Place {
         Self { me, change, tables, awaited: NodeSet::new(), lost: NodeSet::new(), flaw }
     }
 
-    /// The number of the ring that it knows.
+    /// Returns the version number of the latest ring that this node knows.
     #[must_use]
     pub const fn ring(&self) -> u64 {
         self.change.now.number
     }
 
-    /// Whether it is on the ring.
+    /// Returns whether this node is a member of the ring.
     #[must_use]
     pub fn is_member(&self) -> bool {
         self.change.now.members.contains(self.me)
     }
 
-    /// The nodes whose parcel has not arrived.
+    /// Returns the nodes whose key transfers have not arrived yet.
     #[must_use]
     pub const fn awaited(&self) -> &NodeSet {
         &self.awaited
     }
 
-    /// Takes in a record from the disk.
+    /// Applies a record recovered from disk.
     pub(super) fn restore(&mut self, record: &Record) {
         match record {
             Record::Ring(change) => match change.lost() {
@@ -57,7 +57,7 @@ impl Place {
         }
     }
 
-    /// Enters a new ring. Returns the nodes that must receive a parcel.
+    /// Enters a new ring, and returns the nodes to which this node must transfer keys.
     pub(super) fn enter(&mut self, change: Change) -> NodeSet {
         let others = |ring: &Ring| -> NodeSet {
             ring.members.iter().filter(|node| *node != self.me).collect()
@@ -65,23 +65,32 @@ impl Place {
         let is_in = |ring: &Ring| ring.members.contains(self.me);
         self.awaited = if is_in(&change.now) { others(&change.before) } else { NodeSet::new() };
         let owed = if is_in(&change.before) { others(&change.now) } else { NodeSet::new() };
-        self.tables = [&change.before, &change.now].map(|ring| Rc::new(ring.table()));
+        self.tables = [&change.before, &change.now].map(|ring| self.table_of(ring));
         self.lost.clear();
         self.change = change;
         owed
     }
 
-    /// Notes that nodes are gone for good. Returns whether that is news.
+    /// Returns the sorted positions of `ring`, reusing one of this node's two tables if possible.
+    pub(super) fn table_of(&self, ring: &Ring) -> Rc<Places> {
+        let is_same = |known: &&Ring| known.members == ring.members && known.places == ring.places;
+        match [&self.change.before, &self.change.now].iter().position(is_same) {
+            Some(index) => self.tables[index].clone(),
+            None => Rc::new(ring.table()),
+        }
+    }
+
+    /// Marks nodes as permanently failed. Returns whether any of them was not already marked.
     pub(super) fn lose(&mut self, lost: &NodeSet) -> bool {
-        let is_news = lost.overlap(&self.lost) < lost.len();
+        let has_changed = lost.overlap(&self.lost) < lost.len();
         self.lost.extend(lost);
         for node in lost.iter() {
             self.awaited.remove(node);
         }
-        is_news
+        has_changed
     }
 
-    /// Notes the parcel of a node. Returns whether it was awaited.
+    /// Records that the transfer from `from` has arrived. Returns `false` if it was not expected.
     pub(super) fn receive(&mut self, from: NodeId) -> bool {
         self.awaited.remove(from)
     }
@@ -92,18 +101,17 @@ impl Place {
         self.owner_on(&self.change.now, &self.tables[1], key)
     }
 
-    /// Whether this node serves a key: it owns it, and has received it if another node owned it
-    /// before.
+    /// Returns whether this node serves `key`: it must own the key, and have received it from any previous owner.
     #[must_use]
     pub fn answers_for(&self, key: Key) -> bool {
         self.owner(key) == Some(self.me) && self.may_serve(key)
     }
 
-    /// Whether another node may still have a key.
+    /// Returns whether `key` may still be waiting to be transferred from another node.
     pub(super) fn is_awaited(&self, key: Key) -> bool {
         let before = self.owner_on(&self.change.before, &self.tables[0], key);
         before.is_some_and(|before| match self.lost.contains(before) {
-            // Its owner may have been lost before it received the key.
+            // The previous owner may have failed before receiving the key, so any other node could still have it.
             true => !self.awaited.is_empty(),
             false => self.awaited.contains(before),
         })

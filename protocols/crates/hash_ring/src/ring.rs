@@ -1,4 +1,4 @@
-//! The ring: it determines the owner of each key.
+//! The hash ring, which determines the owner of each key.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
@@ -6,16 +6,16 @@ use sim_protocol_parts::ring::{Places, place};
 /// The members of the ring, and their positions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Ring {
-    /// Its number, counted from one.
+    /// The ring's version number, starting at 1.
     pub number: u64,
     /// The nodes on the ring.
     pub members: NodeSet,
-    /// The number of positions that each of them has.
+    /// The number of positions (virtual nodes) per member.
     pub places: u32,
 }
 
-/// A change of the ring; or, if both rings have one number, the news that members of this ring are
-/// gone for good.
+/// A transition between two rings. If both have the same number, this is instead a notice that the members missing from
+/// `now` have failed permanently.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{}: {:?}", self.now.number, self.now.members)]
 pub struct Change {
@@ -26,7 +26,7 @@ pub struct Change {
 }
 
 impl Change {
-    /// The news that nodes of this change are gone for good.
+    /// Builds a notice that the nodes in `lost` have failed permanently during this change.
     pub(super) fn without(&self, lost: &NodeSet) -> Self {
         let mut before = self.now.clone();
         before.members.extend(&self.before.members);
@@ -34,7 +34,7 @@ impl Change {
         Self { now: Ring { members, ..before.clone() }, before }
     }
 
-    /// The nodes that are gone for good, if this is such news.
+    /// Returns the permanently failed nodes if this is a failure notice, or `None` for an ordinary change.
     pub(super) fn lost(&self) -> Option<NodeSet> {
         let [before, now] = [&self.before, &self.now];
         let lost = || before.members.iter().filter(|node| !now.members.contains(*node)).collect();
@@ -46,14 +46,21 @@ impl Ring {
     /// The owner of a key: the node at the next position clockwise. `None` if the ring is empty.
     #[must_use]
     pub fn owner(&self, key: Key) -> Option<NodeId> {
-        self.table().owner(place(&key))
+        // For a single lookup, a scan is cheaper than sorting the positions.
+        let from = place(&key);
+        let distances = self.positions().map(|(at, node)| (at.wrapping_sub(from), node));
+        distances.min().map(|(_, node)| node)
     }
 
-    /// The positions of all members, in order. A node keeps them while it is on the ring.
+    /// Returns the sorted positions of all members. A node's positions do not depend on the other members.
     pub(super) fn table(&self) -> Places {
+        self.positions().collect()
+    }
+
+    fn positions(&self) -> impl Iterator<Item = (u64, NodeId)> {
         let of =
             |node: NodeId| (0..self.places).map(move |number| (place(&(node.0, number)), node));
-        self.members.iter().flat_map(of).collect()
+        self.members.iter().flat_map(of)
     }
 }
 
@@ -78,8 +85,8 @@ mod tests {
         let (four, five) = (owners(&ring(1..5, 64)), owners(&ring(1..6, 64)));
         let moved: Vec<_> = four.iter().zip(&five).filter(|(was, is)| was != is).collect();
         assert!(moved.iter().all(|(_, is)| **is == NodeId(5)));
-        // The mean is a fifth of the keys. The share is that of 64 of 320 positions, and so
-        // deviates by an eighth of itself (Karger et al. 1997); the test allows three deviations.
+        // On average, a fifth of the keys move. The new node has 64 of 320 positions, so its share has a relative
+        // standard deviation of 1/8 (Karger et al. 1997). Allow three standard deviations.
         let share = moved.len() as f64 / f64::from(KEYS);
         assert!((share - 0.2).abs() < 3.0 * 0.2 / 8.0, "{share}");
         let from: NodeSet = moved.iter().map(|(was, _)| **was).collect();

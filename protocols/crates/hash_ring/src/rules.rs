@@ -1,4 +1,5 @@
-//! The rules on which the ring rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
@@ -9,15 +10,16 @@ use super::wire::{Entry, Record};
 use super::{HashRing, Keeper, Ring, Server};
 
 impl Keeper {
-    /// One change at a time: the next one would look for keys where the last one has not brought them yet.
+    /// Returns whether a new change may start. Changes must not overlap, or the second would look for keys on nodes
+    /// that have not received them yet.
     pub(super) fn may_change(&self) -> bool {
         self.unsettled().is_empty() || self.flaw == Some(Flaw::NextTooSoon)
     }
 }
 
 impl Place {
-    /// The owner of a key is the next place clockwise. After the last place comes the first one, and a node that joins or
-    /// leaves moves only the keys before its places.
+    /// Returns the owner of `key`: the node at the next position clockwise, wrapping around at the end. A joining or
+    /// leaving node therefore affects only the keys just before its positions.
     pub(super) fn owner_on(&self, ring: &Ring, table: &Places, key: Key) -> Option<NodeId> {
         let owner = table.owner(place(&key));
         match self.flaw {
@@ -27,20 +29,21 @@ impl Place {
         }
     }
 
-    /// The new owner of a key serves it when it has received it: until then the old one has the latest value.
+    /// Returns whether the new owner may serve `key`. Until the transfer arrives, only the old owner has the latest
+    /// value.
     pub(super) fn may_serve(&self, key: Key) -> bool {
         !self.is_awaited(key) || self.flaw == Some(Flaw::AnswersAtOnce)
     }
 }
 
-/// A change of the members changes the remainder of nearly every key.
+/// Picks an owner by hash modulo the number of members, so that any membership change moves nearly every key.
 pub(super) fn owner_by_remainder(ring: &Ring, key: Key) -> Option<NodeId> {
     let nth = place(&key) % ring.members.len().max(1) as u64;
     ring.members.iter().nth(nth as usize)
 }
 
 impl Server {
-    /// Clients and other nodes rely on what this node has acknowledged, so it is on disk before.
+    /// Makes a record durable before it is acknowledged, because clients and other nodes rely on the acknowledgement.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<HashRing>, record: Record) {
         let forgets = match record {
@@ -55,7 +58,8 @@ impl Server {
         }
     }
 
-    /// A key is handed over with its client sessions: without them, the new owner would apply a retry again.
+    /// Copies an entry for transfer, including its client sessions. Without them, the new owner would execute retries a
+    /// second time.
     pub(super) fn packed(&self, entry: &Entry) -> Entry {
         let mut entry = entry.clone();
         if self.flaw == Some(Flaw::LeavesSessionsBehind) {

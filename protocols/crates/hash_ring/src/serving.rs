@@ -1,5 +1,4 @@
-//! The requests of clients: a server executes commands on its keys, and redirects others to their
-//! owner.
+//! Handles client requests. A server executes commands for its own keys, and redirects the rest to their owners.
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::machine::Machine;
@@ -18,10 +17,11 @@ impl Server {
             }
             return cx.redirect(id, owner);
         }
-        let mut entry = self.entries.get(&key).cloned().unwrap_or_default();
-        if let Some(output) = entry.kv.read(command) {
+        let empty = Entry::default();
+        if let Some(output) = self.entries.get(&key).unwrap_or(&empty).kv.read(command) {
             return cx.reply(id, Reply::Applied(output));
         }
+        let mut entry = self.entries.get_mut(&key).map_or(empty, std::mem::take);
         if entry.sessions.is_past(id) {
             cx.reached("asked_again");
         } else {
@@ -32,7 +32,7 @@ impl Server {
         self.entries.insert(key, entry);
     }
 
-    /// Replies from the client session, unless the client has sent a later request.
+    /// Sends the reply cached in the client's session, unless the client has since sent a later request.
     fn answer(&self, cx: &mut Context<HashRing>, id: RequestId, entry: &Entry) {
         if let Some(output) = entry.sessions.output(id) {
             cx.reply(id, Reply::<Output>::Applied(*output));
@@ -48,10 +48,16 @@ mod tests {
     #[test]
     fn it_executes_a_command_once_and_redirects_to_other_owners() {
         let mut server = node(1, None);
-        let mine = (0..100).map(Key).find(|key| of(1, &[1, 2, 3], *key)).expect("one of them");
-        let others = (0..100).map(Key).find(|key| of(2, &[1, 2, 3], *key)).expect("one of them");
-        let told = server.asked(1, put(mine));
-        assert_eq!(told, [&format!("write Entry({mine:?} = 7)"), "flush", "=> c1#1 done"]);
+        let mine = (0..100)
+            .map(Key)
+            .find(|key| of(1, &[1, 2, 3], *key))
+            .expect("at least one candidate matches");
+        let others = (0..100)
+            .map(Key)
+            .find(|key| of(2, &[1, 2, 3], *key))
+            .expect("at least one candidate matches");
+        let effects = server.asked(1, put(mine));
+        assert_eq!(effects, [&format!("write Entry({mine:?} = 7)"), "flush", "=> c1#1 done"]);
         assert_eq!(server.asked(1, put(mine)), ["reached asked_again", "=> c1#1 done"]);
         assert_eq!(server.asked(2, put(others)), ["=> c1#2 ask n2"]);
     }

@@ -1,4 +1,4 @@
-//! The hash ring as a subject of scenarios, with a key-value store.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::StateIsDurable;
@@ -50,7 +50,7 @@ impl Subject for ShardedKv {
     }
 }
 
-/// A random request. A random order never removes the first server, so that the ring is not empty.
+/// Generates a random request. The first server is never removed, so that the ring cannot become empty.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request<Command> {
     match ShardedKv::OPERATIONS.names[operation] {
         "add" => Request::Order(Order::Add(node_after(1, scope, draw))),
@@ -59,7 +59,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     }
 }
 
-/// Parses a request of a script.
+/// Parses a request in a script.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
     let verb = text.split_whitespace().next().unwrap_or_default();
     if ShardedKv::OPERATIONS.names.contains(&verb) || verb == "members" {
@@ -90,11 +90,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_ring_knows_three_orders() {
+    fn only_supported_membership_requests_are_parsed() {
         let node = |name: &str| (name == "D").then_some(NodeId(4));
-        assert_eq!(format!("{:?}", parse("add D", &node).expect("an order")), "add n4");
-        assert_eq!(format!("{:?}", parse("put x 1", &node).expect("a command")), "put x 1");
-        assert_eq!(format!("{:?}", parse("members D", &node).expect("an order")), "members {n4}");
+        assert_eq!(format!("{:?}", parse("add D", &node).expect("the request is valid")), "add n4");
+        assert_eq!(
+            format!("{:?}", parse("put x 1", &node).expect("the command is valid")),
+            "put x 1"
+        );
+        assert_eq!(
+            format!("{:?}", parse("members D", &node).expect("the request is valid")),
+            "members {n4}"
+        );
         assert!(parse("transfer D", &node).expect_err("no order").ends_with("or `members B,C`"));
     }
 }

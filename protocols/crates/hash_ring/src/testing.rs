@@ -17,7 +17,7 @@ fn of_members(number: u64, members: &[u32]) -> Ring {
     Ring { number, members, places: Config::default().places }
 }
 
-/// A change from a ring of the first two servers to another one.
+/// Builds a change from a ring of n1 and n2 to a ring of `members`.
 pub(super) fn ring<const N: usize>(number: u64, members: [u32; N]) -> Change {
     Change { before: of_members(number - 1, &[1, 2]), now: of_members(number, &members) }
 }

@@ -1,4 +1,4 @@
-//! Messages, and records on disk.
+//! Messages and disk records.
 
 use sim_protocol_parts::kv::{Kv, Output};
 use sim_protocol_parts::prelude::*;
@@ -6,7 +6,7 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::Change;
 
-/// A key with its value and client sessions, as it moves between nodes.
+/// A key's value and client sessions, which are transferred between nodes together.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Entry {
     /// The value of the key.
@@ -15,41 +15,41 @@ pub struct Entry {
     pub(super) sessions: Sessions<Output>,
 }
 
-/// A message between nodes. All but the first name the ring that they belong to.
+/// A message between nodes. Each message identifies the version of the ring that it belongs to.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// The keeper announces a change of the ring.
     Ring(Change),
-    /// A node sends another one the keys that it owns now.
+    /// Transfers keys to their new owner.
     #[debug("Parcel({ring}, {entries:?})")]
     Parcel {
-        /// The number of the ring.
+        /// The ring's version number.
         ring: u64,
-        /// The keys.
+        /// The transferred keys and their entries.
         entries: Rc<BTreeMap<Key, Entry>>,
     },
-    /// A node has a parcel on disk.
+    /// Acknowledges that a `Parcel` has been stored on disk.
     #[debug("Received({ring})")]
     Received {
-        /// The number of the ring.
+        /// The ring's version number.
         ring: u64,
     },
-    /// A node has all keys that it owns, and no others.
+    /// Tells the keeper that the sender has finished all of its transfers.
     #[debug("Settled({ring})")]
     Settled {
-        /// The number of the ring.
+        /// The ring's version number.
         ring: u64,
     },
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// An acknowledgement is overdue.
     Retry,
 }
 
-/// A record on the disk of a node.
+/// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// A change of the ring.
@@ -59,18 +59,18 @@ pub enum Record {
     Entry {
         /// The key.
         key: Key,
-        /// Its new entry.
+        /// The key's new entry.
         entry: Entry,
     },
-    /// A parcel arrived.
+    /// Keys were received from their previous owner.
     #[debug("Parcel({from}, {entries:?})")]
     Parcel {
         /// The sender.
         from: NodeId,
-        /// The keys.
+        /// The transferred keys and their entries.
         entries: Rc<BTreeMap<Key, Entry>>,
     },
-    /// This node has acknowledged its parcel, so its keys are deleted here.
+    /// The given node acknowledged its transfer, so the keys that it now owns are deleted locally.
     #[debug("Received({_0})")]
     Received(NodeId),
 }
