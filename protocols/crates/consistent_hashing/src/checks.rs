@@ -3,11 +3,11 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::Accountable;
 
-use super::ring::Ring;
+use super::ring::{Ring, Server};
 use super::wire::{Record, Reply, Request};
 use super::{KEEPER, Keeper};
 
-/// The keeper's ring after this step, unless it is the one seen last.
+/// Returns the keeper's ring after `step` if it differs from `last`.
 fn changed(step: &Step<'_, Keeper>, last: Option<&Rc<Ring>>) -> Option<Rc<Ring>> {
     let ring = &step.state.filter(|_| step.node == KEEPER)?.ring;
     last.is_none_or(|last| !Rc::ptr_eq(last, ring)).then(|| Rc::clone(ring))
@@ -25,7 +25,7 @@ impl Invariant<Keeper> for ReplicasDiffer {
         for (key, servers) in ring.placement.iter().enumerate() {
             let different = (0..servers.len()).filter(|&at| !servers[..at].contains(&servers[at]));
             if different.count() != ring.copies() {
-                let (servers, copies) = (servers.join(", "), ring.copies());
+                let (servers, copies) = (servers.iter().join(", "), ring.copies());
                 return Err(format!(
                     "the replicas of key_{key} are on [{servers}], but should be on {copies} \
                      distinct servers"
@@ -45,8 +45,11 @@ impl Invariant<Keeper> for MovesLittle {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
         for (key, (was, is)) in before.placement.iter().zip(&now.placement).enumerate() {
-            let from = was.iter().find(|it| !is.contains(it) && now.servers().contains_key(*it));
-            let to = is.iter().find(|it| !was.contains(it) && before.servers().contains_key(*it));
+            if was == is {
+                continue;
+            }
+            let from = was.iter().find(|server| !is.contains(server) && now.contains(server));
+            let to = is.iter().find(|server| !was.contains(server) && before.contains(server));
             if let Some((from, to)) = from.zip(to) {
                 return Err(format!(
                     "key_{key} moved from {from} to {to}, although neither server was \
@@ -66,14 +69,17 @@ impl Invariant<Keeper> for CountsTheAffected {
     fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
-        let Some((id, Reply::Affects(told))) = step.replies().next() else { return Ok(()) };
+        let Some((id, Reply::Affects(reported))) = step.replies().next() else { return Ok(()) };
         let keys = before.placement.iter().zip(&now.placement);
-        let affected =
-            keys.filter(|(was, is)| BTreeSet::from_iter(*was) != BTreeSet::from_iter(*is)).count();
-        if affected == *told {
+        let is_subset =
+            |one: &[Server], other: &[Server]| one.iter().all(|server| other.contains(server));
+        let affected = keys.filter(|(was, is)| !is_subset(was, is) || !is_subset(is, was)).count();
+        if affected == *reported {
             return Ok(());
         }
-        Err(format!("{id} changed the placement of {affected} keys, but {KEEPER} reported {told}"))
+        Err(format!(
+            "{id} changed the placement of {affected} keys, but {KEEPER} reported {reported}"
+        ))
     }
 }
 
@@ -98,7 +104,7 @@ impl Invariant<Keeper> for ChangesOnce {
 pub struct ChangesAreKept {
     ring: Option<Rc<Ring>>,
     incarnation: u32,
-    /// The steps that a crash interrupted since that ring: each may have changed one server.
+    /// The number of steps interrupted by a crash since `ring` was observed. Each may have added or removed one server.
     in_doubt: usize,
 }
 
@@ -128,7 +134,7 @@ impl Invariant<Keeper> for ChangesAreKept {
     }
 }
 
-/// The keeper replies by its ring, and to a change as it did the first time.
+/// Checks that queries are answered from the current ring, and that a retried change gets its original reply.
 impl Accountable for Keeper {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let due = match request {

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: hashes_modulo }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: hashes_modulo }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "consistent_hashing/swarm")]

@@ -1,27 +1,30 @@
-//! Consistent hashing by itself: a ring with virtual nodes, weights and MD5, which says where keys are and stores none.
+//! A standalone consistent hash ring with virtual nodes, weights and MD5. It computes where keys belong, but stores no
+//! data.
 //!
 //! # Guarantees
 //!
-//! Each key has as many different servers as there are to be replicas, or all servers. When a server is added or removed, no
-//! copy moves between two others. A change is executed once, and survives a restart. The ring depends on the names and
-//! weights of its servers alone, so a program in any language finds the same figures.
+//! Each key is assigned to `replicas` distinct servers, or to all servers if there are fewer. Adding or removing a
+//! server never moves a key between two other servers. Each change is executed once and survives a restart. The ring
+//! depends only on the servers' names and weights, so an implementation in any language gives the same results.
 //!
 //! # How it works
 //!
-//! The place of a text is its MD5 digest, read as a big-endian number. A server of weight 1 has 150 *virtual nodes*, at the
-//! places of `NAME:vnode0`, `NAME:vnode1`, … The replicas of a key are the first different servers from its place on,
-//! clockwise. The keys `key_0`, `key_1`, … are the sample for which copies and moves are counted.
+//! A string's position on the ring is its MD5 digest, read as a big-endian number. A server of weight 1 has 150
+//! *virtual nodes*, at the positions of `NAME:vnode0`, `NAME:vnode1`, and so on. A key's replicas are the first
+//! distinct servers clockwise from its position. Key distribution and movement are measured on the sample keys `key_0`,
+//! `key_1`, and so on.
 //!
-//! The first node keeps the ring, and writes each change to its disk. Servers are names on that ring, and no nodes of the
-//! cluster: the replicated ring of Dynamo and the sharded store move the data too.
+//! The first node, the *keeper*, stores the ring and writes each change to disk. Servers are just names on the ring,
+//! not nodes in the cluster. For protocols that also move data, see `dynamo` and `hash_ring`.
 //!
 //! # Assumptions
 //!
-//! The keeper crashes and restarts with its disk; requests are lost and retried.
+//! The keeper may crash and restart with its disk intact. Requests may be lost and retried.
 //!
 //! # Differences from the paper
 //!
-//! * There a key goes to the nearest point in either direction, and has no replicas. The clockwise search is Dynamo's.
+//! * The paper assigns a key to the nearest point in either direction, without replication. The clockwise search comes
+//!   from Dynamo.
 //!
 //! # Read first
 //!
@@ -50,46 +53,46 @@ use sim_protocol_parts::sessions::Sessions;
 
 sim_protocol_parts::engine!(ConsistentHashing);
 
-/// The node that keeps the ring: the first one. All others redirect to it.
+/// The first node, which stores the ring. All other nodes redirect requests to it.
 pub const KEEPER: NodeId = NodeId(0);
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of virtual nodes of a server with weight 1.
+    /// The number of virtual nodes for a server of weight 1.
     pub virtual_nodes: NonZeroU16,
-    /// The number of servers of each key.
+    /// The number of servers to which each key is assigned.
     pub replicas: NonZeroUsize,
     /// The number of keys in the sample: `key_0`, `key_1`, …
     pub keys: u32,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         Self {
-            virtual_nodes: NonZeroU16::new(150).expect("not zero"),
-            replicas: NonZeroUsize::new(3).expect("not zero"),
+            virtual_nodes: NonZeroU16::new(150).expect("the default is non-zero"),
+            replicas: NonZeroUsize::new(3).expect("the default is non-zero"),
             keys: 10_000,
             flaw: None,
         }
     }
 }
 
-/// A node. Only the ring of the first one is used.
+/// A node that stores the ring. Only the first node's ring is used.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Keeper {
     me: NodeId,
     ring: Rc<Ring>,
-    /// The reply to the last change of each client, so that a retry does not find its own server.
+    /// The reply to each client's last change, so that a retried `add` does not fail with `exists`.
     sessions: Sessions<Reply>,
 }
 
 impl Keeper {
-    /// Serves a request that is no retry.
+    /// Executes a request that is not a retry.
     fn serve(&mut self, id: RequestId, request: &Request) -> Reply {
         let mut servers = self.ring.servers().clone();
         let refusal = match request {
@@ -143,7 +146,11 @@ impl Protocol for Keeper {
             return cx.redirect(id, Some(KEEPER));
         }
         if self.is_retry(id) {
-            return self.sessions.output(id).into_iter().for_each(|it| cx.reply(id, it.clone()));
+            return self
+                .sessions
+                .output(id)
+                .into_iter()
+                .for_each(|reply| cx.reply(id, reply.clone()));
         }
         let reply = self.serve(id, &request);
         match (&request, &reply) {

@@ -1,28 +1,42 @@
-//! The ring, and the servers of each key of the sample.
+//! The hash ring, and the placement of the sample keys on it.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Config;
 use super::wire::{Reply, Weight};
 
-/// The name of a server.
-pub(super) type Server = Rc<str>;
+/// A shared reference to a server's name.
+pub(super) type Server = Rc<ServerName>;
 
-/// A ring. A change makes a new one.
+/// A server's name, preceded by its hash so that unequal names compare quickly.
+#[derive(PartialEq, Eq, Hash, Display)]
+#[display("{name}")]
+pub(super) struct ServerName {
+    hash: u64,
+    name: Rc<str>,
+}
+
+impl ServerName {
+    fn new(name: &Rc<str>) -> Self {
+        Self { hash: content(name), name: Rc::clone(name) }
+    }
+}
+
+/// An immutable hash ring. Each membership change creates a new one.
 #[derive(PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{servers:?}")]
 pub(super) struct Ring {
     pub(super) config: Config,
-    servers: BTreeMap<Server, Weight>,
-    /// The virtual nodes, in the order of their places.
+    servers: BTreeMap<Rc<str>, Weight>,
+    /// The virtual nodes, sorted by position.
     pub(super) virtual_nodes: Vec<(u128, Server)>,
-    /// The place of each key of the sample.
+    /// The position of each sample key.
     sample: Rc<[u128]>,
-    /// The servers of each key of the sample.
-    pub(super) placement: Vec<Vec<Server>>,
+    /// The replicas of each sample key.
+    pub(super) placement: Vec<Rc<[Server]>>,
 }
 
-/// The place of a text on the ring.
+/// Returns the position of `text` on the ring.
 fn place(text: &str) -> u128 {
     u128::from_be_bytes(md5::compute(text).0)
 }
@@ -31,69 +45,100 @@ impl Ring {
     /// A ring without servers.
     pub(super) fn new(config: Config) -> Self {
         let sample: Rc<[u128]> = (0..config.keys).map(|key| place(&format!("key_{key}"))).collect();
-        let placement = vec![Vec::new(); sample.len()];
+        let placement = std::iter::repeat_n(Rc::from([]), sample.len()).collect();
         Self { config, servers: BTreeMap::new(), virtual_nodes: Vec::new(), sample, placement }
     }
 
-    /// The ring of these servers.
-    pub(super) fn with(&self, servers: BTreeMap<Server, Weight>) -> Self {
-        let mut virtual_nodes = Vec::new();
-        for (server, weight) in &servers {
-            let usual = u64::from(self.config.virtual_nodes.get());
-            // The lightest server still has keys.
-            let count = (usual * u64::from(weight.thousandths) / 1_000).max(1);
-            let places = (0..count).map(|number| place(&format!("{server}:vnode{number}")));
-            virtual_nodes.extend(places.map(|place| (place, Rc::clone(server))));
+    /// Returns a ring with the same configuration and the given servers.
+    pub(super) fn with(&self, servers: BTreeMap<Rc<str>, Weight>) -> Self {
+        // Only the servers that have changed need to be hashed.
+        let mut virtual_nodes = self.virtual_nodes.clone();
+        for (name, weight) in &self.servers {
+            if servers.get(name) != Some(weight) {
+                let removed = ServerName::new(name);
+                virtual_nodes.retain(|(_, server)| **server != removed);
+            }
         }
-        virtual_nodes.sort_unstable();
+        for (name, weight) in &servers {
+            if self.servers.get(name) == Some(weight) {
+                continue;
+            }
+            let server = Rc::new(ServerName::new(name));
+            let usual = u64::from(self.config.virtual_nodes.get());
+            // Every server gets at least one virtual node, however low its weight.
+            let count = (usual * u64::from(weight.thousandths) / 1_000).max(1);
+            let places = (0..count).map(|number| place(&format!("{name}:vnode{number}")));
+            virtual_nodes.extend(places.map(|place| (place, Rc::clone(&server))));
+        }
+        virtual_nodes.sort_by_key(|(place, _)| *place);
         let (config, sample) = (self.config, Rc::clone(&self.sample));
         let mut ring = Self { config, servers, virtual_nodes, sample, placement: Vec::new() };
-        ring.placement = self.sample.iter().map(|place| ring.replicas(*place)).collect();
+        let mut replicas = Vec::new();
+        for (place, before) in self.sample.iter().zip(&self.placement) {
+            ring.find_replicas(*place, &mut replicas);
+            ring.placement.push(if replicas == **before {
+                Rc::clone(before)
+            } else {
+                replicas[..].into()
+            });
+        }
         ring
     }
 
-    pub(super) const fn servers(&self) -> &BTreeMap<Server, Weight> {
+    pub(super) const fn servers(&self) -> &BTreeMap<Rc<str>, Weight> {
         &self.servers
     }
 
-    /// The number of servers that each key has.
+    pub(super) fn contains(&self, server: &Server) -> bool {
+        self.servers.contains_key(&server.name)
+    }
+
+    /// Returns the number of replicas per key, which is limited by the number of servers.
     pub(super) fn copies(&self) -> usize {
         self.config.replicas.get().min(self.servers.len())
     }
 
-    /// The servers of a place: the first ones clockwise, past the end of the ring.
-    fn replicas(&self, place: u128) -> Vec<Server> {
+    /// Fills `replicas` with the first distinct servers clockwise from a position, wrapping around the ring.
+    fn find_replicas(&self, place: u128, replicas: &mut Vec<Server>) {
         let (before, after) = self.virtual_nodes.split_at(self.first_of(place));
-        let mut replicas = Vec::with_capacity(self.copies());
+        replicas.clear();
         for (_, server) in after.iter().chain(before) {
             if replicas.len() == self.copies() {
                 break;
             }
-            if self.is_further(server, &replicas) {
+            if self.is_new_replica(server, replicas) {
                 replicas.push(Rc::clone(server));
             }
         }
-        replicas
     }
 
-    /// The servers of any key.
+    /// Returns the replicas of `key`, which need not be in the sample.
     pub(super) fn replicas_of(&self, key: &str) -> Reply {
-        match &self.replicas(place(key))[..] {
+        let mut replicas = Vec::new();
+        self.find_replicas(place(key), &mut replicas);
+        match &replicas[..] {
             [] => Reply::Empty,
             servers => Reply::Replicas(servers.iter().map(ToString::to_string).collect()),
         }
     }
 
-    /// The number of keys of the sample that each server has a copy of.
+    /// Counts the sample keys that each server replicates.
     pub(super) fn distribution(&self) -> Reply {
         if self.servers.is_empty() {
             return Reply::Empty;
         }
-        let keys = |server| self.placement.iter().filter(|of_key| of_key.contains(server)).count();
-        Reply::Distribution(self.servers.keys().map(|it| (it.to_string(), keys(it))).collect())
+        let count = |name| {
+            let server = ServerName::new(name);
+            let keys = self
+                .placement
+                .iter()
+                .filter(|replicas| replicas.iter().any(|replica| **replica == server));
+            (name.to_string(), keys.count())
+        };
+        Reply::Distribution(self.servers.keys().map(count).collect())
     }
 
-    /// The number of keys of the sample that have other servers on the next ring.
+    /// Counts the sample keys whose replicas are different on `next`.
     pub(super) fn affected_by(&self, next: &Self) -> usize {
         self.placement.iter().zip(&next.placement).filter(|(was, is)| self.differ(was, is)).count()
     }

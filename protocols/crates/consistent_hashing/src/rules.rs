@@ -1,4 +1,5 @@
-//! The rules on which the ring rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,22 +7,24 @@ use super::ring::{Ring, Server};
 use super::{Flaw, Keeper, Record};
 
 impl Ring {
-    /// The search for a key begins at the first virtual node from its place on. That does not depend on the number of virtual
-    /// nodes, so a new server takes keys and moves no others.
+    /// Returns the index of the first virtual node at or after a position. The choice does not depend on the number of
+    /// virtual nodes, so adding a server moves keys only to that server.
     pub(super) fn first_of(&self, place: u128) -> usize {
-        if self.config.flaw == Some(Flaw::HashesModulo) {
-            let remainder = place.checked_rem(self.virtual_nodes.len() as u128).unwrap_or(0);
-            return usize::try_from(remainder).expect("below a length");
+        if self.config.flaw != Some(Flaw::HashesModulo) {
+            return self.virtual_nodes.partition_point(|(other, _)| *other < place);
         }
-        self.virtual_nodes.partition_point(|(other, _)| *other < place)
+        let remainder = place.checked_rem(self.virtual_nodes.len() as u128).unwrap_or(0);
+        usize::try_from(remainder).expect("the remainder is less than a vector length")
     }
 
-    /// A second virtual node of a server is no further replica: both copies would be lost together.
-    pub(super) fn is_further(&self, server: &Server, replicas: &[Server]) -> bool {
+    /// Returns whether `server` can be added to `replicas`. A server must not appear twice, because both copies would
+    /// be lost together.
+    pub(super) fn is_new_replica(&self, server: &Server, replicas: &[Server]) -> bool {
         !replicas.contains(server) || self.config.flaw == Some(Flaw::CountsVirtualNodes)
     }
 
-    /// A key is affected if it loses a server, and also if it only gains one: a copy has to be made.
+    /// Returns whether a key's replicas have changed. Gaining a replica counts even if none is lost, because the key
+    /// must still be copied.
     pub(super) fn differ(&self, was: &[Server], is: &[Server]) -> bool {
         let gains = was.len() < is.len() && self.config.flaw != Some(Flaw::OverlooksNewCopies);
         gains || was.iter().any(|server| !is.contains(server))
@@ -29,7 +32,7 @@ impl Ring {
 }
 
 impl Keeper {
-    /// A change is durable before its reply: the client relies on it after a crash too.
+    /// Makes a change durable before the reply, because the client relies on it surviving a crash.
     #[track_caller]
     pub(super) fn keep(&self, cx: &mut Context<Self>, change: Record) {
         cx.write(change);
@@ -38,11 +41,13 @@ impl Keeper {
         }
     }
 
-    /// A request is a retry if its client's last change is this one or a later one: a copy may be delayed for any time.
+    /// Returns whether the client has already completed this change or a later one. Duplicates can be delayed for
+    /// arbitrarily long.
     pub(super) fn is_retry(&self, id: RequestId) -> bool {
+        let is_past = self.sessions.is_past(id);
         match self.ring.config.flaw {
             Some(Flaw::RepeatsOldChanges) => self.sessions.output(id).is_some(),
-            _ => self.sessions.is_past(id),
+            _ => is_past,
         }
     }
 }

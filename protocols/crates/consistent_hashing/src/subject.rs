@@ -1,4 +1,4 @@
-//! The subject `consistent_hashing`: a ring that clients change and ask.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
@@ -48,7 +48,7 @@ impl Subject for ConsistentHashing {
     }
 }
 
-/// A request about one of eight servers, with a weight from 0.5 to 2.
+/// Generates a random request, choosing from eight servers with weights between 0.5 and 2.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
     let server = format!("server{}", 1 + draw.below(8));
     match operation {

@@ -8,13 +8,13 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Request {
-    /// Puts the server of this name on the ring.
+    /// Adds the named server to the ring.
     Add(String, Weight),
-    /// Takes it off.
+    /// Removes the named server from the ring.
     Remove(String),
-    /// Asks for the servers of a key.
+    /// Looks up the replicas of a key.
     Replicas(String),
-    /// Asks how many keys of the sample each server has.
+    /// Counts the sample keys on each server.
     Distribution,
 }
 
@@ -22,38 +22,38 @@ pub enum Request {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
-    /// The ring has changed, and so many keys of the sample have other servers than before.
+    /// The change succeeded, and altered the replicas of this many sample keys.
     #[debug("affects {_0} keys")]
     Affects(usize),
-    /// The server is on the ring already.
+    /// The server is already on the ring.
     #[debug("exists")]
     Exists,
     /// The server is not on the ring.
     #[debug("unknown")]
     Unknown,
-    /// The ring has no server.
+    /// The ring has no servers.
     #[debug("empty")]
     Empty,
-    /// The servers of a key, clockwise.
+    /// A key's replicas, in clockwise order.
     #[debug("on {}", _0.join(", "))]
     Replicas(Vec<String>),
-    /// The number of keys of each server, in the order of their names.
+    /// The number of keys on each server, sorted by server name.
     #[debug("{}", _0.iter().map(|(server, keys)| format!("{server} has {keys}")).join(", "))]
     Distribution(Vec<(String, usize)>),
 }
 
-/// A record on the keeper's disk: a request for a change.
+/// A membership change request, as recorded on the keeper's disk.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Record(pub(super) RequestId, pub(super) Request);
 
-/// The capacity of a server, compared with others.
+/// A server's capacity relative to other servers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Weight {
     pub(super) thousandths: u32,
 }
 
 impl Weight {
-    /// The weight of a usual server.
+    /// The default weight.
     pub const ONE: Self = Self { thousandths: 1_000 };
 }
 
