@@ -1,10 +1,11 @@
-//! The invariants and the goal of the cache. Linearizability is judged by the history.
+//! Invariants and a liveness property of the cache. Linearizability is checked separately, against the history.
 
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
+use sim_protocol_parts::ring::place;
 
-use super::{Cache, Config, DATABASE, Entry, Lease, Message, Row, ring_of};
+use super::ring::Ring;
+use super::{Cache, Config, DATABASE, Entry, Lease, Message, Row};
 
 /// The copy that a cache node served in a step.
 fn served(step: &Step<'_, Cache>) -> Option<(Key, Row)> {
@@ -31,7 +32,7 @@ impl Invariant<Cache> for ServedInTime {
             && let Some(sent) = self.0.get(&(key, row.version))
         {
             let (age, ttl) = (step.time.since(*sent), node.config.ttl);
-            // Clocks drift, by less than a thousandth.
+            // Allow for clock drift of up to 0.1 %.
             if age.as_nanos() > ttl.as_nanos() / 1_000 * 1_001 {
                 let node = step.node;
                 return Err(format!(
@@ -93,9 +94,9 @@ impl Invariant<Cache> for InvalidationIsFinal {
 
 /// `leases_are_new`: a cache node never issues the same lease twice, even after a restart.
 ///
-/// A copy that was under way for the first one would fit the second.
+/// Otherwise, a delayed fill for the old lease would be accepted under the new one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeasesAreNew(BTreeMap<NodeId, (u32, Lease)>);
+pub struct LeasesAreNew(SortedMap<NodeId, (u32, Lease)>);
 
 impl Invariant<Cache> for LeasesAreNew {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
@@ -115,21 +116,19 @@ impl Invariant<Cache> for LeasesAreNew {
 
 /// `on_its_replicas`: a key is cached only on its replicas, the nodes that follow it on the hash ring.
 ///
-/// The check judges where a key is read from, and where it is copied to.
+/// The check examines the recipient of every read, fill and invalidation.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct OnItsReplicas {
-    ring: Places,
-    replicas: usize,
+    ring: Ring,
 }
 
 impl OnItsReplicas {
-    /// For a cluster.
+    /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
         // The cache nodes agree on these settings.
         let config = cluster.config(NodeId(cluster.size() - 1));
-        let replicas = config.replicas as usize;
-        Self { ring: ring_of(cluster, config.places, DATABASE), replicas }
+        Self { ring: Ring::new(cluster, config, DATABASE) }
     }
 }
 
@@ -140,13 +139,13 @@ impl Invariant<Cache> for OnItsReplicas {
                 && let Message::Get(_, key)
                 | Message::Fill(_, key, ..)
                 | Message::Invalidate(_, key, _) = message
-                && !self.ring.replicas(place(key), self.replicas).contains(to)
+                && !self.ring.replicas(place(key)).contains(to)
             {
-                let (node, replicas) = (step.node, self.ring.replicas(place(key), self.replicas));
+                let (node, replicas) = (step.node, self.ring.replicas(place(key)));
                 return Err(format!(
                     "{node} treated {to} as a replica of {key:?}, but the replicas of \
                      that key are {}",
-                    names(&replicas)
+                    names(&replicas[..])
                 ));
             }
         }
@@ -157,8 +156,8 @@ impl Invariant<Cache> for OnItsReplicas {
 /// `copies_agree`: no running cache node holds a copy that differs from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CopiesAgree {
-    rows: BTreeMap<Key, Row>,
-    copies: BTreeMap<NodeId, Vec<(Key, Row)>>,
+    rows: SortedMap<Key, Row>,
+    copies: SortedMap<NodeId, Vec<(Key, Row)>>,
     since: Option<Time>,
 }
 
@@ -172,7 +171,7 @@ impl CopiesAgree {
         copies.filter(|(_, key, row)| self.rows.get(key).copied().unwrap_or_default() != *row)
     }
 
-    fn look(&mut self, time: Time) {
+    fn update_since(&mut self, time: Time) {
         self.since = if self.stale().next().is_none() { self.since.or(Some(time)) } else { None };
     }
 }
@@ -180,23 +179,38 @@ impl CopiesAgree {
 impl Goal<Cache> for CopiesAgree {
     fn observe(&mut self, step: &Step<'_, Cache>) {
         match step.state {
-            Some(Cache::Database(database)) => self.rows.clone_from(&database.rows),
-            Some(Cache::Node(node)) => {
-                let copy = |(key, entry): (&Key, &Entry)| Some((*key, entry.row?));
-                let copies = node.entries.iter().filter_map(copy).collect();
-                if self.copies.get(&step.node) == Some(&copies) {
+            Some(Cache::Database(database)) => {
+                if self.rows != database.rows {
+                    self.rows.clone_from(&database.rows);
+                } else if self.since.is_some() {
                     return;
                 }
-                self.copies.insert(step.node, copies);
+            }
+            Some(Cache::Node(node)) => {
+                let copy = |(key, entry): (&Key, &Entry)| Some((*key, entry.row?));
+                let copies = node.entries.iter().filter_map(copy);
+                let known = self.copies.get(&step.node);
+                if known.is_some_and(|known| copies.clone().eq(known.iter().copied())) {
+                    return;
+                }
+                let known = self.copies.entry(step.node).or_default();
+                known.clear();
+                known.extend(copies);
+                // The other nodes agreed with the database before this step, and have not changed.
+                if self.since.is_some()
+                    && known.iter().all(|(key, row)| self.rows.get(key) == Some(row))
+                {
+                    return;
+                }
             }
             None => return,
         }
-        self.look(step.time);
+        self.update_since(step.time);
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.copies.remove(&node);
-        self.look(time);
+        self.update_since(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -204,9 +218,9 @@ impl Goal<Cache> for CopiesAgree {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told =
+        let mut reasons =
             self.stale().map(|(node, key, row)| format!("{node} still caches {key:?} = {row:?}"));
-        told.join("; ")
+        reasons.join("; ")
     }
 }
 

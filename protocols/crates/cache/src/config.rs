@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::released::Flaw;
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
@@ -15,13 +15,13 @@ pub struct Config {
     pub level: Level,
     /// The number of replicas of each key.
     pub replicas: u32,
-    /// The number of places that each cache node has on the ring.
+    /// The number of ring positions (virtual nodes) per cache node.
     pub places: u32,
     /// The time to live of an entry.
     pub ttl: Duration,
-    /// The number of entries that a cache node has memory for. Without it, there is room for all.
+    /// The maximum number of entries on a cache node, or `None` for no limit.
     pub capacity: Option<NonZeroUsize>,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -38,6 +38,6 @@ impl Default for Config {
 pub enum Level {
     /// A majority of the replicas takes part in each read and write.
     Strong,
-    /// A read takes one copy, the coordinator's own if it is a replica. A write does not wait for invalidations.
+    /// A read uses a single copy, preferring the coordinator's own. A write does not wait for invalidations.
     Eventual,
 }

@@ -1,4 +1,5 @@
-//! The coordinator: it reads from a majority of the replicas or from the database, and tells the replicas what is new.
+//! The coordinator, which reads from a majority of the replicas or from the database, and then fills or invalidates the
+//! replicas.
 
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{Command, Output};
@@ -6,29 +7,29 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CacheNode, Cx, DATABASE, Lease, Leases, Level, Message, Row};
 
-/// The copy of a replica, or a lease if it has none.
-pub(super) type Copied = Result<Row, Lease>;
+/// The result of a cache lookup: the cached row on a hit, or a lease on a miss.
+pub(super) type LookupResult = Result<Row, Lease>;
 
 /// A request that this node coordinates.
 #[derive(Clone, Debug)]
 pub(super) struct Operation {
     id: RequestId,
     command: Command,
-    /// The answers of the replicas to a read.
-    copies: BTreeMap<NodeId, Copied>,
+    /// For a read, each replica's response.
+    copies: SortedMap<NodeId, LookupResult>,
     /// The row that the database has sent.
     row: Option<Row>,
-    /// The replicas that have nothing older.
+    /// The replicas that have confirmed that they hold no version older than `row`.
     acks: NodeSet,
 }
 
 impl CacheNode {
-    /// Begins a request. A retry begins it anew: the database executes a write only once.
+    /// Starts a request. A retry starts over, which is safe because the database executes each write only once.
     pub(super) fn coordinate(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         if self.open.get(&id.client).is_some_and(|operation| operation.id.number > id.number) {
             return; // A delayed duplicate: its client has sent a later request.
         }
-        let (copies, acks) = (BTreeMap::new(), NodeSet::new());
+        let (copies, acks) = (SortedMap::new(), NodeSet::new());
         self.open.insert(id.client, Operation { id, command, copies, row: None, acks });
         match command {
             Command::Get { key } => self.read(cx, id, key),
@@ -41,35 +42,36 @@ impl CacheNode {
         self.open.get_mut(&id.client).filter(|operation| operation.id == id)
     }
 
-    /// Begins a read. At the eventual level a replica needs no other one.
+    /// Sends a read to the key's replicas. At the eventual level, a coordinator that is a replica queries only itself.
     pub(super) fn ask_replicas(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
-        let mut replicas = self.replicas(key);
+        let replicas = self.replicas(key);
         if self.config.level == Level::Eventual && replicas.contains(&self.me) {
-            replicas = vec![self.me];
+            return self.pass(cx, self.me, Message::Get(id, key));
         }
-        for replica in replicas {
+        for &replica in replicas.iter() {
             self.pass(cx, replica, Message::Get(id, key));
         }
     }
 
-    /// A replica reports its copy, or a lease. The read is a hit if a quorum has the same version.
-    pub(super) fn on_copy(&mut self, cx: &mut Cx, from: NodeId, id: RequestId, copy: Copied) {
+    /// Handles a replica's response to a read. The read is a hit if a quorum has the same version.
+    pub(super) fn on_copy(&mut self, cx: &mut Cx, from: NodeId, id: RequestId, copy: LookupResult) {
         let Some(operation) = self.operation(id) else { return };
         operation.copies.insert(from, copy);
-        let (key, copies) = (operation.command.key(), operation.copies.clone());
-        if !self.is_quorum(key, copies.len()) {
+        let key = operation.command.key();
+        let copies = &self.open[&id.client].copies;
+        if !self.is_quorum(copies.len()) {
             return;
         }
-        if let Some(row) = self.hit(&copies) {
+        if let Some(row) = self.hit(copies) {
             cx.reached("hit");
             self.statistics.hits += 1;
             return self.reply(cx, id, row);
         }
-        let leases = copies.into_iter().filter_map(|(node, copy)| Some((node, copy.err()?)));
+        let leases = copies.iter().filter_map(|(&node, copy)| Some((node, copy.err()?)));
         cx.send(DATABASE, Message::Read(id, key, Rc::new(leases.collect())));
     }
 
-    /// The database has answered. Fills the replicas that gave a lease, and invalidates older copies of the others.
+    /// Handles the database's response by filling the replicas that issued a lease and invalidating the rest.
     pub(super) fn on_row(&mut self, cx: &mut Cx, id: RequestId, row: Row, leases: &Leases) {
         let open = self.operation(id).filter(|operation| operation.row.is_none());
         let Some(command) = open.map(|operation| operation.command) else { return };
@@ -81,7 +83,7 @@ impl CacheNode {
         if !self.waits(is_read) {
             self.reply(cx, id, row);
         }
-        for replica in self.hear_of(key, is_read) {
+        for &replica in self.replicas_to_update(key, is_read).iter() {
             let message = match leases.get(&replica) {
                 Some(&lease) => Message::Fill(id, key, row, lease),
                 None => Message::Invalidate(id, key, row.version),
@@ -90,18 +92,18 @@ impl CacheNode {
         }
     }
 
-    /// A replica has nothing older than a version. The client gets its reply when a majority says so.
+    /// Handles a replica's confirmation that it holds nothing older than `version`. Replies to the client once a quorum
+    /// has confirmed.
     pub(super) fn on_ack(&mut self, cx: &mut Cx, from: NodeId, id: RequestId, version: u64) {
         let Some(operation) = self.operation(id) else { return };
         let Some(row) = operation.row.filter(|row| row.version == version) else { return };
         operation.acks.insert(from);
-        let (key, acks) = (operation.command.key(), operation.acks.len());
-        if acks >= self.quorum(key) {
+        if operation.acks.len() >= self.quorum() {
             self.reply(cx, id, row);
         }
     }
 
-    /// Ends a request.
+    /// Completes a request and replies to the client.
     pub(super) fn reply(&mut self, cx: &mut Cx, id: RequestId, row: Row) {
         let Some(operation) = self.open.remove(&id.client) else { return };
         self.statistics.reads += u64::from(operation.command.is_read());
@@ -117,7 +119,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    /// A node that has a copy, and coordinates a read.
+    /// Returns a node that has `x` cached and is coordinating a read of it.
     fn reads(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         node.hears(2, Message::Get(request(9), X));

@@ -1,4 +1,4 @@
-//! The database: it has every key on disk, and gives each write its version.
+//! The database, which stores every key on disk and assigns a version to each write.
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
@@ -9,8 +9,8 @@ use super::{Cx, Message, Record, Row};
 /// The node that has every key on disk.
 #[derive(Clone, Default, Debug)]
 pub struct Database {
-    pub(super) rows: BTreeMap<Key, Row>,
-    /// The latest write of each client, which may retry it through any cache node.
+    pub(super) rows: SortedMap<Key, Row>,
+    /// The result of each client's latest write, which the client may retry through any cache node.
     pub(super) sessions: Sessions<Row>,
 }
 
@@ -34,7 +34,7 @@ impl Database {
         self.rows.get(&key).copied().unwrap_or_default()
     }
 
-    /// Executes a write once, however often it arrives.
+    /// Executes a write, ignoring duplicates.
     fn execute(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         if self.sessions.is_past(id) {
             return cx.reached("written_before");

@@ -4,26 +4,27 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CacheNode, Cx, Lease, Row, Timer};
 
-/// The place for the copy of a key.
+/// A cache entry for one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
     /// The lease that a fill must present.
     pub lease: Lease,
-    /// The end of its time to live, by the clock of its node.
+    /// When the entry expires, according to the node's clock.
     pub expires: Time,
-    /// The copy; `None` until it is filled.
+    /// The cached row, or `None` until the entry is filled.
     pub row: Option<Row>,
 }
 
 impl Entry {
-    /// Whether its copy is older than a version. If there is none yet, an older one may be on its way.
+    /// Returns whether the cached row may be older than `version`. An empty entry counts, because an older fill may be
+    /// in flight.
     fn may_be_older(&self, version: u64) -> bool {
         self.row.is_none_or(|row| row.version < version)
     }
 }
 
 impl CacheNode {
-    /// The copy of a key, or a lease to fill it.
+    /// Returns the cached row for `key`, or a lease with which to fill it.
     pub(super) fn get(&mut self, cx: &mut Cx, key: Key) -> Result<Row, Lease> {
         let (now, expires) = (cx.now(), self.expiry(cx));
         if self.entries.get(&key).is_none_or(|entry| now >= entry.expires) {
@@ -31,17 +32,17 @@ impl CacheNode {
             self.entries.insert(key, Entry { lease: self.lease, expires, row: None });
         }
         self.touch(cx, key);
-        let entry = self.entries.get(&key).expect("it has a place");
+        let entry = self.entries.get(&key).expect("the most recently used entry is never evicted");
         self.served = entry.row.map(|row| (key, row));
         entry.row.ok_or(entry.lease)
     }
 
-    /// The end of a time to live that begins now.
+    /// Returns the expiry time for an entry created now.
     pub(super) fn expiry(&self, cx: &Cx) -> Time {
         cx.now().saturating_add(self.config.ttl)
     }
 
-    /// Remembers that an entry was used, and makes room for it.
+    /// Marks `key` as recently used, and evicts the least recently used entries if the cache is over capacity.
     pub(super) fn use_entry(&mut self, cx: &mut Cx, key: Key) {
         let Some(capacity) = self.config.capacity else { return };
         self.recency.touch(key);
@@ -69,7 +70,7 @@ impl CacheNode {
         self.entries.insert(key, entry);
     }
 
-    /// Drops a copy that is older than a version, and the lease with which one could still be filled.
+    /// Drops the entry for `key` if it may be older than `version`, which also revokes its lease.
     pub(super) fn invalidate(&mut self, cx: &mut Cx, key: Key, version: u64) {
         if self.entries.get(&key).is_some_and(|entry| entry.may_be_older(version)) {
             cx.reached("invalidated");
@@ -77,7 +78,7 @@ impl CacheNode {
         }
     }
 
-    /// Drops the entries whose time to live is over.
+    /// Drops all expired entries.
     pub(super) fn sweep(&mut self, cx: &mut Cx) {
         let (now, before) = (cx.now(), self.entries.len());
         self.entries.retain(|_, entry| now < entry.expires);
@@ -125,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_is_replaced_by_a_newer_one_alone() {
+    fn a_copy_is_replaced_only_by_a_newer_one() {
         let mut node = node(1, None);
         get(&mut node);
         assert_eq!(fill(&mut node, 2, 1), ["-> n2 Ack(c1#1, x, 2)"]);
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_node_drops_the_entry_that_it_has_not_used_for_longest() {
+    fn a_full_node_evicts_the_least_recently_used_entry() {
         let config = Config { capacity: NonZeroUsize::new(2), ..Config::default() };
         let mut node = Node::new(1, 4, config);
         let mut get = |key| node.hears(2, Message::Get(request(9), Key(key)));
@@ -169,7 +170,7 @@ mod tests {
             assert_eq!(get(key).len(), 1);
         }
         assert_eq!(get(2)[0], "reached evicted");
-        assert_eq!(get(0), ["-> n2 Miss(c1#9, Lease(1))"], "it has kept its place");
+        assert_eq!(get(0), ["-> n2 Miss(c1#9, Lease(1))"], "the entry was not evicted");
         assert_eq!(get(1)[0], "reached evicted");
         assert_eq!(
             node.hears(2, Message::Fill(request(1), Key(2), row(1, 7), Lease(3)))[0],

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: forgets_to_invalidate }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: forgets_to_invalidate }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "cache/swarm")]
 #[non_exhaustive]

@@ -1,39 +1,42 @@
-//! A distributed cache on a consistent-hash ring, before a database (Karger et al. 1997; Nishtala et al. 2013).
+//! A distributed cache that uses consistent hashing, in front of a database (Karger et al. 1997; Nishtala et al. 2013).
 //!
 //! # Guarantees
 //!
-//! No entry is served beyond its time to live, and none that the database never had. After a cache node has acknowledged
-//! an invalidation, it serves no older value. At the *strong* level each key is a linearizable register, served while the
-//! database and a majority of the key's replicas are up. At the *eventual* level one replica is enough, and without the
-//! database too; its copy is stale for one time to live at most.
+//! The cache never serves an entry beyond its time to live (TTL), or a value that was never in the database. After
+//! acknowledging an invalidation, a cache node serves no older value. At the *strong* level, each key is a linearizable
+//! register that is available while the database and a majority of the key's replicas are up. At the *eventual* level,
+//! one replica can serve a cached key even if the database is down, and its copy is stale for at most one TTL.
 //!
 //! # How it works
 //!
-//! The first node is the database, all others are cache nodes. Nodes and keys have places on a ring: the replicas of a key
-//! are the next `N` different nodes clockwise. The node that a client asks is the *coordinator* of the request:
+//! The first node is the database, and the rest are cache nodes. Nodes and keys are hashed to positions on a ring, and
+//! a key's replicas are the next `N` distinct nodes clockwise. The node that receives a request acts as the
+//! *coordinator*:
 //!
-//! * A read asks the replicas. It is a *hit* if a majority has the same version. Otherwise the database is asked, and the
-//!   replicas are filled with the result.
-//! * A write goes to the database, which gives it a version. Then the replicas drop what is older.
+//! * A read queries the replicas, and is a *hit* if a majority has the same version. Otherwise the coordinator reads
+//!   the database and fills the replicas with the result.
+//! * A write goes to the database, which assigns it a version. The replicas then drop any older version.
 //!
-//! Either is answered when a majority of the replicas has nothing older. Two majorities have a node in common, so a later
-//! read finds that version, or misses. A node that restarts is empty: it only misses.
+//! In both cases, the coordinator replies once a majority of the replicas holds no older version. Any two majorities
+//! overlap, so a later read either finds that version or misses. A restarted node is empty, so it can only cause
+//! misses.
 //!
-//! A fill may be late, and bring back a value that was overwritten meanwhile. So a miss gives the coordinator a *lease*,
-//! which the fill must present, and an invalidation ends the lease. The time to live counts from the lease, and so from a
-//! moment before the database was read. A node whose memory is full drops the entry that it has not used for longest.
+//! A delayed fill could restore a value that has since been overwritten. To prevent this, a miss returns a *lease* that
+//! the fill must present, and an invalidation revokes the lease. The TTL starts when the lease is issued, which is
+//! before the database is read. A full node evicts its least recently used entry.
 //!
 //! # Assumptions
 //!
-//! The database has a disk, and cache nodes lose everything in a crash; none is Byzantine. Messages are lost, delayed,
-//! duplicated and reordered: clients retry. Only the time to live depends on clocks; they may drift, but not stop.
+//! The database has a disk, whereas cache nodes lose everything in a crash. No node is Byzantine. Messages may be lost,
+//! delayed, duplicated or reordered, and clients retry. Only the TTL depends on clocks, which may drift but must not
+//! stop.
 //!
 //! # Differences from the papers
 //!
-//! * At Facebook an entry has one copy in a cluster, clients talk to the database themselves, and no write waits for an
-//!   invalidation. A lease also keeps other clients from asking the database for the same key.
-//! * A cache node that is down keeps its place on the ring, and the other replicas of its keys stand in. Facebook has
-//!   spare nodes for that (*Gutter*).
+//! * At Facebook, each cluster holds one copy of an entry, clients access the database directly, and writes do not wait
+//!   for invalidations. A lease also prevents other clients from querying the database for the same key.
+//! * A failed cache node stays on the ring, and its keys are served by their other replicas. Facebook uses a pool of
+//!   spare nodes instead (*Gutter*).
 //!
 //! # Read first
 //!
@@ -48,6 +51,7 @@ mod early;
 mod entries;
 pub mod flaw;
 mod released;
+mod ring;
 mod rules;
 mod statistics;
 mod subject;
@@ -55,11 +59,13 @@ mod subject;
 mod testing;
 mod wire;
 
+use std::sync::Arc;
+
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
 
 use self::coordinator::Operation;
+use self::ring::Ring;
 use self::statistics::{Recency, Statistics};
 
 pub use self::checks::{
@@ -84,34 +90,28 @@ type Cx = Context<Cache>;
 pub enum Cache {
     /// The node that has every key on disk.
     Database(Database),
-    /// A node that has copies in memory.
+    /// A node that caches rows in memory.
     Node(CacheNode),
 }
 
-/// A replica of some keys, and the coordinator of the requests that it receives.
+/// A cache node, which replicates some of the keys and coordinates the requests that it receives.
 #[derive(Clone, Debug)]
 pub struct CacheNode {
     me: NodeId,
     config: Config,
-    /// Its flaw, if any.
+    /// The flaw enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    ring: Places,
-    entries: BTreeMap<Key, Entry>,
-    /// The latest lease that it gave.
+    ring: Box<Ring>,
+    entries: SortedMap<Key, Entry>,
+    /// The most recent lease that this node issued.
     lease: Lease,
-    /// The present request of each client.
-    open: BTreeMap<ClientId, Operation>,
-    /// The copy that it served in its last step.
+    /// Each client's request in progress.
+    open: SortedMap<ClientId, Operation>,
+    /// The row that this node served in its last step, for use by the checkers.
     served: Option<(Key, Row)>,
-    /// The order in which its keys were used.
+    /// The order in which keys were last used, for LRU eviction.
     recency: Recency,
     statistics: Statistics,
-}
-
-/// The ring of the cache nodes.
-fn ring_of(cluster: &Cluster<Config>, places: u32, salt: NodeId) -> Places {
-    let places = |node| (0..places).map(move |at| (place(&(salt, node, at)), node));
-    cluster.peers(DATABASE).into_iter().flat_map(places).collect()
 }
 
 impl CacheNode {
@@ -119,15 +119,15 @@ impl CacheNode {
         let config = *cluster.config(me);
         let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         let salt = rules::salt(me, flaw);
-        let ring = ring_of(cluster, config.places, salt);
-        let (entries, lease, open) = (BTreeMap::new(), Lease(0), BTreeMap::new());
+        let ring = Box::new(Ring::new(cluster, &config, salt));
+        let (entries, lease, open) = (SortedMap::new(), Lease(0), SortedMap::new());
         let (recency, statistics) = (Recency::default(), Statistics::default());
         Self { me, config, flaw, ring, entries, lease, open, served: None, recency, statistics }
     }
 
     /// The replicas of a key.
-    fn replicas(&self, key: Key) -> Vec<NodeId> {
-        self.ring.replicas(rules::place_of(key, self.flaw), self.config.replicas as usize)
+    fn replicas(&mut self, key: Key) -> Arc<[NodeId]> {
+        self.ring.replicas(rules::place_of(key, self.flaw)).clone()
     }
 
     fn handle(&mut self, cx: &mut Cx, from: NodeId, message: Message) {
@@ -149,7 +149,7 @@ impl CacheNode {
             Message::Miss(id, lease) => self.on_copy(cx, from, id, Err(lease)),
             Message::Row(id, _, row, leases) => self.on_row(cx, id, row, &leases),
             Message::Ack(id, _, version) => self.on_ack(cx, from, id, version),
-            // Messages for the database.
+            // Only the database handles these messages.
             Message::Read(..) | Message::Write(..) => {}
         }
     }

@@ -1,53 +1,58 @@
-//! The rules on which the cache rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
+
+use std::sync::Arc;
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::place;
 
-use super::coordinator::Copied;
+use super::coordinator::LookupResult;
 use super::flaw::Flaw;
 use super::{CacheNode, Cx, DATABASE, Entry, Lease, Level, Message, Record, Row};
 
-/// All nodes hash alike, and so agree on the replicas of a key. A process of Python has a salt of its own.
+/// Returns the salt for ring positions. All nodes must use the same salt to agree on each key's replicas, unlike
+/// Python's `hash`, which is salted per process.
 pub(super) fn salt(me: NodeId, flaw: Option<Flaw>) -> NodeId {
-    if flaw == Some(Flaw::SaltsItsRing) { me } else { DATABASE }
+    if flaw != Some(Flaw::SaltsItsRing) { DATABASE } else { me }
 }
 
-/// The place of a key on the ring: its hash, so that the keys spread over all nodes.
+/// Returns the ring position of `key`. Hashing spreads the keys over all nodes.
 pub(super) fn place_of(key: Key, flaw: Option<Flaw>) -> u64 {
-    if flaw == Some(Flaw::HashesNoKey) { 0 } else { place(&key) }
+    if flaw != Some(Flaw::HashesNoKey) { place(&key) } else { 0 }
 }
 
-/// The number from which a node counts its leases: above those that it gave before a crash. A copy for one of these may still
-/// be under way.
+/// Returns the initial value of the lease counter. It must exceed every lease issued before a crash, because fills for
+/// those leases may still be in flight.
 pub(super) fn first_lease(now: Time, flaw: Option<Flaw>) -> Lease {
-    Lease(if flaw == Some(Flaw::RepeatsLeases) { 0 } else { now.as_nanos() })
+    Lease(if flaw != Some(Flaw::RepeatsLeases) { now.as_nanos() } else { 0 })
 }
 
-/// The coordinator.
+/// Rules for coordinators.
 impl CacheNode {
-    /// At the strong level a request waits for a majority of the replicas: two majorities share a node, so the next read
-    /// meets the latest version, and one dead replica blocks no key.
-    pub(super) fn quorum(&self, key: Key) -> usize {
-        let replicas = self.replicas(key).len();
-        match self.config.level {
-            _ if self.flaw == Some(Flaw::NeedsEveryReplica) => replicas,
+    /// Returns how many replicas a request waits for. The strong level uses a majority: majorities overlap, so the next
+    /// read sees the latest version, and one failed replica does not block the key.
+    pub(super) fn quorum(&self) -> usize {
+        let replicas = self.ring.replica_count;
+        let quorum = match self.config.level {
             Level::Strong => replicas / 2 + 1,
             Level::Eventual => 1,
-        }
+        };
+        if self.flaw == Some(Flaw::NeedsEveryReplica) { replicas } else { quorum }
     }
 
-    /// Any node can coordinate a read: one that is no replica of the key asks those that are.
+    /// Starts a read. Any node can coordinate one by querying the key's replicas, even if it is not a replica itself.
     #[track_caller]
     pub(super) fn read(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
-        let denies = self.flaw == Some(Flaw::DeniesForeignKeys);
-        if denies && !self.replicas(key).contains(&self.me) {
-            return self.reply(cx, id, Row::default());
+        if self.flaw != Some(Flaw::DeniesForeignKeys) || self.replicas(key).contains(&self.me) {
+            self.ask_replicas(cx, id, key);
+        } else {
+            self.reply(cx, id, Row::default());
         }
-        self.ask_replicas(cx, id, key);
     }
 
-    /// A write changes the database first, and no copy before it: a write that is lost must not be read.
+    /// Sends a write to the database without updating any cached copy, because the write could be lost and must then
+    /// never be read.
     #[track_caller]
     pub(super) fn write(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         cx.send(DATABASE, Message::Write(id, command));
@@ -59,19 +64,21 @@ impl CacheNode {
     }
 
     /// Whether enough replicas have replied to a read.
-    pub(super) fn is_quorum(&self, key: Key, replies: usize) -> bool {
-        replies == self.quorum(key) || self.flaw == Some(Flaw::ReadsOneCopy)
+    pub(super) fn is_quorum(&self, replies: usize) -> bool {
+        replies == self.quorum() || self.flaw == Some(Flaw::ReadsOneCopy)
     }
 
-    /// A read is a hit if these replicas have the same version. One without a copy may have been told to drop it.
-    pub(super) fn hit(&self, copies: &BTreeMap<NodeId, Copied>) -> Option<Row> {
+    /// Returns the cached row if all responses contain the same version. A miss counts as disagreement, because that
+    /// replica may have been invalidated.
+    pub(super) fn hit(&self, copies: &SortedMap<NodeId, LookupResult>) -> Option<Row> {
         let newest = copies.values().flatten().max_by_key(|row| row.version).copied()?;
         let ignores_misses = self.flaw == Some(Flaw::IgnoresMisses);
-        let agrees = |copy: &Copied| copy.map_or(ignores_misses, |row| row == newest);
+        let agrees = |copy: &LookupResult| copy.map_or(ignores_misses, |row| row == newest);
         copies.values().all(agrees).then_some(newest)
     }
 
-    /// The database alone numbers the versions: this node does not know all writes.
+    /// Returns `row` with the version that the database assigned. The coordinator cannot assign versions, because it
+    /// does not see every write.
     pub(super) fn numbered(&self, row: Row, key: Key, is_read: bool) -> Row {
         if is_read || self.flaw != Some(Flaw::CountsVersionsItself) {
             return row;
@@ -80,13 +87,18 @@ impl CacheNode {
         Row { version: known.map_or(1, |known| known.version + 1), ..row }
     }
 
-    /// The replicas that hear of a row of the database: all, and each drops what is older.
-    pub(super) fn hear_of(&self, key: Key, is_read: bool) -> Vec<NodeId> {
-        let forgets = self.flaw == Some(Flaw::ForgetsToInvalidate) && !is_read;
-        if forgets { Vec::new() } else { self.replicas(key) }
+    /// Returns the replicas to fill or invalidate after the database responds. All of them must drop older versions.
+    pub(super) fn replicas_to_update(&mut self, key: Key, is_read: bool) -> Arc<[NodeId]> {
+        let replicas = self.replicas(key);
+        if self.flaw == Some(Flaw::ForgetsToInvalidate) && !is_read {
+            Arc::default()
+        } else {
+            replicas
+        }
     }
 
-    /// At the strong level the client gets its reply when a majority has nothing older: the next read may hit before.
+    /// Returns whether the reply must wait until a majority has dropped older versions. At the strong level it must, or
+    /// the next read could hit a stale copy.
     pub(super) fn waits(&self, is_read: bool) -> bool {
         let waits = self.config.level == Level::Strong;
         match self.flaw {
@@ -97,9 +109,9 @@ impl CacheNode {
     }
 }
 
-/// The entries.
+/// Rules for cache entries.
 impl CacheNode {
-    /// Notes that an entry was used. That does not prolong its time to live, or a popular one would be served for ever.
+    /// Marks an entry as used without extending its TTL. Otherwise a popular entry would be served forever.
     #[track_caller]
     pub(super) fn touch(&mut self, cx: &mut Cx, key: Key) {
         self.use_entry(cx, key);
@@ -111,18 +123,20 @@ impl CacheNode {
         }
     }
 
-    /// The entry that a lease may fill. An invalidation has ended the lease if the value was overwritten since the
-    /// database was read (Nishtala et al. 2013, §3.2.1).
+    /// Returns the entry that `lease` may fill. If the key was overwritten after the database was read, an invalidation
+    /// has revoked the lease (Nishtala et al. 2013, §3.2.1).
     pub(super) fn leased(&mut self, cx: &Cx, key: Key, lease: Lease) -> Option<Entry> {
-        if self.flaw == Some(Flaw::FillsWithoutLease) {
-            let expires = self.expiry(cx);
-            self.entries.entry(key).or_insert(Entry { lease, expires, row: None });
+        let entry = self.entries.get(&key).filter(|entry| entry.lease == lease).copied();
+        if self.flaw == Some(Flaw::FillsWithoutLease) && !self.entries.contains_key(&key) {
+            let entry = Entry { lease, expires: self.expiry(cx), row: None };
+            self.entries.insert(key, entry);
+            return Some(entry);
         }
-        self.entries.get(&key).filter(|entry| entry.lease == lease).copied()
+        entry
     }
 
-    /// An entry with its copy. The time to live has begun with the lease, before the database was read. The copy is in
-    /// memory alone: a node that restarts has missed invalidations.
+    /// Returns `entry` filled with `row`. The TTL still counts from the lease, which predates the database read. The
+    /// entry is not persisted, because a node misses invalidations while it is down.
     #[track_caller]
     pub(super) fn filled(&self, cx: &mut Cx, key: Key, entry: Entry, row: Row) -> Entry {
         let filled = Entry { row: Some(row), ..entry };

@@ -1,4 +1,4 @@
-//! The statistics of the cache nodes, since each of them was started.
+//! Cache statistics, which each node collects from the time it last started.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,17 +7,17 @@ use super::{Cache, CacheNode, DistributedCache};
 /// The counters of a cache node.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Statistics {
-    /// The reads that it has answered as their coordinator.
+    /// The number of reads that this node completed as coordinator.
     pub(super) reads: u64,
-    /// Those that it answered without the database.
+    /// The number of reads served without querying the database.
     pub(super) hits: u64,
-    /// The copies that it has received.
+    /// The number of entries filled.
     pub(super) filled: u64,
-    /// Those that it dropped because its memory was full.
+    /// The number of filled entries evicted because the cache was full.
     pub(super) evicted: u64,
 }
 
-/// The order in which keys were used last.
+/// The order in which keys were last used, for LRU eviction.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Recency {
     uses: u64,
@@ -34,7 +34,7 @@ impl Recency {
         self.keys.insert(self.uses, key);
     }
 
-    /// Forgets the key that was not used for longest.
+    /// Removes and returns the least recently used key.
     pub(super) fn pop(&mut self) -> Option<Key> {
         let (_, key) = self.keys.pop_first()?;
         self.last.remove(&key);
@@ -53,7 +53,9 @@ pub(super) const QUANTITIES: &[Quantity<DistributedCache>] = &[
     Quantity {
         name: "keys",
         about: "the number of keys on each cache node at the end of the run",
-        gauge: Gauge::Lengths(|run| nodes(run).map(|it| Duration::from_secs(copies(it))).collect()),
+        gauge: Gauge::Lengths(|run| {
+            nodes(run).map(|node| Duration::from_secs(copies(node))).collect()
+        }),
     },
     Quantity {
         name: "memory",
@@ -80,12 +82,12 @@ fn nodes(run: &RunOf<DistributedCache>) -> impl Iterator<Item = &CacheNode> {
     })
 }
 
-/// The number of keys that a node has a copy of.
+/// Returns the number of filled entries on `node`.
 fn copies(node: &CacheNode) -> u64 {
     node.entries.values().filter(|entry| entry.row.is_some()).count() as u64
 }
 
-/// Adds up a part and a whole over the cache nodes.
+/// Sums a numerator and a denominator over all cache nodes.
 fn sum(run: &RunOf<DistributedCache>, share: impl Fn(&CacheNode) -> (u64, u64)) -> (u64, u64) {
     nodes(run).map(share).fold((0, 0), |sum, share| (sum.0 + share.0, sum.1 + share.1))
 }
@@ -95,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_key_that_was_not_used_for_longest_comes_first() {
+    fn the_least_recently_used_key_comes_first() {
         let mut recency = Recency::default();
         for key in [1, 2, 3, 1] {
             recency.touch(Key(key));

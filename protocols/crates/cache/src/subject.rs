@@ -1,4 +1,4 @@
-//! The cache as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Kv};
@@ -13,7 +13,7 @@ use super::{
     ServedIsCommitted,
 };
 
-/// A cache on a ring, before a database.
+/// A distributed cache in front of a database.
 #[derive(Clone, Copy, Debug)]
 pub struct DistributedCache;
 

@@ -1,20 +1,20 @@
-//! Messages, and records on disk.
+//! Messages and disk records.
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
 use super::Entry;
 
-/// The value of a key, and the version that the database gave it.
+/// A key's value, and the version that the database assigned to it.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct Row {
-    /// The number of writes of the key so far.
+    /// The number of writes to the key so far.
     pub version: u64,
     /// The value; `None` if the key was deleted, or never written.
     pub value: Option<u64>,
 }
 
-/// `7 (version 3)`
+/// Formats the row as in `7 (version 3)`.
 impl fmt::Debug for Row {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
@@ -24,40 +24,40 @@ impl fmt::Debug for Row {
     }
 }
 
-/// The permission of a replica to fill an entry. Each has another number.
+/// A unique token that a replica issues on a miss, which permits the holder to fill the entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Lease(pub u64);
 
 /// The leases that a coordinator has received, by replica.
 pub type Leases = Rc<BTreeMap<NodeId, Lease>>;
 
-/// A message between nodes, for a request.
+/// A message between nodes. Each one belongs to a client request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
     /// A coordinator asks a replica for its copy.
     Get(RequestId, Key),
     /// The replica has a copy.
     Hit(RequestId, Row),
-    /// The replica has none, and gives a lease to fill it.
+    /// The replica has no copy, and issues a lease to fill the entry.
     Miss(RequestId, Lease),
     /// A coordinator reads the database, with the leases that it has received.
     Read(RequestId, Key, Leases),
     /// A coordinator sends a write to the database.
     Write(RequestId, Command),
-    /// The database returns the row that it has read or written, and the leases, which are older.
+    /// The database returns the row that it read or wrote, and echoes the leases that were issued before the read.
     Row(RequestId, Key, Row, Leases),
-    /// A replica is to keep this copy, if its lease is valid.
+    /// Tells a replica to cache this row if the lease is still valid.
     Fill(RequestId, Key, Row, Lease),
-    /// A replica is to drop its copy if that is older than this version.
+    /// Tells a replica to drop any copy older than this version.
     Invalidate(RequestId, Key, u64),
-    /// The replica has nothing older than this version.
+    /// Confirms that the replica holds nothing older than this version.
     Ack(RequestId, Key, u64),
 }
 
-/// A timer of a cache node.
+/// A cache node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The entries whose time to live is over are dropped.
+    /// Triggers the removal of expired entries.
     Sweep,
 }
 
@@ -66,6 +66,6 @@ pub enum Timer {
 pub enum Record {
     /// A write that the database has executed.
     Row(RequestId, Key, Row),
-    /// An entry of a cache node. Only a flawed one has a disk.
+    /// A cache entry, which is written to disk only with the flaw `keeps_entries_on_disk`.
     Entry(Key, Entry),
 }
