@@ -1,4 +1,4 @@
-//! The invariant of the object store. Linearizability is judged by the history.
+//! The invariant of the object store. Linearizability is checked separately, against the history.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,28 +8,31 @@ use super::{Node, Record, Version};
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Restorable {
-    objects: BTreeMap<Key, Known>,
-    incarnations: BTreeMap<NodeId, u32>,
+    objects: BTreeMap<Key, ObjectState>,
+    incarnations: SortedMap<NodeId, u32>,
 }
 
 #[derive(Clone, Default, Hash, Debug)]
-struct Known {
+struct ObjectState {
     acknowledged: Version,
-    /// The versions of which each disk has a shard.
-    disks: BTreeMap<NodeId, Vec<Version>>,
+    /// For each disk, the versions for which it stores a shard.
+    disks: SortedMap<NodeId, Vec<Version>>,
 }
 
 impl Restorable {
-    fn look(&mut self, node: NodeId, state: &Node, key: Key) -> Result<(), String> {
+    fn check_object(&mut self, node: NodeId, state: &Node, key: Key) -> Result<(), String> {
         let known = self.objects.entry(key).or_default();
-        let shards = state.objects.get(&key).map(|object| object.shards.keys().copied());
-        known.disks.insert(node, shards.into_iter().flatten().collect());
+        let disk = known.disks.entry(node).or_default();
+        disk.clear();
+        if let Some(object) = state.objects.get(&key) {
+            disk.extend(object.shards.keys());
+        }
         if let Some((_, version)) = state.acknowledged.filter(|(of, _)| *of == key) {
             known.acknowledged = known.acknowledged.max(version);
         }
         let (version, needed) = (known.acknowledged, state.quorums.read);
         let held =
-            |version: &Version| known.disks.values().filter(|it| it.contains(version)).count();
+            |version: &Version| known.disks.values().filter(|disk| disk.contains(version)).count();
         let later = known.disks.values().flatten().filter(|later| **later >= version);
         if version == Version::default() || later.into_iter().any(|later| held(later) >= needed) {
             return Ok(());
@@ -46,7 +49,7 @@ impl Invariant<Node> for Restorable {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         let node = step.node;
         let Some(state) = step.state else {
-            // It crashed within the step, and finds on its disk what was durable by then.
+            // The node crashed during this step, and will recover the shards that were already durable.
             for record in step.records() {
                 if let Record::Shard(key, version, _) = record {
                     let known = self.objects.entry(*key).or_default();
@@ -55,13 +58,20 @@ impl Invariant<Node> for Restorable {
             }
             return Ok(());
         };
-        let told = state.acknowledged.map(|(key, _)| key);
-        let mut keys: Vec<Key> = state.touched.into_iter().chain(told).collect();
-        if self.incarnations.insert(node, step.incarnation) != Some(step.incarnation) {
-            // It has restarted, and may have lost shards of every object.
-            keys.extend(self.objects.keys());
+        if let Some(key) = state.touched {
+            self.check_object(node, state, key)?;
         }
-        keys.into_iter().try_for_each(|key| self.look(node, state, key))
+        if let Some((key, _)) = state.acknowledged
+            && state.touched != Some(key)
+        {
+            self.check_object(node, state, key)?;
+        }
+        if self.incarnations.insert(node, step.incarnation) == Some(step.incarnation) {
+            return Ok(());
+        }
+        // The node has restarted, and may have lost shards of any object.
+        let keys: Vec<Key> = self.objects.keys().copied().collect();
+        keys.into_iter().try_for_each(|key| self.check_object(node, state, key))
     }
 }
 

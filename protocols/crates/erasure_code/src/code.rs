@@ -1,8 +1,7 @@
-//! A Reed–Solomon code: any `k` shards of a value restore it.
+//! A Reed–Solomon code, in which any `k` shards are enough to reconstruct a value.
 //!
-//! The value is cut into `k` data shards, which are the values of a polynomial of degree `k - 1` at `0..k`. The shard
-//! of the disk with number `n` is its value at `n`, so the first `k` disks have the data itself, and the others
-//! parity.
+//! A value is split into `k` data shards, which define a polynomial of degree `k - 1` through its values at `0..k`.
+//! Disk `n` stores the polynomial's value at `n`, so the first `k` disks hold the data itself and the rest hold parity.
 
 use sim_protocol_parts::prelude::*;
 
@@ -11,7 +10,8 @@ use sim_protocol_parts::prelude::*;
 #[debug("{_0:x}")]
 pub struct Shard(pub u64);
 
-/// The powers of 2 in the field of 256 elements, twice in a row, and their logarithms.
+/// Exponent and logarithm tables for GF(256) with generator 2. The exponent table is doubled so that indexes need no
+/// reduction.
 const TABLES: ([u8; 510], [u8; 256]) = {
     let (mut powers, mut logarithms) = ([0; 510], [0; 256]);
     let (mut power, mut at) = (1_u16, 0);
@@ -32,16 +32,16 @@ fn logarithm(number: u8) -> usize {
     usize::from(TABLES.1[usize::from(number)])
 }
 
-fn times(one: u8, other: u8) -> u8 {
+fn multiply(one: u8, other: u8) -> u8 {
     if one == 0 || other == 0 { 0 } else { TABLES.0[logarithm(one) + logarithm(other)] }
 }
 
-fn over(one: u8, other: u8) -> u8 {
+fn divide(one: u8, other: u8) -> u8 {
     if one == 0 { 0 } else { TABLES.0[logarithm(one) + 255 - logarithm(other)] }
 }
 
-/// The `k` data shards of a value, with their disks.
-pub(super) fn cut(value: u64, k: usize) -> Vec<(u8, Shard)> {
+/// Splits `value` into `k` data shards, each paired with its disk number.
+pub(super) fn split(value: u64, k: usize) -> Vec<(u8, Shard)> {
     let bytes = value.to_le_bytes();
     let mut parts = bytes.chunks(8_usize.div_ceil(k));
     let mut part = || {
@@ -53,7 +53,8 @@ pub(super) fn cut(value: u64, k: usize) -> Vec<(u8, Shard)> {
     (0..=u8::MAX).take(k).map(|disk| (disk, part())).collect()
 }
 
-/// The shard of a disk, from `k` others (Lagrange's formula; both plus and minus are an exclusive or).
+/// Computes the shard for `disk` from `k` other shards by Lagrange interpolation. In GF(256), addition and subtraction
+/// are both XOR.
 pub(super) fn shard(others: &[(u8, Shard)], disk: u8) -> Shard {
     if let Some((_, shard)) = others.iter().find(|(other, _)| *other == disk) {
         return *shard;
@@ -61,15 +62,16 @@ pub(super) fn shard(others: &[(u8, Shard)], disk: u8) -> Shard {
     let mut bytes = [0; 8];
     for (one, shard) in others {
         let rest = || others.iter().map(|(other, _)| other).filter(|other| *other != one);
-        let factor = rest().fold(1, |factor, other| over(times(factor, disk ^ other), one ^ other));
+        let factor =
+            rest().fold(1, |factor, other| divide(multiply(factor, disk ^ other), one ^ other));
         for (byte, part) in bytes.iter_mut().zip(shard.0.to_le_bytes()) {
-            *byte ^= times(factor, part);
+            *byte ^= multiply(factor, part);
         }
     }
     Shard(u64::from_le_bytes(bytes))
 }
 
-/// The value, from `k` of its shards. Shards of several values give a value that was never written.
+/// Reconstructs a value from `k` of its shards. Mixing shards from different values produces garbage.
 pub(super) fn join(shards: &[(u8, Shard)]) -> u64 {
     let length = 8_usize.div_ceil(shards.len());
     let data = (0..=u8::MAX).take(shards.len()).map(|disk| shard(shards, disk).0.to_le_bytes());
@@ -85,7 +87,7 @@ mod tests {
     fn any_k_shards_restore_the_value_and_fewer_do_not() {
         let value = 0x0123_4567_89ab_cdef;
         for (k, disks) in [(1, 2), (2, 4), (3, 6), (4, 6), (5, 8), (8, 12), (12, 16)] {
-            let data = cut(value, k);
+            let data = split(value, k);
             let all: Vec<_> = (0..disks).map(|disk| (disk, shard(&data, disk))).collect();
             for first in 0..all.len() {
                 let some: Vec<_> = (0..k).map(|at| all[(first + at) % all.len()]).collect();
@@ -97,7 +99,7 @@ mod tests {
 
     #[test]
     fn shards_of_two_values_restore_neither() {
-        let [old, new] = [7, 1_000_001].map(|value| cut(value, 2));
+        let [old, new] = [7, 1_000_001].map(|value| split(value, 2));
         let mixed = join(&[(0, shard(&old, 0)), (3, shard(&new, 3))]);
         assert!(![7, 1_000_001].contains(&mixed), "{mixed}");
     }

@@ -1,20 +1,20 @@
-//! The configuration, and the quorums that follow from it.
+//! Node configuration and quorum sizes.
 
 use sim_protocol_parts::prelude::*;
 
 use super::released::Flaw;
 
-/// The config of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of parity shards of an object, half of the disks at most. By default half of the disks, but no more
-    /// than four.
+    /// The number of parity shards per object, which is at most half the number of disks. Defaults to four, subject to
+    /// that limit.
     pub parity: Option<u32>,
-    /// The interval at which a disk is compared with another one.
+    /// How often a node sends its inventory to a peer, so that the peer can rebuild missing shards.
     pub heal: Duration,
-    /// The flaw to run with.
+    /// The flaw to enable, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -24,17 +24,17 @@ impl Default for Config {
     }
 }
 
-/// The number of disks that must answer.
+/// The number of disks that must respond to an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Quorums {
-    /// For a read: as many as an object has data shards.
+    /// The read quorum, which equals the number of data shards.
     pub read: usize,
-    /// For a write: the same number, and one more if there are as many parity shards.
+    /// The write quorum, which equals the number of data shards, plus one if there are equally many parity shards.
     pub write: usize,
 }
 
 impl Config {
-    /// The quorums of a set of so many disks.
+    /// Returns the quorum sizes for an erasure set with the given number of disks.
     #[must_use]
     pub fn quorums(&self, disks: usize) -> Quorums {
         let parity = self.parity.map_or(4, |parity| parity as usize).min(disks / 2);

@@ -1,4 +1,4 @@
-//! The coordinator of a request: it cuts a value into shards for all disks, and restores it from those of a read
+//! The coordinator, which encodes each write into one shard per disk and decodes each read from the shards of a read
 //! quorum.
 
 use std::cmp::Ordering;
@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
-use super::code::{cut, join, shard};
+use super::code::{join, shard, split};
 use super::{Cx, Message, Node, Object, Record, Shard, Task, Version};
 
 /// An operation that this node coordinates.
@@ -16,11 +16,11 @@ pub(super) struct Operation {
     key: Key,
     /// The value to write; `None` for a read.
     write: Option<u64>,
-    /// The shards that the disks have.
-    found: BTreeMap<NodeId, Object>,
-    /// The version that is sent to the disks, with its value.
+    /// The shards that each disk has reported.
+    found: SortedMap<NodeId, Object>,
+    /// The version and value being stored on the disks.
     sent: Option<(Version, u64)>,
-    /// The disks that have it.
+    /// The disks that have acknowledged their shard.
     stored: NodeSet,
     /// The reply, once there is one.
     output: Option<Output>,
@@ -28,11 +28,11 @@ pub(super) struct Operation {
 
 impl Operation {
     fn new(task: Task, key: Key, write: Option<u64>) -> Self {
-        let (found, stored) = (BTreeMap::new(), NodeSet::new());
+        let (found, stored) = (SortedMap::new(), NodeSet::new());
         Self { task, key, write, found, sent: None, stored, output: None }
     }
 
-    /// A write that had its version before a crash.
+    /// Recreates a write that was assigned its version before a crash.
     pub(super) fn chosen(id: RequestId, key: Key, version: Version, value: u64) -> Self {
         let sent = Some((version, value));
         Self { sent, ..Self::new(Task::Request(id), key, Some(value)) }
@@ -41,10 +41,10 @@ impl Operation {
 
 /// The newest version that a reader has to return.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Newest {
+enum NewestVersion {
     Absent,
     Complete(Version, u64),
-    /// Its write was interrupted, or has not ended yet.
+    /// A version whose write was interrupted or is still in progress.
     Unfinished(Version, u64),
 }
 
@@ -89,9 +89,11 @@ impl Node {
         operation.filter(|operation| operation.task == task && operation.output.is_none())
     }
 
-    /// A disk reports its shards.
+    /// Handles a disk's report of its shards.
     pub(super) fn on_found(&mut self, cx: &mut Cx, from: NodeId, task: Task, object: Object) {
-        let Some(operation) = self.operation(task).filter(|it| it.sent.is_none()) else { return };
+        let Some(operation) = self.operation(task).filter(|open| open.sent.is_none()) else {
+            return;
+        };
         operation.found.insert(from, object);
         let (key, write) = (operation.key, operation.write);
         let found = std::mem::take(&mut operation.found);
@@ -109,19 +111,19 @@ impl Node {
             }),
         };
         if !is_over && let Some(operation) = self.operation(task) {
-            operation.found = found; // More disks have to answer.
+            operation.found = found; // Wait for more disks to respond.
         }
     }
 
-    /// Ends a read or a healing, or first completes the version that it has found.
-    fn on_newest(&mut self, cx: &mut Cx, task: Task, key: Key, newest: Newest) {
+    /// Finishes a read or a repair. If the newest version is unfinished, first stores it on a write quorum.
+    fn on_newest(&mut self, cx: &mut Cx, task: Task, key: Key, newest: NewestVersion) {
         match newest {
-            Newest::Absent => self.end(cx, task, Output::Absent),
-            Newest::Unfinished(version, value) if self.completes_unfinished() => {
+            NewestVersion::Absent => self.end(cx, task, Output::Absent),
+            NewestVersion::Unfinished(version, value) if self.completes_unfinished() => {
                 cx.reached("finished");
                 self.send(cx, task, version, value);
             }
-            Newest::Complete(version, value) | Newest::Unfinished(version, value) => {
+            NewestVersion::Complete(version, value) | NewestVersion::Unfinished(version, value) => {
                 if let Task::Heal(_) = task {
                     cx.reached("healed");
                     self.store(cx, key, version, self.shard(value, self.me));
@@ -133,41 +135,44 @@ impl Node {
         }
     }
 
-    /// A version above all that the disks have, and above all that this node has ever given.
-    fn choose(&mut self, found: &BTreeMap<NodeId, Object>) -> Version {
+    /// Returns a version higher than any that the disks reported or that this node has assigned before.
+    fn choose(&mut self, found: &SortedMap<NodeId, Object>) -> Version {
         let versions = found.values().flat_map(|object| object.shards.keys());
         let highest = versions.map(|version| version.number).max().unwrap_or_default();
         self.given = self.given.max(highest) + 1;
         Version { number: self.given, by: self.me }
     }
 
-    /// The newest version that was complete when the operation began, or a later one.
-    fn newest(&self, cx: &mut Cx, found: &BTreeMap<NodeId, Object>) -> Option<Newest> {
+    /// Returns a version at least as new as any that was complete when the operation began, or `None` if more responses
+    /// are needed.
+    fn newest(&self, cx: &mut Cx, found: &SortedMap<NodeId, Object>) -> Option<NewestVersion> {
         if found.len() < self.quorums.read {
             return None;
         }
         let complete = found.values().map(|object| object.complete).max().unwrap_or_default();
-        let versions: BTreeSet<Version> =
-            found.values().flat_map(|object| object.shards.keys().copied()).collect();
-        for &version in versions.iter().rev().take_while(|version| **version > complete) {
+        let mut unfinished: SortedSet<Version> = SortedSet::new();
+        for object in found.values() {
+            unfinished.extend(object.shards.keys().copied().filter(|version| *version > complete));
+        }
+        for &version in unfinished.iter().rev() {
             let has_none = |object: &&Object| !object.shards.contains_key(&version);
             if found.values().filter(has_none).count() <= self.disks - self.quorums.write {
                 let value = self.restore_value(cx, found, version)?;
-                return Some(Newest::Unfinished(version, value));
+                return Some(NewestVersion::Unfinished(version, value));
             }
-            cx.reached("passed_over"); // Too many disks lack it: no client was told of it.
+            cx.reached("passed_over"); // Too few disks have this version for it to have been acknowledged.
         }
         if complete == Version::default() {
-            return Some(Newest::Absent);
+            return Some(NewestVersion::Absent);
         }
-        Some(Newest::Complete(complete, self.restore_value(cx, found, complete)?))
+        Some(NewestVersion::Complete(complete, self.restore_value(cx, found, complete)?))
     }
 
-    /// The value of a version, if there are enough shards of it.
+    /// Reconstructs the value of `version`, or returns `None` if there are too few shards.
     fn restore_value(
         &self,
         cx: &mut Cx,
-        found: &BTreeMap<NodeId, Object>,
+        found: &SortedMap<NodeId, Object>,
         version: Version,
     ) -> Option<u64> {
         let shard = |(disk, object): (&NodeId, &Object)| {
@@ -185,10 +190,10 @@ impl Node {
     }
 
     fn shard(&self, value: u64, disk: NodeId) -> Shard {
-        shard(&cut(value, self.quorums.read), number(disk))
+        shard(&split(value, self.quorums.read), number(disk))
     }
 
-    /// Begins to store a version.
+    /// Starts storing a version on the disks.
     fn send(&mut self, cx: &mut Cx, task: Task, version: Version, value: u64) {
         if let Some(operation) = self.operation(task) {
             operation.sent = Some((version, value));
@@ -201,7 +206,7 @@ impl Node {
         let Some(operation) = self.operation(task) else { return };
         let (key, stored) = (operation.key, operation.stored.clone());
         let Some((version, value)) = operation.sent else { return };
-        let data = cut(value, self.quorums.read);
+        let data = split(value, self.quorums.read);
         for disk in cx.peers().into_iter().filter(|disk| !stored.contains(*disk)) {
             cx.send(disk, Message::Store(task, key, version, shard(&data, number(disk))));
         }
@@ -209,7 +214,7 @@ impl Node {
         self.on_stored(cx, self.me, task, version);
     }
 
-    /// A disk has its shard. The version is complete when a write quorum has.
+    /// Handles a disk's acknowledgement. The version is complete once a write quorum has stored its shards.
     pub(super) fn on_stored(&mut self, cx: &mut Cx, from: NodeId, task: Task, version: Version) {
         let quorum = self.quorums.write;
         let Some(operation) = self.operation(task) else { return };
@@ -225,7 +230,7 @@ impl Node {
         self.complete(cx, key, version);
     }
 
-    /// Ends an operation, with the reply to its client.
+    /// Finishes an operation, and replies to the client if there is one.
     fn end(&mut self, cx: &mut Cx, task: Task, output: Output) {
         match task {
             Task::Request(id) => {
@@ -239,7 +244,7 @@ impl Node {
     }
 }
 
-/// The number of a disk in the code.
+/// Returns the index of the shard that `disk` stores.
 fn number(disk: NodeId) -> u8 {
     u8::try_from(disk.0).expect("an erasure set has 256 disks at most")
 }
@@ -253,9 +258,9 @@ mod tests {
 
     const TASK: Task = Task::Request(request(1));
 
-    /// The object on a disk that knows the version `complete`, and has its shards of these versions.
+    /// Builds the state of an object on `disk`, given its complete version and a list of `(version, value)` pairs.
     fn object(disk: u32, complete: u64, versions: &[(u64, u64)]) -> Object {
-        let shard = |value| shard(&cut(value, 2), number(NodeId(disk)));
+        let shard = |value| shard(&split(value, 2), number(NodeId(disk)));
         let shards = versions.iter().map(|&(number, value)| (version(number, 1), shard(value)));
         let complete = if complete > 0 { version(complete, 1) } else { Version::default() };
         Object { complete, shards: shards.collect() }
@@ -314,24 +319,24 @@ mod tests {
     }
 
     #[test]
-    fn a_read_passes_over_what_no_client_was_told_and_completes_what_may_be_complete() {
+    fn a_read_skips_unacknowledged_versions_and_completes_uncertain_ones() {
         let reads = |flaw, disk_1: &[(u64, u64)], disk_2: &[(u64, u64)]| {
             let mut node = node(flaw);
             let _ = node.hears(1, Message::Store(TASK, X, version(3, 1), Shard(5)));
             let _ = node.hears(1, Message::Complete(X, version(3, 1)));
             node.asked(1, GET);
-            let mut told = found(&mut node, 1, 3, disk_1);
-            told.extend(found(&mut node, 2, 3, disk_2));
-            told
+            let mut effects = found(&mut node, 1, 3, disk_1);
+            effects.extend(found(&mut node, 2, 3, disk_2));
+            effects
         };
         let unfinished = [(3, 5), (4, 9)];
         let two_lack_it = reads(None, &unfinished, &[(3, 5)]);
         assert_eq!(two_lack_it, ["reached passed_over", "=> c1#1 5"]);
-        let told = reads(None, &unfinished, &unfinished);
-        assert_eq!(told[0], "reached restored", "{told:?}");
-        assert_eq!(told[1], "reached finished", "{told:?}");
-        assert!(!told.contains(&"=> c1#1 9".into()), "{told:?}");
-        let told = reads(Some(Flaw::ReturnsUnfinished), &unfinished, &unfinished);
-        assert_eq!(told.last().map(String::as_str), Some("=> c1#1 9"));
+        let effects = reads(None, &unfinished, &unfinished);
+        assert_eq!(effects[0], "reached restored", "{effects:?}");
+        assert_eq!(effects[1], "reached finished", "{effects:?}");
+        assert!(!effects.contains(&"=> c1#1 9".into()), "{effects:?}");
+        let effects = reads(Some(Flaw::ReturnsUnfinished), &unfinished, &unfinished);
+        assert_eq!(effects.last().map(String::as_str), Some("=> c1#1 9"));
     }
 }

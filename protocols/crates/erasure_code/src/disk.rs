@@ -1,4 +1,4 @@
-//! A disk: it keeps its shards of a version until a later one is complete.
+//! Shard storage. A disk keeps its shard of a version until a later version is complete.
 
 use sim_protocol_parts::prelude::*;
 
@@ -16,7 +16,8 @@ impl Node {
         }
     }
 
-    /// A version is complete. A disk without a shard of it keeps the earlier ones until it is healed.
+    /// Records that `version` is complete. A disk that is missing that version's shard keeps its older shards until it
+    /// is healed.
     pub(super) fn complete(&mut self, cx: &mut Cx, key: Key, version: Version) {
         if self.finish(key, version) {
             self.touched = Some(key);
@@ -24,7 +25,7 @@ impl Node {
         }
     }
 
-    /// Drops the versions before a complete one. Returns whether that is news.
+    /// Marks `version` as complete and drops older shards. Returns whether anything changed.
     pub(super) fn finish(&mut self, key: Key, version: Version) -> bool {
         let object = self.objects.entry(key).or_default();
         let is_new = object.complete < version && object.shards.contains_key(&version);
@@ -35,8 +36,8 @@ impl Node {
         is_new
     }
 
-    /// Tells another node which objects this disk has.
-    pub(super) fn take_stock(&self, cx: &mut Cx) {
+    /// Sends a random peer the latest complete version of each object on this disk.
+    pub(super) fn send_inventory(&self, cx: &mut Cx) {
         let complete = |(key, object): (&Key, &super::Object)| (*key, object.complete);
         let inventory = Rc::new(self.objects.iter().map(complete).collect());
         let other = cx.sample(1);
@@ -44,7 +45,7 @@ impl Node {
         cx.set_timer(Timer::Heal, self.config.heal);
     }
 
-    /// Restores the shards that another disk shows to be missing here.
+    /// Starts rebuilding the local shard of `key` if a peer has reported a newer complete version.
     pub(super) fn compare(&mut self, cx: &mut Cx, key: Key, version: Version) {
         let is_behind = self.objects.get(&key).is_none_or(|object| object.complete < version);
         if version.number > 0 && is_behind && self.heals() {
@@ -99,7 +100,7 @@ mod tests {
         assert!(node(Some(Flaw::NeverHeals)).hears(1, inventory()).is_empty());
         let mut node = node(None);
         assert_eq!(node.hears(1, inventory()), ["-> * Find(Heal(x), x)"]);
-        let shards = super::super::code::cut(7, 2);
+        let shards = super::super::code::split(7, 2);
         for (disk, shard) in [1, 2].map(|disk| (disk, super::super::code::shard(&shards, disk))) {
             let shards = [(version(2, 1), shard)].into();
             let object = super::super::Object { complete: version(2, 1), shards };

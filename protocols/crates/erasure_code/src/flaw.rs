@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: mixes_versions }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: mixes_versions }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "erasure_code/swarm")]
 #[non_exhaustive]

@@ -1,4 +1,4 @@
-//! The parts that programs use which were written against 0.1.0.
+//! Items kept for compatibility with code written against version 0.1.0.
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

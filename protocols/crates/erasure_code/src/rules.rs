@@ -1,5 +1,5 @@
-//! The rules on which the object store rests. Each begins with its reason and the correct line; the flaws that break it
-//! follow.
+//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
+//! first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,7 +7,8 @@ use super::config::{Config, Quorums};
 use super::flaw::Flaw;
 use super::{Cx, Node, Object, Record, Shard, Version};
 
-/// A write quorum has as many disks as there are data shards, or more than half: any two share a disk.
+/// Returns the quorum sizes. A write quorum is at least the number of data shards and more than half of the disks, so
+/// any two overlap.
 pub(super) fn quorums(config: &Config, disks: usize, flaw: Option<Flaw>) -> Quorums {
     let quorums = config.quorums(disks);
     match flaw {
@@ -20,18 +21,19 @@ pub(super) fn quorums(config: &Config, disks: usize, flaw: Option<Flaw>) -> Quor
 }
 
 impl Node {
-    /// A version whose write has not ended is completed before a client gets it: the next reader may not find it.
+    /// Returns whether a read completes an unfinished version before returning it. It must, or the next read might not
+    /// find that version.
     pub(super) fn completes_unfinished(&self) -> bool {
         self.flaw != Some(Flaw::ReturnsUnfinished)
     }
 
-    /// The shard that a disk has of a version. Shards of different versions give a value that was never written.
+    /// Returns a disk's shard of exactly this version. Mixing versions would decode to a value that was never written.
     pub(super) fn shard_of<'a>(&self, object: &'a Object, version: Version) -> Option<&'a Shard> {
-        let mixes = self.flaw == Some(Flaw::MixesVersions);
-        if mixes { object.shards.values().last() } else { object.shards.get(&version) }
+        let shard = object.shards.get(&version);
+        if self.flaw == Some(Flaw::MixesVersions) { object.shards.values().last() } else { shard }
     }
 
-    /// The coordinator counts on an acknowledged shard even after a crash of this disk.
+    /// Makes a shard durable before it is acknowledged, because the coordinator relies on it surviving a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Cx, record: Record) {
         cx.write(record);
@@ -40,17 +42,19 @@ impl Node {
         }
     }
 
-    /// Adds a shard beside those of earlier versions. These go when the new version is complete: if its write is
-    /// interrupted, enough shards of the last one remain. Returns whether the shard is new.
+    /// Adds a shard, and returns whether it is new. Older shards are kept until the new version is complete, so that
+    /// the previous value can still be read if the write is interrupted.
     pub(super) fn keep(&mut self, key: Key, version: Version, shard: Shard) -> bool {
         let object = self.objects.entry(key).or_default();
+        let is_new = object.shards.insert(version, shard).is_none();
         if self.flaw == Some(Flaw::OverwritesInPlace) {
             object.shards.retain(|old, _| *old >= version);
         }
-        object.shards.insert(version, shard).is_none()
+        is_new
     }
 
-    /// A disk restores each shard that it lacks: without it, one disk less may fail.
+    /// Returns whether this node rebuilds missing shards. It must, because each missing shard reduces the number of
+    /// failures that an object can survive.
     pub(super) fn heals(&self) -> bool {
         self.flaw != Some(Flaw::NeverHeals)
     }

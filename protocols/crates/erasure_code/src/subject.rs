@@ -1,4 +1,4 @@
-//! The object store as a subject of scenarios.
+//! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::SameCopies;

@@ -11,7 +11,7 @@ pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };
 pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 
-/// The first of four disks: two data shards, two parity shards.
+/// Creates the first node of a four-disk set with two data shards and two parity shards.
 pub(super) fn node(flaw: Option<Flaw>) -> Alone<Node> {
     Alone::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }

@@ -1,20 +1,21 @@
-//! Messages, and records on disk.
+//! Messages and disk records.
 
 use sim_protocol_parts::prelude::*;
 
 use super::Shard;
 
-/// The version of an object: a number, and the node that gave it.
+/// The version of an object, consisting of a number and the node that assigned it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by:?}")]
 pub struct Version {
-    /// Above the numbers of all versions that were complete when the write began; 0 if there is no object.
+    /// A number higher than that of every version that was complete when the write began, or 0 if the object does not
+    /// exist.
     pub number: u64,
-    /// The node that wrote it.
+    /// The node that coordinated the write.
     pub by: NodeId,
 }
 
-/// Before the first write.
+/// The default version represents an object that has never been written.
 impl Default for Version {
     fn default() -> Self {
         Self { number: 0, by: NodeId(0) }
@@ -26,16 +27,16 @@ impl Default for Version {
 pub struct Object {
     /// The latest version that is known to be complete: a write quorum has its shards.
     pub complete: Version,
-    /// The shards of this version and of later ones.
+    /// This disk's shards of the complete version and any later ones.
     pub shards: BTreeMap<Version, Shard>,
 }
 
-/// The purpose of an operation, to which all its messages belong.
+/// Identifies the operation to which a message belongs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Task {
-    /// A request of a client.
+    /// A client's request.
     Request(RequestId),
-    /// The sender lacks a shard of this object.
+    /// A repair of the coordinator's missing shard of this object.
     Heal(Key),
 }
 
@@ -44,11 +45,11 @@ pub enum Task {
 pub enum Message {
     /// A coordinator asks for the shards of an object.
     Find(Task, Key),
-    /// The disk has these.
+    /// A disk's response to `Find`.
     Found(Task, Object),
     /// A coordinator sends a disk its shard of a version.
     Store(Task, Key, Version, Shard),
-    /// The disk has it, or knows a later version to be complete.
+    /// Acknowledges that the disk has stored the shard, or already has a later complete version.
     Stored(Task, Version),
     /// A version is complete, so its predecessors can be dropped.
     Complete(Key, Version),
@@ -56,10 +57,10 @@ pub enum Message {
     Inventory(Rc<BTreeMap<Key, Version>>),
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The disk is compared with another one.
+    /// Triggers sending this node's inventory to a peer.
     Heal,
 }
 
@@ -70,6 +71,6 @@ pub enum Record {
     Shard(Key, Version, Shard),
     /// A version is complete.
     Complete(Key, Version),
-    /// This node gave a write its version.
+    /// This node assigned a version to a write.
     Chosen(RequestId, Key, Version, u64),
 }
