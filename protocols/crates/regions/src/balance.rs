@@ -1,28 +1,29 @@
-//! A busy home gives rows to others: a shard if another node can take it, or else a part of one.
+//! Load balancing: an overloaded leaseholder moves a shard to a less loaded node, or splits one if no move would help.
 
 use std::cmp::Reverse;
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Cx, Message, SECOND, Server, Shard, Timer};
+use super::{Cx, LOAD_INTERVAL, Message, Server, Shard, Timer};
 
 impl Server {
-    /// The home has got a request.
-    pub(super) fn note(&mut self, shard: Shard, key: Key) {
+    /// Counts a request for `key` towards the leaseholder's load.
+    pub(super) fn count_request(&mut self, shard: Shard, key: Key) {
         self.served += 1;
         if let Some(home) = &mut self.replica(shard).duty {
             *home.served.entry(key).or_default() += 1;
         }
     }
 
-    /// The requests of the last second to the shards at home on a node.
+    /// Returns the number of requests in the last second to the shards whose lease `node` holds.
     fn load(&self, node: NodeId) -> u64 {
         self.loads.values().filter(|(home, _)| *home == node).map(|(_, load)| load).sum()
     }
 
-    /// A second is over: tells all nodes the load of the shards at home here, and becomes less busy if need be.
+    /// Broadcasts the load of this node's shards, and moves or splits one if the node is overloaded. Runs once a
+    /// second.
     pub(super) fn balance(&mut self, cx: &mut Cx) {
-        cx.set_timer(Timer::Balance, SECOND);
+        cx.set_timer(Timer::Balance, LOAD_INTERVAL);
         let (me, now) = (self.me, cx.now());
         let mut shards = Vec::new();
         for shard in self.replicas.keys().copied().collect::<Vec<_>>() {
@@ -42,8 +43,8 @@ impl Server {
         shards.sort_by_key(|(load, shard, _)| (Reverse(*load), *shard));
         for (load, shard, _) in &shards {
             let Some(home) = &self.replicas[shard].duty else { continue };
-            let others = self.others(*shard).into_iter();
-            let others = others.filter(|node| home.hears(*node, now, self.config.lease));
+            let others = self.others(*shard);
+            let others = others.filter(|node| home.is_responsive(*node, now, self.config.lease));
             let others = others.map(|node| (self.load(node), node));
             if let Some((theirs, to)) = others.min()
                 && theirs + load < mine
@@ -52,15 +53,16 @@ impl Server {
                 return self.hand_over(cx, *shard, to, None);
             }
         }
-        let middle = shards.iter().find_map(|(_, shard, served)| Some((*shard, middle(served)?)));
-        if let Some((shard, from)) = middle {
+        let split_key =
+            shards.iter().find_map(|(_, shard, served)| Some((*shard, split_key(served)?)));
+        if let Some((shard, from)) = split_key {
             self.split(cx, shard, from);
         }
     }
 }
 
-/// The row that divides the requests best. A single row cannot be divided.
-fn middle(served: &BTreeMap<Key, u64>) -> Option<Key> {
+/// Returns the split key that divides the requests most evenly, or `None` if fewer than two rows were requested.
+fn split_key(served: &SortedMap<Key, u64>) -> Option<Key> {
     let all: u64 = served.values().sum();
     let mut before = 0;
     let parts = served.iter().map(|(key, load)| {
@@ -75,13 +77,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_requests_are_divided_into_halves() {
-        let middle = |served: &[(u32, u64)]| {
-            middle(&served.iter().map(|(key, load)| (Key(*key), *load)).collect())
+    fn the_split_key_halves_the_load() {
+        let split_key = |served: &[(u32, u64)]| {
+            split_key(&served.iter().map(|(key, load)| (Key(*key), *load)).collect())
         };
-        assert_eq!(middle(&[(0, 10), (3, 10), (6, 10), (9, 10)]), Some(Key(6)));
-        assert_eq!(middle(&[(0, 90), (3, 10), (6, 10)]), Some(Key(3)));
-        assert_eq!(middle(&[(0, 10), (3, 10), (6, 90)]), Some(Key(6)));
-        assert_eq!(middle(&[(0, 90)]), None);
+        assert_eq!(split_key(&[(0, 10), (3, 10), (6, 10), (9, 10)]), Some(Key(6)));
+        assert_eq!(split_key(&[(0, 90), (3, 10), (6, 10)]), Some(Key(3)));
+        assert_eq!(split_key(&[(0, 10), (3, 10), (6, 90)]), Some(Key(6)));
+        assert_eq!(split_key(&[(0, 90)]), None);
     }
 }

@@ -1,13 +1,13 @@
-//! The invariants and the goal of the database.
+//! The database's invariants and liveness property.
 
 use sim_protocol_parts::prelude::*;
 
 use super::replica::index;
-use super::{Entry, Epoch, Message, Record, Server, Shard, Transaction, Version, Write};
+use super::{Entry, Epoch, Message, Record, Replica, Server, Shard, Transaction, Version, Write};
 
 /// `one_home`: a shard has at most one leaseholder (its home node) in each epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneHome(BTreeMap<(Shard, Epoch), NodeId>);
+pub struct OneHome(SortedMap<(Shard, Epoch), NodeId>);
 
 impl Invariant<Server> for OneHome {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
@@ -29,7 +29,7 @@ impl Invariant<Server> for OneHome {
 /// `lease_is_exclusive`: while a node serves reads under its lease, no other node holds the shard's
 /// lease in a later epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeaseIsExclusive(BTreeMap<Shard, (Epoch, NodeId)>);
+pub struct LeaseIsExclusive(SortedMap<Shard, (Epoch, NodeId)>);
 
 impl Invariant<Server> for LeaseIsExclusive {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
@@ -43,8 +43,8 @@ impl Invariant<Server> for LeaseIsExclusive {
         let Some((shard, epoch)) = step.state.and_then(|server| server.read_in) else {
             return Ok(());
         };
-        // A step that waits for the disk is observed when the wait is over (rule 13). Its read took place before the
-        // wait, and the lease may rightly have ended since.
+        // A step that waits for the disk is observed only after the wait (rule 13 of the engine's contract). The read
+        // happened before the wait, so the lease may legitimately have expired since.
         if step.effects.iter().any(|effect| matches!(effect, Effect::Flush)) {
             return Ok(());
         }
@@ -59,25 +59,66 @@ impl Invariant<Server> for LeaseIsExclusive {
     }
 }
 
-/// The committed entries of each shard, in the order in which nodes take them in.
+/// Remembers one value per replica from each node's previous step, so that a check can skip unchanged replicas.
 #[derive(Clone, Default, Hash, Debug)]
-struct Committed {
-    logs: BTreeMap<Shard, Vec<Entry>>,
-    known: BTreeMap<(NodeId, Shard), u64>,
+struct ChangeTracker<T>(Vec<Vec<Option<(Shard, T)>>>);
+
+impl<T: Copy + PartialEq> ChangeTracker<T> {
+    /// Yields each of the node's replicas whose `value` has changed. After a split, it may also yield unchanged ones.
+    fn changed<'a>(
+        &mut self,
+        node: NodeId,
+        server: &'a Server,
+        value: impl Fn(&Replica) -> T,
+    ) -> impl Iterator<Item = (Shard, &'a Replica)> {
+        let previous = self.of(node);
+        if previous.len() != server.replicas.len() {
+            previous.resize(server.replicas.len(), None);
+        }
+        server.replicas.iter().zip(previous).filter_map(move |((&shard, replica), previous)| {
+            let current = Some((shard, value(replica)));
+            (*previous != current).then(|| {
+                *previous = current;
+                (shard, replica)
+            })
+        })
+    }
+
+    fn of(&mut self, node: NodeId) -> &mut Vec<Option<(Shard, T)>> {
+        if self.0.len() <= node.index() {
+            self.0.resize_with(node.index() + 1, Vec::new);
+        }
+        &mut self.0[node.index()]
+    }
 }
 
-impl Committed {
-    /// Calls a function with each entry that a node has taken in. The flag says whether it is the first node.
+const fn applied_length(replica: &Replica) -> u64 {
+    replica.rows.version.length
+}
+
+/// Tracks the committed log of each shard, and how much of it each node has applied.
+#[derive(Clone, Default, Hash, Debug)]
+struct CommittedLogs {
+    logs: SortedMap<Shard, Vec<Entry>>,
+    known: SortedMap<(NodeId, Shard), u64>,
+    lengths: ChangeTracker<u64>,
+}
+
+impl CommittedLogs {
+    /// Calls `visit` for each entry that the node has applied since its previous step.
+    ///
+    /// The arguments are the shard, the entry, the entry that was first committed at the same position, and whether
+    /// this node is the first to apply that position.
     fn follow(
         &mut self,
         step: &Step<'_, Server>,
-        mut see: impl FnMut(Shard, Entry, Entry, bool) -> Result<(), String>,
+        mut visit: impl FnMut(Shard, Entry, Entry, bool) -> Result<(), String>,
     ) -> Result<(), String> {
         let Some(server) = step.state else { return Ok(()) };
-        for (&shard, replica) in &server.replicas {
-            let length = replica.rows.version.length;
+        for (shard, replica) in self.lengths.changed(step.node, server, applied_length) {
+            let length = applied_length(replica);
             let known = self.known.entry((step.node, shard)).or_default();
-            let from = if *known > length { 0 } else { *known }; // It has restarted.
+            let from = if *known > length { 0 } else { *known }; // The node has restarted.
             *known = length;
             for at in index(from)..index(length) {
                 let (entry, log) = (replica.log[at], self.logs.entry(shard).or_default());
@@ -85,7 +126,7 @@ impl Committed {
                 if is_new {
                     log.push(entry);
                 }
-                see(shard, entry, log[at], is_new)?;
+                visit(shard, entry, log[at], is_new)?;
             }
         }
         Ok(())
@@ -94,7 +135,7 @@ impl Committed {
 
 /// `committed_is_final`: all replicas apply the same writes in the same order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CommittedIsFinal(Committed);
+pub struct CommittedIsFinal(CommittedLogs);
 
 impl Invariant<Server> for CommittedIsFinal {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
@@ -112,12 +153,12 @@ impl Invariant<Server> for CommittedIsFinal {
 
 /// `one_shard`: a row is written in only one shard at a time.
 ///
-/// A shard that was divided writes no row that has left it.
+/// After a split, the original shard never writes the rows that moved to the new one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneShard {
-    entries: Committed,
-    /// The first row that has left each shard.
-    left: BTreeMap<Shard, Key>,
+    entries: CommittedLogs,
+    /// The lowest key that has been split off from each shard.
+    left: SortedMap<Shard, Key>,
 }
 
 impl Invariant<Server> for OneShard {
@@ -142,13 +183,13 @@ impl Invariant<Server> for OneShard {
 /// `atomic`: both rows of a transaction are written, or neither.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Atomic {
-    entries: Committed,
-    /// The latest home of each shard. No earlier one commits anything after it.
-    homes: BTreeMap<Shard, Epoch>,
+    entries: CommittedLogs,
+    /// The epoch of each shard's latest leaseholder. Earlier leaseholders can no longer commit.
+    homes: SortedMap<Shard, Epoch>,
     committed: BTreeSet<Transaction>,
     aborted: BTreeSet<Transaction>,
-    /// The transactions whose second row is written, and the first one not yet.
-    halves: BTreeSet<Transaction>,
+    /// The transactions that have written their second row but not yet their first.
+    halves: SortedSet<Transaction>,
 }
 
 impl Invariant<Server> for Atomic {
@@ -158,31 +199,31 @@ impl Invariant<Server> for Atomic {
         entries.follow(step, |shard, entry, _, is_new| {
             let half = match entry.write {
                 _ if !is_new => None,
-                Write::Commit(it) => {
-                    committed.insert(it);
-                    halves.remove(&it);
-                    Some(it).filter(|it| aborted.contains(it))
+                Write::Commit(txn) => {
+                    committed.insert(txn);
+                    halves.remove(&txn);
+                    Some(txn).filter(|txn| aborted.contains(txn))
                 }
-                Write::Finish(it, false) => {
-                    aborted.insert(it);
-                    Some(it).filter(|it| committed.contains(it))
+                Write::Finish(txn, false) => {
+                    aborted.insert(txn);
+                    Some(txn).filter(|txn| committed.contains(txn))
                 }
-                Write::Finish(it, true) if !committed.contains(&it) => {
-                    halves.insert(it);
-                    let home = homes.get(&server.shard(it.keys.0));
-                    Some(it).filter(|it| home.is_some_and(|home| *home > it.epoch))
+                Write::Finish(txn, true) if !committed.contains(&txn) => {
+                    halves.insert(txn);
+                    let home = homes.get(&server.shard(txn.keys.0));
+                    Some(txn).filter(|txn| home.is_some_and(|home| *home > txn.epoch))
                 }
                 Write::Home(..) => {
                     homes.insert(shard, entry.epoch);
-                    let is_over = |it: &&Transaction| {
-                        server.shard(it.keys.0) == shard && it.epoch < entry.epoch
+                    let is_over = |txn: &&Transaction| {
+                        server.shard(txn.keys.0) == shard && txn.epoch < entry.epoch
                     };
                     halves.iter().find(is_over).copied()
                 }
                 Write::Finish(..) | Write::Put(..) | Write::Prepare(_) | Write::Split(..) => None,
             };
             match half {
-                Some(it) => Err(format!("transaction `{it:?}` wrote only one of its two rows")),
+                Some(txn) => Err(format!("transaction `{txn:?}` wrote only one of its two rows")),
                 None => Ok(()),
             }
         })
@@ -191,7 +232,7 @@ impl Invariant<Server> for Atomic {
 
 /// `survives`: an acknowledged write is on disk in two regions, unless its row is pinned to one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Survives(BTreeMap<(Shard, NodeId), Version>);
+pub struct Survives(SortedMap<(Shard, NodeId), Version>, ChangeTracker<Version>);
 
 impl Invariant<Server> for Survives {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
@@ -202,16 +243,16 @@ impl Invariant<Server> for Survives {
             }
         }
         let Some(server) = step.state else { return Ok(()) };
-        // After a restart, it may have more than it was seen to write.
-        for (shard, replica) in &server.replicas {
-            let has = self.0.entry((*shard, step.node)).or_default();
+        // A restarted node may recover entries whose writes this check never observed.
+        for (shard, replica) in self.1.changed(step.node, server, Replica::version) {
+            let has = self.0.entry((shard, step.node)).or_default();
             *has = replica.version().max(*has);
         }
         let Some((shard, version)) = server.acknowledged else { return Ok(()) };
         if server.truth.is_pinned(shard) {
             return Ok(());
         }
-        // The reply to a retry may have the version of the shard from which this one was divided.
+        // The reply to a retry may carry a version of the parent shard, from before the split.
         let log = &server.replicas[&shard].log;
         let entry = version.length.checked_sub(1).and_then(|last| log.get(index(last)));
         if entry.is_none_or(|entry| entry.epoch != version.epoch) {
@@ -219,7 +260,7 @@ impl Invariant<Server> for Survives {
         }
         let copies = self.0.range((shard, NodeId(0))..=(shard, NodeId(u32::MAX)));
         let with = copies.map(|((_, node), has)| (*node, u64::from(*has >= version)));
-        if server.truth.in_two(with) == 0 {
+        if server.truth.length_in_two_regions(with) == 0 {
             return Err(format!(
                 "node {} acknowledged version {version:?} of {shard:?} when it was stored \
                  in only one region",
@@ -233,23 +274,24 @@ impl Invariant<Server> for Survives {
 /// `promises_are_kept`: a node never accepts an epoch older than the one it promised, and keeps its
 /// promises and logs across a crash.
 ///
-/// After a restart it has each of its shards, with that epoch and its log.
+/// After a restart, a node must still have the promised epoch and the log of each of its shards.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct PromisesAreKept(BTreeMap<NodeId, (u32, Vec<Promise>)>);
+pub(super) struct PromisesAreKept(SortedMap<NodeId, (u32, Vec<DurableState>)>);
 
-type Promise = (Shard, Epoch, Version);
+/// A replica's promised epoch and log version, which must survive a crash.
+type DurableState = (Shard, Epoch, Version);
 
 impl Invariant<Server> for PromisesAreKept {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let (Some(server), node) = (step.state, step.node) else { return Ok(()) };
         for message in step.messages() {
-            let (shard, epoch, is_home) = match message {
+            let (shard, epoch, is_leaseholder) = match message {
                 Message::Promise(shard, epoch, _) => (shard, *epoch, false),
                 Message::Update(shard, update) => (shard, update.part.epoch, true),
                 _ => continue,
             };
             let replica = &server.replicas[shard];
-            if replica.promised < epoch || !is_home && replica.duty.is_some() {
+            if replica.promised < epoch || !is_leaseholder && replica.duty.is_some() {
                 return Err(format!(
                     "{node} promised epoch {} of {shard:?}, but accepted an older epoch",
                     epoch.0
@@ -260,7 +302,7 @@ impl Invariant<Server> for PromisesAreKept {
         if std::mem::replace(incarnation, step.incarnation) != step.incarnation {
             for (shard, epoch, version) in had.iter() {
                 let replica = server.replicas.get(shard);
-                if replica.is_none_or(|it| it.promised < *epoch || it.version() < *version) {
+                if replica.is_none_or(|now| now.promised < *epoch || now.version() < *version) {
                     return Err(format!(
                         "node {node} lost state in a crash: it had promised epoch {} and \
                          stored version {version:?} of {shard:?}",
@@ -270,7 +312,12 @@ impl Invariant<Server> for PromisesAreKept {
             }
         }
         had.clear();
-        had.extend(server.replicas.iter().map(|(shard, it)| (*shard, it.promised, it.version())));
+        had.extend(
+            server
+                .replicas
+                .iter()
+                .map(|(shard, replica)| (*shard, replica.promised, replica.version())),
+        );
         Ok(())
     }
 }
@@ -283,7 +330,7 @@ impl Invariant<Server> for StaysInRegion {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Some(server) = step.state else { return Ok(()) };
         let is_away = |shard: &Shard| {
-            server.truth.is_pinned(*shard) && !server.truth.is_near(step.node, *shard)
+            server.truth.is_pinned(*shard) && !server.truth.is_in_home_region(step.node, *shard)
         };
         for record in step.records() {
             if let Record::Log(shard, _) | Record::Divided(shard, _) = record
@@ -302,14 +349,15 @@ impl Invariant<Server> for StaysInRegion {
 /// `replicated`: every running replica has received all committed writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Replicated {
-    shards: BTreeMap<Shard, BTreeMap<NodeId, u64>>,
-    /// The replicas that lack something.
-    behind: BTreeSet<(Shard, NodeId)>,
+    shards: SortedMap<Shard, SortedMap<NodeId, u64>>,
+    /// The replicas that have not applied all committed entries.
+    behind: SortedSet<(Shard, NodeId)>,
+    lengths: ChangeTracker<u64>,
     since: Option<Time>,
 }
 
 impl Replicated {
-    fn look(&mut self, time: Time, shard: Shard) {
+    fn update(&mut self, time: Time, shard: Shard) {
         let Some(lengths) = self.shards.get(&shard) else { return };
         let most = lengths.values().max().copied().unwrap_or(0);
         for (node, length) in lengths {
@@ -326,19 +374,22 @@ impl Replicated {
 impl Goal<Server> for Replicated {
     fn observe(&mut self, step: &Step<'_, Server>) {
         let Some(server) = step.state else { return };
-        for (&shard, replica) in &server.replicas {
-            let length = replica.rows.version.length;
+        let mut lengths = std::mem::take(&mut self.lengths);
+        for (shard, replica) in lengths.changed(step.node, server, applied_length) {
+            let length = applied_length(replica);
             if self.shards.entry(shard).or_default().insert(step.node, length) != Some(length) {
-                self.look(step.time, shard);
+                self.update(step.time, shard);
             }
         }
+        self.lengths = lengths;
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
+        self.lengths.of(node).clear();
         self.behind.retain(|(_, other)| *other != node);
         for shard in self.shards.keys().copied().collect::<Vec<_>>() {
             self.shards.entry(shard).or_default().remove(&node);
-            self.look(time, shard);
+            self.update(time, shard);
         }
     }
 
@@ -347,11 +398,11 @@ impl Goal<Server> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self
+        let mut lagging = self
             .behind
             .iter()
             .map(|(shard, node)| format!("{node}'s replica of {shard:?} is behind"));
-        told.join("; ")
+        lagging.join("; ")
     }
 }
 
@@ -360,14 +411,14 @@ mod tests {
     use sim_core::context::{Destination, Effect};
 
     use super::super::testing::{X, ask, has, home, log, node, put};
-    use super::super::{Ask, Write};
+    use super::super::{ClientOperation, Write};
     use super::*;
     use sim_protocol_parts::testing::step;
 
     #[test]
-    fn a_record_counts_that_a_restarted_replica_has_found() {
+    fn a_recovered_entry_counts_as_stored() {
         let mut home = home(0, None);
-        home.asked(1, ask(Ask::Put(X, 7)));
+        home.asked(1, ask(ClientOperation::Put(X, 7)));
         home.hears(1, has(Shard(0), 2));
         let mut check = Survives::default();
         assert!(check.observe(&step(0, &*home, &[])).is_err());

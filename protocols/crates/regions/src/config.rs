@@ -4,23 +4,23 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// A node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of regions, if the scenario gives none to the nodes. They are dealt to them in turn: with three, the
-    /// fourth node is in the first region.
+    /// The number of regions, used if the scenario does not assign any. Nodes are then placed round-robin: with three
+    /// regions, the fourth node is in the first one.
     pub regions: u32,
-    /// The rows of so many regions stay there: of the first one, of the first two, and so on.
+    /// The number of regions, counted from the first, whose rows must not be stored in any other region.
     pub pinned: u32,
-    /// The time between two heartbeats of a home.
+    /// The interval between a leaseholder's heartbeats.
     pub heartbeat: Duration,
-    /// After so long without a heartbeat, another node may take over.
+    /// The lease duration. Another node may take over after this long without a heartbeat.
     pub lease: Duration,
-    /// A node that serves a greater share of all requests than this is busy: it gives rows to others.
+    /// The share of all requests above which a node is overloaded, and moves or splits its shards.
     pub hot: Chance,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 

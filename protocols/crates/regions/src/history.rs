@@ -1,39 +1,47 @@
-//! The properties of what clients are told.
+//! Consistency checks on the history of client operations.
 
 use sim_core::history::{Operation, Outcome};
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{Command, Kv, Output};
 use sim_protocol_parts::prelude::*;
 
-use super::{Ask, Reply, Request, Version};
+use super::{ClientOperation, Reply, Request, Version};
 
-type Told = History<Request, Reply>;
+type ClientHistory = History<Request, Reply>;
 
-/// `linearizable`: operations at the homes take effect at one instant between request and reply.
+/// `linearizable`: each operation served by a leaseholder takes effect at a single instant between request and reply.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Linearizable;
 
 impl Judge<Request, Reply> for Linearizable {
-    fn judge(&mut self, history: &Told) -> Judgement {
+    fn judge(&mut self, history: &ClientHistory) -> Judgement {
         Kv::linearizable().judge(&by_row(history))
     }
 }
 
-/// The same history for a store whose operations have one row each. A transaction becomes two writes, the second one by a
-/// client of its own. An asynchronous write may be lost, so its outcome is unknown. Reads of copies are left out.
-fn by_row(history: &Told) -> History<Command, Output> {
+/// Converts the history to single-key operations.
+///
+/// A transaction becomes two writes, the second attributed to an extra client. An asynchronous write may be lost, so
+/// its outcome is unknown. Bounded-staleness reads are omitted.
+fn by_row(history: &ClientHistory) -> History<Command, Output> {
     let operations = history.operations();
-    let clients = operations.iter().map(|it| it.id.client.0 + 1).max().unwrap_or(0);
+    let clients = operations.iter().map(|operation| operation.id.client.0 + 1).max().unwrap_or(0);
     let mut moments = Vec::new();
     for operation in operations {
         let put = |key, value| Command::Put { key, value };
         let (first, second) = match operation.asked.ask {
-            Ask::Put(key, value) | Ask::PutAsync(key, value) => (put(key, value), None),
-            Ask::PutBoth(one, other, value) => (put(one, value), Some(put(other, value))),
-            Ask::Get(key) => (Command::Get { key }, None),
-            Ask::GetWithin(..) | Ask::Move(..) | Ask::Split(_) => continue,
+            ClientOperation::Put(key, value) | ClientOperation::PutAsync(key, value) => {
+                (put(key, value), None)
+            }
+            ClientOperation::PutBoth(one, other, value) => {
+                (put(one, value), Some(put(other, value)))
+            }
+            ClientOperation::Get(key) => (Command::Get { key }, None),
+            ClientOperation::GetWithin(..)
+            | ClientOperation::Move(..)
+            | ClientOperation::Split(_) => continue,
         };
-        let is_async = matches!(operation.asked.ask, Ask::PutAsync(..));
+        let is_async = matches!(operation.asked.ask, ClientOperation::PutAsync(..));
         let outcome = match &operation.outcome {
             Outcome::Ok(reply) if !is_async => Outcome::Ok(reply.output),
             Outcome::Refused => Outcome::Refused,
@@ -48,23 +56,23 @@ fn by_row(history: &Told) -> History<Command, Output> {
         }
     }
     moments.sort_by_key(|(moment, ..)| *moment);
-    let mut told = History::default();
+    let mut converted = History::default();
     for (moment, id, event) in moments {
         match event {
-            Ok(command) => told.invoke(id, command, moment.time),
-            Err(outcome) => drop(told.complete(id.client, outcome, moment.time).id),
+            Ok(command) => converted.invoke(id, command, moment.time),
+            Err(outcome) => drop(converted.complete(id.client, outcome, moment.time).id),
         }
     }
-    told
+    converted
 }
 
-/// The version of each value that was written and acknowledged. An asynchronous write has none: it may be lost, and a
-/// delayed retry then writes it again, in a later version.
-fn versions(history: &Told) -> BTreeMap<(Key, u64), Version> {
+/// Maps each acknowledged write to its version. Asynchronous writes are omitted, because a delayed retry may repeat a
+/// lost one under a later version.
+fn versions(history: &ClientHistory) -> BTreeMap<(Key, u64), Version> {
     let acknowledged = history.operations().iter().filter_map(|operation| {
         let Outcome::Ok(reply) = &operation.outcome else { return None };
         match operation.asked.ask {
-            Ask::Put(key, value) | Ask::PutBoth(key, _, value) => {
+            ClientOperation::Put(key, value) | ClientOperation::PutBoth(key, _, value) => {
                 Some(((key, value), reply.version))
             }
             _ => None,
@@ -87,32 +95,35 @@ fn read(
     }
 }
 
-/// `within_bound`: a read of a copy shows every write that was acknowledged before its bound.
+/// `within_bound`: a bounded-staleness read sees every acknowledged write that is older than the bound.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct WithinBound;
 
 impl Judge<Request, Reply> for WithinBound {
-    fn judge(&mut self, history: &Told) -> Judgement {
+    fn judge(&mut self, history: &ClientHistory) -> Judgement {
         let versions = versions(history);
-        // The latest version of each row at each time that one was acknowledged.
+        // For each row, the time of each acknowledgement and the highest version acknowledged by then.
         let mut writes: BTreeMap<Key, Vec<(Time, Version)>> = BTreeMap::new();
         let mut ended: Vec<_> = history.operations().iter().collect();
         ended.sort_by_key(|operation| operation.ended);
         for operation in ended {
-            if let (Ask::Put(key, _) | Ask::PutBoth(key, ..), Outcome::Ok(reply), Some(ended)) =
-                (operation.asked.ask, &operation.outcome, operation.ended)
+            if let (
+                ClientOperation::Put(key, _) | ClientOperation::PutBoth(key, ..),
+                Outcome::Ok(reply),
+                Some(ended),
+            ) = (operation.asked.ask, &operation.outcome, operation.ended)
             {
                 let row = writes.entry(key).or_default();
-                let latest = row.last().map_or(reply.version, |(_, it)| reply.version.max(*it));
+                let latest = row.last().map_or(reply.version, |(_, last)| reply.version.max(*last));
                 row.push((ended.time, latest));
             }
         }
         for operation in history.operations() {
-            let Ask::GetWithin(key, bound) = operation.asked.ask else { continue };
+            let ClientOperation::GetWithin(key, bound) = operation.asked.ask else { continue };
             let (Some(found), Some(row)) = (read(&versions, operation), writes.get(&key)) else {
                 continue;
             };
-            // Clocks drift, by less than a thousandth.
+            // Allow for clock drift of up to 0.1 %.
             let bound = Duration::from_nanos(bound.as_nanos() / 1_000 * 1_001);
             let invoked = operation.invoked.time;
             let older = row.partition_point(|(ended, _)| ended.saturating_add(bound) < invoked);
@@ -131,12 +142,12 @@ impl Judge<Request, Reply> for WithinBound {
     }
 }
 
-/// `reads_its_writes`: a client reads nothing older than it has written or read before.
+/// `reads_its_writes`: a client never reads a value older than one it has already written or read.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct ReadsItsWrites;
 
 impl Judge<Request, Reply> for ReadsItsWrites {
-    fn judge(&mut self, history: &Told) -> Judgement {
+    fn judge(&mut self, history: &ClientHistory) -> Judgement {
         let versions = versions(history);
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
         for operation in history.operations() {
@@ -144,14 +155,14 @@ impl Judge<Request, Reply> for ReadsItsWrites {
             let (id, ask) = (operation.id, operation.asked.ask);
             let last = seen.get(&(id.client, ask.key())).copied();
             let found = match ask {
-                Ask::Move(..) | Ask::Split(_) => continue,
+                ClientOperation::Move(..) | ClientOperation::Split(_) => continue,
                 _ if ask.is_read() => read(&versions, operation).unwrap_or_default(),
                 _ => reply.version,
             };
             if let Some((last, is_async)) = last
                 && found < last
             {
-                // An asynchronous write may be lost with its home.
+                // An asynchronous write may be lost when its leaseholder fails.
                 if is_async && last.epoch < reply.version.epoch {
                     continue;
                 }
@@ -161,7 +172,10 @@ impl Judge<Request, Reply> for ReadsItsWrites {
                     ask.key()
                 ));
             }
-            seen.insert((id.client, ask.key()), (found, matches!(ask, Ask::PutAsync(..))));
+            seen.insert(
+                (id.client, ask.key()),
+                (found, matches!(ask, ClientOperation::PutAsync(..))),
+            );
         }
         Judgement::Holds
     }
@@ -178,8 +192,8 @@ mod tests {
         Version { epoch: Epoch(1), length }
     }
 
-    /// The operations of one client, one a second.
-    fn history(operations: &[(Ask, Output, u64)]) -> Told {
+    /// Builds a history in which a single client performs one operation per second.
+    fn history(operations: &[(ClientOperation, Output, u64)]) -> ClientHistory {
         let mut history = History::default();
         for (number, (ask, output, length)) in (1..).zip(operations) {
             let time = Time::from_nanos(u64::from(number) * 1_000_000_000);
@@ -191,15 +205,21 @@ mod tests {
         history
     }
 
-    fn judge(mut judge: impl Judge<Request, Reply>, operations: &[(Ask, Output, u64)]) -> bool {
+    fn judge(
+        mut judge: impl Judge<Request, Reply>,
+        operations: &[(ClientOperation, Output, u64)],
+    ) -> bool {
         matches!(judge.judge(&history(operations)), Judgement::Holds)
     }
 
     #[test]
     fn a_read_within_a_bound_may_be_that_old() {
         let reads = |bound| {
-            let nearby = Ask::GetWithin(X, Duration::from_millis(bound));
-            let writes = [(Ask::Put(X, 7), Output::Done, 1), (Ask::Put(X, 8), Output::Done, 2)];
+            let nearby = ClientOperation::GetWithin(X, Duration::from_millis(bound));
+            let writes = [
+                (ClientOperation::Put(X, 7), Output::Done, 1),
+                (ClientOperation::Put(X, 8), Output::Done, 2),
+            ];
             judge(WithinBound, &[writes[0], writes[1], (nearby, Output::Value(7), 2)])
         };
         assert!(reads(1_500));
@@ -208,31 +228,37 @@ mod tests {
 
     #[test]
     fn a_client_reads_its_writes() {
-        let write = (Ask::Put(X, 7), Output::Done, 2);
-        assert!(judge(ReadsItsWrites, &[write, (Ask::Get(X), Output::Value(7), 2)]));
-        assert!(!judge(ReadsItsWrites, &[write, (Ask::Get(X), Output::Absent, 2)]));
+        let write = (ClientOperation::Put(X, 7), Output::Done, 2);
+        assert!(judge(ReadsItsWrites, &[write, (ClientOperation::Get(X), Output::Value(7), 2)]));
+        assert!(!judge(ReadsItsWrites, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
     }
 
     /// Regression test, found by a sweep: an asynchronous write was lost after its acknowledgement, and a delayed retry
     /// wrote it again.
     #[test]
     fn an_asynchronous_write_may_be_written_again() {
-        let writes = [(Ask::PutAsync(X, 7), Output::Done, 1), (Ask::Put(X, 8), Output::Done, 2)];
-        assert!(judge(ReadsItsWrites, &[writes[0], writes[1], (Ask::Get(X), Output::Value(7), 3)]));
+        let writes = [
+            (ClientOperation::PutAsync(X, 7), Output::Done, 1),
+            (ClientOperation::Put(X, 8), Output::Done, 2),
+        ];
+        assert!(judge(
+            ReadsItsWrites,
+            &[writes[0], writes[1], (ClientOperation::Get(X), Output::Value(7), 3)]
+        ));
         assert!(!judge(
             ReadsItsWrites,
-            &[writes[0], writes[1], (Ask::Get(X), Output::Value(7), 1)]
+            &[writes[0], writes[1], (ClientOperation::Get(X), Output::Value(7), 1)]
         ));
     }
 
     #[test]
-    fn only_operations_at_the_home_are_linearizable() {
-        let write = (Ask::PutBoth(X, Key(1), 7), Output::Done, 2);
-        let nearby = Ask::GetWithin(X, Duration::from_secs(5));
-        assert!(judge(Linearizable, &[write, (Ask::Get(Key(1)), Output::Value(7), 2)]));
+    fn only_leaseholder_operations_are_linearizable() {
+        let write = (ClientOperation::PutBoth(X, Key(1), 7), Output::Done, 2);
+        let nearby = ClientOperation::GetWithin(X, Duration::from_secs(5));
+        assert!(judge(Linearizable, &[write, (ClientOperation::Get(Key(1)), Output::Value(7), 2)]));
         assert!(judge(Linearizable, &[write, (nearby, Output::Absent, 0)]));
-        assert!(!judge(Linearizable, &[write, (Ask::Get(Key(1)), Output::Absent, 2)]));
-        let write = (Ask::PutAsync(X, 7), Output::Done, 2);
-        assert!(judge(Linearizable, &[write, (Ask::Get(X), Output::Absent, 2)]));
+        assert!(!judge(Linearizable, &[write, (ClientOperation::Get(Key(1)), Output::Absent, 2)]));
+        let write = (ClientOperation::PutAsync(X, 7), Output::Done, 2);
+        assert!(judge(Linearizable, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
     }
 }

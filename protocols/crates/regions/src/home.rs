@@ -1,69 +1,70 @@
-//! The home of a shard: it appends to the logs of the replicas, and counts what a majority has.
+//! The leaseholder of a shard, which replicates the log and commits the entries that a majority has stored.
 
 use sim_protocol_parts::prelude::*;
 
 use super::replica::index;
 use super::transactions::Open;
 use super::{
-    Asked, Cx, Entry, Message, Record, Server, Shard, Transaction, Update, Updated, Write,
+    Cx, Entry, ForwardedRequest, Message, Record, Server, Shard, Transaction, Update, UpdateAck,
+    Write,
 };
 
-/// The part of the state that only the home of a shard has.
+/// The state that a replica has only while it is the shard's leaseholder.
 #[derive(Clone, Default, Debug)]
 pub struct Home {
-    peers: BTreeMap<NodeId, Peer>,
-    /// The rows whose latest write is not committed yet, by its place in the log.
-    pub(super) busy: BTreeMap<Key, Until>,
-    /// The requests that are answered when an entry is committed.
-    pub(super) writing: BTreeMap<u64, Vec<Asked>>,
-    /// The requests that have to wait: for the lease, or for a transaction.
-    pub(super) waiting: BTreeMap<ClientId, Asked>,
-    /// The transactions that it coordinates.
-    pub(super) open: BTreeMap<Transaction, Open>,
-    /// The transactions that wait for the lock of their second row, in the order in which they have asked for it.
+    peers: SortedMap<NodeId, Peer>,
+    /// The rows that cannot be read yet, because of an uncommitted write or a transaction's lock.
+    pub(super) busy: SortedMap<Key, BlockedUntil>,
+    /// The requests to answer when an entry commits, keyed by the entry's log position.
+    pub(super) writing: SortedMap<u64, Vec<ForwardedRequest>>,
+    /// The requests that are blocked on the lease or on a transaction.
+    pub(super) waiting: SortedMap<ClientId, ForwardedRequest>,
+    /// The transactions that this leaseholder coordinates.
+    pub(super) open: SortedMap<Transaction, Open>,
+    /// The transactions that are waiting to lock their second row, in arrival order.
     pub(super) locking: Vec<Transaction>,
-    /// The rows from this one on are about to leave the shard.
+    /// The split key of a pending split. This row and all later ones are about to move to a new shard.
     pub(super) leaving: Option<Key>,
-    /// The requests for each row since the last second.
-    pub(super) served: BTreeMap<Key, u64>,
+    /// The number of requests for each row since the last load report.
+    pub(super) served: SortedMap<Key, u64>,
 }
 
-/// When a row can be read again.
+/// The event after which a blocked row can be read again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Until {
-    /// When this entry is committed.
+pub(super) enum BlockedUntil {
+    /// The entry at this log position commits.
     Committed(u64),
-    /// When the outcome of a transaction is known.
+    /// The outcome of the transaction that locked the row becomes known.
     Outcome,
 }
 
-/// The state of another replica, as the home knows it.
+/// The leaseholder's view of another replica.
 #[derive(Clone, Copy, Debug)]
 struct Peer {
-    /// The length of its log, as far as it is equal.
+    /// The length of the log prefix that is known to match the leaseholder's.
     length: u64,
-    /// The number of entries that were sent.
+    /// The number of entries sent to the replica.
     sent: u64,
-    /// The latest update that it has answered was sent then.
+    /// The time at which the most recently acknowledged update was sent.
     heard: Time,
-    /// Its clock at that time.
+    /// The replica's clock reading in that acknowledgement.
     clock: Time,
 }
 
 impl Home {
-    /// A new home. These rows wait for the outcomes of transactions.
+    /// Creates the state of a new leaseholder. The `locked` rows stay blocked until their transactions finish.
     pub(super) fn new<'a>(locked: impl IntoIterator<Item = &'a Key>) -> Self {
-        let busy = locked.into_iter().map(|key| (*key, Until::Outcome)).collect();
+        let busy = locked.into_iter().map(|key| (*key, BlockedUntil::Outcome)).collect();
         Self { busy, ..Self::default() }
     }
 
-    /// Whether a replica has answered within this time.
-    pub(super) fn hears(&self, from: NodeId, now: Time, within: Duration) -> bool {
+    /// Returns whether replica `from` has acknowledged an update that was sent less than `within` ago.
+    pub(super) fn is_responsive(&self, from: NodeId, now: Time, within: Duration) -> bool {
         self.peers.get(&from).is_some_and(|peer| now.since(peer.heard) < within)
     }
 
-    /// A request has to wait. A delayed duplicate does not replace the next one of its client.
-    pub(super) fn wait(&mut self, asked: Asked) {
+    /// Queues a blocked request. A delayed duplicate never replaces a newer request from the same client.
+    pub(super) fn wait(&mut self, asked: ForwardedRequest) {
         let waiting = self.waiting.entry(asked.id.client).or_insert(asked);
         if waiting.id.number < asked.id.number {
             *waiting = asked;
@@ -72,31 +73,38 @@ impl Home {
 }
 
 impl Server {
-    /// Appends an entry to the log of a shard, and sends it to the replicas. The request is answered when the entry is
-    /// committed.
-    pub(super) fn append(&mut self, cx: &mut Cx, shard: Shard, write: Write, asked: Option<Asked>) {
+    /// Appends `write` to the shard's log and replicates it. The client's request, if any, is answered once the entry
+    /// commits.
+    pub(super) fn append(
+        &mut self,
+        cx: &mut Cx,
+        shard: Shard,
+        write: Write,
+        asked: Option<ForwardedRequest>,
+    ) {
         let replica = self.replica(shard);
         let (from, epoch) = (replica.length(), replica.accepted);
         replica.log.push(Entry { epoch, write });
         let record = Record::Log(shard, replica.part(from));
         let Some(home) = &mut replica.duty else { return };
-        home.busy.extend(write.key().map(|key| (key, Until::Committed(from + 1))));
-        if let Write::Prepare(it) = write {
-            home.busy.insert(it.keys.1, Until::Outcome);
+        home.busy.extend(write.key().map(|key| (key, BlockedUntil::Committed(from + 1))));
+        if let Write::Prepare(txn) = write {
+            home.busy.insert(txn.keys.1, BlockedUntil::Outcome);
         }
         home.writing.entry(from + 1).or_default().extend(asked);
         cx.persist(record);
         self.update(cx, shard);
-        self.count(cx, shard);
+        self.advance_commit(cx, shard);
     }
 
-    /// Sends to each replica what was not sent yet, and a heartbeat.
+    /// Sends each replica the entries that it has not been sent yet. The message also serves as a heartbeat.
     pub(super) fn update(&mut self, cx: &mut Cx, shard: Shard) {
         let (now, has_lease) = (cx.now(), self.has_lease(shard, cx.now()));
         let common = self.common_time(cx);
-        let (others, replica) = (self.others(shard), self.replica(shard));
+        let others: NodeSet = self.others(shard).collect();
+        let replica = self.replica(shard);
         let (length, committed) = (replica.length(), replica.rows.version.length);
-        for to in others {
+        for to in others.iter() {
             let Some(home) = &mut replica.duty else { return };
             let peer = home.peers.entry(to).or_insert(Peer {
                 length: committed,
@@ -114,7 +122,7 @@ impl Server {
         }
     }
 
-    /// Sends heartbeats. Lost writes are sent again to the replicas that answer.
+    /// Sends heartbeats, and retransmits unacknowledged entries to the replicas that are still responsive.
     pub(super) fn heartbeat(&mut self, cx: &mut Cx, shard: Shard) {
         let (now, lease) = (cx.now(), self.config.lease);
         let Some(home) = &mut self.replica(shard).duty else { return };
@@ -124,24 +132,30 @@ impl Server {
         self.update(cx, shard);
     }
 
-    /// The replica answers: with a newer epoch if it obeys one.
+    /// Acknowledges an update. The reply carries the promised epoch, so a stale leaseholder learns of a newer one.
     pub(super) fn answer_update(&mut self, cx: &mut Cx, to: NodeId, shard: Shard, update: &Update) {
         let (clock, replica) = (cx.now(), self.replica(shard));
         let length = replica.common(update.part.epoch);
-        let answer = Updated { epoch: replica.promised, length, sent: update.sent, clock };
+        let answer = UpdateAck { epoch: replica.promised, length, sent: update.sent, clock };
         cx.send(to, Message::Updated(shard, answer));
     }
 
-    /// A replica has answered an update.
-    pub(super) fn on_updated(&mut self, cx: &mut Cx, from: NodeId, shard: Shard, answer: Updated) {
+    /// Handles a replica's acknowledgement of an update.
+    pub(super) fn on_updated(
+        &mut self,
+        cx: &mut Cx,
+        from: NodeId,
+        shard: Shard,
+        answer: UpdateAck,
+    ) {
         let promised = self.promised_since(cx, answer.sent);
         let replica = self.replica(shard);
         replica.heard = replica.heard.max(answer.epoch);
         let (epoch, length) = (replica.accepted, replica.length());
         let Some(home) = &mut replica.duty else { return };
         if answer.epoch > epoch {
-            // That replica has promised more to a claimant. It obeys again in a later epoch. Without a lease, this home
-            // waits: the claimant may be about to take over.
+            // The replica has promised a later epoch to a candidate, and only an even later epoch will win it back. If
+            // our lease has expired, wait instead: the candidate may be about to take over.
             if self.has_lease(shard, cx.now()) {
                 self.claim(cx, shard, Some(epoch), None);
             }
@@ -152,35 +166,40 @@ impl Server {
         };
         let (heard, clock) = (peer.heard.max(promised), peer.clock.max(answer.clock));
         *peer = Peer { length: answer.length.min(length), heard, clock, ..*peer };
-        self.count(cx, shard);
+        self.advance_commit(cx, shard);
         self.serve_waiting(cx, shard);
     }
 
-    /// Whether no other node can be the home: a majority has promised to wait for longer than this. Clocks run at rates
-    /// that differ by less than a hundredth.
+    /// Returns whether this node holds a valid lease: a majority has promised not to accept another leaseholder yet.
+    /// The lease is shortened by 1 % to allow for clock drift.
     pub(super) fn has_lease(&self, shard: Shard, now: Time) -> bool {
         let lease = Duration::from_nanos(self.config.lease.as_nanos() / 100 * 99);
         let replica = &self.replicas[&shard];
         let Some(home) = &replica.duty else { return false };
         let obey = home.peers.values().filter(|peer| now.since(peer.heard) < lease).count();
-        self.is_obeyed(shard, obey) && self.is_settled(replica)
+        self.has_quorum(shard, obey) && self.is_settled(replica)
     }
 
-    /// Commits the entries that a majority has, and two regions: most nodes may be in one.
-    pub(super) fn count(&mut self, cx: &mut Cx, shard: Shard) {
-        let (me, majority, replica) = (self.me, self.majority(shard), &self.replicas[&shard]);
+    /// Commits the entries that are stored on a majority and in at least two regions. A majority alone is not enough,
+    /// because it may lie within a single region.
+    pub(super) fn advance_commit(&mut self, cx: &mut Cx, shard: Shard) {
+        let replica = &self.replicas[&shard];
         let Some(home) = &replica.duty else { return };
+        if replica.rows.version.length == replica.length() {
+            return;
+        }
         let lengths = home.peers.iter().map(|(node, peer)| (*node, peer.length));
-        let lengths: Vec<(NodeId, u64)> = lengths.chain([(me, replica.length())]).collect();
-        let mut longest: Vec<u64> = lengths.iter().map(|(_, length)| *length).collect();
+        let lengths = lengths.chain([(self.me, replica.length())]);
+        let mut longest: Vec<u64> = lengths.clone().map(|(_, length)| length).collect();
         longest.sort_unstable_by(|one, other| other.cmp(one));
-        let Some(&length) = longest.get(majority - 1) else { return };
+        let Some(&length) = longest.get(self.majority(shard) - 1) else { return };
         let stays = self.places.is_pinned(shard);
-        let elsewhere = if stays { u64::MAX } else { self.places.in_two(lengths) };
+        let elsewhere = if stays { u64::MAX } else { self.places.length_in_two_regions(lengths) };
         self.commit(cx, shard, length.min(elsewhere));
     }
 
-    /// Takes in the entries up to this one. The home answers the requests that waited for them.
+    /// Applies the log up to position `to`. A leaseholder also answers the requests that were waiting for those
+    /// entries.
     pub(super) fn commit(&mut self, cx: &mut Cx, shard: Shard, to: u64) {
         loop {
             let replica = self.replica(shard);
@@ -192,12 +211,12 @@ impl Server {
             replica.rows.apply(&entry);
             let version = replica.rows.version;
             if let Write::Split(from, home) = entry.write {
-                self.divide(cx, shard, from, home);
+                self.apply_split(cx, shard, from, home);
                 continue;
             }
             let Some(home) = &mut replica.duty else { continue };
             if let Some(key) = entry.write.key()
-                && home.busy.get(&key) == Some(&Until::Committed(version.length))
+                && home.busy.get(&key) == Some(&BlockedUntil::Committed(version.length))
             {
                 home.busy.remove(&key);
             }

@@ -1,53 +1,55 @@
-//! A database over several regions: each row has its home in one of them, and copies in the others.
+//! A multi-region database in which each row is managed in one region and replicated to the others.
 //!
 //! # Guarantees
 //!
-//! * A write is acknowledged when it survives the loss of a region, and then no row is ever without it. An asynchronous
-//!   write is acknowledged when its home has it, and may be lost with the home.
-//! * Reads and writes at the home are linearizable. A read of a nearby copy gives a value that was the latest at some time
-//!   within its bound, or is refused. It shows what its client has written and read.
-//! * A transaction over the rows of two homes writes both or none, and no read at a home sees one of them.
-//! * Pinned rows are stored in their region only.
+//! * A write is acknowledged once it would survive the loss of a region, and is never lost afterwards. An asynchronous
+//!   write is acknowledged once the leaseholder has it, and may be lost if the leaseholder fails.
+//! * Reads and writes at the leaseholder are linearizable. A read from a nearby replica is either refused or returns a
+//!   value that was current at some time within its staleness bound. It reflects the client's earlier reads and writes.
+//! * A transaction across two shards writes both rows or neither, and a read at a leaseholder never sees half of it.
+//! * Pinned rows are stored only in their own region.
 //!
 //! # How it works
 //!
-//! Rows with the same home are a *shard*, which has a log. The home appends to it and sends each entry to the replicas in
-//! all regions. An entry is committed when a majority has it, and then it changes the rows. A client may ask any node: that
-//! one passes the request to the home, or reads its own copy.
+//! Rows are grouped into *shards*. Each shard has a log and a *leaseholder*, which traces call its `home`. The
+//! leaseholder appends to the log and sends each entry to the replicas in all regions. An entry is committed and
+//! applied once a majority has it. A client may contact any node, which either forwards the request to the leaseholder
+//! or reads its own replica.
 //!
-//! Heartbeats of the home renew its *lease*: a replica that answers one promises to accept no other home for a second. So a
-//! home reads without asking anyone. Each answer has the time by the replica's own clock, and the next heartbeat returns
-//! it. Thus the replica knows a time at which its copy was complete, though no two clocks agree.
+//! Heartbeats renew the *lease*: by acknowledging one, a replica promises not to accept another leaseholder for a
+//! second. The leaseholder can therefore serve reads locally. Each acknowledgement carries the replica's clock reading,
+//! which the next heartbeat echoes. This tells the replica when it was last up to date, without synchronised clocks.
 //!
-//! When the lease ends, the other nodes claim the shard in turn, each in a later *epoch* that no other node uses. Where
-//! two claims meet, the later epoch wins. The new home needs the promise of a majority, takes over the latest log among
-//! theirs, and replicas refuse whatever an earlier home sends. The log is also the map of homes: the first entry of each
-//! epoch names the new one.
+//! When the lease expires, the other nodes take turns claiming the shard, each in a new and unique *epoch*. If two
+//! claims compete, the later epoch wins. The new leaseholder needs promises from a majority and adopts the most recent
+//! of their logs; from then on, those replicas reject earlier leaseholders. The first log entry of each epoch names its
+//! leaseholder.
 //!
-//! A transaction is a two-phase commit between two homes. Each keeps its part in the log of its shard, so both survive
-//! the loss of a region. Transactions lock a row in the order of their requests, so none waits for ever.
+//! A transaction is a two-phase commit between two leaseholders. Each records its part in its shard's log, so both
+//! parts survive the loss of a region. Row locks are granted in request order, so no transaction starves.
 //!
-//! A busy node gives shards to others, and divides one that is too large for that. An entry in its log says which rows
-//! leave it. Where that entry is committed, each replica has the same rows, and begins the new shard with them. The home
-//! changes no row that is about to leave.
+//! An overloaded node hands shards to other nodes, and splits a shard that is too hot to move. A log entry names the
+//! split key. All replicas have the same rows when they apply that entry, and create the new shard from them. While a
+//! split is pending, the leaseholder does not modify the rows that will move.
 //!
 //! # Assumptions
 //!
-//! A minority of the nodes is down, with their disks intact, and none is Byzantine. Messages are lost, delayed, duplicated
-//! and reordered: clients retry. Clocks may show any time, but run at rates that differ by less than a hundredth.
+//! At most a minority of the nodes is down, disks stay intact, and no node is Byzantine. Messages may be lost, delayed,
+//! duplicated and reordered, and clients retry. Clocks may have any offset, but their rates differ by less than 1 %.
 //!
 //! # Differences from the papers
 //!
-//! * Spanner orders all transactions by synchronized clocks. Here only rows have an order, and transactions only write.
-//! * Shards are never united, and a log is never cut short.
-//! * The outcome of a transaction is kept for ever.
+//! * Spanner orders all transactions using synchronised clocks. Here operations are only ordered per row, and
+//!   transactions are write-only.
+//! * Shards are never merged, and logs are never compacted.
+//! * Transaction outcomes are kept forever.
 //!
 //! # Read first
 //!
-//! James Corbett et al., *Spanner: Google's Globally-Distributed Database* (OSDI 2012). Barbara Liskov and James Cowling,
-//! *Viewstamped Replication Revisited* (2012), for the epochs. Rebecca Taft et al., *CockroachDB: The Resilient
-//! Geo-Distributed SQL Database* (SIGMOD 2020), for reads of nearby copies. *Load-Based
-//! Splitting*, in the documentation of CockroachDB, for shards that are divided.
+//! James Corbett et al., *Spanner: Google's Globally-Distributed Database* (OSDI 2012). Barbara Liskov and James
+//! Cowling, *Viewstamped Replication Revisited* (2012), for epochs. Rebecca Taft et al., *CockroachDB: The Resilient
+//! Geo-Distributed SQL Database* (SIGMOD 2020), for follower reads. *Load-Based Splitting*, in the CockroachDB
+//! documentation, for shard splits.
 
 mod balance;
 mod checks;
@@ -82,87 +84,90 @@ pub use self::checks::{
 pub use self::config::Config;
 pub use self::history::{Linearizable, ReadsItsWrites, WithinBound};
 pub use self::home::Home;
-pub use self::released::Flaw;
+pub use self::released::{Ask, Asked, Flaw, Part, Updated};
 pub use self::replica::Replica;
 pub use self::rows::Rows;
 pub use self::session::HasSeen;
 pub use self::subject::Regions;
 pub use self::wire::{
-    Ask, Asked, Claim, Entry, Epoch, Message, Part, Record, Reply, Request, Shard, Timer,
-    Transaction, Update, Updated, Version, Write,
+    Claim, ClientOperation, Entry, Epoch, ForwardedRequest, LogSuffix, Message, Record, Reply,
+    Request, Shard, Timer, Transaction, Update, UpdateAck, Version, Write,
 };
 
 sim_protocol_parts::engine!(Regions);
 
 type Cx = Context<Server>;
 
-/// The time for which a node counts requests.
-const SECOND: Duration = Duration::from_secs(1);
+/// The interval over which a node measures its load.
+const LOAD_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A node: a replica of some shards, and the home of some of them.
+/// A database node, which replicates some shards and holds the lease for some of those.
 #[derive(Clone, Debug)]
 pub struct Server {
     me: NodeId,
     nodes: u32,
     config: Config,
-    /// Its flaw, if any.
     flaw: Option<flaw::Flaw>,
     places: Places,
-    /// Where the nodes are, for the invariants. A flaw may ignore it.
+    /// The actual placement of the nodes, used by the invariants. A flaw may make `places` differ from it.
     truth: Places,
-    replicas: BTreeMap<Shard, Replica>,
-    /// It has run before, and may have promised its lease to a home.
+    replicas: SortedMap<Shard, Replica>,
+    /// Whether this node has restarted, in which case it may have granted a lease before the crash.
     is_restarted: bool,
-    /// The write that it acknowledged in its last step.
+    /// The write acknowledged in the last step, if any. Used by the invariants.
     acknowledged: Option<(Shard, Version)>,
-    /// The shard whose home it was when it read a row in its last step, and the epoch.
+    /// The shard and epoch of the lease under which the last step served a read, if it did. Used by the invariants.
     read_in: Option<(Shard, Epoch)>,
-    /// The number of requests that it has served as a home.
+    /// The number of requests that this node has served as a leaseholder.
     served: u64,
-    /// The home of each shard, and its requests in the last second.
-    loads: BTreeMap<Shard, (NodeId, u64)>,
+    /// For each shard, its leaseholder and the number of requests in the last second.
+    loads: SortedMap<Shard, (NodeId, u64)>,
 }
 
 impl Server {
     /// The other replicas of a shard.
-    fn others(&self, shard: Shard) -> Vec<NodeId> {
+    fn others(&self, shard: Shard) -> impl Iterator<Item = NodeId> {
         let all = (0..self.nodes).map(NodeId);
-        all.filter(|node| *node != self.me && self.replicates(*node, shard)).collect()
+        all.filter(move |node| *node != self.me && self.replicates(*node, shard))
     }
 
     fn replica(&mut self, shard: Shard) -> &mut Replica {
         self.replicas.get_mut(&shard).expect("this node replicates the shard")
     }
 
-    fn is_home(&self, shard: Shard) -> bool {
+    fn is_leaseholder(&self, shard: Shard) -> bool {
         self.replicas.get(&shard).is_some_and(|replica| replica.duty.is_some())
     }
 
-    /// Sends a message to the home of a shard. A node without a copy does not know the home, and tells all replicas.
-    fn tell_home(&mut self, cx: &mut Cx, shard: Shard, message: Message) {
+    /// Sends a message to the shard's leaseholder. A node that does not replicate the shard does not know the
+    /// leaseholder, so it sends the message to all replicas.
+    fn send_to_leaseholder(&mut self, cx: &mut Cx, shard: Shard, message: Message) {
         match self.replicas.get(&shard) {
-            Some(replica) if replica.duty.is_some() => self.at_home(cx, shard, message),
+            Some(replica) if replica.duty.is_some() => {
+                self.handle_as_leaseholder(cx, shard, message)
+            }
             Some(replica) => {
                 if let Some(home) = replica.home.filter(|home| *home != self.me) {
                     cx.send(home, message);
                 }
             }
-            None => self.others(shard).iter().for_each(|to| cx.send(*to, message.clone())),
+            None => self.others(shard).for_each(|to| cx.send(to, message.clone())),
         }
     }
 
-    /// The home handles a message. Without a lease it only keeps requests; all others are sent again.
-    fn at_home(&mut self, cx: &mut Cx, shard: Shard, message: Message) {
+    /// Handles a message as the shard's leaseholder. Without a valid lease, client requests are queued and other
+    /// messages are dropped, since their senders will retry.
+    fn handle_as_leaseholder(&mut self, cx: &mut Cx, shard: Shard, message: Message) {
         match message {
             Message::Ask(asked) => {
-                self.note(shard, asked.ask.key());
+                self.count_request(shard, asked.ask.key());
                 self.serve(cx, asked);
             }
             _ if !self.has_lease(shard, cx.now()) => {}
-            Message::Prepare(it) => self.prepare(cx, it),
-            Message::Prepared(it) => self.decide(cx, it),
-            Message::AskOutcome(it) => self.tell_outcome(cx, it),
-            Message::Outcome(it, is_committed) => self.finish(cx, it, is_committed),
+            Message::Prepare(txn) => self.prepare(cx, txn),
+            Message::Prepared(txn) => self.decide(cx, txn),
+            Message::AskOutcome(txn) => self.send_outcome(cx, txn),
+            Message::Outcome(txn, is_committed) => self.finish(cx, txn, is_committed),
             _ => {}
         }
     }
@@ -187,14 +192,14 @@ impl Protocol for Server {
             flaw,
             places,
             truth,
-            replicas: BTreeMap::new(),
+            replicas: SortedMap::new(),
             is_restarted: false,
             acknowledged: None,
             read_in: None,
             served: 0,
-            loads: BTreeMap::new(),
+            loads: SortedMap::new(),
         };
-        // At first the home of each shard is the first node of its region.
+        // Each shard's initial leaseholder is the first node in its region.
         for region in 0..server.places.regions() {
             if server.replicates(me, Shard(region)) {
                 let home = Some(server.places.first(region));
@@ -210,7 +215,7 @@ impl Protocol for Server {
         for record in found.records() {
             match record {
                 Record::Promised(shard, epoch) => self.replica(shard).promised = epoch,
-                Record::Log(shard, part) => self.replica(shard).take_in(&part),
+                Record::Log(shard, part) => self.replica(shard).merge_log(&part),
                 Record::Divided(shard, rows) => {
                     self.replicas.insert(shard, Replica::new(None, rows.version.epoch, rows));
                 }
@@ -221,7 +226,7 @@ impl Protocol for Server {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         if self.config.hot < Chance::ALWAYS {
-            cx.set_timer(Timer::Balance, SECOND);
+            cx.set_timer(Timer::Balance, LOAD_INTERVAL);
         }
         let until = cx.now().saturating_add(self.config.lease);
         for shard in self.replicas.keys().copied().collect::<Vec<_>>() {
@@ -246,9 +251,9 @@ impl Protocol for Server {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         (self.acknowledged, self.read_in) = (None, None);
         let shard = match message {
-            Message::Ask(Asked { ask, .. }) => self.shard(ask.key()),
-            Message::Prepare(it) | Message::Outcome(it, _) => self.shard(it.keys.1),
-            Message::Prepared(it) | Message::AskOutcome(it) => self.shard(it.keys.0),
+            Message::Ask(ForwardedRequest { ask, .. }) => self.shard(ask.key()),
+            Message::Prepare(txn) | Message::Outcome(txn, _) => self.shard(txn.keys.1),
+            Message::Prepared(txn) | Message::AskOutcome(txn) => self.shard(txn.keys.0),
             Message::Answer(id, output, version) => return cx.reply(id, Reply { output, version }),
             Message::Update(shard, update) => return self.on_update(cx, from, shard, &update),
             Message::Updated(shard, answer) => return self.on_updated(cx, from, shard, answer),
@@ -265,12 +270,12 @@ impl Protocol for Server {
                 return self.on_promise(cx, from, shard, epoch, part);
             }
         };
-        // The sender may not know yet that the shard was divided, and ask the home of the whole.
+        // A sender that has not yet learned of a split contacts the leaseholder of the parent shard.
         let is_new = self.places.home(shard) != shard.0;
-        if self.is_home(shard) {
-            self.at_home(cx, shard, message);
+        if self.is_leaseholder(shard) {
+            self.handle_as_leaseholder(cx, shard, message);
         } else if is_new && matches!(message, Message::Ask(asked) if asked.by == from) {
-            self.tell_home(cx, shard, message);
+            self.send_to_leaseholder(cx, shard, message);
         }
     }
 
@@ -281,7 +286,7 @@ impl Protocol for Server {
         }
         cx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         for shard in self.replicas.keys().copied().collect::<Vec<_>>() {
-            if self.is_home(shard) {
+            if self.is_leaseholder(shard) {
                 self.heartbeat(cx, shard);
                 self.continue_transactions(cx, shard);
             }
@@ -294,7 +299,7 @@ impl Protocol for Server {
     }
 
     fn role(&self) -> &'static str {
-        let is_home = self.replicas.values().any(|replica| replica.duty.is_some());
-        if is_home { "home" } else { "replica" }
+        let is_leaseholder = self.replicas.values().any(|replica| replica.duty.is_some());
+        if is_leaseholder { "home" } else { "replica" }
     }
 }

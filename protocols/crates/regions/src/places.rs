@@ -1,38 +1,40 @@
-//! The regions of nodes and rows.
+//! The placement of nodes and rows in regions.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, Shard};
 
-/// The region of each node. The rows are dealt to the regions in turn.
+/// Maps nodes and shards to regions. Rows are assigned to regions round-robin.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Places {
-    /// A node without a region has copies of rows, but is no home of theirs from the beginning, and counts for no region.
+    /// The region of each node. A node without one still stores replicas, but is never an initial leaseholder and does
+    /// not count towards any region.
     of: Rc<[Option<u32>]>,
     regions: u32,
-    /// The rows of so many regions stay there.
+    /// The number of regions, counted from the first, whose rows are pinned.
     pinned: u32,
 }
 
 impl Places {
-    /// The regions that the nodes of a cluster are in. Without any, the nodes are dealt to them in turn.
+    /// Reads the nodes' regions from the cluster, or assigns them round-robin if it specifies none.
     pub(super) fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let nodes = (0..cluster.size()).map(NodeId);
         let named: Vec<Option<u16>> = nodes.map(|node| cluster.region(node)).collect();
         let regions: Vec<u16> = named.iter().copied().flatten().sorted().dedup().collect();
         if regions.is_empty() {
-            return Self::in_turn(me, cluster);
+            return Self::round_robin(me, cluster);
         }
-        let number = |region| (0..).zip(&regions).find(|(_, it)| **it == region).map(|(at, _)| at);
+        let number =
+            |region| (0..).zip(&regions).find(|(_, other)| **other == region).map(|(at, _)| at);
         Self {
             of: named.into_iter().map(|region| region.and_then(number)).collect(),
-            regions: u32::try_from(regions.len()).expect("one a node at most"),
+            regions: u32::try_from(regions.len()).expect("there are no more regions than nodes"),
             pinned: cluster.config(me).pinned,
         }
     }
 
-    /// Nodes that are dealt to the regions in turn.
-    pub(super) fn in_turn(me: NodeId, cluster: &Cluster<Config>) -> Self {
+    /// Assigns the nodes to regions round-robin.
+    pub(super) fn round_robin(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = cluster.config(me);
         let regions = config.regions.clamp(1, cluster.size());
         let of = (0..cluster.size()).map(|node| Some(node % regions)).collect();
@@ -44,18 +46,18 @@ impl Places {
         self.regions
     }
 
-    /// The region whose rows a shard has.
+    /// Returns the shard's home region.
     pub(super) const fn home(&self, shard: Shard) -> u32 {
         shard.0 % self.regions
     }
 
-    /// Whether the rows of a shard stay in their region.
+    /// Returns whether the shard may be stored only in its home region.
     pub(super) const fn is_pinned(&self, shard: Shard) -> bool {
         self.home(shard) < self.pinned
     }
 
-    /// Whether a node is in the region of a shard.
-    pub(super) fn is_near(&self, node: NodeId, shard: Shard) -> bool {
+    /// Returns whether `node` is in the shard's home region.
+    pub(super) fn is_in_home_region(&self, node: NodeId, shard: Shard) -> bool {
         self.of[node.index()] == Some(self.home(shard))
     }
 
@@ -65,24 +67,34 @@ impl Places {
         nodes.find(|(_, of)| **of == Some(region)).expect("a region has nodes").0
     }
 
-    /// The fewest nodes that can write some row: a majority of all, or of a region whose rows stay there.
+    /// Returns the smallest number of nodes that can commit a write: a majority of the cluster, or of a pinned region.
     pub(super) fn quorum(&self) -> usize {
         let pinned = (0..self.regions.min(self.pinned)).map(Some);
         let sizes = pinned.map(|region| self.of.iter().filter(|of| **of == region).count());
         sizes.chain([self.of.len()]).min().map_or(0, |size| size / 2 + 1)
     }
 
-    /// The length up to which nodes of two regions have a log, by the lengths that single nodes have. If there is one
-    /// region alone, no other has to have it.
-    pub(super) fn in_two(&self, lengths: impl IntoIterator<Item = (NodeId, u64)>) -> u64 {
-        let mut longest = vec![0; self.regions as usize];
+    /// Returns the length of the log prefix that is stored in at least two regions, given each node's log length. A
+    /// cluster with a single region has no such requirement, so the result is then `u64::MAX`.
+    pub(super) fn length_in_two_regions(
+        &self,
+        lengths: impl IntoIterator<Item = (NodeId, u64)>,
+    ) -> u64 {
+        if self.regions == 1 {
+            return u64::MAX;
+        }
+        // Track the longest log, and the longest one outside its region.
+        let (mut leading_region, mut longest, mut elsewhere) = (0, 0, 0);
         for (node, length) in lengths {
-            if let Some(region) = self.of[node.index()] {
-                longest[region as usize] = length.max(longest[region as usize]);
+            let Some(region) = self.of[node.index()] else { continue };
+            if region != leading_region {
+                elsewhere = length.min(longest).max(elsewhere);
+            }
+            if length > longest {
+                (leading_region, longest) = (region, length);
             }
         }
-        longest.sort_unstable();
-        longest.iter().rev().nth(1).copied().unwrap_or(u64::MAX)
+        elsewhere
     }
 }
 
@@ -102,14 +114,14 @@ mod tests {
         let named = places(&[Some(4), Some(4), Some(4), Some(7)], 1);
         assert_eq!((dealt.quorum(), named.regions(), named.quorum()), (3, 2, 2));
         assert_eq!([0, 1].map(|region| named.first(region)), [0, 3].map(NodeId));
-        assert!(named.is_pinned(Shard(2)) && named.is_near(NodeId(2), Shard(2)));
-        assert!(![3, 4].iter().any(|&node| named.is_near(NodeId(node), Shard(2))));
+        assert!(named.is_pinned(Shard(2)) && named.is_in_home_region(NodeId(2), Shard(2)));
+        assert!(![3, 4].iter().any(|&node| named.is_in_home_region(NodeId(node), Shard(2))));
     }
 
     #[test]
-    fn most_nodes_may_be_in_one_region_and_then_another_one_has_to_have_a_write() {
+    fn a_majority_in_one_region_cannot_commit_alone() {
         let places = places(&[Some(0), Some(0), Some(0), Some(1)], 0);
-        let with = |lengths: [u64; 5]| places.in_two((0..).map(NodeId).zip(lengths));
+        let with = |lengths: [u64; 5]| places.length_in_two_regions((0..).map(NodeId).zip(lengths));
         assert_eq!(with([7, 7, 7, 2, 9]), 2);
         assert_eq!(with([7, 1, 1, 9, 0]), 7);
     }

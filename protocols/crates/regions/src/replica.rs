@@ -1,38 +1,40 @@
-//! A replica of a shard: a log, and the rows after its committed entries.
+//! A shard replica, which consists of a log and the rows that result from its committed entries.
 
 use sim_protocol_parts::prelude::*;
 
 use super::home::Home;
-use super::{Claim, Cx, Entry, Epoch, Part, Record, Rows, Server, Shard, Update, Version, rules};
+use super::{
+    Claim, Cx, Entry, Epoch, LogSuffix, Record, Rows, Server, Shard, Update, Version, rules,
+};
 
 /// A replica of a shard.
 #[derive(Clone, Debug)]
 pub struct Replica {
-    /// It obeys no older epoch.
+    /// The promised epoch. Updates from older epochs are rejected.
     pub(super) promised: Epoch,
-    /// The latest epoch that another replica has told it of. The next claim is for a later one.
+    /// The highest epoch seen in a claim or a reply. The next claim must use a later one.
     pub(super) heard: Epoch,
-    /// The epoch of the home that its log came from.
+    /// The epoch of the leaseholder that last wrote to the log.
     pub(super) accepted: Epoch,
     pub(super) log: Vec<Entry>,
-    /// The rows after the committed entries.
+    /// The result of applying the committed entries.
     pub(super) rows: Rows,
-    /// The home, if it is known.
+    /// The current leaseholder, if known.
     pub(super) home: Option<NodeId>,
-    /// Until then, it promises nothing to another home.
+    /// The expiry time of the lease that this replica has granted. Claims are ignored until then.
     pub(super) lease: Time,
-    /// Without a home, it claims the shard then.
+    /// The time at which this node will claim the shard, unless it hears from a leaseholder first.
     pub(super) turn: Time,
-    /// At that time, by the clock of this node, its rows had every committed write.
+    /// The latest local time at which `rows` was known to include every committed write.
     pub(super) fresh: Time,
-    /// The claim of this node, with the promises for it.
-    pub(super) claim: Option<(Claim, BTreeMap<NodeId, Rc<Part>>)>,
-    /// The part of the state that only the home has.
+    /// This node's pending claim, and the promises received for it.
+    pub(super) claim: Option<(Claim, SortedMap<NodeId, Rc<LogSuffix>>)>,
+    /// The leaseholder's state, if this node is the leaseholder.
     pub(super) duty: Option<Home>,
 }
 
 impl Replica {
-    /// A replica of a new shard, in its first epoch.
+    /// Creates a replica of a new shard whose first epoch is `epoch`.
     pub(super) const fn new(home: Option<NodeId>, epoch: Epoch, rows: Rows) -> Self {
         Self {
             promised: epoch,
@@ -53,25 +55,26 @@ impl Replica {
         self.log.len() as u64
     }
 
-    /// The log with the greatest one has everything that was committed.
+    /// Returns the log's version. Within any majority, the log with the highest version contains all committed entries.
     pub(super) fn version(&self) -> Version {
         Version { epoch: self.accepted, length: self.length() }
     }
 
-    /// The log from an entry on.
-    pub(super) fn part(&self, from: u64) -> Part {
+    /// Returns the suffix of the log that starts at index `from`.
+    pub(super) fn part(&self, from: u64) -> LogSuffix {
         let entries = self.log.get(index(from)..).unwrap_or_default().to_vec();
-        Part { epoch: self.accepted, from, entries }
+        LogSuffix { epoch: self.accepted, from, entries }
     }
 
-    /// The length of its log, as far as it equals that of the home of an epoch: what is committed does, and anything
-    /// else only if it came from there.
+    /// Returns the length of the prefix that is known to match the log of `epoch`'s leaseholder. Committed entries
+    /// always match; the rest match only if they came from that leaseholder.
     pub(super) fn common(&self, epoch: Epoch) -> u64 {
         if self.accepted == epoch { self.length() } else { self.rows.version.length }
     }
 
-    /// Replaces the log from an entry on. The log of one home only grows, so a delayed part may be shorter.
-    pub(super) fn take_in(&mut self, part: &Part) {
+    /// Replaces the end of the log with `part`. Within an epoch the log only grows, so a delayed, shorter update does
+    /// not truncate it.
+    pub(super) fn merge_log(&mut self, part: &LogSuffix) {
         let known = if self.accepted == part.epoch { self.length() - part.from } else { 0 };
         self.log.truncate(index(part.from + known));
         self.log.extend(part.entries.iter().skip(index(known)));
@@ -80,31 +83,31 @@ impl Replica {
     }
 }
 
-/// A length of a log as an index.
+/// Converts a log position to an index.
 pub(super) fn index(length: u64) -> usize {
     usize::try_from(length).expect("a log fits into memory")
 }
 
 impl Server {
-    /// The home appends to the log of this replica. An older home learns that there is a newer epoch.
+    /// Handles a leaseholder's update. A stale leaseholder is only informed of the newer epoch.
     pub(super) fn on_update(&mut self, cx: &mut Cx, from: NodeId, shard: Shard, update: &Update) {
         let (part, until) = (&update.part, cx.now().saturating_add(self.config.lease));
         let Some(replica) = self.replicas.get_mut(&shard) else { return };
         if matches!(&replica.claim, Some((claim, _)) if claim.given_up == Some(part.epoch)) {
-            return; // That home has given the shard up since.
+            return; // That leaseholder has since given up the lease.
         }
-        if rules::obeys(part.epoch, replica.promised, self.flaw) {
+        if rules::accepts_epoch(part.epoch, replica.promised, self.flaw) {
             if replica.home != Some(from) {
                 (replica.home, replica.duty) = (Some(from), None);
             }
             if part.epoch > replica.promised {
-                // After a restart, it still knows whose lease it has promised to respect.
+                // Persist the epoch, so that the replica still respects this lease after a restart.
                 cx.persist(Record::Promised(shard, part.epoch));
             }
             (replica.promised, replica.lease, replica.claim) = (part.epoch, until, None);
             if part.from <= replica.common(part.epoch) {
                 if part.epoch > replica.accepted || part.version().length > replica.length() {
-                    replica.take_in(part);
+                    replica.merge_log(part);
                     cx.persist(Record::Log(shard, part.clone()));
                 }
                 self.commit(cx, shard, update.committed);
@@ -133,13 +136,13 @@ mod tests {
         node.hears(0, update(log(1, &[put(1, 1), put(1, 2), put(1, 3)]), 1));
         assert_eq!(lengths(&node), (3, 1));
         node.hears(0, update(log(1, &[put(1, 1)]), 1));
-        assert_eq!(lengths(&node), (3, 1), "a delayed update of the same home is shorter");
+        assert_eq!(lengths(&node), (3, 1), "a delayed update does not truncate the log");
         node.hears(2, update(log(2, &[put(1, 1), put(2, 4)]), 2));
         assert_eq!(lengths(&node), (2, 2));
     }
 
     #[test]
-    fn an_older_home_is_refused() {
+    fn a_stale_leaseholder_is_rejected() {
         let refuses = |flaw| {
             let mut node = node(1, flaw);
             node.hears(2, update(log(2, &[put(2, 1)]), 0));

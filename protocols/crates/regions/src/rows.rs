@@ -1,4 +1,4 @@
-//! The rows of a shard: the state after the committed entries of its log.
+//! A shard's state machine, to which committed log entries are applied.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,19 +7,19 @@ use super::{Entry, Epoch, Transaction, Version, Write};
 /// The rows of a shard.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Rows {
-    /// The last entry that is taken in.
+    /// The version of the last applied entry.
     pub(super) version: Version,
     pub(super) values: BTreeMap<Key, u64>,
-    /// The rows that wait for the outcome of a transaction.
-    pub(super) locks: BTreeMap<Key, Transaction>,
-    /// The last write of each client, and its version.
-    pub(super) sessions: BTreeMap<ClientId, (u32, Version)>,
-    /// The transactions that ended here.
+    /// The locked rows, each with the transaction that holds the lock.
+    pub(super) locks: SortedMap<Key, Transaction>,
+    /// The request number and version of each client's last write.
+    pub(super) sessions: SortedMap<ClientId, (u32, Version)>,
+    /// Whether each finished transaction committed.
     pub(super) outcomes: BTreeMap<Transaction, bool>,
 }
 
 impl Rows {
-    /// Takes in the next entry.
+    /// Applies the next committed entry.
     pub(super) fn apply(&mut self, entry: &Entry) {
         self.version = Version { epoch: entry.epoch, length: self.version.length + 1 };
         match entry.write {
@@ -28,25 +28,27 @@ impl Rows {
             // A client may have sent a write twice.
             Write::Put(id, ..) if self.is_past(id) => {}
             Write::Put(id, key, value) => self.write(id, key, value),
-            Write::Prepare(it) => drop(self.locks.insert(it.keys.1, it)),
-            Write::Commit(it) => {
-                self.write(it.id, it.keys.0, it.value);
-                self.outcomes.insert(it, true);
+            Write::Prepare(txn) => drop(self.locks.insert(txn.keys.1, txn)),
+            Write::Commit(txn) => {
+                self.write(txn.id, txn.keys.0, txn.value);
+                self.outcomes.insert(txn, true);
             }
-            Write::Finish(it, is_committed) => {
-                if self.locks.get(&it.keys.1) == Some(&it) {
-                    self.locks.remove(&it.keys.1);
-                    self.outcomes.insert(it, is_committed);
+            Write::Finish(txn, is_committed) => {
+                if self.locks.get(&txn.keys.1) == Some(&txn) {
+                    self.locks.remove(&txn.keys.1);
+                    self.outcomes.insert(txn, is_committed);
                     if is_committed {
-                        self.values.insert(it.keys.1, it.value);
+                        self.values.insert(txn.keys.1, txn.value);
                     }
                 }
             }
         }
     }
 
-    /// Removes the rows from this one on, and returns them as those of a new shard. Its first epoch is above all that this
-    /// shard has had, because the versions of a row only grow, and each coordinator has transactions of its own.
+    /// Splits off the rows starting at `from`, and returns them as the state of a new shard.
+    ///
+    /// The new shard starts in a later epoch, because a row's versions must keep increasing, and because the epoch
+    /// distinguishes the transactions of different coordinators.
     pub(super) fn split(&mut self, from: Key) -> Self {
         Self {
             version: Version { epoch: Epoch(self.version.epoch.0 + 1), length: 0 },
@@ -68,12 +70,12 @@ impl Rows {
         }
     }
 
-    /// Whether a write was executed, or its client has sent a later one.
+    /// Returns whether request `id`, or a later one from the same client, has been executed.
     pub(super) fn is_past(&self, id: RequestId) -> bool {
         self.sessions.get(&id.client).is_some_and(|(last, _)| *last >= id.number)
     }
 
-    /// The version of a write that was executed.
+    /// Returns the version that request `id` wrote, if it is the client's last executed write.
     pub(super) fn written(&self, id: RequestId) -> Option<Version> {
         let (last, version) = self.sessions.get(&id.client)?;
         (*last == id.number).then_some(*version)

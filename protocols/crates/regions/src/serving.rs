@@ -1,36 +1,39 @@
-//! Requests: each is passed to the home of its row, unless a copy serves it.
+//! Request handling. A request is forwarded to its row's leaseholder unless the local replica can serve it.
 
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 
-use super::home::Until;
+use super::home::BlockedUntil;
 use super::replica::index;
-use super::{Ask, Asked, Cx, Message, Reply, Request, Server, Shard, Version, Write};
+use super::{
+    ClientOperation, Cx, ForwardedRequest, Message, Reply, Request, Server, Shard, Version, Write,
+};
 
-/// The reply to a write or an order.
+/// Builds the reply to a write, a move or a split.
 const fn done(version: Version) -> Reply {
     Reply { output: Output::Done, version }
 }
 
 impl Server {
-    /// A client sends a request.
+    /// Serves a client's request from the local replica if possible, and otherwise forwards it to the leaseholder.
     pub(super) fn ask(&mut self, cx: &mut Cx, id: RequestId, request: Request) {
         let Request { ask, seen } = request;
         let shard = self.shard(ask.key());
         let now = self.clock(cx);
-        if let Ask::Move(_, to) = ask
+        if let ClientOperation::Move(_, to) = ask
             && !self.replicates(to, shard)
         {
             // The row is pinned to another region.
             return cx.reply(id, Reply { output: Output::Differs, version: Version::default() });
         }
-        if let Ask::GetWithin(key, bound) = ask
-            && let Some(replica) = self.replicas.get(&shard).filter(|it| it.duty.is_none())
+        if let ClientOperation::GetWithin(key, bound) = ask
+            && let Some(replica) =
+                self.replicas.get(&shard).filter(|replica| replica.duty.is_none())
         {
             let is_fresh = now.since(replica.fresh) <= bound;
             let is_locked = replica.rows.locks.contains_key(&key);
-            if is_fresh && !is_locked && replica.rows.version >= self.must_show(seen) {
+            if is_fresh && !is_locked && replica.rows.version >= self.required_version(seen) {
                 cx.reached("read_nearby");
                 return cx.reply(id, self.read(shard, key));
             }
@@ -39,21 +42,25 @@ impl Server {
                 return cx.redirect(id, None);
             }
         }
-        self.tell_home(cx, shard, Message::Ask(Asked { id, by: self.me, ask }));
+        self.send_to_leaseholder(
+            cx,
+            shard,
+            Message::Ask(ForwardedRequest { id, by: self.me, ask }),
+        );
     }
 
-    /// The latest value of a row.
+    /// Reads a row from the local replica.
     fn read(&self, shard: Shard, key: Key) -> Reply {
         let rows = &self.replicas[&shard].rows;
         let output = rows.values.get(&key).map_or(Output::Absent, |value| Output::Value(*value));
         Reply { output, version: rows.version }
     }
 
-    /// The home executes a request.
-    pub(super) fn serve(&mut self, cx: &mut Cx, asked: Asked) {
+    /// Executes a request as the leaseholder.
+    pub(super) fn serve(&mut self, cx: &mut Cx, asked: ForwardedRequest) {
         let (id, ask) = (asked.id, self.executed(asked.ask));
         let (shard, waits) = (self.shard(ask.key()), self.waits_for_outcome(ask));
-        let leaves = self.leaves(shard, ask.key());
+        let is_moving_out = self.is_moving_out(shard, ask.key());
         let has_lease = self.has_lease(shard, cx.now());
         let (me, replica) = (self.me, self.replica(shard));
         let Some(home) = &mut replica.duty else { return };
@@ -61,47 +68,51 @@ impl Server {
             return self.conclude(cx, asked);
         }
         let until = home.busy.get(&ask.key()).copied();
-        if !has_lease || leaves || until == Some(Until::Outcome) && waits {
+        if !has_lease || is_moving_out || until == Some(BlockedUntil::Outcome) && waits {
             return home.wait(asked);
         }
         let committed = replica.rows.version;
         let mut pending = (committed.length + 1..).zip(&replica.log[index(committed.length)..]);
         let pending = pending.find(|(_, entry)| entry.write.request() == Some(id));
         match (ask, pending) {
-            (Ask::Get(_) | Ask::GetWithin(..), _) => match until {
-                Some(Until::Committed(length)) => {
+            (ClientOperation::Get(_) | ClientOperation::GetWithin(..), _) => match until {
+                Some(BlockedUntil::Committed(length)) => {
                     home.writing.entry(length).or_default().push(asked);
                 }
                 _ => self.conclude(cx, asked),
             },
-            (Ask::PutAsync(..), Some((length, entry))) => {
+            (ClientOperation::PutAsync(..), Some((length, entry))) => {
                 let version = Version { epoch: entry.epoch, length };
                 self.answer(cx, asked, done(version));
             }
             (_, Some(_)) => {} // A retry. The first attempt is answered when it is committed.
-            (Ask::Put(key, value), None) => {
+            (ClientOperation::Put(key, value), None) => {
                 self.append(cx, shard, Write::Put(id, key, value), Some(asked));
             }
-            (Ask::PutAsync(key, value), None) => {
+            (ClientOperation::PutAsync(key, value), None) => {
                 let version = Version { epoch: replica.accepted, length: replica.length() + 1 };
                 self.append(cx, shard, Write::Put(id, key, value), None);
                 self.answer(cx, asked, done(version));
             }
-            (Ask::PutBoth(one, other, value), None) => self.begin(cx, asked, (one, other), value),
-            (Ask::Move(_, to), None) if to == me => self.answer(cx, asked, done(committed)),
-            (Ask::Move(_, to), None) => self.hand_over(cx, shard, to, Some(asked)),
-            (Ask::Split(key), None) if Shard(key.0) == shard => {
+            (ClientOperation::PutBoth(one, other, value), None) => {
+                self.begin(cx, asked, (one, other), value)
+            }
+            (ClientOperation::Move(_, to), None) if to == me => {
+                self.answer(cx, asked, done(committed))
+            }
+            (ClientOperation::Move(_, to), None) => self.hand_over(cx, shard, to, Some(asked)),
+            (ClientOperation::Split(key), None) if Shard(key.0) == shard => {
                 self.answer(cx, asked, done(committed));
             }
-            (Ask::Split(key), None) => {
+            (ClientOperation::Split(key), None) => {
                 home.wait(asked);
                 self.split(cx, shard, key);
             }
         }
     }
 
-    /// Answers a read, or a write that is committed. A write that its client has given up gets no answer.
-    pub(super) fn conclude(&mut self, cx: &mut Cx, asked: Asked) {
+    /// Replies to a read or to a committed write. A write that the client has abandoned gets no reply.
+    pub(super) fn conclude(&mut self, cx: &mut Cx, asked: ForwardedRequest) {
         let (id, key) = (asked.id, asked.ask.key());
         let shard = self.shard(key);
         if asked.ask.is_read() {
@@ -118,7 +129,7 @@ impl Server {
         }
     }
 
-    /// Serves the requests that had to wait.
+    /// Retries the blocked requests.
     pub(super) fn serve_waiting(&mut self, cx: &mut Cx, shard: Shard) {
         let Some(home) = &mut self.replica(shard).duty else { return };
         for asked in std::mem::take(&mut home.waiting).into_values() {
@@ -126,9 +137,14 @@ impl Server {
         }
     }
 
-    /// The client gets its reply from the node that it has asked.
-    fn answer(&mut self, cx: &mut Cx, Asked { id, by, ask }: Asked, reply: Reply) {
-        if let Ask::Put(key, _) | Ask::PutBoth(key, ..) = ask {
+    /// Sends the reply through the node that received the request.
+    fn answer(
+        &mut self,
+        cx: &mut Cx,
+        ForwardedRequest { id, by, ask }: ForwardedRequest,
+        reply: Reply,
+    ) {
+        if let ClientOperation::Put(key, _) | ClientOperation::PutBoth(key, ..) = ask {
             self.acknowledged = Some((self.shard(key), reply.version));
         }
         if by == self.me {
@@ -150,28 +166,32 @@ mod tests {
     #[test]
     fn a_write_is_acknowledged_when_a_second_region_has_it() {
         let mut home = home(0, None);
-        assert!(home.asked(1, ask(Ask::Put(X, 7))).iter().all(|effect| !effect.starts_with("=>")));
+        assert!(
+            home.asked(1, ask(ClientOperation::Put(X, 7)))
+                .iter()
+                .all(|effect| !effect.starts_with("=>"))
+        );
         let mut again = home.clone();
-        assert!(again.asked(1, ask(Ask::Put(X, 7))).is_empty(), "a retry");
+        assert!(again.asked(1, ask(ClientOperation::Put(X, 7))).is_empty(), "a retry");
         assert_eq!(home.hears(1, has(Shard(0), 2)), ["=> c1#1 done"]);
-        assert_eq!(home.asked(1, ask(Ask::Put(X, 7))), ["=> c1#1 done"]);
-        assert_eq!(home.asked(2, ask(Ask::Get(X))), ["=> c1#2 7"]);
+        assert_eq!(home.asked(1, ask(ClientOperation::Put(X, 7))), ["=> c1#1 done"]);
+        assert_eq!(home.asked(2, ask(ClientOperation::Get(X))), ["=> c1#2 7"]);
     }
 
     #[test]
     fn an_asynchronous_write_is_acknowledged_at_once_and_read_when_it_is_committed() {
         let mut home = home(0, None);
-        let told = home.asked(1, ask(Ask::PutAsync(X, 7)));
-        assert_eq!(told.last().map(String::as_str), Some("=> c1#1 done"));
-        assert!(home.asked(2, ask(Ask::Get(X))).is_empty());
+        let effects = home.asked(1, ask(ClientOperation::PutAsync(X, 7)));
+        assert_eq!(effects.last().map(String::as_str), Some("=> c1#1 done"));
+        assert!(home.asked(2, ask(ClientOperation::Get(X))).is_empty());
         assert_eq!(home.hears(1, has(Shard(0), 2)), ["=> c1#2 7"]);
     }
 
     #[test]
-    fn a_copy_serves_no_session_that_has_seen_more() {
+    fn a_replica_behind_the_session_forwards_the_read() {
         let reads = |length, flaw| {
             let seen = Version { epoch: super::super::Epoch(1), length };
-            let ask = Ask::GetWithin(X, Duration::from_secs(1));
+            let ask = ClientOperation::GetWithin(X, Duration::from_secs(1));
             node(1, flaw).asked(1, Request { ask, seen }).remove(0)
         };
         assert!(reads(3, None).starts_with("-> n0 Ask"));

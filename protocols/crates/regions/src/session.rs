@@ -1,38 +1,38 @@
-//! The session of a client: it reads its own writes, and nothing older than it has read before.
+//! Client sessions, which provide read-your-writes and monotonic reads.
 
 use sim_protocol_parts::client::Session;
 use sim_protocol_parts::prelude::*;
 
-use super::{Ask, Epoch, Reply, Request, Server, Version};
+use super::{ClientOperation, Epoch, Reply, Request, Server, Version};
 
-/// For each row, the version that a client has written or read.
+/// The latest version of each row that a client has written or read.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct HasSeen(BTreeMap<Key, Version>);
+pub struct HasSeen(SortedMap<Key, Version>);
 
-/// No copy has this version, so the row is read at its home.
-const AT_HOME: Version = Version { epoch: Epoch(u64::MAX), length: 0 };
+/// A version that no replica ever reaches, which forces the next read to go to the leaseholder.
+const LEASEHOLDER_ONLY: Version = Version { epoch: Epoch(u64::MAX), length: 0 };
 
-impl Session<Server, Ask> for HasSeen {
+impl Session<Server, ClientOperation> for HasSeen {
     type Told = Reply;
 
-    fn ask(&self, ask: &Ask) -> Request {
+    fn ask(&self, ask: &ClientOperation) -> Request {
         Request { ask: *ask, seen: self.0.get(&ask.key()).copied().unwrap_or_default() }
     }
 
-    fn hear(&mut self, ask: &Ask, reply: Reply) -> Reply {
-        if let Ask::Move(..) | Ask::Split(_) = ask {
+    fn hear(&mut self, ask: &ClientOperation, reply: Reply) -> Reply {
+        if let ClientOperation::Move(..) | ClientOperation::Split(_) = ask {
             return reply;
         }
         self.0.insert(ask.key(), reply.version);
-        if let Ask::PutBoth(_, other, _) = ask {
-            // The reply has the version of the first row only.
-            self.0.insert(*other, AT_HOME);
+        if let ClientOperation::PutBoth(_, other, _) = ask {
+            // The reply carries only the first row's version.
+            self.0.insert(*other, LEASEHOLDER_ONLY);
         }
         reply
     }
 }
 
-/// Scripts express only the result.
+/// Ignores the version, because an expected reply in a script specifies only the output.
 impl PartialEq for Reply {
     fn eq(&self, other: &Self) -> bool {
         self.output == other.output

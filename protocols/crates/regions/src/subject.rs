@@ -1,4 +1,4 @@
-//! The database as a subject of scenarios.
+//! Declares the operations, properties and fault model that `regions` scenarios can use.
 
 use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::NodeByName;
@@ -14,21 +14,21 @@ use super::places::Places;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Ask, Atomic, CommittedIsFinal, Config, HasSeen, LeaseIsExclusive, Linearizable, OneHome,
-    OneShard, ReadsItsWrites, Replicated, Reply, Request, Server, StaysInRegion, Survives, Version,
-    WithinBound,
+    Atomic, ClientOperation, CommittedIsFinal, Config, HasSeen, LeaseIsExclusive, Linearizable,
+    OneHome, OneShard, ReadsItsWrites, Replicated, Reply, Request, Server, StaysInRegion, Survives,
+    Version, WithinBound,
 };
 
-/// A database over several regions.
+/// The `regions` protocol: a multi-region database.
 #[derive(Clone, Copy, Debug)]
 pub struct Regions;
 
-/// The bound of random reads of copies.
+/// The staleness bound of randomly generated replica reads.
 const BOUND: Duration = Duration::from_secs(1);
 
 impl Subject for Regions {
     type Protocol = Server;
-    type Client = StaysWithIt<Ask, HasSeen>;
+    type Client = StaysWithIt<ClientOperation, HasSeen>;
 
     const NAME: &'static str = "regions";
     const PROMISE: &'static str =
@@ -86,60 +86,65 @@ impl Subject for Regions {
     }
 }
 
-/// A random operation.
-fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
+/// Generates a random operation of the given kind.
+fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> ClientOperation {
     let key = Key(below(scope.keys, draw));
     match Regions::OPERATIONS.names[operation] {
-        "put" => Ask::Put(key, value_of(id)),
-        "get" => Ask::Get(key),
-        "get nearby" => Ask::GetWithin(key, BOUND),
-        "put async" => Ask::PutAsync(key, value_of(id)),
+        "put" => ClientOperation::Put(key, value_of(id)),
+        "get" => ClientOperation::Get(key),
+        "get nearby" => ClientOperation::GetWithin(key, BOUND),
+        "put async" => ClientOperation::PutAsync(key, value_of(id)),
         "put both" => match below(scope.keys, draw) {
-            other if other < key.0 => Ask::PutBoth(Key(other), key, value_of(id)),
-            other if other > key.0 => Ask::PutBoth(key, Key(other), value_of(id)),
-            _ => Ask::Put(key, value_of(id)),
+            other if other < key.0 => ClientOperation::PutBoth(Key(other), key, value_of(id)),
+            other if other > key.0 => ClientOperation::PutBoth(key, Key(other), value_of(id)),
+            _ => ClientOperation::Put(key, value_of(id)),
         },
-        "move" => Ask::Move(key, NodeId(below(scope.nodes, draw))),
-        _ => Ask::Split(key),
+        "move" => ClientOperation::Move(key, NodeId(below(scope.nodes, draw))),
+        _ => ClientOperation::Split(key),
     }
 }
 
-/// An operation as a script writes it.
-fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
+/// Parses an operation in a client script.
+fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     const HELP: &str = "write `put x 1`, `put x 1 async`, `put x,y 1`, `get x`, `get x within 1s`, `move x B` or `split x`";
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {
         ["put", keys, value] => match keys.split_once(',') {
-            None => Ok(Ask::Put(parse_key(keys)?, parse_value(value)?)),
+            None => Ok(ClientOperation::Put(parse_key(keys)?, parse_value(value)?)),
             Some((one, other)) => {
                 let (one, other) = (parse_key(one)?, parse_key(other)?);
                 if one == other {
                     return Err("the two rows of a transaction must be different".into());
                 }
-                Ok(Ask::PutBoth(one.min(other), one.max(other), parse_value(value)?))
+                Ok(ClientOperation::PutBoth(one.min(other), one.max(other), parse_value(value)?))
             }
         },
-        ["put", key, value, "async"] => Ok(Ask::PutAsync(parse_key(key)?, parse_value(value)?)),
-        ["get", key] => Ok(Ask::Get(parse_key(key)?)),
+        ["put", key, value, "async"] => {
+            Ok(ClientOperation::PutAsync(parse_key(key)?, parse_value(value)?))
+        }
+        ["get", key] => Ok(ClientOperation::Get(parse_key(key)?)),
         ["get", key, "within", ..] => {
-            let bound: Duration = words[3..].join(" ").parse().map_err(|it| format!("{it}"))?;
-            Ok(Ask::GetWithin(parse_key(key)?, bound))
+            let bound: Duration =
+                words[3..].join(" ").parse().map_err(|error| format!("{error}"))?;
+            Ok(ClientOperation::GetWithin(parse_key(key)?, bound))
         }
         ["move", key, to] => {
             let to = parse_node(to, node)?;
-            Ok(Ask::Move(parse_key(key)?, to))
+            Ok(ClientOperation::Move(parse_key(key)?, to))
         }
-        ["split", key] => Ok(Ask::Split(parse_key(key)?)),
+        ["split", key] => Ok(ClientOperation::Split(parse_key(key)?)),
         _ => Err(HELP.into()),
     }
 }
 
-/// An operation as reads and writes of registers.
+/// Describes an operation as register reads and writes, for exported histories.
 fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Reading> {
     let command = match request.ask {
-        Ask::Put(key, value) | Ask::PutAsync(key, value) => Command::Put { key, value },
-        Ask::Get(key) | Ask::GetWithin(key, _) => Command::Get { key },
-        Ask::PutBoth(one, other, value) => {
+        ClientOperation::Put(key, value) | ClientOperation::PutAsync(key, value) => {
+            Command::Put { key, value }
+        }
+        ClientOperation::Get(key) | ClientOperation::GetWithin(key, _) => Command::Get { key },
+        ClientOperation::PutBoth(one, other, value) => {
             let value = Value::Number(value);
             let write = |key: Key| Access::Write {
                 object: Value::Name(format!("{key:?}")),
@@ -154,7 +159,7 @@ fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Rea
                 accesses: Some(vec![write(one), write(other)]),
             });
         }
-        Ask::Move(..) | Ask::Split(_) => return None,
+        ClientOperation::Move(..) | ClientOperation::Split(_) => return None,
     };
     Some(kv::reading(&command, reply.map(|reply| &reply.output)))
 }

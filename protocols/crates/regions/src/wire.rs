@@ -6,55 +6,54 @@ use sim_protocol_parts::prelude::*;
 
 use super::Rows;
 
-/// A shard, by its first row. At first each region has one, with all rows that have their home there. The rows of a shard
-/// move together.
+/// A group of rows that share a log and a leaseholder, identified by its first row. Initially, each region has one
+/// shard that contains all of its rows.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("shard {}", self.0 + 1)]
 pub struct Shard(pub u32);
 
-/// The number of homes that a shard has had. Each has one epoch.
+/// A leaseholder's term of office. The epoch increases each time a shard's lease moves.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Epoch(pub u64);
 
-/// An entry of a log, by the epoch of the home that appended it and the length of the log with it. Later entries are
-/// greater.
+/// Identifies a log entry by its epoch and position. Later entries compare greater.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{}.{length}", self.epoch.0)]
 pub struct Version {
-    /// The epoch of the home that appended it.
+    /// The epoch in which the entry was appended.
     pub epoch: Epoch,
-    /// The length of the log with it.
+    /// The length of the log up to and including the entry.
     pub length: u64,
 }
 
-/// The operation of a client.
+/// An operation that a client can request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Ask {
-    /// Writes a row. It is acknowledged when it survives the loss of a region.
+pub enum ClientOperation {
+    /// Writes a row, and returns once the write would survive the loss of a region.
     #[debug("put {_0:?} {_1}")]
     Put(Key, u64),
-    /// Writes a row. It is acknowledged when the home has it.
+    /// Writes a row, and returns as soon as the leaseholder has the write.
     #[debug("put {_0:?} {_1} async")]
     PutAsync(Key, u64),
-    /// Writes two rows, or neither.
+    /// Writes two rows atomically.
     #[debug("put {_0:?},{_1:?} {_2}")]
     PutBoth(Key, Key, u64),
-    /// Reads a row at its home.
+    /// Reads a row from its leaseholder.
     #[debug("get {_0:?}")]
     Get(Key),
-    /// Reads a copy of a row that is no older than this.
+    /// Reads a row from a replica that is stale by at most the given duration.
     #[debug("get {_0:?} within {_1}")]
     GetWithin(Key, Duration),
-    /// Moves the home of a row to a node, with all rows of its shard.
+    /// Moves the lease of the row's shard to the given node.
     #[debug("move {_0:?} {_1}")]
     Move(Key, NodeId),
-    /// Divides the shard of a row: this row is the first one of another shard.
+    /// Splits the row's shard, making this row the first of a new shard.
     #[debug("split {_0:?}")]
     Split(Key),
 }
 
-impl Ask {
-    /// The row, or the first one.
+impl ClientOperation {
+    /// Returns the row that the operation accesses, or the first row of a transaction.
     #[must_use]
     pub const fn key(&self) -> Key {
         match *self {
@@ -69,18 +68,18 @@ impl Ask {
     }
 }
 
-impl MayBeRead for Ask {
+impl MayBeRead for ClientOperation {
     fn is_read(&self) -> bool {
         matches!(self, Self::Get(_) | Self::GetWithin(..))
     }
 }
 
-/// An operation, with the session of its client.
+/// An operation together with the client's session state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Request {
     /// The operation.
-    pub ask: Ask,
-    /// The version that the client has written or read. A copy that is older does not serve it.
+    pub ask: ClientOperation,
+    /// The latest version that the client has written or read. Older replicas must not serve the request.
     pub seen: Version,
 }
 
@@ -90,111 +89,111 @@ pub struct Request {
 pub struct Reply {
     /// The result.
     pub output: Output,
-    /// The version of the write, or of the copy that was read.
+    /// The version of the write, or of the replica that was read.
     pub version: Version,
 }
 
-/// A request, with the node that received it from the client.
+/// A request forwarded to the leaseholder by the node that received it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{id} {ask:?}")]
-pub struct Asked {
-    /// The request.
+pub struct ForwardedRequest {
+    /// The request's ID.
     pub id: RequestId,
     /// The node that replies to the client.
     pub by: NodeId,
     /// The operation.
-    pub ask: Ask,
+    pub ask: ClientOperation,
 }
 
-/// A transaction, which writes the same value to two rows. The home of the first one coordinates it.
+/// A transaction that writes the same value to two rows. The first row's leaseholder coordinates it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{id} {:?},{:?} = {value}", self.keys.0, self.keys.1)]
 pub struct Transaction {
-    /// The request.
+    /// The request that started the transaction.
     pub id: RequestId,
-    /// The epoch of the coordinator: another one begins a transaction of its own.
+    /// The coordinator's epoch. A retry under a new coordinator is a separate transaction.
     pub epoch: Epoch,
-    /// The rows, in order.
+    /// The two rows, in ascending order.
     pub keys: (Key, Key),
-    /// Their new value.
+    /// The value to write to both rows.
     pub value: u64,
 }
 
-/// A change of a shard.
+/// A change to a shard's state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Write {
-    /// The shard has a new home. A client may have asked for it.
+    /// Records a new leaseholder, and the client request that caused the move, if any.
     #[debug("home {_0}")]
     Home(NodeId, Option<RequestId>),
-    /// A row has a new value.
+    /// Sets a row's value.
     #[debug("{_0} {_1:?} = {_2}")]
     Put(RequestId, Key, u64),
-    /// The second row of a transaction is locked until its outcome is known.
+    /// Locks a transaction's second row until the outcome is known.
     #[debug("prepare {_0:?}")]
     Prepare(Transaction),
-    /// The transaction is committed, and its first row has the new value.
+    /// Commits a transaction and writes its first row.
     #[debug("commit {_0:?}")]
     Commit(Transaction),
-    /// The second row is unlocked, with its new value if the transaction was committed.
+    /// Unlocks a transaction's second row, and writes it if the transaction committed.
     #[debug("{} {_0:?}", if *_1 { "finish" } else { "abort" })]
     Finish(Transaction, bool),
-    /// The rows from this one on are a shard of their own, whose first home is this node.
+    /// Moves the rows starting at this key to a new shard, with the given node as its first leaseholder.
     #[debug("split {_0:?}, home {_1}")]
     Split(Key, NodeId),
 }
 
 impl Write {
-    /// The request that it executes.
+    /// Returns the client request that this write completes, if any.
     pub(super) const fn request(&self) -> Option<RequestId> {
         match self {
             Self::Put(id, ..) => Some(*id),
-            Self::Commit(it) => Some(it.id),
+            Self::Commit(txn) => Some(txn.id),
             Self::Home(_, id) => *id,
             Self::Prepare(_) | Self::Finish(..) | Self::Split(..) => None,
         }
     }
 
-    /// The row that it changes, if that is not the second one of a transaction.
+    /// Returns the row that this write modifies, unless it is a transaction's second row.
     pub(super) const fn key(&self) -> Option<Key> {
         match self {
             Self::Put(_, key, _) => Some(*key),
-            Self::Commit(it) => Some(it.keys.0),
+            Self::Commit(txn) => Some(txn.keys.0),
             Self::Home(..) | Self::Prepare(_) | Self::Finish(..) | Self::Split(..) => None,
         }
     }
 
-    /// The row that it changes or locks.
+    /// Returns the row that this write modifies or locks.
     pub(super) const fn row(&self) -> Option<Key> {
         match self {
-            Self::Prepare(it) | Self::Finish(it, _) => Some(it.keys.1),
+            Self::Prepare(txn) | Self::Finish(txn, _) => Some(txn.keys.1),
             _ => self.key(),
         }
     }
 }
 
-/// An entry of the log of a shard.
+/// An entry in a shard's log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{write:?} (epoch {})", self.epoch.0)]
 pub struct Entry {
-    /// The epoch of the home that appended it.
+    /// The epoch in which the entry was appended.
     pub epoch: Epoch,
     /// The change.
     pub write: Write,
 }
 
-/// A part of the log of a shard.
+/// A suffix of a shard's log.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Part {
-    /// The epoch of the home that the log came from.
+pub struct LogSuffix {
+    /// The epoch of the leaseholder that last wrote to the log.
     pub epoch: Epoch,
-    /// The number of entries before this part.
+    /// The number of entries that precede the suffix.
     pub from: u64,
     /// The entries, up to the end of the log.
     pub entries: Vec<Entry>,
 }
 
-impl Part {
-    /// The log with the greatest one has everything that was committed.
+impl LogSuffix {
+    /// Returns the version of the whole log.
     pub(super) fn version(&self) -> Version {
         Version { epoch: self.epoch, length: self.from + self.entries.len() as u64 }
     }
@@ -203,92 +202,93 @@ impl Part {
 /// A message between nodes about a shard.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A request, for the home.
-    Ask(Asked),
-    /// The reply of the home, for the client.
+    /// Forwards a client's request to the leaseholder.
+    Ask(ForwardedRequest),
+    /// Carries the leaseholder's reply back to the node that received the request.
     #[debug("Answer({_0}, {_1:?} as of {_2:?})")]
     Answer(RequestId, Output, Version),
-    /// The home appends to the log of a replica.
+    /// Replicates log entries and renews the lease.
     Update(Shard, Rc<Update>),
-    /// The replica has so much of that log.
-    Updated(Shard, Updated),
-    /// The home gives the shard up. The receiver can claim it, and answers the client that has asked for the move.
+    /// Acknowledges an update.
+    Updated(Shard, UpdateAck),
+    /// Gives up the lease at a client's request. The receiver claims the shard and then replies to the client.
     #[debug("HandOver({_0:?}, epoch {}, for {_2:?})", _1.0)]
-    HandOver(Shard, Epoch, Asked),
-    /// A node wants to be the home.
+    HandOver(Shard, Epoch, ForwardedRequest),
+    /// Asks the replicas to accept the sender as the new leaseholder.
     Claim(Shard, Claim),
-    /// A replica promises to obey no older epoch, and sends what its log has beyond the claimant's.
+    /// Promises to reject older epochs, and carries the entries that follow the candidate's committed prefix.
     #[debug("Promise({_0:?}, epoch {}, has {_2:?})", _1.0)]
-    Promise(Shard, Epoch, Rc<Part>),
-    /// The home of the second row is to lock it.
+    Promise(Shard, Epoch, Rc<LogSuffix>),
+    /// Asks the leaseholder of a transaction's second row to lock it.
     Prepare(Transaction),
-    /// It is locked.
+    /// Confirms that the second row is locked.
     Prepared(Transaction),
-    /// The home of the second row asks for the outcome.
+    /// Asks the coordinator for a transaction's outcome.
     AskOutcome(Transaction),
-    /// Whether the transaction was committed.
+    /// Reports whether a transaction committed.
     #[debug("Outcome({_0:?}, {})", if *_1 { "committed" } else { "aborted" })]
     Outcome(Transaction, bool),
-    /// The home of a shard has served so many requests in the last second.
+    /// Reports how many requests a shard received in the last second.
     #[debug("Load({_0:?}, {_1} requests)")]
     Load(Shard, u64),
-    /// The home is busy and gives the shard up. The receiver can claim it.
+    /// Gives up the lease because the sender is overloaded. The receiver claims the shard.
     #[debug("TakeOver({_0:?}, epoch {})", _1.0)]
     TakeOver(Shard, Epoch),
 }
 
-/// The home appends to the log of a replica.
+/// A message in which the leaseholder replicates log entries and renews its lease.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{part:?}, {committed} committed")]
 pub struct Update {
-    /// The entries, which may be none.
-    pub part: Part,
+    /// The new entries. A plain heartbeat has none.
+    pub part: LogSuffix,
     /// The number of entries that are committed.
     pub committed: u64,
-    /// The time by the clock of the home.
+    /// The send time, on the leaseholder's clock.
     pub sent: Time,
-    /// A time by the clock of the replica. The home had every committed write then.
+    /// A time on the replica's clock at which the leaseholder had every committed write.
     pub fresh: Time,
 }
 
 /// The reply to an update.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("epoch {}, {length} entries", self.epoch.0)]
-pub struct Updated {
-    /// The epoch that the replica obeys.
+pub struct UpdateAck {
+    /// The epoch that the replica has promised.
     pub epoch: Epoch,
-    /// The length of its log, as far as it equals that of the home.
+    /// The length of the log prefix that matches the leaseholder's.
     pub length: u64,
-    /// The time in the update.
+    /// The update's send time, echoed back.
     pub sent: Time,
-    /// The time by the clock of the replica.
+    /// The current time on the replica's clock.
     pub clock: Time,
 }
 
-/// A node wants to be the home.
+/// A node's request to become the leaseholder.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("epoch {}, {committed} committed", self.epoch.0)]
 pub struct Claim {
     /// The new epoch.
     pub epoch: Epoch,
-    /// The epoch whose home has given the shard up, if that is known.
+    /// The epoch whose leaseholder is known to have given up the lease, if any.
     pub given_up: Option<Epoch>,
-    /// The request to move the home, if there was one.
-    pub asked: Option<Asked>,
+    /// The client request that triggered the move, if any.
+    pub asked: Option<ForwardedRequest>,
     /// The number of committed entries that the claimant has.
     pub committed: u64,
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Named)]
 pub enum Timer {
-    /// A home sends heartbeats, and a replica without one may claim the shard.
+    /// Makes leaseholders send heartbeats, and replicas claim shards whose lease has expired.
     Heartbeat,
-    /// A node counts the requests of the last second. A busy one gives rows to others.
+    /// Makes a node report its load, and shed some if it is overloaded.
     Balance,
 }
 
-/// The hash of a run includes timers. Heartbeats have the hash of the only timer there was.
+/// Timers are part of a run's fingerprint. `Heartbeat` adds nothing to the hash, which preserves the fingerprints from
+/// when it was the only variant.
 impl Hash for Timer {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::Heartbeat {
@@ -300,18 +300,18 @@ impl Hash for Timer {
 /// A record on disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
-    /// The replica obeys no older epoch.
+    /// The replica has promised to reject epochs older than this one.
     #[debug("{_0:?} promised to epoch {}", _1.0)]
     Promised(Shard, Epoch),
-    /// The log of a shard from here on.
+    /// Entries that replace or extend the end of a shard's log.
     #[debug("{_0:?}, {_1:?}")]
-    Log(Shard, Part),
-    /// The rows of a shard that was a part of another one.
+    Log(Shard, LogSuffix),
+    /// The initial state of a shard created by a split.
     #[debug("{_0:?} begins at {:?} with {:?}", _1.version, _1.values)]
     Divided(Shard, Rows),
 }
 
-/// `put x 7`: as scripts write it. A client that has seen the row names the version: `get x after 3.17`.
+/// Uses script syntax, such as `put x 7`, followed by the version that the client has seen: `get x after 3.17`.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { ask, seen } = self;
@@ -320,8 +320,8 @@ impl fmt::Debug for Request {
     }
 }
 
-/// `epoch 3, from index 17: […]`.
-impl fmt::Debug for Part {
+/// Formats as `epoch 3, from index 17: […]`.
+impl fmt::Debug for LogSuffix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "epoch {}, from index {}", self.epoch.0, self.from)?;
         if self.entries.is_empty() { Ok(()) } else { write!(f, ": {:?}", self.entries) }
