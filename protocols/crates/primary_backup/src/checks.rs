@@ -1,5 +1,4 @@
-//! The invariants and the goal of primary-backup replication. Linearizability is judged by the
-//! history.
+//! The invariants and liveness property of primary-backup replication. Linearizability is checked on the history.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -18,7 +17,7 @@ const fn server<'a, M: Machine>(step: &Step<'a, PrimaryBackup<M>>) -> Option<&'a
 /// `one_primary_per_view`: no two servers are primary of the same view.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OnePrimaryPerView {
-    primaries: BTreeMap<u64, NodeId>,
+    primaries: SortedMap<u64, NodeId>,
 }
 
 impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
@@ -36,22 +35,22 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
 /// `answered_is_kept`: each new primary has applied every request that was acknowledged to a
 /// client.
 ///
-/// Each server that becomes primary, or restarts as primary, has applied every request that a client got a reply to.
+/// This is checked whenever a server becomes primary or restarts as primary.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
-    /// For each client, the latest request that a server has written to disk, and the latest of
-    /// these that was answered.
-    requests: BTreeMap<ClientId, (u32, u32)>,
-    /// The latest view whose primary was judged, and the incarnation of that primary.
-    judged: (u64, u32),
+    /// For each client, the numbers of the latest request written to disk and of the latest such request to be
+    /// answered.
+    requests: SortedMap<ClientId, (u32, u32)>,
+    /// The view and incarnation of the last primary that was checked.
+    last_checked: (u64, u32),
 }
 
 impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) -> Result<(), String> {
         if let Some(server) = server(step).filter(|server| server.is_primary())
-            && (server.view().number, step.incarnation) > self.judged
+            && (server.view().number, step.incarnation) > self.last_checked
         {
-            self.judged = (server.view().number, step.incarnation);
+            self.last_checked = (server.view().number, step.incarnation);
             let answered = self.requests.iter().map(|(&client, &(_, number))| (client, number));
             let mut ids = answered.map(|(client, number)| RequestId { client, number });
             let is_lost = |id: &RequestId| id.number > 0 && !server.state().sessions().is_past(*id);
@@ -86,25 +85,25 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
 /// `in_step`: the primary and backup of the latest view are running, have learned of that view, and
 /// have the same state.
 ///
-/// The latest view has a primary and a backup; both are up and know that view; their states are equal, and the primary
-/// knows that. Under load this holds only for short times, from the reply to one request until the next request.
+/// The primary must also know that the states are equal. Under load this holds only briefly, between one reply and the
+/// next request.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InStep {
-    /// The latest view of the view service.
+    /// The view service's current view.
     view: View,
-    /// The view that each server that is up knows, and a summary of its state.
-    servers: BTreeMap<NodeId, (u64, Held)>,
+    /// The view number and state summary of each running server.
+    servers: SortedMap<NodeId, (u64, Held)>,
     since: Option<Time>,
 }
 
 impl InStep {
-    /// The state of a server, if it knows the latest view.
+    /// Returns the state summary of `server`, if it knows the current view.
     fn held(&self, server: Option<NodeId>) -> Option<Held> {
         let &(view, held) = self.servers.get(&server?)?;
         (view == self.view.number).then_some(held)
     }
 
-    fn look(&mut self, time: Time) {
+    fn update(&mut self, time: Time) {
         let View { primary, backup, .. } = self.view;
         let same = self.held(primary).is_some_and(|held| self.held(backup) == Some(held));
         self.since = if same { self.since.or(Some(time)) } else { None };
@@ -113,19 +112,24 @@ impl InStep {
 
 impl<M: Machine> Goal<PrimaryBackup<M>> for InStep {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) {
-        match step.state {
-            Some(PrimaryBackup::ViewService(service)) => self.view = service.view(),
-            Some(PrimaryBackup::Server(server)) => {
-                self.servers.insert(step.node, (server.view().number, server.held()));
+        let has_changed = match step.state {
+            Some(PrimaryBackup::ViewService(service)) => {
+                std::mem::replace(&mut self.view, service.view()) != service.view()
             }
-            None => return,
+            Some(PrimaryBackup::Server(server)) => {
+                let current = (server.view().number, server.held());
+                self.servers.insert(step.node, current) != Some(current)
+            }
+            None => false,
+        };
+        if has_changed {
+            self.update(step.time);
         }
-        self.look(step.time);
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.servers.remove(&node);
-        self.look(time);
+        self.update(time);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -154,7 +158,7 @@ mod tests {
     use sim_protocol_parts::kv::Output;
     use sim_protocol_parts::testing::{request, step};
 
-    /// A server that knows this view.
+    /// Returns a server that has learned of `view`.
     fn server(me: u32, view: View) -> Node {
         let mut server = node(me, None);
         server.hears(0, Message::View(view));
@@ -167,7 +171,7 @@ mod tests {
         let mut check = OnePrimaryPerView::default();
         assert_eq!(check.observe(&step(1, &one, &[])), Ok(()));
         assert_eq!(check.observe(&step(2, &server(2, view(2, 2, None)), &[])), Ok(()));
-        let error = check.observe(&step(2, &other, &[])).expect_err("two");
+        let error = check.observe(&step(2, &other, &[])).expect_err("two primaries");
         assert_eq!(error, "n1 and n2 both acted as the primary in view 1");
     }
 
@@ -183,7 +187,8 @@ mod tests {
         let first = server(1, view(1, 1, None));
         assert_eq!(check.observe(&step(1, &first, &[writes(1), answers, writes(2)])), Ok(()));
         let mut next = server(2, view(2, 2, None));
-        let error = check.clone().observe(&step(2, &next, &[])).expect_err("it has no request");
+        let error =
+            check.clone().observe(&step(2, &next, &[])).expect_err("the request is missing");
         assert_eq!(
             error,
             "n2 became the primary in view 2 without request c1#1, which had already been \
@@ -194,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn they_are_in_step_when_both_know_the_view_and_have_the_same_state() {
+    fn in_step_requires_the_same_view_and_state() {
         let mut service = node(0, None);
         service.starts();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
@@ -207,12 +212,12 @@ mod tests {
         };
         assert_eq!(lacks(&service, &primary, &backup), None);
         primary.asked(1, PUT);
-        let told = lacks(&service, &primary, &backup);
-        assert_eq!(told.as_deref(), Some("n1 and n2 do not have the same state yet"));
-        let PrimaryBackup::Server(has) = &*primary else { unreachable!() };
+        let reason = lacks(&service, &primary, &backup);
+        assert_eq!(reason.as_deref(), Some("n1 and n2 do not have the same state yet"));
+        let PrimaryBackup::Server(has) = &*primary else { panic!("node 1 is a server") };
         let state = Box::new(has.state().clone());
         backup.hears(1, Message::State { view: 1, state });
-        assert!(lacks(&service, &primary, &backup).is_some(), "the primary does not know it");
+        assert!(lacks(&service, &primary, &backup).is_some(), "not acknowledged yet");
         primary.hears(2, Message::Acknowledge { view: 1, length: 1 });
         assert_eq!(lacks(&service, &primary, &backup), None);
         primary.hears(0, Message::View(view(2, 1, Some(2))));

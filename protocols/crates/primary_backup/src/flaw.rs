@@ -1,8 +1,8 @@
-//! The flaws that primary-backup replication can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: answers_alone }`.
+/// A known bug, switched on by a setting such as `config: { flaw: answers_alone }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "primary_backup/swarm")]
 #[non_exhaustive]
@@ -21,8 +21,6 @@ pub enum Flaw {
     #[flaw(trigger = "old_primary_refused", scenario = "primary_backup/deposed_unawares")]
     ObeysOldPrimary,
     /// A backup that stops hearing from the primary takes over without consulting the view service.
-    ///
-    /// The backup makes itself primary when it has not heard from the primary for a while.
     #[breaks(one_primary_per_view)]
     #[flaw(trigger = "View", scenario = "primary_backup/hunted_primaries")]
     PromotesItself,
@@ -41,15 +39,11 @@ pub enum Flaw {
     LateStateInstalled,
     /// The backup acknowledges an operation before syncing it, loses it in a crash, and then
     /// becomes primary.
-    ///
-    /// The backup acknowledges operations that are not on its disk yet.
     #[breaks(answered_is_kept, linearizable, in_step, reply)]
     #[flaw(trigger = "Acknowledge", scenario = "primary_backup/reborn_backup")]
     AcknowledgesBeforeSync,
     /// A server that receives no messages keeps sending pings, so the view service never replaces
     /// it.
-    ///
-    /// A server that receives nothing goes on showing itself.
     #[breaks(reply)]
     #[flaw(trigger = "Ping", scenario = "primary_backup/deaf_primary", no_swarm)]
     DeafServerStays,

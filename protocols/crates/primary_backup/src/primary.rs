@@ -1,4 +1,4 @@
-//! The primary: it replies to a request when its backup has it.
+//! The primary, which replies to a request once the backup has acknowledged it.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -11,11 +11,11 @@ use super::wire::{Message, Record, Timer};
 /// The volatile state of a primary.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Primary<M: Machine> {
-    /// The number of operations that the backup has; unknown until it has received the state.
+    /// The number of operations that the backup has acknowledged, or `None` until the state transfer completes.
     acknowledged: Option<u64>,
-    /// The operations after those.
+    /// The operations that the backup has not acknowledged yet.
     pub(super) unacknowledged: VecDeque<Operation<M::Command>>,
-    /// Replies that wait for the backup.
+    /// Replies that are held back until the backup acknowledges their operations.
     waiting: VecDeque<Answer<M::Output>>,
 }
 
@@ -34,8 +34,8 @@ impl<M: Machine> Primary<M> {
 }
 
 impl<M: Machine> Server<M> {
-    /// Becomes primary, in a new view or after a restart, and sends the backup its state. If it was
-    /// primary before, its clients still wait for their replies.
+    /// Becomes primary, in a new view or after a restart, and starts a state transfer to the backup. Pending replies
+    /// from an earlier view are kept, since their clients are still waiting.
     pub(super) fn become_primary(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         let waiting = self.primary.take().map(|before| before.waiting);
         let (waiting, unacknowledged) = (waiting.unwrap_or_default(), VecDeque::new());
@@ -44,7 +44,7 @@ impl<M: Machine> Server<M> {
         self.update_backup(cx);
     }
 
-    /// Executes the request of a client, or redirects it to the primary.
+    /// Executes a client's request, or redirects the client to the primary.
     pub(super) fn on_request(
         &mut self,
         cx: &mut Context<PrimaryBackup<M>>,
@@ -60,7 +60,7 @@ impl<M: Machine> Server<M> {
             self.state.sessions().output(id).cloned()
         } else {
             let operation = Operation { id, command };
-            // After a crash it must have at least the operations of its backup.
+            // Persist before forwarding, so that a crash cannot leave the primary behind its backup.
             cx.persist(Record::Operation(operation.clone()));
             let output = self.state.apply(&operation);
             if let Some(primary) = self.primary.as_mut().filter(|_| self.view.backup.is_some()) {
@@ -78,7 +78,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Sends the backup the operations that it has not acknowledged, and repeats this until it has.
+    /// Sends the backup everything that it has not acknowledged, and sets a retransmission timer.
     pub(super) fn update_backup(&self, cx: &mut Context<PrimaryBackup<M>>) {
         let (Some(primary), Some(backup)) = (&self.primary, self.view.backup) else { return };
         let view = self.view.number;
@@ -94,7 +94,7 @@ impl<M: Machine> Server<M> {
         cx.set_timer(Timer::Retry, self.config.retry);
     }
 
-    /// Takes in the number of operations that the backup has.
+    /// Handles the backup's acknowledgement of the first `length` operations.
     pub(super) fn on_acknowledge(
         &mut self,
         cx: &mut Context<PrimaryBackup<M>>,
@@ -112,8 +112,7 @@ impl<M: Machine> Server<M> {
         }
         let lacks =
             usize::try_from(self.state.length().saturating_sub(length)).unwrap_or(usize::MAX);
-        // An acknowledgement from before a crash: it concerns operations that this server can no
-        // longer forward.
+        // Ignore an acknowledgement from before a crash: the operations after it are no longer buffered for forwarding.
         let Some(has) = primary.unacknowledged.len().checked_sub(lacks) else { return };
         primary.acknowledged = Some(length);
         primary.unacknowledged.drain(..has);
@@ -125,7 +124,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Sends the replies whose operations would survive this server.
+    /// Sends the replies whose operations would survive a failure of this server.
     fn answer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         let safe = self.answerable();
         let Some(primary) = &mut self.primary else { return };
@@ -135,8 +134,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// The number of its operations that would survive this server: those that its backup has.
-    /// Without a backup it is not replaced, and restarts with its disk.
+    /// Returns how many operations would survive a failure of this server: those that the backup has acknowledged. A
+    /// primary without a backup is never replaced and recovers from its disk, so all of its operations count.
     pub(super) fn safe(&self) -> u64 {
         match (&self.primary, self.view.backup) {
             (Some(primary), Some(_)) => primary.acknowledged.unwrap_or(0),
@@ -166,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn it_replies_when_its_backup_has_the_operation_reads_too() {
+    fn reads_and_writes_wait_for_the_backup() {
         let mut node = primary(None);
         let forward = "-> n2 Forward(view 1, after 0, [c1#1 put x 1])";
         assert_eq!(
@@ -200,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_backup_it_replies_at_once_also_to_clients_that_wait() {
+    fn a_primary_without_a_backup_replies_immediately() {
         let mut node = primary(None);
         node.asked(1, PUT);
         let alone = node.hears(0, Message::View(view(2, 1, None)));
@@ -219,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn flawed_it_assumes_that_it_is_still_primary() {
+    fn a_flawed_primary_replies_without_its_backup() {
         let mut flawed = primary(Some(Flaw::AnswersAlone));
         assert_eq!(flawed.asked(1, PUT)[2], "=> c1#1 done");
         let mut flawed = primary(Some(Flaw::ReadsAlone));

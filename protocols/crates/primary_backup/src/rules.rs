@@ -1,5 +1,6 @@
-//! The rules on which the replication rests. Each begins with its reason and the correct line; the flaws that break it
-//! follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -12,16 +13,17 @@ use super::view_service::ViewService;
 use super::wire::{Message, Timer, View};
 
 impl ViewService {
-    /// The backup replaces the primary when the primary has confirmed that it can: before that, it may not have the state.
-    pub(super) fn may_move_on(&self) -> bool {
+    /// Returns whether the backup may be promoted. Until the primary acknowledges the view, the backup may lack the
+    /// state.
+    pub(super) fn may_promote_backup(&self) -> bool {
         self.acknowledged || self.flaw == Some(Flaw::MovesOnUnacknowledged)
     }
 }
 
-/// The primary.
+/// Rules for the primary.
 impl<M: Machine> Server<M> {
-    /// Serves a request. A read goes through the backup like each operation: only its acknowledgement shows that no later
-    /// view exists, in which another value may have been written.
+    /// Serves a request. Reads also go through the backup, because only its acknowledgement proves that there is no
+    /// later view in which the value may have changed.
     #[track_caller]
     pub(super) fn serve(
         &mut self,
@@ -29,19 +31,18 @@ impl<M: Machine> Server<M> {
         id: RequestId,
         command: M::Command,
     ) {
-        if self.flaw == Some(Flaw::ReadsAlone)
-            && self.is_primary()
-            && let Some(output) = self.state.machine().read(&command)
-        {
-            return cx.reply(id, output);
+        if self.flaw != Some(Flaw::ReadsAlone) {
+            return self.on_request(cx, id, command);
         }
-        self.on_request(cx, id, command);
+        match self.state.machine().read(&command) {
+            Some(output) if self.is_primary() => cx.reply(id, output),
+            _ => self.on_request(cx, id, command),
+        }
     }
 
-    /// The number of operations whose clients get their replies: those that would survive this server.
+    /// Returns how many operations may be answered: only those that would survive a failure of this server.
     pub(super) fn answerable(&self) -> u64 {
-        let believes = self.flaw == Some(Flaw::AnswersAlone);
-        if believes { self.state.length() } else { self.safe() }
+        if self.flaw != Some(Flaw::AnswersAlone) { self.safe() } else { self.state.length() }
     }
 
     /// Whether the backup, if there is one, has the state and could replace this server.
@@ -50,26 +51,27 @@ impl<M: Machine> Server<M> {
         is_replaceable || self.flaw == Some(Flaw::ReadyAtOnce)
     }
 
-    /// Whether the backup needs no message: it has all operations.
+    /// Returns whether the backup has all operations, so that there is nothing to send.
     pub(super) fn is_up_to_date(&self, primary: &Primary<M>) -> bool {
-        // A backup that watches the primary needs messages to watch.
+        // With `PromotesItself`, the backup monitors the primary and needs these messages as heartbeats.
         primary.unacknowledged.is_empty() && self.flaw != Some(Flaw::PromotesItself)
     }
 }
 
-/// The backup.
+/// Rules for the backup.
 impl<M: Machine> Server<M> {
-    /// A server that receives nothing for too long stops its pings, and is replaced: it can still send, but not do its work.
-    pub(super) fn hears_enough(&self, silence: u64) -> bool {
+    /// Returns whether the server has received a message recently. A server that can send but not receive cannot do its
+    /// job, so it must eventually stop pinging and be replaced.
+    pub(super) fn is_receiving(&self, silence: u64) -> bool {
         silence <= self.config.patience.as_nanos() || self.flaw == Some(Flaw::DeafServerStays)
     }
 
-    /// A delayed copy of the state must not undo the operations after it.
+    /// Returns whether to install a state transfer. A delayed one must not overwrite newer operations.
     pub(super) fn installs(&self, has_more: bool) -> bool {
         !has_more || self.flaw == Some(Flaw::LateStateInstalled)
     }
 
-    /// The primary replies to its clients when the backup has an operation on disk.
+    /// Syncs forwarded operations before they are acknowledged, because the primary then replies to their clients.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<PrimaryBackup<M>>) {
         if self.flaw != Some(Flaw::AcknowledgesBeforeSync) {
@@ -77,18 +79,17 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// The primary of an earlier view hears of the later one, and stops: its clients would get replies that the new primary
-    /// does not know.
+    /// Returns the reply to a deposed primary, which tells it about the current view. Otherwise it would keep
+    /// confirming operations that the new primary does not have.
     pub(super) fn answer_to_deposed(&self, view: u64) -> Message<M> {
-        match self.flaw {
-            Some(Flaw::ObeysOldPrimary) => {
-                Message::Acknowledge { view, length: self.state.length() }
-            }
-            _ => Message::View(self.view),
+        if self.flaw != Some(Flaw::ObeysOldPrimary) {
+            return Message::View(self.view);
         }
+        Message::Acknowledge { view, length: self.state.length() }
     }
 
-    /// Only the view service replaces a primary. A backup that watches it by itself cannot tell a crash from a partition.
+    /// Does nothing in a correct backup. Only the view service may replace a primary, because a backup cannot
+    /// distinguish a crash from a partition.
     #[track_caller]
     pub(super) fn watch(&self, cx: &mut Context<PrimaryBackup<M>>, primary: NodeId) {
         if self.flaw == Some(Flaw::PromotesItself) {
@@ -96,7 +97,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Takes over from a silent primary, without the view service. So there may be two primaries.
+    /// Takes over from an unresponsive primary without the view service, which can result in two primaries. Only
+    /// reached with `PromotesItself`.
     #[track_caller]
     pub(super) fn on_silence(&mut self, cx: &mut Context<PrimaryBackup<M>>, primary: NodeId) {
         if self.is_backup() && self.view.primary == Some(primary) {

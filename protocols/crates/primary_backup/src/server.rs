@@ -1,4 +1,4 @@
-//! A server: its role in a view, and its work as the backup.
+//! View changes and pings on a server, and the backup's message handlers.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -10,21 +10,20 @@ use super::primary::Primary;
 use super::wire::{Message, Record, Timer, View};
 use super::{Config, PrimaryBackup, VIEW_SERVICE};
 
-/// A server.
+/// A server, which acts as the primary, the backup or an idle spare.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Server<M: Machine> {
     pub(super) me: NodeId,
     pub(super) config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The latest view that it knows.
+    /// The latest view known to this server.
     pub(super) view: View,
     pub(super) state: State<M>,
-    /// The latest view in which it received the state, as the backup.
+    /// The latest view in which this server received a state transfer.
     state_view: u64,
-    /// Its volatile state as the primary, while it is one.
+    /// The primary's volatile state, if this server is the primary.
     pub(super) primary: Option<Primary<M>>,
-    /// The intervals between pings since it last received a message.
+    /// The number of ping intervals since the last message arrived.
     silent: u32,
 }
 
@@ -34,7 +33,7 @@ impl<M: Machine> Server<M> {
         Self { me, config, flaw, view, state, state_view: 0, primary: None, silent: 0 }
     }
 
-    /// The latest view that it knows.
+    /// Returns the latest view known to this server.
     #[must_use]
     pub const fn view(&self) -> View {
         self.view
@@ -46,7 +45,7 @@ impl<M: Machine> Server<M> {
         &self.state
     }
 
-    /// Whether it considers itself the primary.
+    /// Returns whether this server believes that it is the primary.
     #[must_use]
     pub const fn is_primary(&self) -> bool {
         self.primary.is_some()
@@ -56,7 +55,7 @@ impl<M: Machine> Server<M> {
         self.view.backup == Some(self.me)
     }
 
-    /// A summary of its state, and the number of operations that would survive it.
+    /// Summarises the state, including how many operations would survive a failure of this server.
     pub(super) fn held(&self) -> Held {
         let (digest, last) = (self.state.digest(), self.state.length());
         Held { digest, committed: self.safe(), last }
@@ -81,25 +80,26 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Starts in the role that the last view on its disk gives it.
+    /// Starts in the role assigned by the last persisted view.
     pub(super) fn start(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         self.assume_role(cx);
         self.ping(cx);
     }
 
-    /// Another node has sent it something.
-    pub(super) const fn hears(&mut self) {
+    /// Records that a message has arrived.
+    pub(super) const fn reset_silence(&mut self) {
         self.silent = 0;
     }
 
-    /// The next ping is due. A server that has received nothing for a while asks the view service for
-    /// an answer, which goes to all who know no view. Without one it stops showing itself: it may
-    /// still be able to send, but it could not do its work.
-    pub(super) fn ping_again(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
+    /// Handles the ping timer.
+    ///
+    /// A server that has received nothing for a while probes the view service with a ping for view 0, which is always
+    /// answered. If no reply arrives, it stops its regular pings so that it will be replaced.
+    pub(super) fn on_ping_timer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         self.silent = self.silent.saturating_add(1);
         let silence = self.config.ping.as_nanos().saturating_mul(u64::from(self.silent));
         let patience = self.config.patience.as_nanos();
-        if self.hears_enough(silence) {
+        if self.is_receiving(silence) {
             return self.ping(cx);
         }
         cx.send(VIEW_SERVICE, Message::Ping { view: 0, ready: false });
@@ -117,7 +117,7 @@ impl<M: Machine> Server<M> {
         cx.set_timer(Timer::Ping, self.config.ping);
     }
 
-    /// Takes in a view, if it is later than the known one.
+    /// Adopts `view` if it is newer than the current one.
     pub(super) fn on_view(&mut self, cx: &mut Context<PrimaryBackup<M>>, view: View) {
         if view.number <= self.view.number {
             return;
@@ -126,13 +126,13 @@ impl<M: Machine> Server<M> {
             cx.reached("took_over");
         }
         self.view = view;
-        // After a crash it must not accept operations from an earlier primary.
+        // Persist the view, so that earlier primaries are still rejected after a crash.
         cx.persist(Record::View(view));
         self.assume_role(cx);
         self.ping(cx);
     }
 
-    /// Assumes the role that the view gives it.
+    /// Takes on the role that the current view assigns to this server.
     pub(super) fn assume_role(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
         if self.view.primary != Some(self.me) {
             if self.primary.take().is_some() {
@@ -144,7 +144,7 @@ impl<M: Machine> Server<M> {
         self.become_primary(cx);
     }
 
-    /// Takes over the whole state of the primary.
+    /// Handles a state transfer from the primary.
     pub(super) fn on_state(
         &mut self,
         cx: &mut Context<PrimaryBackup<M>>,
@@ -169,7 +169,7 @@ impl<M: Machine> Server<M> {
         cx.send(from, Message::Acknowledge { view, length: self.state.length() });
     }
 
-    /// Applies further operations of the primary.
+    /// Applies and acknowledges the operations that the primary has forwarded.
     pub(super) fn on_forward(
         &mut self,
         cx: &mut Context<PrimaryBackup<M>>,
@@ -194,8 +194,8 @@ impl<M: Machine> Server<M> {
         cx.send(from, Message::Acknowledge { view, length: self.state.length() });
     }
 
-    /// Whether this is the primary of the present view, and this server its backup. The primary of
-    /// an earlier view is told that it was deposed.
+    /// Returns whether `view` is current and this server is its backup. The primary of an earlier view is told that it
+    /// has been deposed.
     fn accepts_from(&self, cx: &mut Context<PrimaryBackup<M>>, from: NodeId, view: u64) -> bool {
         if view < self.view.number {
             cx.reached("old_primary_refused");
@@ -223,7 +223,7 @@ mod tests {
         let mut node = node(1, flaw);
         node.hears(0, Message::View(view(1, 2, Some(1))));
         let takes = node.hears(2, Message::State { view: 1, state: Box::default() });
-        assert_eq!(takes.last().expect("it says so"), "-> n2 Acknowledge(view 1, 0)");
+        assert_eq!(takes.last().expect("an acknowledgement"), "-> n2 Acknowledge(view 1, 0)");
         node
     }
 
@@ -235,7 +235,7 @@ mod tests {
             node.hears(2, forward(1, 0, 1)),
             ["write Operation(c1#1 put x 1)", "flush", acknowledges]
         );
-        assert_eq!(node.hears(2, forward(1, 0, 1)).last().expect("again"), acknowledges);
+        assert_eq!(node.hears(2, forward(1, 0, 1)).last().expect("a reply"), acknowledges);
         let late = node.hears(2, Message::State { view: 1, state: Box::default() });
         assert_eq!(late, ["reached late_state", acknowledges]);
     }
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_receives_nothing_stops_showing_itself() {
+    fn a_server_that_receives_nothing_stops_pinging() {
         let mut node = backup(None);
         let (ping, asks) = ("-> n0 Ping(view 1)", "-> n0 Ping(view 0)");
         let timer = "timer Ping in 50ms";

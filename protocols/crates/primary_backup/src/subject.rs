@@ -1,4 +1,4 @@
-//! Primary-backup replication as a subject of scenarios, with a key-value store.
+//! Declares the operations, properties and fault model that `primary_backup` scenarios can use.
 
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
@@ -10,7 +10,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{AnsweredIsKept, Config, InStep, OnePrimaryPerView, PrimaryBackup};
 
-/// A key-value store kept by a primary and its backup.
+/// A key-value store replicated on a primary and a backup.
 #[derive(Clone, Copy, Debug)]
 pub struct PrimaryBackupKv;
 
@@ -34,8 +34,7 @@ impl Subject for PrimaryBackupKv {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// The primary, with either its backup or the view service, which permits it to go on without
-    /// one.
+    /// Progress needs the primary and either its backup or the view service, which can let it continue alone.
     fn quorum(_: &Cluster<Config>) -> usize {
         2
     }

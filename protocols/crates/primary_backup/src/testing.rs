@@ -13,7 +13,7 @@ pub(super) type Node = Alone<PrimaryBackup<Kv>>;
 pub(super) const PUT: Command = Command::Put { key: Key(0), value: 1 };
 pub(super) const GET: Command = Command::Get { key: Key(0) };
 
-/// A node of four, of which the first is the view service.
+/// Creates node `me` in a cluster of four. Node 0 is the view service.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }

@@ -1,30 +1,29 @@
-//! Messages, and records on disk.
+//! Messages, timers and disk records.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 
-/// The primary and the backup, until the next view.
+/// A numbered assignment of the primary and backup roles.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub struct View {
-    /// Views are numbered from one; zero is the time before there is one.
+    /// The view number, starting at one. Zero means that there is no view yet.
     pub number: u64,
     /// The server that replies to clients.
     pub primary: Option<NodeId>,
-    /// The server that has all answered requests.
+    /// The server that replicates the primary's state.
     pub backup: Option<NodeId>,
 }
 
-/// A message between nodes. All but the first two belong to one view.
+/// A message between nodes. All except `Ping` and `View` are valid in only one view.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message<M: Machine> {
-    /// The ping of a server.
+    /// A server's heartbeat to the view service.
     #[debug("Ping(view {view}{})", if *ready { ", ready" } else { "" })]
     Ping {
-        /// The latest view that it knows.
+        /// The latest view known to the sender.
         view: u64,
-        /// Whether it is the primary of that view, and could be replaced by the backup, if there is
-        /// one.
+        /// Whether the sender is the primary of that view and its backup, if any, is ready to replace it.
         ready: bool,
     },
     /// The view service announces a view.
@@ -32,39 +31,39 @@ pub enum Message<M: Machine> {
     /// The primary sends its backup the whole state.
     #[debug("State(view {view}, after {})", state.length())]
     State {
-        /// The view.
+        /// The sender's view number.
         view: u64,
-        /// The state.
+        /// The primary's state.
         state: Box<State<M>>,
     },
     /// The primary forwards operations to its backup.
     #[debug("Forward(view {view}, after {after}, {operations:?})")]
     Forward {
-        /// The view.
+        /// The sender's view number.
         view: u64,
-        /// The number of operations before these.
+        /// The number of operations that precede `operations`.
         after: u64,
         /// All operations that the backup has not acknowledged.
         operations: Vec<Operation<M::Command>>,
     },
-    /// The backup reports the operations that it has.
+    /// The backup acknowledges a state transfer or forwarded operations.
     #[debug("Acknowledge(view {view}, {length})")]
     Acknowledge {
-        /// The view.
+        /// The sender's view number.
         view: u64,
-        /// Their number.
+        /// The number of operations that the backup has applied.
         length: u64,
     },
 }
 
-/// A timer of a node.
+/// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The next ping of a server is due.
+    /// The server's next ping is due.
     Ping,
-    /// The primary has waited too long for an acknowledgement of its backup.
+    /// The backup's acknowledgement is overdue.
     Retry,
-    /// This node has been silent for too long.
+    /// The given node has not been heard from in time.
     Silence(NodeId),
 }
 
@@ -78,9 +77,9 @@ pub enum Record<M: Machine> {
     /// The state that a backup received.
     #[debug("State(view {view}, after {})", state.length())]
     State {
-        /// The view.
+        /// The view in which the state was transferred.
         view: u64,
-        /// The state.
+        /// The transferred state.
         state: Box<State<M>>,
     },
 }
