@@ -1,4 +1,4 @@
-//! The invariants and the liveness goal of atomic commitment, checked against messages and records.
+//! The invariants and liveness property of atomic commit, checked against messages and disk records.
 
 use sim_core::hash::Unordered;
 use sim_protocol_parts::prelude::*;
@@ -17,7 +17,7 @@ fn settled<'a>(
     })
 }
 
-/// The transactions that a participant voted yes for in a step.
+/// The transactions on which a participant voted yes in a step.
 fn agreed<'a>(step: &Step<'a, TwoPhaseCommit>) -> impl Iterator<Item = RequestId> + use<'a> {
     step.messages().filter_map(|message| match *message {
         Message::Vote { id, yes: true } => Some(id),
@@ -71,20 +71,20 @@ impl Invariant<TwoPhaseCommit> for Unanimous {
 /// `no_lone_decision`: a participant that has voted yes commits or aborts only as the coordinator has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLoneDecision {
-    agreed: Unordered<BTreeSet<(NodeId, RequestId)>>,
-    said: BTreeSet<(RequestId, Outcome)>,
+    agreed: Unordered<SortedSet<(NodeId, RequestId)>>,
+    announced: BTreeSet<(RequestId, Outcome)>,
 }
 
 impl Invariant<TwoPhaseCommit> for NoLoneDecision {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         for message in step.messages() {
             if let Message::Decision { id, outcome } = *message {
-                self.said.insert((id, outcome));
+                self.announced.insert((id, outcome));
             }
         }
         for (id, outcome) in settled(step) {
             let node = step.node;
-            if self.agreed.remove(&(node, id)) && !self.said.contains(&(id, outcome)) {
+            if self.agreed.remove(&(node, id)) && !self.announced.contains(&(id, outcome)) {
                 return Err(format!(
                     "{node} voted yes on {id}, and then {outcome} it without a decision \
                      from the coordinator"
@@ -99,28 +99,27 @@ impl Invariant<TwoPhaseCommit> for NoLoneDecision {
 /// `votes_last`: a participant that has voted yes still remembers the transaction after a crash.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VotesLast {
-    /// For each node its last seen incarnation, and the transactions that it voted yes for and has
-    /// neither committed nor aborted.
-    bound: Unordered<BTreeMap<NodeId, (u32, BTreeSet<RequestId>)>>,
+    /// For each node, its last observed incarnation and the unfinished transactions on which it voted yes.
+    pending_votes: Unordered<SortedMap<NodeId, (u32, SortedSet<RequestId>)>>,
 }
 
 impl Invariant<TwoPhaseCommit> for VotesLast {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
-        let (life, bound) = self.bound.entry(step.node).or_default();
+        let (incarnation, pending_votes) = self.pending_votes.entry(step.node).or_default();
         if let Some(TwoPhaseCommit::Participant(participant)) = step.state
-            && *life != step.incarnation
+            && *incarnation != step.incarnation
         {
-            *life = step.incarnation;
-            if let Some(id) = bound.iter().find(|id| !participant.knows(**id)) {
+            *incarnation = step.incarnation;
+            if let Some(id) = pending_votes.iter().find(|id| !participant.knows(**id)) {
                 return Err(format!(
                     "{} voted yes on {id}, but lost that vote in a crash",
                     step.node
                 ));
             }
         }
-        bound.extend(agreed(step));
+        pending_votes.extend(agreed(step));
         for (id, _) in settled(step) {
-            bound.remove(&id);
+            pending_votes.remove(&id);
         }
         Ok(())
     }
@@ -129,23 +128,27 @@ impl Invariant<TwoPhaseCommit> for VotesLast {
 /// `true_answers`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TrueAnswers {
-    told: BTreeMap<RequestId, Outcome>,
-    became: BTreeMap<RequestId, Outcome>,
+    /// For each transaction, the outcome reported to the client and the outcome at the participants.
+    outcomes: BTreeMap<RequestId, (Option<Outcome>, Option<Outcome>)>,
 }
 
 impl Invariant<TwoPhaseCommit> for TrueAnswers {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
-        let told = || step.replies().map(|(id, reply)| (id, *reply));
-        self.told.extend(told());
-        self.became.extend(settled(step));
-        for (id, _) in told().chain(settled(step)) {
-            if let (Some(told), Some(became)) = (self.told.get(&id), self.became.get(&id))
-                && told != became
-            {
-                return Err(format!(
-                    "{id} was reported to its client as {told}, but was actually {became}"
-                ));
-            }
+        let compare = |id: RequestId, outcomes: (Option<Outcome>, Option<Outcome>)| match outcomes {
+            (Some(reported), Some(actual)) if reported != actual => Err(format!(
+                "{id} was reported to its client as {reported}, but was actually {actual}"
+            )),
+            _ => Ok(()),
+        };
+        for (id, reported) in step.replies() {
+            let outcomes = self.outcomes.entry(id).or_default();
+            outcomes.0 = Some(*reported);
+            compare(id, *outcomes)?;
+        }
+        for (id, actual) in settled(step) {
+            let outcomes = self.outcomes.entry(id).or_default();
+            outcomes.1 = Some(actual);
+            compare(id, *outcomes)?;
         }
         Ok(())
     }
@@ -153,7 +156,7 @@ impl Invariant<TwoPhaseCommit> for TrueAnswers {
 
 /// `resolved`: at some point, no participant that is up is in doubt about an outcome.
 ///
-/// A blocked participant is in doubt at every moment.
+/// A participant that stays blocked violates this property.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Resolved {
     in_doubt: Waiting<RequestId>,
@@ -200,7 +203,7 @@ mod tests {
         Effect::Write { record }
     }
 
-    fn says(message: Message) -> Effect<TwoPhaseCommit> {
+    fn sends(message: Message) -> Effect<TwoPhaseCommit> {
         Effect::Send { to: Destination::Others, message }
     }
 
@@ -211,7 +214,7 @@ mod tests {
     const YES: Message = Message::Vote { id: ID, yes: true };
 
     #[test]
-    fn two_participants_do_the_same() {
+    fn participants_must_agree_on_the_outcome() {
         let (one, other) = (node(1), node(2));
         let mut check = Atomic::default();
         let commits = [write(settled(Outcome::Committed))];
@@ -220,9 +223,9 @@ mod tests {
         assert_eq!(
             check.observe(&Step { state: None, ..step(2, &other, &aborts) }),
             Ok(()),
-            "a crash undid that"
+            "the crash lost the record"
         );
-        let error = check.observe(&step(2, &other, &aborts)).expect_err("another");
+        let error = check.observe(&step(2, &other, &aborts)).expect_err("the outcomes differ");
         assert_eq!(error, "n1 committed c1#1, but n2 aborted it");
     }
 
@@ -233,10 +236,10 @@ mod tests {
         let commits =
             [write(Record::Decided { id: ID, outcome: Outcome::Committed, participants })];
         let mut check = Unanimous::default();
-        assert_eq!(check.observe(&step(1, &participant, &[says(YES)])), Ok(()));
-        let error = check.observe(&step(0, &coordinator, &commits)).expect_err("n2 has not");
+        assert_eq!(check.observe(&step(1, &participant, &[sends(YES)])), Ok(()));
+        let error = check.observe(&step(0, &coordinator, &commits)).expect_err("n2 has not voted");
         assert_eq!(error, "c1#1 was committed, but n2 did not vote yes");
-        assert_eq!(check.observe(&step(2, &participant, &[says(YES)])), Ok(()));
+        assert_eq!(check.observe(&step(2, &participant, &[sends(YES)])), Ok(()));
         assert_eq!(check.observe(&step(0, &coordinator, &commits)), Ok(()));
     }
 
@@ -248,12 +251,12 @@ mod tests {
         let observe = |check: &mut NoLoneDecision, effects: &[_]| {
             check.observe(&step(1, &participant, effects))
         };
-        assert_eq!(observe(&mut check, &aborts), Ok(()), "it said no");
-        assert_eq!(observe(&mut check, &[says(YES)]), Ok(()));
+        assert_eq!(observe(&mut check, &aborts), Ok(()), "the vote was no");
+        assert_eq!(observe(&mut check, &[sends(YES)]), Ok(()));
         assert!(observe(&mut check, &aborts).is_err());
-        let decision = says(Message::Decision { id: ID, outcome: Outcome::Aborted });
+        let decision = sends(Message::Decision { id: ID, outcome: Outcome::Aborted });
         assert_eq!(check.observe(&step(0, &coordinator, &[decision])), Ok(()));
-        assert_eq!(observe(&mut check, &[says(YES)]), Ok(()));
+        assert_eq!(observe(&mut check, &[sends(YES)]), Ok(()));
         assert_eq!(observe(&mut check, &aborts), Ok(()));
     }
 
@@ -261,14 +264,14 @@ mod tests {
     fn a_vote_outlives_a_crash() {
         let participant = node(1);
         let mut check = VotesLast::default();
-        assert_eq!(check.observe(&step(1, &participant, &[says(YES)])), Ok(()));
+        assert_eq!(check.observe(&step(1, &participant, &[sends(YES)])), Ok(()));
         let after = Step { incarnation: 1, ..step(1, &participant, &[]) };
-        let error = check.observe(&after).expect_err("it knows nothing");
+        let error = check.observe(&after).expect_err("the vote was lost");
         assert_eq!(error, "n1 voted yes on c1#1, but lost that vote in a crash");
     }
 
     #[test]
-    fn a_client_is_told_the_truth() {
+    fn a_reply_must_match_the_outcome() {
         let (coordinator, participant) = (node(0), node(1));
         let mut check = TrueAnswers::default();
         let answer = [Effect::Reply { request: ID, reply: Outcome::Aborted }];

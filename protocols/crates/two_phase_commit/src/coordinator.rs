@@ -1,4 +1,4 @@
-//! The coordinator: collects votes and decides.
+//! The coordinator, which collects votes and decides each transaction.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
@@ -7,23 +7,22 @@ use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Request, Timer};
 use super::{Config, TwoPhaseCommit};
 
-/// The coordinator.
+/// The node that collects votes and decides each transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator {
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// Undecided transactions, and commits that lack an acknowledgement. Any other transaction was
-    /// aborted, or is committed at all participants.
-    pub(super) transactions: BTreeMap<RequestId, Phase>,
-    /// The replies to clients.
+    /// Undecided transactions, and commits that are not fully acknowledged. Any other transaction has either aborted or
+    /// committed at all participants.
+    pub(super) transactions: SortedMap<RequestId, Phase>,
+    /// The last reply to each client, for answering retries.
     answers: Sessions<Outcome>,
 }
 
 /// The phase of a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Phase {
-    /// The participants vote. Nothing of this is on disk.
+    /// Votes are being collected. This phase is not logged.
     Voting { participants: NodeSet, yes: NodeSet },
     /// The transaction is committed, and these participants have not acknowledged it.
     Committed { unaware: NodeSet },
@@ -31,10 +30,10 @@ pub(super) enum Phase {
 
 impl Coordinator {
     pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, transactions: BTreeMap::new(), answers: Sessions::default() }
+        Self { config, flaw, transactions: SortedMap::new(), answers: Sessions::default() }
     }
 
-    /// A client requests a transaction: the first phase begins.
+    /// Starts the first phase of the transaction that a client has requested.
     pub(super) fn on_request(
         &mut self,
         cx: &mut Context<TwoPhaseCommit>,
@@ -56,7 +55,7 @@ impl Coordinator {
         }
     }
 
-    /// A participant votes. A repeated yes asks for the decision.
+    /// Handles a participant's vote. A repeated yes vote is a query for the decision.
     pub(super) fn on_vote(
         &mut self,
         cx: &mut Context<TwoPhaseCommit>,
@@ -80,7 +79,7 @@ impl Coordinator {
         }
     }
 
-    /// Some votes have not arrived in time.
+    /// Decides a transaction whose votes did not all arrive in time.
     pub(super) fn on_vote_timeout(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         cx.reached("vote_missing");
         self.decide(cx, id, self.outcome_without_vote());
@@ -112,7 +111,7 @@ impl Coordinator {
         self.log(cx, outcome, Record::Decided { id, outcome, participants });
     }
 
-    /// A participant asks about an unknown transaction: it was not committed, and never will be.
+    /// Answers a query about an unknown transaction with an abort, and ensures that it can never commit.
     fn presume_abort(&mut self, cx: &mut Context<TwoPhaseCommit>, from: NodeId, id: RequestId) {
         cx.reached("abort_presumed");
         let outcome = Outcome::Aborted;
@@ -122,7 +121,8 @@ impl Coordinator {
         cx.send(from, Message::Decision { id, outcome });
     }
 
-    /// A participant has committed. Once all have, none will ask about the transaction any more.
+    /// Handles a participant's acknowledgement of a commit. Once all have acknowledged, the transaction can be
+    /// forgotten.
     pub(super) fn on_acknowledge(
         &mut self,
         cx: &mut Context<TwoPhaseCommit>,
@@ -138,7 +138,7 @@ impl Coordinator {
         }
     }
 
-    /// Repeats a commit to the participants that have not acknowledged it.
+    /// Resends a commit to the participants that have not acknowledged it.
     pub(super) fn resend_commit(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         let Some(Phase::Committed { unaware }) = self.transactions.get(&id) else { return };
         cx.multicast(unaware.clone(), Message::Decision { id, outcome: Outcome::Committed });
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn when_all_agree_it_commits_and_remembers_it_until_all_know() {
+    fn a_commit_is_remembered_until_all_acknowledge_it() {
         let mut node = coordinator();
         assert_eq!(asked(&mut node), ["-> {n1, n2} Prepare(c1#1)", "timer Votes(c1#1) in 200ms"]);
         assert!(node.hears(1, vote(true)).is_empty());

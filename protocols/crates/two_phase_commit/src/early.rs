@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey, Timers};
 
@@ -22,7 +22,7 @@ impl Durable for TwoPhaseCommit {
         }
     }
 
-    /// A commit is announced again, and an abort is presumed.
+    /// Losing these records is safe: the coordinator resends a commit, and presumes an abort.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Ended(_) | Record::Settled { outcome: Outcome::Aborted, .. })
     }

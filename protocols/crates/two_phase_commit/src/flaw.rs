@@ -1,21 +1,17 @@
-//! The flaws that two-phase commit can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: aborts_when_blocked }`.
+/// A known bug, switched on by a setting such as `config: { flaw: aborts_when_blocked }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "two_phase_commit/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// A participant that voted yes aborts on its own after a timeout.
-    ///
-    /// A participant that is in doubt for too long aborts.
     #[breaks(no_lone_decision)]
     #[flaw(trigger = "blocked_in_doubt", scenario = "two_phase_commit/coordinator_away")]
     AbortsWhenBlocked,
     /// A participant that voted yes commits on its own after a timeout.
-    ///
-    /// A participant that is in doubt for too long commits.
     #[breaks(no_lone_decision)]
     #[flaw(trigger = "blocked_in_doubt", scenario = "two_phase_commit/coordinator_away")]
     CommitsWhenBlocked,
@@ -25,8 +21,6 @@ pub enum Flaw {
     DecisionNotDurable,
     /// The coordinator does not log aborts, so a retried request can restart an aborted
     /// transaction.
-    ///
-    /// The coordinator logs commits, but not aborts.
     #[breaks(true_answers, atomic)]
     #[flaw(trigger = "abort_presumed", scenario = "two_phase_commit/hunted")]
     AbortNotDurable,

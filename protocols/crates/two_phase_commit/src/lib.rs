@@ -2,40 +2,36 @@
 //!
 //! # Guarantees
 //!
-//! A transaction changes something at several participants, and each can refuse. Either all of them
-//! commit it or none does (*atomic*), and none commits unless all voted yes. A participant that
-//! voted yes learns the outcome, provided that the coordinator restarts after each crash. **While
-//! the coordinator is down, such a participant is blocked**: it may neither commit nor abort, and
-//! the locks of the transaction are held. Every atomic commit protocol blocks if the network may
-//! fail as well (Skeen and Stonebraker 1983).
+//! A transaction spans several participants, any of which may refuse it. Either all of them commit or none does
+//! (*atomicity*), and none commits unless all voted yes. A participant that voted yes eventually learns the outcome,
+//! provided that the coordinator restarts after each crash. **While the coordinator is down, such a participant is
+//! blocked**: it can neither commit nor abort, and keeps holding the transaction's locks. Every atomic commit protocol
+//! can block if the network may fail as well (Skeen and Stonebraker 1983).
 //!
 //! # How it works
 //!
-//! The coordinator sends `Prepare` to all participants. A participant that can commit logs that and
-//! votes yes; from then on it is *in doubt*, and must be able to do either. If all vote yes the
-//! coordinator commits; if one votes no, or does not vote in time, it aborts. The decision is final
-//! once it is on the coordinator's disk, and then all participants are told. A participant that
-//! waits too long for the decision repeats its vote, which serves as a question.
+//! The coordinator sends `Prepare` to all participants. A participant that can commit logs this and votes yes. From
+//! then on it is *in doubt*, and must be ready for either outcome. The coordinator commits if all vote yes, and aborts
+//! if any vote is a no or times out. The decision is final once it is on the coordinator's disk, and is then sent to
+//! all participants. If the decision is overdue, a participant asks for it by repeating its vote.
 //!
-//! Abort is *presumed*: the coordinator logs nothing before it decides, so after a crash it does
-//! not know the transactions that it had not decided. Asked about one, it answers that it was
-//! aborted. So it must remember a commit until every participant has acknowledged it, and no
-//! longer.
+//! Abort is *presumed*: the coordinator logs nothing before it decides, so a crash makes it forget undecided
+//! transactions, and it reports any unknown transaction as aborted. It must therefore remember a commit until every
+//! participant has acknowledged it, but no longer.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered.
-//! No node is Byzantine. The disks of participants are as reliable as the coordinator's.
+//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. No
+//! node is Byzantine. The participants' disks are as reliable as the coordinator's.
 //!
 //! # Differences from the paper
 //!
-//! * A transaction is identified by the request that asked for it. A client may retry, and a
-//!   coordinator that had forgotten an abort would start the transaction again, though some
-//!   participants have aborted it. So aborts are logged too, before any node is told. The paper
-//!   does not log them.
-//! * `Prepare` carries the work, and a delayed copy of it would have the work done again. So a
-//!   participant also logs its no votes, and never forgets the outcome of a transaction.
-//! * There is no hierarchy of coordinators, and participants that only read vote like the others.
+//! * Aborts are also logged before they are announced. A transaction is identified by its request ID and clients may
+//!   retry, so a coordinator that had forgotten an abort would restart a transaction that some participants had already
+//!   aborted.
+//! * `Prepare` carries the work, so a delayed duplicate could cause it to be done again. A participant therefore also
+//!   logs its no votes, and never forgets a transaction's outcome.
+//! * There is no hierarchy of coordinators, and read-only participants vote like all others.
 //!
 //! # Read first
 //!
@@ -74,11 +70,11 @@ pub const COORDINATOR: NodeId = NodeId(0);
 pub struct Config {
     /// How long the coordinator waits for votes.
     pub vote_timeout: Duration,
-    /// Time after which a node that awaits an answer repeats its message.
+    /// The interval at which unanswered messages are retransmitted.
     pub retry: Duration,
-    /// Probability that a participant votes no for reasons of its own.
+    /// The probability that a participant votes no.
     pub refuse: Chance,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -145,7 +141,7 @@ impl Protocol for TwoPhaseCommit {
             (Self::Coordinator(node), Message::Acknowledge(id)) => {
                 node.on_acknowledge(cx, from, id);
             }
-            // Sent to the wrong role.
+            // Ignore messages meant for another role.
             _ => {}
         }
     }

@@ -1,4 +1,4 @@
-//! A participant: votes, and then follows the coordinator's decision.
+//! A participant, which votes and then follows the coordinator's decision.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,16 +6,15 @@ use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Timer};
 use super::{COORDINATOR, Config, TwoPhaseCommit};
 
-/// A participant.
+/// A node that votes on transactions and follows the coordinator's decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Participant {
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The transactions that it voted yes for without knowing the decision: it must be able to
-    /// commit and to abort each.
+    /// The transactions on which this participant voted yes and awaits the decision. It must be ready for either
+    /// outcome.
     pub(super) in_doubt: BTreeSet<RequestId>,
-    /// The outcomes of all other transactions that it has seen.
+    /// The outcomes of finished transactions.
     pub(super) settled: BTreeMap<RequestId, Outcome>,
 }
 
@@ -24,22 +23,22 @@ impl Participant {
         Self { config, flaw, in_doubt: BTreeSet::new(), settled: BTreeMap::new() }
     }
 
-    /// The transactions that it voted yes for without knowing the decision.
+    /// Returns the transactions on which this participant voted yes and awaits the decision.
     #[must_use]
     pub const fn in_doubt(&self) -> &BTreeSet<RequestId> {
         &self.in_doubt
     }
 
-    /// Whether it remembers a transaction.
+    /// Returns whether this participant has any record of transaction `id`.
     pub(super) fn knows(&self, id: RequestId) -> bool {
         self.in_doubt.contains(&id) || self.settled.contains_key(&id)
     }
 
-    /// The coordinator asks for a vote. The first vote is final.
+    /// Votes on a transaction. A participant never changes its vote.
     pub(super) fn on_prepare(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         match self.settled.get(&id) {
-            // A delayed copy of `Prepare`. After a commit it needs no answer: the coordinator has
-            // the yes vote.
+            // A delayed duplicate. After a commit it needs no reply, because the coordinator must have received the yes
+            // vote.
             Some(outcome) => {
                 cx.reached("asked_again");
                 if *outcome == Outcome::Aborted {
@@ -55,25 +54,25 @@ impl Participant {
             }
             None => {
                 self.in_doubt.insert(id);
-                self.promise(cx, id);
+                self.log_vote(cx, id);
             }
         }
         self.vote_yes(cx, id);
     }
 
-    /// Votes yes, and waits for the decision. A repeated vote asks for it.
+    /// Votes yes, and sets a timer to ask for the decision by voting again.
     pub(super) fn vote_yes(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         cx.send(COORDINATOR, Message::Vote { id, yes: true });
         cx.set_timer(Timer::Doubt(id), self.config.retry);
     }
 
-    /// The decision has not arrived in time.
+    /// Handles a timeout while waiting for the decision.
     pub(super) fn on_doubt(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         cx.reached("blocked_in_doubt");
         self.wait(cx, id);
     }
 
-    /// The coordinator has decided.
+    /// Applies the coordinator's decision, and acknowledges it if it is a commit.
     pub(super) fn on_decision(
         &mut self,
         cx: &mut Context<TwoPhaseCommit>,
@@ -180,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn flawed_it_decides_by_itself() {
+    fn a_flawed_participant_decides_alone() {
         for (flaw, outcome) in
             [(Flaw::AbortsWhenBlocked, "aborted"), (Flaw::CommitsWhenBlocked, "committed")]
         {

@@ -1,4 +1,6 @@
-//! The rules on which the commit rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -9,49 +11,55 @@ use super::{Coordinator, Participant, TwoPhaseCommit};
 impl Coordinator {
     /// A missing vote may be a no, so the transaction aborts.
     pub(super) fn outcome_without_vote(&self) -> Outcome {
-        let consents = self.flaw == Some(Flaw::SilenceIsConsent);
-        if consents { Outcome::Committed } else { Outcome::Aborted }
-    }
-
-    /// A decision is on disk before any node hears of it. After a crash, the coordinator takes a transaction without one
-    /// for aborted, and a retried request without one for new.
-    #[track_caller]
-    pub(super) fn log(&self, cx: &mut Context<TwoPhaseCommit>, outcome: Outcome, decided: Record) {
-        match (self.flaw, outcome) {
-            (Some(Flaw::AbortNotDurable), Outcome::Aborted) => {}
-            (Some(Flaw::DecisionNotDurable), _) => cx.write(decided),
-            _ => cx.persist(decided),
+        if self.flaw != Some(Flaw::SilenceIsConsent) {
+            Outcome::Aborted
+        } else {
+            Outcome::Committed
         }
     }
 
-    /// The coordinator remembers a commit until all participants have acknowledged it: one that missed the decision asks,
-    /// and an unknown transaction counts as aborted.
+    /// Logs a decision durably before it is announced. After a crash, the coordinator presumes that a transaction
+    /// without a logged decision has aborted, and treats a retry of its request as new.
+    #[track_caller]
+    pub(super) fn log(&self, cx: &mut Context<TwoPhaseCommit>, outcome: Outcome, decided: Record) {
+        let skips_record = self.flaw == Some(Flaw::AbortNotDurable) && outcome == Outcome::Aborted;
+        if !skips_record {
+            cx.write(decided);
+            if self.flaw != Some(Flaw::DecisionNotDurable) {
+                cx.flush();
+            }
+        }
+    }
+
+    /// Returns whether to remember a transaction until all participants have acknowledged it. A commit must be
+    /// remembered, or a participant that missed the decision would be told that it aborted.
     pub(super) fn remembers(&self, outcome: Outcome) -> bool {
         outcome == Outcome::Committed && self.flaw != Some(Flaw::ForgetsUnacknowledged)
     }
 }
 
 impl Participant {
-    /// A yes is a promise to commit even after a crash, so it is on disk before the coordinator hears of it.
+    /// Logs a yes vote durably before it is sent, because the participant must be able to commit even after a crash.
     #[track_caller]
-    pub(super) fn promise(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn log_vote(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
         cx.write(Record::Prepared(id));
         if self.flaw != Some(Flaw::VoteNotDurable) {
             cx.flush();
         }
     }
 
-    /// A participant in doubt can only ask again: other participants may have committed, or aborted.
+    /// Asks for the decision again. A participant in doubt cannot decide alone, since the others may have committed or
+    /// aborted.
     #[track_caller]
     pub(super) fn wait(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
-        match self.flaw {
-            Some(Flaw::AbortsWhenBlocked) => self.settle(cx, id, Outcome::Aborted),
-            Some(Flaw::CommitsWhenBlocked) => self.settle(cx, id, Outcome::Committed),
-            _ => self.vote_yes(cx, id),
+        if !matches!(self.flaw, Some(Flaw::AbortsWhenBlocked | Flaw::CommitsWhenBlocked)) {
+            return self.vote_yes(cx, id);
         }
+        let commits = self.flaw == Some(Flaw::CommitsWhenBlocked);
+        self.settle(cx, id, if commits { Outcome::Committed } else { Outcome::Aborted });
     }
 
-    /// A participant remembers what it has done: a delayed copy of `Prepare` would look like a new transaction.
+    /// Remembers a transaction's outcome. Otherwise a delayed duplicate of `Prepare` would look like a new transaction.
     pub(super) fn remember(&mut self, id: RequestId, outcome: Outcome) {
         self.in_doubt.remove(&id);
         if self.flaw != Some(Flaw::ForgetsWhatItDid) {

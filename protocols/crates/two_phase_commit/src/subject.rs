@@ -1,4 +1,4 @@
-//! Two-phase commit as a subject of scenarios.
+//! Declares the operations, properties and fault model that `two_phase_commit` scenarios can use.
 
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
@@ -34,7 +34,7 @@ impl Subject for AtomicCommit {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// Participants are alike if they are configured alike.
+    /// Participants with the same configuration are interchangeable.
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
         ![one, other].contains(&COORDINATOR) && cluster.config(one) == cluster.config(other)
     }

@@ -1,4 +1,4 @@
-//! Messages, timers and records. A transaction is identified by the request that asked for it.
+//! Messages, timers and disk records. A transaction is identified by its request ID.
 
 use sim_protocol_parts::prelude::*;
 
@@ -14,7 +14,7 @@ pub enum Outcome {
     Aborted,
 }
 
-/// A client's request: a transaction over these participants. It is printed in the syntax of scripts.
+/// A request for a transaction across the given participants. `Debug` prints it in script syntax.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("transaction {}", _0.iter().format(","))]
 pub struct Request(pub NodeSet);
@@ -25,7 +25,7 @@ pub enum Message {
     /// The coordinator asks a participant to vote on a transaction.
     #[debug("Prepare({_0})")]
     Prepare(RequestId),
-    /// A participant votes. A repeated yes asks for the decision.
+    /// A participant's vote. A repeated yes vote is a query for the decision.
     #[debug("Vote({id}, {})", if *yes { "yes" } else { "no" })]
     Vote {
         /// The transaction.
@@ -46,12 +46,12 @@ pub enum Message {
     Acknowledge(RequestId),
 }
 
-/// The timers of a node, one for each transaction.
+/// A per-transaction timer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// The coordinator stops waiting for votes.
     Votes(RequestId),
-    /// The coordinator repeats a commit to the participants that have not acknowledged it.
+    /// The coordinator resends a commit to the participants that have not acknowledged it.
     Acknowledgements(RequestId),
     /// The decision has not reached a participant in time.
     Doubt(RequestId),
