@@ -1,34 +1,37 @@
-//! The invariants and the liveness goal of sagas, checked against the records of all nodes.
+//! The invariants and liveness property of sagas, checked against the disk records of all nodes.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome, Record};
-use super::{Node, Saga, Sagas, Service};
+use super::{Node, Saga, SagaProtocol, Service};
 
-/// The state of the service that took this step, if a service did.
-fn service<'a, P: Sagas>(step: &Step<'a, P>) -> Option<&'a Service> {
+/// Returns the state after `step` if the node is a service.
+fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
     match step.state.map(P::saga) {
         Some(Saga::Service(service)) => Some(service),
         _ => None,
     }
 }
 
-/// Which trips have a seat at which services.
+/// Tracks which trips hold a reservation at which services.
 #[derive(Clone, Default, Hash, Debug)]
-struct Seats {
-    /// For each service its last seen incarnation, and the trips that have a seat.
-    services: BTreeMap<NodeId, (u32, BTreeSet<RequestId>)>,
-    /// The steps of trips that do not visit all services in their order.
+struct Reservations {
+    /// For each service, its last observed incarnation and the trips that hold a reservation there.
+    services: SortedMap<NodeId, (u32, SortedSet<RequestId>)>,
+    /// The steps of each trip that uses a named definition.
     steps: BTreeMap<RequestId, Vec<NodeId>>,
     /// The last seen incarnation of the coordinator.
     coordinator: u32,
 }
 
-impl Seats {
-    /// Follows the records of services, and the state that they recover after a crash. Returns the
-    /// trips whose seats changed.
-    fn see<P: Sagas>(&mut self, step: &Step<'_, P>) -> Vec<RequestId> {
-        let mut changed = Vec::new();
+impl Reservations {
+    /// Updates the reservations from the step's records, and from the recovered state after a restart. Calls
+    /// `on_change` for each trip whose reservations changed.
+    fn update<P: SagaProtocol>(
+        &mut self,
+        step: &Step<'_, P>,
+        mut on_change: impl FnMut(RequestId),
+    ) {
         for record in step.records() {
             if let Some((id, steps)) = P::steps(record) {
                 self.steps.insert(id, steps.to_vec());
@@ -37,11 +40,11 @@ impl Seats {
             match record {
                 Record::Done { id, .. } => {
                     self.of(step.node).insert(id);
-                    changed.push(id);
+                    on_change(id);
                 }
                 Record::Undone(id) => {
                     self.of(step.node).remove(&id);
-                    changed.push(id);
+                    on_change(id);
                 }
                 Record::Begun { .. } | Record::Failed { .. } | Record::Ended { .. } => {}
             }
@@ -53,30 +56,29 @@ impl Seats {
             self.steps.extend(node.kinds().map(|(id, steps)| (id, steps.to_vec())));
         }
         if let Some(service) = service(step) {
-            let (life, seats) = self.services.entry(step.node).or_default();
-            if *life != step.incarnation {
-                let found: BTreeSet<RequestId> = service.guests().collect();
-                changed.extend(seats.symmetric_difference(&found));
-                (*life, *seats) = (step.incarnation, found);
+            let (incarnation, seats) = self.services.entry(step.node).or_default();
+            if *incarnation != step.incarnation {
+                let found: SortedSet<RequestId> = service.guests().collect();
+                let changed = seats.difference(&found).merge(found.difference(seats));
+                changed.copied().for_each(on_change);
+                (*incarnation, *seats) = (step.incarnation, found);
             }
         }
-        changed
     }
 
-    fn of(&mut self, service: NodeId) -> &mut BTreeSet<RequestId> {
+    fn of(&mut self, service: NodeId) -> &mut SortedSet<RequestId> {
         &mut self.services.entry(service).or_default().1
     }
 
-    /// For each service that a trip visits, in order, whether it has a seat for it.
-    fn has(&self, id: RequestId) -> Vec<(NodeId, bool)> {
-        let has = |service: &NodeId| {
+    /// Returns the services that a trip visits, in order, each with whether it holds a reservation for the trip.
+    fn has(&self, id: RequestId) -> impl DoubleEndedIterator<Item = (NodeId, bool)> {
+        let steps = self.steps.get(&id);
+        let defined = steps.into_iter().flatten().map(move |service| {
             let seats = self.services.get(service);
             (*service, seats.is_some_and(|(_, seats)| seats.contains(&id)))
-        };
-        match self.steps.get(&id) {
-            Some(steps) => steps.iter().map(has).collect(),
-            None => self.services.keys().map(has).collect(),
-        }
+        });
+        let all = steps.is_none().then_some(&self.services).into_iter().flatten();
+        defined.chain(all.map(move |(service, (_, seats))| (*service, seats.contains(&id))))
     }
 }
 
@@ -84,15 +86,17 @@ impl Seats {
 /// trip or none does.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AllOrNothing {
-    seats: Seats,
+    seats: Reservations,
     /// The trips that have ended, and whether they are booked.
     ended: BTreeMap<RequestId, bool>,
+    /// A reusable buffer for the trips that changed in the current step.
+    changed: Vec<RequestId>,
 }
 
 impl AllOrNothing {
     fn check(&self, id: RequestId) -> Result<(), String> {
         let Some(&is_booked) = self.ended.get(&id) else { return Ok(()) };
-        match self.seats.has(id).into_iter().find(|(_, has)| *has != is_booked) {
+        match self.seats.has(id).find(|(_, has)| *has != is_booked) {
             Some((node, false)) => {
                 Err(format!("trip {id} was booked, but {node} held no reservation for it"))
             }
@@ -104,26 +108,28 @@ impl AllOrNothing {
     }
 }
 
-impl<P: Sagas> Invariant<P> for AllOrNothing {
+impl<P: SagaProtocol> Invariant<P> for AllOrNothing {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
-        let mut changed = self.seats.see(step);
+        self.seats.update(step, |id| self.changed.push(id));
         for record in step.records() {
             if let Some(Record::Ended { id, outcome }) = P::record(record) {
                 self.ended.insert(id, outcome == Outcome::Booked);
-                changed.push(id);
+                self.changed.push(id);
             }
         }
-        changed.into_iter().try_for_each(|id| self.check(id))
+        let result = self.changed.iter().try_for_each(|id| self.check(*id));
+        self.changed.clear();
+        result
     }
 }
 
 /// `done_once`: no service performs its step of a trip twice.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct DoneOnce {
-    seats: Seats,
+    seats: Reservations,
 }
 
-impl<P: Sagas> Invariant<P> for DoneOnce {
+impl<P: SagaProtocol> Invariant<P> for DoneOnce {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             if let Some(Record::Done { id, .. }) = P::record(record)
@@ -132,7 +138,7 @@ impl<P: Sagas> Invariant<P> for DoneOnce {
                 return Err(format!("{} made a second reservation for trip {id}", step.node));
             }
         }
-        self.seats.see(step);
+        self.seats.update(step, |_| {});
         Ok(())
     }
 }
@@ -140,14 +146,14 @@ impl<P: Sagas> Invariant<P> for DoneOnce {
 /// `last_first`: steps are compensated in reverse order.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LastFirst {
-    seats: Seats,
+    seats: Reservations,
 }
 
-impl<P: Sagas> Invariant<P> for LastFirst {
+impl<P: SagaProtocol> Invariant<P> for LastFirst {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             let Some(Record::Undone(id)) = P::record(record) else { continue };
-            let later = self.seats.has(id).into_iter().rev();
+            let later = self.seats.has(id).rev();
             let mut later = later.take_while(|(service, _)| *service != step.node);
             if let Some((last, _)) = later.find(|(_, has)| *has) {
                 return Err(format!(
@@ -157,7 +163,7 @@ impl<P: Sagas> Invariant<P> for LastFirst {
                 ));
             }
         }
-        self.seats.see(step);
+        self.seats.update(step, |_| {});
         Ok(())
     }
 }
@@ -167,17 +173,17 @@ impl<P: Sagas> Invariant<P> for LastFirst {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Isolated {
     days: BTreeMap<RequestId, Key>,
-    /// For each seat at a service on a full day the last trip that was rejected there.
-    preferred: BTreeMap<(NodeId, RequestId), RequestId>,
+    /// For each reservation on a sold-out day, the last trip that the service rejected while it was held.
+    rejected_while_held: BTreeMap<(NodeId, RequestId), RequestId>,
 }
 
-impl<P: Sagas> Invariant<P> for Isolated {
+impl<P: SagaProtocol> Invariant<P> for Isolated {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             match P::record(record) {
                 Some(Record::Begun { id, day }) => drop(self.days.insert(id, day)),
                 Some(Record::Undone(id)) => {
-                    if let Some(other) = self.preferred.get(&(step.node, id)) {
+                    if let Some(other) = self.rejected_while_held.get(&(step.node, id)) {
                         return Err(format!(
                             "{} rejected trip {other} as sold out, but later cancelled \
                              the reservation for trip {id}",
@@ -193,7 +199,7 @@ impl<P: Sagas> Invariant<P> for Isolated {
                 && let Some(day) = self.days.get(id)
             {
                 let guests = service.guests_on(*day).map(|guest| ((step.node, guest), *id));
-                self.preferred.extend(guests);
+                self.rejected_while_held.extend(guests);
             }
         }
         Ok(())
@@ -204,16 +210,19 @@ impl<P: Sagas> Invariant<P> for Isolated {
 /// them.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Settled {
-    seats: Seats,
-    /// The trips that have a seat at some services, but not at all.
-    partial: BTreeSet<RequestId>,
+    seats: Reservations,
+    /// The trips that hold reservations at only some of their services.
+    partial: SortedSet<RequestId>,
+    /// A reusable buffer for the trips that changed in the current step.
+    changed: Vec<RequestId>,
     since: Option<Time>,
 }
 
 impl Settled {
-    fn see<P: Sagas>(&mut self, step: &Step<'_, P>) {
-        for id in self.seats.see(step) {
-            match self.seats.has(id).iter().map(|(_, has)| has).all_equal() {
+    fn update<P: SagaProtocol>(&mut self, step: &Step<'_, P>) {
+        self.seats.update(step, |id| self.changed.push(id));
+        for id in self.changed.drain(..) {
+            match self.seats.has(id).map(|(_, has)| has).all_equal() {
                 true => self.partial.remove(&id),
                 false => self.partial.insert(id),
             };
@@ -224,7 +233,7 @@ impl Settled {
 
 impl Goal<Saga> for Settled {
     fn observe(&mut self, step: &Step<'_, Saga>) {
-        self.see(step);
+        self.update(step);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -241,13 +250,13 @@ impl Goal<Saga> for Settled {
     }
 }
 
-/// `settled`, for sagas of several kinds: at some moment every trip has a seat at all services that it visits or at none.
+/// The [`Settled`] property for nodes that support named saga definitions.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct AllSettled(Settled);
 
 impl Goal<Node> for AllSettled {
     fn observe(&mut self, step: &Step<'_, Node>) {
-        self.0.see(step);
+        self.0.update(step);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -279,8 +288,9 @@ mod tests {
         Record::Ended { id: ID, outcome }
     }
 
-    /// Lets two services start, then nodes write these records, one after another.
-    fn judged<I: Invariant<Saga> + Default>(records: &[(u32, Record)]) -> Result<(), String> {
+    /// Runs invariant `I` on a sequence of steps in which two services start and the given nodes write the given
+    /// records.
+    fn run_check<I: Invariant<Saga> + Default>(records: &[(u32, Record)]) -> Result<(), String> {
         let mut check = I::default();
         let starts = [1, 2].map(|service| (service, None));
         let wrote = records.iter().map(|(node, record)| (*node, Some(*record)));
@@ -291,13 +301,14 @@ mod tests {
 
     #[test]
     fn all_services_have_a_seat_or_none() {
-        let judged = judged::<AllOrNothing>;
+        let run_check = run_check::<AllOrNothing>;
         let (booked, sold_out) = (ended(Outcome::Booked), ended(Outcome::SoldOut));
-        assert_eq!(judged(&[(1, DONE), (2, DONE), (0, booked)]), Ok(()));
-        assert_eq!(judged(&[(1, DONE), (1, UNDONE), (0, sold_out)]), Ok(()));
-        let error = judged(&[(1, DONE), (0, booked)]).expect_err("n2 has none");
+        assert_eq!(run_check(&[(1, DONE), (2, DONE), (0, booked)]), Ok(()));
+        assert_eq!(run_check(&[(1, DONE), (1, UNDONE), (0, sold_out)]), Ok(()));
+        let error = run_check(&[(1, DONE), (0, booked)]).expect_err("n2 has no reservation");
         assert_eq!(error, "trip c1#1 was booked, but n2 held no reservation for it");
-        let error = judged(&[(0, sold_out), (1, DONE)]).expect_err("the step came after the end");
+        let error =
+            run_check(&[(0, sold_out), (1, DONE)]).expect_err("the step came after the end");
         assert_eq!(error, "trip c1#1 was rolled back, but n1 still held a reservation for it");
     }
 
@@ -319,11 +330,11 @@ mod tests {
 
     #[test]
     fn no_step_is_performed_twice_and_steps_are_undone_in_reverse_order() {
-        assert!(judged::<DoneOnce>(&[(1, DONE), (2, DONE), (1, UNDONE)]).is_ok());
-        assert!(judged::<DoneOnce>(&[(1, DONE), (1, DONE)]).is_err());
-        let judged = judged::<LastFirst>;
-        assert_eq!(judged(&[(1, DONE), (2, DONE), (2, UNDONE), (1, UNDONE)]), Ok(()));
-        let error = judged(&[(1, DONE), (2, DONE), (1, UNDONE)]).expect_err("n2 has its seat");
+        assert!(run_check::<DoneOnce>(&[(1, DONE), (2, DONE), (1, UNDONE)]).is_ok());
+        assert!(run_check::<DoneOnce>(&[(1, DONE), (1, DONE)]).is_err());
+        let run_check = run_check::<LastFirst>;
+        assert_eq!(run_check(&[(1, DONE), (2, DONE), (2, UNDONE), (1, UNDONE)]), Ok(()));
+        let error = run_check(&[(1, DONE), (2, DONE), (1, UNDONE)]).expect_err("n2 has its seat");
         assert_eq!(
             error,
             "n1 cancelled its reservation for trip c1#1 before n2 did, although steps must be \
@@ -352,12 +363,12 @@ mod tests {
     #[test]
     fn no_trip_may_stay_half_booked() {
         let mut goal = Settled::default();
-        let mut see = |me, records: &[Record]| {
+        let mut update = |me, records: &[Record]| {
             goal.observe(&step(me, &*node(me, None), &writes(records)));
             goal.met_since().is_some()
         };
-        assert!(see(1, &[]) && see(2, &[]));
-        assert!(!see(1, &[DONE]) && see(2, &[DONE]));
-        assert!(!see(2, &[UNDONE]) && see(1, &[UNDONE]));
+        assert!(update(1, &[]) && update(2, &[]));
+        assert!(!update(1, &[DONE]) && update(2, &[DONE]));
+        assert!(!update(2, &[UNDONE]) && update(1, &[UNDONE]));
     }
 }

@@ -1,29 +1,28 @@
-//! The coordinator: leads each trip from service to service, and compensates it if a step fails.
+//! The coordinator, which executes each trip's steps in order and compensates them if one fails.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Timer, Trip};
-use super::{COORDINATOR, Config, Name, Saga};
+use super::{COORDINATOR, Config, DefinitionName, Saga};
 
-/// The coordinator.
+/// The node that executes each trip's steps in order and compensates them if one fails.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator {
     config: Config,
-    /// The trips under way.
-    pub(super) trips: BTreeMap<RequestId, Progress>,
+    /// The trips in progress.
+    pub(super) trips: SortedMap<RequestId, Progress>,
     /// The outcomes of finished trips.
     pub(super) ended: Sessions<Outcome>,
     /// All services, in order.
     pub(super) services: Vec<NodeId>,
     /// The steps of each definition.
-    pub(super) definitions: BTreeMap<Name, Vec<NodeId>>,
-    /// The requests that defined something, or named no definition.
+    pub(super) definitions: SortedMap<DefinitionName, Vec<NodeId>>,
+    /// The answered requests that started no trip: definitions, and bookings with an unknown definition.
     answered: Sessions<()>,
-    /// The definition of a trip, with its steps when the trip began. A trip without one visits all services.
-    pub(super) kinds: BTreeMap<RequestId, (Name, Vec<NodeId>)>,
-    /// Its flaw, if any.
+    /// Each trip's definition, and its steps at the time the trip started. A trip without an entry visits all services.
+    pub(super) kinds: SortedMap<RequestId, (DefinitionName, Vec<NodeId>)>,
     pub(super) flaw: Option<Flaw>,
 }
 
@@ -31,13 +30,13 @@ pub struct Coordinator {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Progress {
     pub(super) day: Key,
-    /// The service whose answer is awaited.
+    /// The service that the coordinator is waiting for.
     service: NodeId,
-    /// The last service that may have received a request of this trip.
+    /// The last service that may have received a request for this trip.
     furthest: NodeId,
-    /// Timeouts in a row of this service.
+    /// The number of consecutive timeouts while waiting for `service`.
     silent: u32,
-    /// Why the trip is being compensated, if it is.
+    /// The reason for the failure, if the trip is being compensated.
     pub(super) failed: Option<Outcome>,
 }
 
@@ -55,22 +54,22 @@ impl Coordinator {
     pub(super) fn new(config: Config, flaw: Option<Flaw>, services: Vec<NodeId>) -> Self {
         Self {
             config,
-            trips: BTreeMap::new(),
+            trips: SortedMap::new(),
             ended: Sessions::default(),
             services,
-            definitions: BTreeMap::new(),
+            definitions: SortedMap::new(),
             answered: Sessions::default(),
-            kinds: BTreeMap::new(),
+            kinds: SortedMap::new(),
             flaw,
         }
     }
 
-    /// Whether a trip is under way or over.
+    /// Returns whether trip `id` is in progress or has ended.
     pub(super) fn knows(&self, id: RequestId) -> bool {
         self.trips.contains_key(&id) || self.ended.is_past(id)
     }
 
-    /// Whether a request that began no trip was answered, or its client has sent a later one.
+    /// Returns whether request `id`, or a later one from the same client, was answered without starting a trip.
     pub(super) fn has_answered(&self, id: RequestId) -> bool {
         self.answered.is_past(id)
     }
@@ -79,23 +78,23 @@ impl Coordinator {
         self.answered.remember(id, ());
     }
 
-    pub(super) fn define(&mut self, id: RequestId, name: Name, steps: Vec<NodeId>) {
+    pub(super) fn define(&mut self, id: RequestId, name: DefinitionName, steps: Vec<NodeId>) {
         self.answer(id);
         self.definitions.insert(name, steps);
     }
 
-    /// A trip is about to begin, with the steps that its definition has now.
-    pub(super) fn follow(&mut self, id: RequestId, name: Name, steps: Vec<NodeId>) {
+    /// Fixes the steps of a trip that is about to start.
+    pub(super) fn pin_steps(&mut self, id: RequestId, name: DefinitionName, steps: Vec<NodeId>) {
         self.kinds.insert(id, (name, steps));
     }
 
-    /// The trips under way that have a definition, each with its steps.
+    /// Returns the steps of each unfinished trip that uses a named definition.
     pub(super) fn kinds(&self) -> impl Iterator<Item = (RequestId, &[NodeId])> {
         self.kinds.iter().map(|(id, (_, steps))| (*id, steps.as_slice()))
     }
 
-    /// The services before and after this one in a trip.
-    fn around(&self, id: RequestId, service: NodeId) -> (Option<NodeId>, Option<NodeId>) {
+    /// Returns the services before and after `service` in the trip.
+    fn neighbours(&self, id: RequestId, service: NodeId) -> (Option<NodeId>, Option<NodeId>) {
         let steps = self.steps(id);
         let Some(place) = steps.iter().position(|step| *step == service) else {
             return (None, None);
@@ -103,12 +102,12 @@ impl Coordinator {
         (place.checked_sub(1).map(|before| steps[before]), steps.get(place + 1).copied())
     }
 
-    /// The first service of a trip, and the last one that compensates it.
+    /// Returns the trip's first service, which is also the last to be compensated.
     fn first(&self, id: RequestId) -> NodeId {
         self.steps(id).first().copied().unwrap_or(COORDINATOR)
     }
 
-    /// A client requests a trip, or retries its request.
+    /// Starts a trip, unless the request is a retry.
     pub(super) fn on_request(&mut self, cx: &mut Context<Saga>, id: RequestId, Trip(day): Trip) {
         if self.ended.is_past(id) {
             return self.ended.output(id).into_iter().for_each(|outcome| cx.reply(id, *outcome));
@@ -121,7 +120,7 @@ impl Coordinator {
         self.send_request(cx, id);
     }
 
-    /// Sends the next request of a trip to the service whose turn it is.
+    /// Asks the trip's current service to perform or undo its step.
     pub(super) fn send_request(&self, cx: &mut Context<Saga>, id: RequestId) {
         let Some(trip) = self.trips.get(&id) else { return };
         match trip.failed {
@@ -131,9 +130,9 @@ impl Coordinator {
         cx.set_timer(Timer::Silence(id), self.config.retry);
     }
 
-    /// A service has a seat: the trip goes on to the next one.
+    /// Handles a confirmed reservation by moving on to the next service.
     pub(super) fn on_done(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
-        let (_, next) = self.around(id, from);
+        let (_, next) = self.neighbours(id, from);
         let Some(trip) = self.awaited(from, id).filter(|trip| trip.failed.is_none()) else {
             return;
         };
@@ -145,16 +144,16 @@ impl Coordinator {
         self.send_request(cx, id);
     }
 
-    /// A service has no seat left.
+    /// Compensates a trip after a service reports that it is sold out.
     pub(super) fn on_full(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
         if self.awaited(from, id).is_some_and(|trip| trip.failed.is_none()) {
             self.compensate(cx, id, Outcome::SoldOut);
         }
     }
 
-    /// A service has undone its step: compensation goes on with the service before it.
+    /// Handles a confirmed cancellation by moving back to the previous service.
     pub(super) fn on_undone(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
-        let (before, _) = self.around(id, from);
+        let (before, _) = self.neighbours(id, from);
         let Some(trip) = self.awaited(from, id) else { return };
         match (trip.failed, before) {
             (Some(outcome), None) => self.end(cx, id, outcome),
@@ -166,14 +165,14 @@ impl Coordinator {
         }
     }
 
-    /// A service did not answer in time. It may have performed its step, or may do so later.
+    /// Handles a request timeout. The service may have performed its step anyway, or may still do so.
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Saga>, id: RequestId) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
         trip.silent += 1;
         let (service, is_over) = (trip.service, trip.silent >= self.config.attempts);
         if trip.failed.is_some() {
             cx.reached("undo_unanswered");
-            self.insist(cx, service, id);
+            self.retry_undo(cx, service, id);
         } else if is_over {
             cx.reached("gave_up");
             self.give_up(cx, service, id);
@@ -182,9 +181,8 @@ impl Coordinator {
         }
     }
 
-    /// Compensates a trip, from the last service that may have received a request of it back to the
-    /// first. This is final: a service may already have undone its step when its answer is lost, so
-    /// the trip cannot be resumed.
+    /// Compensates a trip in reverse order, starting at the last service that may have received a request for it. The
+    /// trip can never resume, because a service may have undone its step even if no reply arrives.
     pub(super) fn compensate(&mut self, cx: &mut Context<Saga>, id: RequestId, outcome: Outcome) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
         cx.reached("went_back");
@@ -207,7 +205,7 @@ impl Coordinator {
         self.ended.remember(id, outcome);
     }
 
-    /// The trip, if it awaits an answer of this service.
+    /// Returns the trip's progress if it is waiting for a reply from `from`.
     fn awaited(&mut self, from: NodeId, id: RequestId) -> Option<&mut Progress> {
         self.trips.get_mut(&id).filter(|trip| trip.service == from)
     }
@@ -261,9 +259,9 @@ mod tests {
         let mut node = coordinator(None);
         let begins = ["write Begun(c1#1, x)", "flush", "-> n1 Do(c1#1, x)", RETRY];
         assert_eq!(node.asked(1, Trip(X)), begins);
-        assert!(node.asked(1, Trip(X)).is_empty(), "it is under way");
+        assert!(node.asked(1, Trip(X)).is_empty(), "the request is in progress");
         assert_eq!(node.hears(1, Message::Done(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
-        assert!(node.hears(1, Message::Done(ID)).is_empty(), "a copy");
+        assert!(node.hears(1, Message::Done(ID)).is_empty(), "a duplicate");
         let ends = ["cancel Silence(c1#1)", "write Ended(c1#1, booked)", "flush", "=> c1#1 booked"];
         assert_eq!(node.hears(2, Message::Done(ID)), ends);
         assert_eq!(node.asked(1, Trip(X)), ["=> c1#1 booked"]);

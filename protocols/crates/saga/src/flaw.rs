@@ -1,8 +1,8 @@
-//! The flaws that sagas can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: skips_who_is_silent }`.
+/// A known bug, switched on by a setting such as `config: { flaw: skips_who_is_silent }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "saga/swarm")]
 #[non_exhaustive]
@@ -17,22 +17,20 @@ pub enum Flaw {
     #[flaw(trigger = "undo_unanswered", scenario = "saga/lossy")]
     GivesUpUndoing,
     /// All steps are compensated at once, so an earlier one may be undone before a later one.
-    ///
-    /// All services are told to undo their steps at the same time.
     #[breaks(last_first)]
     #[flaw(trigger = "went_back", scenario = "saga/busy")]
     UndoesAllAtOnce,
     /// A restarted coordinator forgets the trips that were in progress, and never completes or
     /// rolls back their bookings.
     ///
-    /// The coordinator begins a trip before that is on disk.
+    /// The coordinator starts a trip without first syncing its record.
     #[breaks(settled, last_first)]
     #[flaw(trigger = "began_again", scenario = "saga/crashes")]
     BeginsUnwritten,
     /// A restarted coordinator resumes a trip that it was compensating, while a service is still
     /// undoing its step.
     ///
-    /// The coordinator begins to compensate a trip before that is on disk.
+    /// The coordinator starts compensating without first syncing the record of the failure.
     #[breaks(all_or_nothing, last_first)]
     #[flaw(trigger = "began_again", scenario = "saga/crashes")]
     FailsUnwritten,
@@ -48,14 +46,10 @@ pub enum Flaw {
     #[flaw(trigger = "service_back", scenario = "saga/crashes")]
     DoneUnwritten,
     /// A service performs its step again when it receives a duplicate request.
-    ///
-    /// A service performs its step again when a request is repeated.
     #[breaks(done_once)]
     #[flaw(trigger = "done_before", scenario = "saga/lossy")]
     DoesItTwice,
     /// A delayed request makes a service perform a step that was already compensated.
-    ///
-    /// A service performs a step that it was told to undo before the request arrived.
     #[breaks(all_or_nothing, last_first, settled)]
     #[flaw(trigger = "came_too_late", scenario = "saga/lossy")]
     ForgetsWhatItUndid,

@@ -1,4 +1,4 @@
-//! Several kinds of sagas: a definition names the steps of one, and a request names the definition.
+//! Named saga definitions. A definition lists the steps of a saga, and a booking refers to it by name.
 
 use sim_core::context::Lift;
 use sim_protocol_parts::prelude::*;
@@ -8,35 +8,35 @@ use super::{COORDINATOR, Config, Message, Outcome, Record, Saga, Timer, Trip};
 /// The name of a definition.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{_0}")]
-pub struct Name(pub String);
+pub struct DefinitionName(pub String);
 
 /// A client's request.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
-    /// A trip with a seat at every service, in the order of the nodes.
+    /// Books a seat at every service, in node order.
     #[debug("{_0:?}")]
     Book(Trip),
-    /// A trip with the steps of this definition.
+    /// Books a trip using the named definition.
     #[debug("{_0:?} as {_1:?}")]
-    BookAs(Trip, Name),
-    /// Defines the steps of a kind of sagas: a seat at each of these services, in this order. Trips that are under way
-    /// keep the steps with which they began.
+    BookAs(Trip, DefinitionName),
+    /// Defines a saga that books a seat at each of these services, in order. Trips in progress keep their original
+    /// steps.
     #[debug("define {_0:?} {}", _1.iter().format(","))]
-    Define(Name, Vec<NodeId>),
+    Define(DefinitionName, Vec<NodeId>),
 }
 
 /// The reply to a client.
 #[derive(Clone, Copy, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
-    /// The trip is over.
+    /// The trip's saga has ended with this outcome.
     #[debug("{_0:?}")]
     Ended(Outcome),
-    /// The definition is on disk.
+    /// The definition has been stored durably.
     #[debug("defined")]
     Defined,
-    /// There is no definition of this name.
+    /// No definition has the requested name.
     #[debug("unknown")]
     Unknown,
 }
@@ -45,40 +45,40 @@ pub enum Reply {
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
 pub enum Entry {
-    /// A record of a saga, whatever its kind.
+    /// A record of a saga's progress.
     #[debug("{_0:?}")]
     Saga(Record),
-    /// A definition.
+    /// A new or updated definition.
     #[debug("Defined({_0}, {_1:?}, {})", _2.iter().format(","))]
-    Defined(RequestId, Name, Vec<NodeId>),
-    /// A request that named no definition. A delayed copy of it begins no trip either.
+    Defined(RequestId, DefinitionName, Vec<NodeId>),
+    /// A booking that named an unknown definition. It is logged so that a delayed duplicate is also rejected.
     #[debug("Unknown({_0})")]
     Unknown(RequestId),
-    /// A trip that is about to begin, with its definition and the steps of that.
+    /// The definition and steps of a trip that is about to start.
     #[debug("Steps({_0}, {_1:?}, {})", _2.iter().format(","))]
-    Steps(RequestId, Name, Vec<NodeId>),
+    Steps(RequestId, DefinitionName, Vec<NodeId>),
 }
 
-/// A node that runs several kinds of sagas.
+/// A saga node that also supports named definitions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Node(pub(super) Saga);
 
-/// A protocol that runs sagas, as the invariants see it.
-pub trait Sagas: Protocol<Message = Message> {
-    /// The coordinator or the service.
+/// Gives the invariants uniform access to [`Saga`] and [`Node`].
+pub trait SagaProtocol: Protocol<Message = Message> {
+    /// Returns the underlying coordinator or service.
     fn saga(&self) -> &Saga;
 
-    /// The record of a saga.
+    /// Extracts the saga record from `record`, if it contains one.
     fn record(record: &Self::Record) -> Option<Record>;
 
-    /// The steps of a trip that is about to begin, unless it visits all services in their order.
+    /// Extracts a new trip's steps from `record`. Trips that use the default steps have no such record.
     fn steps(record: &Self::Record) -> Option<(RequestId, &[NodeId])> {
         let _ = record;
         None
     }
 }
 
-impl Sagas for Saga {
+impl SagaProtocol for Saga {
     fn saga(&self) -> &Saga {
         self
     }
@@ -88,7 +88,7 @@ impl Sagas for Saga {
     }
 }
 
-impl Sagas for Node {
+impl SagaProtocol for Node {
     fn saga(&self) -> &Saga {
         &self.0
     }
@@ -108,10 +108,10 @@ impl Sagas for Node {
     }
 }
 
-/// The effects of a saga become those of the node.
-struct Outward;
+/// Converts the effects of the inner [`Saga`] to effects of [`Node`].
+struct SagaAdapter;
 
-impl Lift<Saga> for Outward {
+impl Lift<Saga> for SagaAdapter {
     type Outer = Node;
 
     fn message(&mut self, message: Message) -> Message {
@@ -152,7 +152,7 @@ impl Protocol for Node {
                     node.define(id, name, steps);
                 }
                 (Saga::Coordinator(node), Entry::Steps(id, name, steps)) => {
-                    node.follow(id, name, steps);
+                    node.pin_steps(id, name, steps);
                 }
                 (Saga::Coordinator(node), Entry::Unknown(id)) => node.answer(id),
                 (Saga::Service(_), _) => {}
@@ -161,15 +161,15 @@ impl Protocol for Node {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        cx.within(&mut Outward, |cx| self.0.on_start(cx));
+        cx.within(&mut SagaAdapter, |cx| self.0.on_start(cx));
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
-        cx.within(&mut Outward, |cx| self.0.on_message(cx, from, message));
+        cx.within(&mut SagaAdapter, |cx| self.0.on_message(cx, from, message));
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
-        cx.within(&mut Outward, |cx| self.0.on_timer(cx, timer));
+        cx.within(&mut SagaAdapter, |cx| self.0.on_timer(cx, timer));
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -178,7 +178,7 @@ impl Protocol for Node {
         };
         let trip = match request {
             Request::Book(trip) => trip,
-            // A retry: the trip has its steps.
+            // This is a retry, so the trip's steps are already fixed.
             Request::BookAs(trip, _) if node.knows(id) => trip,
             Request::BookAs(..) if node.has_answered(id) => return cx.reply(id, Reply::Unknown),
             Request::BookAs(trip, name) => {
@@ -187,9 +187,9 @@ impl Protocol for Node {
                     node.answer(id);
                     return cx.reply(id, Reply::Unknown);
                 };
-                // The record that the trip has begun follows, and both are flushed together.
+                // This record is flushed together with the `Begun` record that follows.
                 cx.write(Entry::Steps(id, name.clone(), steps.clone()));
-                node.follow(id, name, steps);
+                node.pin_steps(id, name, steps);
                 trip
             }
             Request::Define(name, steps) => {
@@ -200,7 +200,7 @@ impl Protocol for Node {
                 return cx.reply(id, Reply::Defined);
             }
         };
-        cx.within(&mut Outward, |cx| self.0.on_request(cx, id, trip));
+        cx.within(&mut SagaAdapter, |cx| self.0.on_request(cx, id, trip));
     }
 
     fn kind(message: &Message) -> Kind {
@@ -212,8 +212,8 @@ impl Protocol for Node {
     }
 }
 
-/// The hash of a run includes requests, replies and records. Those of a saga without a definition have the same hashes as
-/// before there were any.
+/// Requests, replies and records are part of a run's fingerprint. Variants that wrap a plain [`Saga`] value hash like
+/// that value, so runs without definitions keep their fingerprints.
 impl Hash for Request {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {
@@ -252,8 +252,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{Alone, request};
 
-    fn name() -> Name {
-        Name("tour".into())
+    fn name() -> DefinitionName {
+        DefinitionName("tour".into())
     }
 
     fn define(node: &mut Alone<Node>, number: u32, steps: &[u32]) -> Vec<String> {
@@ -261,7 +261,7 @@ mod tests {
         node.asked(number, Request::Define(name(), steps))
     }
 
-    /// The coordinator of three services, after it was told that a tour visits the third and then the first.
+    /// Returns a coordinator of three services, with `tour` defined to visit the third and then the first.
     fn coordinator() -> Alone<Node> {
         let mut node = Alone::new(0, 4, Config::default());
         let defined = ["write Defined(c1#1, tour, n3,n1)", "flush", "=> c1#1 defined"];
@@ -285,7 +285,7 @@ mod tests {
         assert_eq!(sent(node.hears(1, Message::Undone(id))), ["-> n3 Undo(c1#2)"]);
         let ends = node.hears(3, Message::Undone(id));
         assert_eq!(ends.last(), Some(&"=> c1#2 sold_out".to_owned()));
-        let other = node.asked(3, Request::BookAs(Trip(X), Name("walk".into())));
+        let other = node.asked(3, Request::BookAs(Trip(X), DefinitionName("walk".into())));
         assert_eq!(other, ["write Unknown(c1#3)", "flush", "=> c1#3 unknown"]);
         assert_eq!(sent(node.asked(4, Request::Book(Trip(X)))), ["-> n1 Do(c1#4, x)"]);
     }

@@ -1,42 +1,39 @@
-//! Sagas: long transactions that hold no locks; when a step fails, the finished ones are
-//! compensated (Garcia-Molina and Salem 1987).
+//! Sagas: long-running transactions that hold no locks, and compensate their completed steps if a later one fails
+//! (Garcia-Molina and Salem 1987).
 //!
 //! # Guarantees
 //!
-//! A trip is booked at one service after another. In the end it is booked at all of them or at
-//! none, even if nodes crash and messages are lost, and each service performs its step once. Steps
-//! are compensated in reverse order.
+//! A trip is booked at one service after another. Eventually it is booked at all of them or at none, even if nodes
+//! crash and messages are lost. Each service performs its step at most once, and steps are compensated in reverse
+//! order.
 //!
-//! Sagas do **not** isolate: the seats of a trip are taken while it is under way, so another client
-//! may be told that a day is full because of a trip that is compensated later. That is the price of
-//! holding no locks.
+//! Sagas do **not** provide isolation. A trip in progress occupies its seats, so another client may find a day sold out
+//! because of a trip that is later compensated. That is the price of holding no locks.
 //!
 //! # How it works
 //!
-//! The coordinator sends a request to one service after another. If a service has no seat, or does
-//! not answer for too long, the coordinator compensates the trip: from this service back to the
-//! first, each undoes its step. A service that did not answer may have performed its step
-//! nevertheless, or may perform it later, when a delayed copy of the request arrives. So it is told
-//! to undo the step too, and a service remembers each trip that it was told to undo, even if the
-//! request for it has not arrived yet.
+//! The coordinator calls the services in order. If one is sold out or times out, the coordinator compensates the trip:
+//! each service undoes its step, from the failed one back to the first. A service that timed out may have performed its
+//! step anyway, or may do so when a delayed request arrives. It is therefore compensated too, and services remember
+//! every cancellation, even for a booking that they have not yet received.
 //!
-//! The coordinator logs that a trip has begun, that it is being compensated, and its outcome, but
-//! not how far it is. After a crash it starts again at the first service, and services that have
-//! performed their step confirm it once more; or it compensates from the last service.
+//! The coordinator logs the start of a trip, the start of compensation and the outcome, but not the individual steps.
+//! After a crash it starts again at the first service, and services that have already performed their step confirm it
+//! again. Interrupted compensation restarts at the last service.
 //!
-//! A definition names the services of one kind of trips, and their order. The coordinator logs it, and logs the steps of
-//! each such trip before that begins: they stay the same when the kind is defined anew. A request without a definition
-//! visits all services.
+//! A *definition* is a named, ordered list of services. The coordinator logs each definition, and logs a trip's steps
+//! before starting it, so redefining a saga does not affect trips in progress. A booking without a definition visits
+//! all services.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered.
-//! No node is Byzantine. A service can undo each of its steps at any later time.
+//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. No
+//! node is Byzantine. A service can undo any of its steps at any later time.
 //!
 //! # Differences from the paper
 //!
-//! * There a saga belongs to one client of one database, which keeps its log. Here services are
-//!   separate nodes, and each keeps a record of the steps that it has performed.
+//! * In the paper, a saga belongs to one client of a single database, which keeps its log. Here services are separate
+//!   nodes, and each records the steps that it has performed.
 //! * There are no save points: compensation goes back to the beginning.
 //!
 //! # Read first
@@ -60,8 +57,8 @@ use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{AllOrNothing, AllSettled, DoneOnce, Isolated, LastFirst, Settled};
 pub use self::coordinator::Coordinator;
-pub use self::kinds::{Entry, Name, Node, Reply, Request, Sagas};
-pub use self::released::Flaw;
+pub use self::kinds::{DefinitionName, Entry, Node, Reply, Request, SagaProtocol};
+pub use self::released::{Flaw, Name, Sagas};
 pub use self::service::Service;
 pub use self::subject::{KindsOfTrips, Trips};
 pub use self::wire::{Message, Outcome, Record, Timer, Trip};
@@ -76,13 +73,13 @@ pub const COORDINATOR: NodeId = NodeId(0);
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// Time after which the coordinator repeats a request to a service.
+    /// How long the coordinator waits for a service before retrying.
     pub retry: Duration,
-    /// Unanswered requests to one service after which a trip is given up.
+    /// The number of unanswered requests to one service after which the coordinator gives up on a trip.
     pub attempts: u32,
-    /// Seats per day and service.
+    /// The number of seats that each service has per day.
     pub seats: usize,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -95,7 +92,7 @@ impl Default for Config {
 /// A node: the coordinator or a service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Saga {
-    /// Leads trips from service to service.
+    /// Executes and compensates the steps of each trip.
     Coordinator(Coordinator),
     /// Performs one step of each trip.
     Service(Service),
@@ -144,7 +141,7 @@ impl Protocol for Saga {
             (Self::Coordinator(node), Message::Done(id)) => node.on_done(cx, from, id),
             (Self::Coordinator(node), Message::Full(id)) => node.on_full(cx, from, id),
             (Self::Coordinator(node), Message::Undone(id)) => node.on_undone(cx, from, id),
-            // Sent to the wrong role.
+            // Ignore messages meant for another role.
             _ => {}
         }
     }

@@ -1,4 +1,6 @@
-//! The rules on which a saga rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,49 +9,52 @@ use super::wire::{Message, Outcome, Record};
 use super::{Coordinator, Saga, Service};
 
 impl Coordinator {
-    /// The coordinator does what is on its disk: after a crash, it must finish or compensate each trip that it has begun,
-    /// must not resume one that services are undoing, and must not begin one again whose client has the reply.
+    /// Syncs a record before the coordinator acts on it. After a crash, the coordinator must finish or compensate every
+    /// trip that it started, must not resume one that is being compensated, and must not rerun one that it has
+    /// answered.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Saga>, record: Record) {
-        let forgets = match record {
+        cx.write(record);
+        let skips_sync = match record {
             Record::Begun { .. } => self.flaw == Some(Flaw::BeginsUnwritten),
             Record::Failed { .. } => self.flaw == Some(Flaw::FailsUnwritten),
             Record::Ended { .. } => self.flaw == Some(Flaw::EndsUnwritten),
             Record::Done { .. } | Record::Undone(_) => false,
         };
-        cx.write(record);
-        if !forgets {
+        if !skips_sync {
             cx.flush();
         }
     }
 
-    /// The services of a trip, in order. It keeps the steps with which it began, whatever its definition is now.
+    /// Returns the trip's services in order. A trip keeps its original steps even if its definition changes.
     pub(super) fn steps(&self, id: RequestId) -> &[NodeId] {
         let Some((name, steps)) = self.kinds.get(&id) else { return &self.services };
-        let is_new = self.flaw == Some(Flaw::FollowsNewDefinitions);
-        if is_new { &self.definitions[name] } else { steps }
+        if self.flaw != Some(Flaw::FollowsNewDefinitions) { steps } else { &self.definitions[name] }
     }
 
-    /// Steps are undone one after another, the last one first: an earlier step may be what a later one depends on.
+    /// Asks one service to undo its step. Steps are undone one at a time in reverse order, because a later step may
+    /// depend on an earlier one.
     #[track_caller]
     pub(super) fn send_undo(&self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
-        match self.flaw {
-            Some(Flaw::UndoesAllAtOnce) => cx.broadcast(Message::Undo(id)),
-            _ => cx.send(service, Message::Undo(id)),
+        if self.flaw != Some(Flaw::UndoesAllAtOnce) {
+            cx.send(service, Message::Undo(id));
+        } else {
+            cx.broadcast(Message::Undo(id));
         }
     }
 
-    /// A service is told to undo its step until it answers: it would keep the seat for ever.
+    /// Retries a compensation until the service confirms it. Otherwise the seat could stay reserved forever.
     #[track_caller]
-    pub(super) fn insist(&mut self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
-        match self.flaw {
-            Some(Flaw::GivesUpUndoing) => self.on_undone(cx, service, id),
-            _ => self.send_request(cx, id),
+    pub(super) fn retry_undo(&mut self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
+        if self.flaw != Some(Flaw::GivesUpUndoing) {
+            self.send_request(cx, id);
+        } else {
+            self.on_undone(cx, service, id);
         }
     }
 
-    /// Compensates a trip whose present service is silent. That one is undone too: it may have performed its step, and only
-    /// its answer was lost.
+    /// Compensates a trip whose current service is unresponsive. That service is included, because it may have
+    /// performed its step and only the reply was lost.
     #[track_caller]
     pub(super) fn give_up(&mut self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
         self.compensate(cx, id, Outcome::GivenUp);
@@ -60,12 +65,12 @@ impl Coordinator {
 }
 
 impl Service {
-    /// A service performs its step once, however often the request arrives.
+    /// Returns whether the step has already been performed, so that duplicate requests have no effect.
     pub(super) fn has_done(&self, id: RequestId) -> bool {
         self.seats.contains_key(&id) && self.flaw != Some(Flaw::DoesItTwice)
     }
 
-    /// The coordinator counts on a confirmed seat even after a crash of this service.
+    /// Syncs a reservation before it is confirmed, because the coordinator relies on it even if this service crashes.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Saga>, done: Record) {
         cx.write(done);
@@ -74,7 +79,7 @@ impl Service {
         }
     }
 
-    /// A service remembers what it has undone: a delayed request would take a seat for a trip that is over.
+    /// Cancels a reservation and remembers the cancellation, so that a delayed request cannot reserve the seat again.
     pub(super) fn undo(&mut self, id: RequestId) {
         self.seats.remove(&id);
         if self.flaw != Some(Flaw::ForgetsWhatItUndid) {

@@ -1,4 +1,4 @@
-//! A service: performs one step of each trip, and can undo it.
+//! A service, which performs one step of each trip and can undo it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,35 +6,33 @@ use super::flaw::Flaw;
 use super::wire::{Message, Record};
 use super::{COORDINATOR, Config, Saga};
 
-/// A service. It keeps its own record of what it has done, because no other node has one.
+/// A node that reserves seats. It logs its own steps, because the coordinator does not.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Service {
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The trips that have a seat, and its day.
-    pub(super) seats: BTreeMap<RequestId, Key>,
+    /// The day of each trip's reservation.
+    pub(super) seats: SortedMap<RequestId, Key>,
     /// The trips that were undone. Delayed requests for them are ignored.
     pub(super) undone: BTreeSet<RequestId>,
 }
 
 impl Service {
     pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, seats: BTreeMap::new(), undone: BTreeSet::new() }
+        Self { config, flaw, seats: SortedMap::new(), undone: BTreeSet::new() }
     }
 
-    /// The trips that have a seat.
+    /// Returns the trips that hold a reservation.
     pub fn guests(&self) -> impl Iterator<Item = RequestId> {
         self.seats.keys().copied()
     }
 
-    /// The trips that have a seat on this day.
+    /// Returns the trips that hold a reservation on `day`.
     pub fn guests_on(&self, day: Key) -> impl Iterator<Item = RequestId> {
         self.seats.iter().filter(move |(_, other)| **other == day).map(|(id, _)| *id)
     }
 
-    /// The coordinator requests a seat. The request may be a copy, or arrive after the trip was
-    /// undone.
+    /// Handles a reservation request, which may be a duplicate or may arrive after the trip was cancelled.
     pub(super) fn on_do(&mut self, cx: &mut Context<Saga>, id: RequestId, day: Key) {
         if self.undone.contains(&id) {
             return cx.reached("came_too_late");
@@ -52,7 +50,7 @@ impl Service {
         cx.send(COORDINATOR, Message::Done(id));
     }
 
-    /// The coordinator compensates a trip, whose request may not have arrived here yet.
+    /// Cancels a trip's reservation. The reservation request may not have arrived yet.
     pub(super) fn on_undo(&mut self, cx: &mut Context<Saga>, id: RequestId) {
         if !self.undone.contains(&id) {
             if !self.seats.contains_key(&id) {
@@ -91,7 +89,7 @@ mod tests {
         testing::node(1, flaw)
     }
 
-    fn wants(node: &mut Alone<Saga>, id: RequestId) -> Vec<String> {
+    fn reserve(node: &mut Alone<Saga>, id: RequestId) -> Vec<String> {
         node.hears(0, Message::Do { id, day: X })
     }
 
@@ -99,23 +97,23 @@ mod tests {
     fn each_trip_gets_one_seat_while_there_are_any() {
         let mut node = service(None);
         let id = |client| RequestId { client: ClientId(client), number: 1 };
-        assert_eq!(wants(&mut node, ID), ["write Done(c1#1, x)", "flush", "-> n0 Done(c1#1)"]);
-        assert_eq!(wants(&mut node, ID), ["reached done_before", "-> n0 Done(c1#1)"]);
-        wants(&mut node, id(1));
-        wants(&mut node, id(2));
-        assert_eq!(wants(&mut node, id(3)), ["-> n0 Full(c4#1)"]);
+        assert_eq!(reserve(&mut node, ID), ["write Done(c1#1, x)", "flush", "-> n0 Done(c1#1)"]);
+        assert_eq!(reserve(&mut node, ID), ["reached done_before", "-> n0 Done(c1#1)"]);
+        reserve(&mut node, id(1));
+        reserve(&mut node, id(2));
+        assert_eq!(reserve(&mut node, id(3)), ["-> n0 Full(c4#1)"]);
         let undone = node.hears(0, Message::Undo(ID));
         assert_eq!(undone, ["write Undone(c1#1)", "flush", "-> n0 Undone(c1#1)"]);
-        assert_eq!(wants(&mut node, id(3)).last(), Some(&"-> n0 Done(c4#1)".to_owned()));
+        assert_eq!(reserve(&mut node, id(3)).last(), Some(&"-> n0 Done(c4#1)".to_owned()));
     }
 
     #[test]
     fn a_request_that_arrives_after_its_trip_was_undone_is_ignored() {
         let mut node = service(None);
         assert_eq!(node.hears(0, Message::Undo(ID))[0], "reached undone_unseen");
-        assert_eq!(wants(&mut node, ID), ["reached came_too_late"]);
+        assert_eq!(reserve(&mut node, ID), ["reached came_too_late"]);
         let mut flawed = service(Some(Flaw::ForgetsWhatItUndid));
         flawed.hears(0, Message::Undo(ID));
-        assert_eq!(wants(&mut flawed, ID)[0], "write Done(c1#1, x)");
+        assert_eq!(reserve(&mut flawed, ID)[0], "write Done(c1#1, x)");
     }
 }

@@ -1,4 +1,4 @@
-//! Sagas as a subject of scenarios: trips with a seat at every service.
+//! Declares the operations, properties and fault model that `saga` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::{Durable, StateIsDurable, Timers, TimersAreSet};
@@ -11,11 +11,11 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Timer, Trip};
 use super::{
-    AllOrNothing, AllSettled, COORDINATOR, Config, DoneOnce, Isolated, LastFirst, Name, Node,
-    Reply, Request, Saga, Sagas, Settled,
+    AllOrNothing, AllSettled, COORDINATOR, Config, DefinitionName, DoneOnce, Isolated, LastFirst,
+    Node, Reply, Request, Saga, SagaProtocol, Settled,
 };
 
-/// Trips that are booked at one service after another, in the order of the nodes.
+/// Sagas that book a trip at every service, in node order.
 #[derive(Clone, Copy, Debug)]
 pub struct Trips;
 
@@ -56,7 +56,7 @@ impl Subject for Trips {
     }
 }
 
-/// Trips of several kinds: each definition names the services that a trip visits, and their order.
+/// Sagas with named definitions, each of which lists the services that a trip visits.
 #[derive(Clone, Copy, Debug)]
 pub struct KindsOfTrips;
 
@@ -101,7 +101,7 @@ impl Subject for KindsOfTrips {
     }
 }
 
-/// Replies that no property judges, each with the reason.
+/// The operations whose replies no property checks, each with the reason.
 const UNJUDGED: &[Point] = &[
     point(
         "book",
@@ -119,11 +119,12 @@ fn trip(scope: Scope, draw: &mut Draw) -> Trip {
     Trip(Key(below(scope.keys, draw)))
 }
 
-fn name(draw: &mut Draw) -> Name {
-    Name(format!("kind{}", 1 + draw.below(3)))
+fn name(draw: &mut Draw) -> DefinitionName {
+    DefinitionName(format!("kind{}", 1 + draw.below(3)))
 }
 
-/// A random request. There are three definitions, each of some services in some order.
+/// Generates a random request. A definition has one of three names, and a random subset of the services in random
+/// order.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
     match KindsOfTrips::OPERATIONS.names[operation] {
         "book" => Request::Book(trip(scope, draw)),
@@ -135,20 +136,20 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Reques
             let count = 1 + draw.below(services.len() as u64);
             for _ in 0..count {
                 let at = draw.below(services.len() as u64);
-                steps.push(services.remove(usize::try_from(at).expect("an index")));
+                steps.push(services.remove(usize::try_from(at).expect("the index fits in usize")));
             }
             Request::Define(name, steps)
         }
     }
 }
 
-/// A request as a script writes it.
+/// Parses a request in a client script.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     const HELP: &str = "write `book x`, `book x as sale` or `define sale A,B`";
     match *text.split_whitespace().collect::<Vec<_>>().as_slice() {
         ["book", day] => Ok(Request::Book(Trip(parse_key(day)?))),
         ["book", day, "as", name] => {
-            Ok(Request::BookAs(Trip(parse_key(day)?), Name(name.to_owned())))
+            Ok(Request::BookAs(Trip(parse_key(day)?), DefinitionName(name.to_owned())))
         }
         ["define", name, steps] => {
             let mut services = Vec::new();
@@ -163,7 +164,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
                     service => services.push(service),
                 }
             }
-            Ok(Request::Define(Name(name.to_owned()), services))
+            Ok(Request::Define(DefinitionName(name.to_owned()), services))
         }
         _ => Err(HELP.into()),
     }
@@ -198,7 +199,7 @@ const POINTS: &[Point] = &[
 
 const fn properties<S, G>() -> [Property<S>; 7]
 where
-    S: Subject<Protocol: Sagas + Durable + Timers>,
+    S: Subject<Protocol: SagaProtocol + Durable + Timers>,
     G: Goal<S::Protocol> + Default + 'static,
 {
     [
@@ -227,8 +228,8 @@ mod tests {
         assert_eq!(parsed("book k7"), Ok("book k7".into()));
         assert!(parsed("book").is_err() && parsed("cancel x").is_err());
         for outcome in ["booked", "sold_out", "given_up"] {
-            let told = (Trips::OPERATIONS.parse_told)(outcome).expect("one of them");
-            assert_eq!(format!("{told:?}"), outcome);
+            let parsed_outcome = (Trips::OPERATIONS.parse_told)(outcome).expect("a valid outcome");
+            assert_eq!(format!("{parsed_outcome:?}"), outcome);
         }
     }
 }

@@ -1,8 +1,8 @@
-//! Messages, timers and records. A trip is identified by the request that asked for it.
+//! Messages, timers and disk records. A trip is identified by its request ID.
 
 use sim_protocol_parts::prelude::*;
 
-/// A client's request: a trip on this day, with a seat at every service.
+/// A request to reserve a seat at every service on the given day.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("book {_0:?}")]
 pub struct Trip(pub Key);
@@ -10,7 +10,7 @@ pub struct Trip(pub Key);
 /// The outcome of a trip, which is also the reply to its client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Outcome {
-    /// Every service has a seat for it.
+    /// Every service has reserved a seat.
     #[debug("booked")]
     Booked,
     /// A service had no seat left, and the trip was compensated.
@@ -32,7 +32,7 @@ pub enum Message {
         /// The day of the trip.
         day: Key,
     },
-    /// The service has a seat for the trip.
+    /// The service has reserved a seat for the trip.
     #[debug("Done({_0})")]
     Done(RequestId),
     /// The service has no seat left.
@@ -41,7 +41,7 @@ pub enum Message {
     /// The coordinator compensates the trip.
     #[debug("Undo({_0})")]
     Undo(RequestId),
-    /// The service has no seat for the trip, and will never take one.
+    /// The service holds no reservation for the trip, and will never make one.
     #[debug("Undone({_0})")]
     Undone(RequestId),
 }
@@ -49,7 +49,7 @@ pub enum Message {
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The awaited service of this trip did not answer the coordinator in time.
+    /// The coordinator's current request for this trip has timed out.
     Silence(RequestId),
 }
 
@@ -64,23 +64,23 @@ pub enum Record {
         /// The day of the trip.
         day: Key,
     },
-    /// The coordinator compensates a trip.
+    /// The coordinator has started to compensate a trip.
     #[debug("Failed({id}, {outcome:?})")]
     Failed {
         /// The trip.
         id: RequestId,
-        /// The reason.
+        /// The reason for the failure.
         outcome: Outcome,
     },
-    /// A trip is over.
+    /// A trip's saga has ended.
     #[debug("Ended({id}, {outcome:?})")]
     Ended {
         /// The trip.
         id: RequestId,
-        /// Its outcome.
+        /// The outcome reported to the client.
         outcome: Outcome,
     },
-    /// A service has taken a seat.
+    /// A service has reserved a seat.
     #[debug("Done({id}, {day:?})")]
     Done {
         /// The trip.
