@@ -1,33 +1,32 @@
-//! The circuit breaker: the results of recent calls decide whether another one is made.
+//! The circuit breaker, which uses the results of recent calls to decide whether to allow the next one.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Config, Shielded};
+use super::{Config, PaymentNode};
 
-/// Lets calls through, or rejects them.
+/// A circuit breaker, which admits or rejects each call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Breaker {
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
     circuit: Circuit,
-    /// How often the circuit has changed.
+    /// The number of state transitions so far.
     changes: u32,
 }
 
 /// The state of a circuit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Circuit {
-    /// Calls are let through. So many in a row have failed.
+    /// Calls are allowed. Holds the number of consecutive failures.
     Closed(u32),
-    /// Calls are rejected, since this time of the caller's clock.
+    /// Calls are rejected. Holds the time at which the circuit opened, on the caller's clock.
     Open(Time),
     /// A single call is in flight, to probe the service.
     HalfOpen,
 }
 
-/// The permission for a call: how often the circuit had changed before it.
+/// Permission to make a call. It records the breaker's transition count, so that stale results can be recognised.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Permit(u32);
 
@@ -42,8 +41,8 @@ impl Breaker {
         self.circuit
     }
 
-    /// Lets a call through, or rejects it.
-    pub(super) fn admit(&mut self, cx: &mut Context<Shielded>) -> Option<Permit> {
+    /// Returns a permit if a call is allowed now.
+    pub(super) fn admit(&mut self, cx: &mut Context<PaymentNode>) -> Option<Permit> {
         match self.circuit {
             Circuit::Closed(_) => {}
             Circuit::Open(since) if self.clock(cx) >= since.saturating_add(self.config.rest) => {
@@ -56,13 +55,13 @@ impl Breaker {
         Some(self.permit())
     }
 
-    /// The permission for a call that is made now.
+    /// Returns a permit for the circuit's current state.
     pub(super) const fn permit(&self) -> Permit {
         Permit(self.changes)
     }
 
-    /// A call was answered in time.
-    pub(super) fn succeeded(&mut self, cx: &mut Context<Shielded>, permit: Permit) {
+    /// Records that a call was answered in time.
+    pub(super) fn succeeded(&mut self, cx: &mut Context<PaymentNode>, permit: Permit) {
         match self.circuit {
             Circuit::Closed(failures) => {
                 self.circuit = Circuit::Closed(self.failures_after_success(failures));
@@ -76,8 +75,8 @@ impl Breaker {
         }
     }
 
-    /// A call was not answered in time.
-    pub(super) fn failed(&mut self, cx: &mut Context<Shielded>, permit: Permit) {
+    /// Records that a call timed out.
+    pub(super) fn failed(&mut self, cx: &mut Context<PaymentNode>, permit: Permit) {
         if !self.counts(permit) {
             return;
         }
@@ -113,38 +112,38 @@ mod tests {
     }
 
     /// A breaker that opens after a single failure, and the context of its caller.
-    fn breaker(flaw: Option<Flaw>) -> (Breaker, Context<Shielded>) {
+    fn breaker(flaw: Option<Flaw>) -> (Breaker, Context<PaymentNode>) {
         let rest = Duration::from_millis(500);
         let config = Config { failures: 1, rest, ..Config::default() };
         (Breaker::new(config, flaw), Context::bare(NodeId(1), 2))
     }
 
     #[test]
-    fn after_a_rest_one_call_probes_the_service() {
+    fn one_call_probes_the_service_after_the_cool_down() {
         let (mut breaker, mut cx) = breaker(None);
-        let before = breaker.admit(&mut cx).expect("all is well");
+        let before = breaker.admit(&mut cx).expect("the circuit is closed");
         cx.set_clocks(after(100), after(100));
         breaker.failed(&mut cx, before);
         assert_eq!(breaker.circuit(), Circuit::Open(after(100)));
         cx.set_clocks(after(599), after(9_999));
         assert_eq!(breaker.admit(&mut cx), None);
         cx.set_clocks(after(600), after(0));
-        let first = breaker.admit(&mut cx).expect("the rest is over");
-        assert_eq!(breaker.admit(&mut cx), None, "one is enough");
+        let first = breaker.admit(&mut cx).expect("the cool-down has ended");
+        assert_eq!(breaker.admit(&mut cx), None, "only one probe is allowed");
         breaker.succeeded(&mut cx, before);
-        assert_eq!(breaker.circuit(), Circuit::HalfOpen, "that was long ago");
+        assert_eq!(breaker.circuit(), Circuit::HalfOpen, "a stale result is ignored");
         breaker.failed(&mut cx, first);
         assert_eq!(breaker.circuit(), Circuit::Open(after(600)));
         cx.set_clocks(after(1_100), after(0));
-        let second = breaker.admit(&mut cx).expect("another rest is over");
+        let second = breaker.admit(&mut cx).expect("the second cool-down has ended");
         breaker.succeeded(&mut cx, second);
         assert_eq!(breaker.circuit(), Circuit::Closed(0));
     }
 
     #[test]
-    fn by_the_wall_clock_a_rest_may_take_any_time() {
+    fn a_wall_clock_jump_cuts_a_flawed_cool_down_short() {
         let (mut breaker, mut cx) = breaker(Some(Flaw::RestsByWallClock));
-        let call = breaker.admit(&mut cx).expect("all is well");
+        let call = breaker.admit(&mut cx).expect("the circuit is closed");
         breaker.failed(&mut cx, call);
         cx.set_clocks(after(1), after(500));
         assert!(breaker.admit(&mut cx).is_some());

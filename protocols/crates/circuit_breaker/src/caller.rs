@@ -1,4 +1,4 @@
-//! A caller: calls the service for clients, through a circuit breaker.
+//! A caller, which calls the service through a circuit breaker on behalf of clients.
 
 use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
@@ -7,43 +7,43 @@ use sim_protocol_parts::sessions::Sessions;
 use super::breaker::{Breaker, Permit};
 use super::flaw::Flaw;
 use super::wire::{Attempt, Message, Outcome, Timer};
-use super::{Config, SERVICE, Shielded};
+use super::{Config, PaymentNode, SERVICE};
 
-/// A caller.
+/// A node that calls the service through a circuit breaker on behalf of clients.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Caller {
     pub(super) config: Config,
     breaker: Breaker,
-    calls: BTreeMap<RequestId, Call>,
-    /// The outcome that each client was told last, for retries.
+    calls: SortedMap<RequestId, Call>,
+    /// The last reply to each client, for answering retries.
     told: Sessions<Outcome>,
     pauses: Measured<Pauses>,
 }
 
-/// The times between a failed call and the next attempt.
+/// Measurements of the delay between a failed call and the next attempt.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Pauses {
-    since: BTreeMap<RequestId, Time>,
+    since: SortedMap<RequestId, Time>,
     pub(super) lengths: Vec<Duration>,
 }
 
-/// A request under way.
+/// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Call {
-    /// How often the service was called.
+    /// The number of calls made so far.
     attempts: u32,
-    /// The permit of the last call, until the call times out.
+    /// The latest call's permit, or `None` once that call has timed out.
     awaited: Option<Permit>,
 }
 
 impl Caller {
     pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
         let breaker = Breaker::new(config, flaw);
-        let (calls, told, pauses) = (BTreeMap::new(), Sessions::default(), Measured::default());
+        let (calls, told, pauses) = (SortedMap::new(), Sessions::default(), Measured::default());
         Self { config, breaker, calls, told, pauses }
     }
 
-    /// The pauses that it has made so far.
+    /// Returns the back-off delays measured so far.
     pub(super) fn pauses(&self) -> &[Duration] {
         &self.pauses.lengths
     }
@@ -54,8 +54,8 @@ impl Caller {
         &self.breaker
     }
 
-    /// A client requests a payment, or retries its request.
-    pub(super) fn on_request(&mut self, cx: &mut Context<Shielded>, id: RequestId) {
+    /// Handles a client's payment request, which may be a retry.
+    pub(super) fn on_request(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
         if let Some(outcome) = self.told.output(id) {
             return cx.reply(id, *outcome);
         }
@@ -70,7 +70,7 @@ impl Caller {
         self.call(cx, Attempt { id, number: 1 });
     }
 
-    fn call(&mut self, cx: &mut Context<Shielded>, attempt: Attempt) {
+    fn call(&mut self, cx: &mut Context<PaymentNode>, attempt: Attempt) {
         let Attempt { id, number } = attempt;
         let Some(permit) = self.breaker.admit(cx) else {
             cx.reached("spared");
@@ -83,8 +83,8 @@ impl Caller {
         cx.set_timer(Timer::Silence(id), self.config.timeout);
     }
 
-    /// The payment is made. An answer to an earlier attempt, or after the timeout, is ignored.
-    pub(super) fn on_paid(&mut self, cx: &mut Context<Shielded>, attempt: Attempt) {
+    /// Handles a payment confirmation. It is ignored if it belongs to an earlier attempt or arrives after the timeout.
+    pub(super) fn on_paid(&mut self, cx: &mut Context<PaymentNode>, attempt: Attempt) {
         let Attempt { id, number } = attempt;
         let call = self.calls.get(&id).filter(|call| call.attempts == number);
         let Some(&Call { awaited: Some(permit), .. }) = call else { return cx.reached("late") };
@@ -93,8 +93,8 @@ impl Caller {
         self.end(cx, id, Outcome::Paid);
     }
 
-    /// A call was not answered in time.
-    pub(super) fn on_timeout(&mut self, cx: &mut Context<Shielded>, id: RequestId) {
+    /// Handles a call timeout by scheduling a retry or giving up.
+    pub(super) fn on_timeout(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
         let Some(call) = self.calls.get_mut(&id) else { return };
         let attempts = call.attempts;
         if let Some(permit) = call.awaited.take() {
@@ -107,7 +107,7 @@ impl Caller {
         cx.set_timer(Timer::Again(id), self.breaker.pause(&self.config, attempts));
     }
 
-    pub(super) fn retry(&mut self, cx: &mut Context<Shielded>, id: RequestId) {
+    pub(super) fn retry(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
         let pause = self.pauses.since.remove(&id).map(|since| cx.now().since(since));
         self.pauses.lengths.extend(pause);
         if let Some(Call { attempts, .. }) = self.calls.get(&id) {
@@ -115,7 +115,7 @@ impl Caller {
         }
     }
 
-    fn end(&mut self, cx: &mut Context<Shielded>, id: RequestId, outcome: Outcome) {
+    fn end(&mut self, cx: &mut Context<PaymentNode>, id: RequestId, outcome: Outcome) {
         self.calls.remove(&id);
         self.told.remember(id, outcome);
         cx.reply(id, outcome);
@@ -131,7 +131,7 @@ mod tests {
 
     const SILENCE: &str = "timer Silence(c1#1) in 200ms";
 
-    fn caller() -> Alone<Shielded> {
+    fn caller() -> Alone<PaymentNode> {
         testing::node(1, None)
     }
 
@@ -143,7 +143,7 @@ mod tests {
     fn a_call_is_retried_until_it_is_answered_in_time() {
         let mut node = caller();
         assert_eq!(node.asked(1, Pay), ["-> n0 Pay(c1#1, 1)", SILENCE]);
-        assert!(node.asked(1, Pay).is_empty(), "it is under way");
+        assert!(node.asked(1, Pay).is_empty(), "the request is in progress");
         assert_eq!(node.rings(Timer::Silence(ID)), ["timer Again(c1#1) in 0s..100ms"]);
         assert_eq!(node.hears(0, paid(1)), ["reached late"]);
         assert_eq!(node.rings(Timer::Again(ID)), ["-> n0 Pay(c1#1, 2)", SILENCE]);
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_is_given_up_after_so_many_attempts() {
+    fn a_caller_gives_up_after_the_last_attempt() {
         let mut node = caller();
         node.asked(1, Pay);
         for longest in ["100ms", "200ms"] {

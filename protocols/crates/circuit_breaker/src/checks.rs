@@ -1,20 +1,23 @@
-//! The invariants and the liveness goal of circuit breakers, checked against calls and answers.
+//! The invariants and liveness property of circuit breakers, checked against calls and replies.
+
+mod table;
 
 use sim_protocol_parts::prelude::*;
 
+use self::table::RequestTable;
 use super::wire::{Attempt, Message, Outcome, Record, Timer};
-use super::{Caller, Circuit, SERVICE, Shielded};
+use super::{Caller, Circuit, PaymentNode, SERVICE};
 
-/// The state of the caller that took this step, if a caller did.
-fn caller<'a>(step: &Step<'a, Shielded>) -> Option<&'a Caller> {
+/// Returns the state after `step` if the node is a caller.
+fn caller<'a>(step: &Step<'a, PaymentNode>) -> Option<&'a Caller> {
     match step.state {
-        Some(Shielded::Caller(caller)) => Some(caller),
+        Some(PaymentNode::Caller(caller)) => Some(caller),
         _ => None,
     }
 }
 
 /// The call that was made in a step.
-fn call(step: &Step<'_, Shielded>) -> Option<Attempt> {
+fn call(step: &Step<'_, PaymentNode>) -> Option<Attempt> {
     step.messages().find_map(|message| match message {
         Message::Pay(attempt) => Some(*attempt),
         Message::Paid(_) => None,
@@ -22,7 +25,7 @@ fn call(step: &Step<'_, Shielded>) -> Option<Attempt> {
 }
 
 /// The calls that the service answered in a step.
-fn answered<'a>(step: &Step<'a, Shielded>) -> impl Iterator<Item = Attempt> + use<'a> {
+fn answered<'a>(step: &Step<'a, PaymentNode>) -> impl Iterator<Item = Attempt> + use<'a> {
     step.messages().filter_map(|message| match message {
         Message::Paid(attempt) => Some(*attempt),
         Message::Pay(_) => None,
@@ -32,54 +35,54 @@ fn answered<'a>(step: &Step<'a, Shielded>) -> impl Iterator<Item = Attempt> + us
 /// `paid_once`: no confirmed payment is made again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PaidOnce {
-    confirmed: BTreeSet<RequestId>,
+    confirmed: RequestTable<bool>,
 }
 
-impl Invariant<Shielded> for PaidOnce {
-    fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
+impl Invariant<PaymentNode> for PaidOnce {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         for Record::Paid(id) in step.records() {
-            if self.confirmed.contains(id) {
+            if self.confirmed.get(*id) {
                 return Err(format!(
                     "{id} was paid a second time after the first payment had been confirmed"
                 ));
             }
         }
-        self.confirmed.extend(answered(step).map(|attempt| attempt.id));
+        answered(step).for_each(|attempt| *self.confirmed.get_mut(attempt.id) = true);
         Ok(())
     }
 }
 
-/// A caller whose circuit is not closed.
+/// The observed state of an open or half-open circuit.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct OpenCircuit {
     incarnation: u32,
     circuit: Circuit,
-    /// When its circuit changed or it made a call, whichever was later.
+    /// The time of the last state transition or call, whichever was later.
     since: Time,
-    /// How long it has to rest.
+    /// The configured cool-down period.
     rest: Duration,
-    /// Its last call.
+    /// The caller's most recent call.
     call: Option<Attempt>,
 }
 
 /// All callers whose circuit is not closed.
 #[derive(Clone, Default, Hash, Debug)]
-struct OpenCircuits(BTreeMap<NodeId, OpenCircuit>);
+struct OpenCircuits(SortedMap<NodeId, OpenCircuit>);
 
 impl OpenCircuits {
-    /// The caller of this step as it was before, unless its circuit was closed.
-    fn before(&self, step: &Step<'_, Shielded>) -> Option<OpenCircuit> {
+    /// Returns the last recorded state of this caller's circuit, or `None` if it was closed.
+    fn before(&self, step: &Step<'_, PaymentNode>) -> Option<OpenCircuit> {
         self.0.get(&step.node).copied().filter(|open| open.incarnation == step.incarnation)
     }
 
-    fn see(&mut self, step: &Step<'_, Shielded>) {
+    fn update(&mut self, step: &Step<'_, PaymentNode>) {
         let Some(caller) = caller(step) else { return };
-        let (circuit, before) = (caller.breaker().circuit(), self.before(step));
+        let circuit = caller.breaker().circuit();
         if let Circuit::Closed(_) = circuit {
             self.0.remove(&step.node);
             return;
         }
-        let call = call(step);
+        let (call, before) = (call(step), self.before(step));
         let same = before.filter(|before| before.circuit == circuit && call.is_none());
         let since = same.map_or(step.time, |before| before.since);
         let call = call.or_else(|| before.and_then(|before| before.call));
@@ -95,13 +98,13 @@ pub struct LeftAlone {
     callers: OpenCircuits,
 }
 
-impl Invariant<Shielded> for LeftAlone {
-    fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
+impl Invariant<PaymentNode> for LeftAlone {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         if let (Some(OpenCircuit { since, rest, .. }), Some(_)) =
             (self.callers.before(step), call(step))
         {
             let waited = step.time.since(since);
-            // The caller measures the rest by its own clock, which may run a little fast.
+            // The caller measures the cool-down with its own clock, which may run slightly fast.
             if waited < Duration::from_nanos(rest.as_nanos() / 100 * 99) {
                 return Err(format!(
                     "{} waited only {waited} before calling the service, but the \
@@ -110,7 +113,7 @@ impl Invariant<Shielded> for LeftAlone {
                 ));
             }
         }
-        self.callers.see(step);
+        self.callers.update(step);
         Ok(())
     }
 }
@@ -119,19 +122,22 @@ impl Invariant<Shielded> for LeftAlone {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ClosesWhenAnswered {
     callers: OpenCircuits,
-    answered: BTreeSet<Attempt>,
+    /// The calls that the service has answered, by attempt number and request.
+    answered: SortedMap<u32, RequestTable<bool>>,
 }
 
-impl Invariant<Shielded> for ClosesWhenAnswered {
-    fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
-        self.answered.extend(answered(step));
+impl Invariant<PaymentNode> for ClosesWhenAnswered {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
+        for Attempt { id, number } in answered(step) {
+            *self.answered.entry(number).or_default().get_mut(id) = true;
+        }
         let before = self.callers.before(step);
-        self.callers.see(step);
+        self.callers.update(step);
         let is_closed = caller(step).is_some() && self.callers.before(step).is_none();
         let Some(OpenCircuit { call, .. }) = before.filter(|_| is_closed) else { return Ok(()) };
         let node = step.node;
         match call {
-            Some(call) if self.answered.contains(&call) => Ok(()),
+            Some(call) if self.answered.entry(call.number).or_default().get(call.id) => Ok(()),
             Some(call) => {
                 Err(format!("{node} closed its circuit, but its call ({call:?}) was not answered"))
             }
@@ -143,14 +149,13 @@ impl Invariant<Shielded> for ClosesWhenAnswered {
 /// `opens_for_a_reason`: a circuit opens only after the configured number of consecutive failures.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OpensForAReason {
-    /// For each caller its last seen incarnation, and the failed calls since one was answered in
-    /// time.
-    failed: BTreeMap<NodeId, (u32, u32)>,
+    /// For each caller, its last observed incarnation and its number of consecutive failures.
+    failed: SortedMap<NodeId, (u32, u32)>,
     callers: OpenCircuits,
 }
 
-impl Invariant<Shielded> for OpensForAReason {
-    fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
+impl Invariant<PaymentNode> for OpensForAReason {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         let Some(caller) = caller(step) else { return Ok(()) };
         let (incarnation, failed) = self.failed.entry(step.node).or_default();
         if *incarnation != step.incarnation {
@@ -165,7 +170,7 @@ impl Invariant<Shielded> for OpensForAReason {
             }
         }
         let (failed, was_closed) = (*failed, self.callers.before(step).is_none());
-        self.callers.see(step);
+        self.callers.update(step);
         let is_open = self.callers.before(step).is_some();
         let needed = caller.config.failures;
         if was_closed && is_open && failed < needed {
@@ -183,18 +188,18 @@ impl Invariant<Shielded> for OpensForAReason {
 /// each attempt.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
-    /// The latest call of each caller for each request.
-    called: BTreeMap<(NodeId, RequestId), u32>,
-    /// The requests whose next call waits for the end of a pause.
-    pausing: BTreeSet<(NodeId, RequestId)>,
+    /// The latest attempt number for each caller and request.
+    called: SortedMap<NodeId, RequestTable<u32>>,
+    /// The requests that are currently backing off.
+    pausing: SortedSet<(NodeId, RequestId)>,
 }
 
-impl Invariant<Shielded> for BacksOff {
-    fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
+impl Invariant<PaymentNode> for BacksOff {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         let Some(caller) = caller(step) else { return Ok(()) };
         for effect in step.effects {
             if let Effect::SetTimer { timer: Timer::Again(id), delay } = effect {
-                let failed = self.called.get(&(step.node, *id)).copied().unwrap_or(1);
+                let failed = self.called.entry(step.node).or_default().get(*id).max(1);
                 let due = caller.config.back_off(failed);
                 if *delay != due && !caller.config.pause.is_zero() {
                     return Err(format!(
@@ -206,8 +211,8 @@ impl Invariant<Shielded> for BacksOff {
             }
         }
         let Some(Attempt { id, number }) = call(step) else { return Ok(()) };
-        self.called.insert((step.node, id), number);
-        // A caller that has crashed begins anew.
+        *self.called.entry(step.node).or_default().get_mut(id) = number;
+        // A first attempt needs no back-off, even if the caller is starting over after a crash.
         if !self.pausing.remove(&(step.node, id)) && number > 1 {
             return Err(format!("{} retried {id} without backing off", step.node));
         }
@@ -220,20 +225,22 @@ impl Invariant<Shielded> for BacksOff {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutcomeIsTrue {
     /// The payments that the service has confirmed.
-    made: BTreeSet<RequestId>,
-    /// The callers that have called the service for a request, and its incarnation.
-    called: BTreeSet<(NodeId, u32, RequestId)>,
+    made: RequestTable<bool>,
+    /// For each caller and request, the last incarnation that called the service.
+    called: SortedMap<NodeId, RequestTable<Option<u32>>>,
 }
 
-impl Invariant<Shielded> for OutcomeIsTrue {
-    fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
-        self.made.extend(answered(step).map(|attempt| attempt.id));
+impl Invariant<PaymentNode> for OutcomeIsTrue {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
+        answered(step).for_each(|attempt| *self.made.get_mut(attempt.id) = true);
         let (node, incarnation) = (step.node, step.incarnation);
-        self.called.extend(call(step).map(|Attempt { id, .. }| (node, incarnation, id)));
+        if let Some(Attempt { id, .. }) = call(step) {
+            *self.called.entry(node).or_default().get_mut(id) = Some(incarnation);
+        }
         for (id, outcome) in step.replies() {
-            let was_called = self.called.contains(&(node, incarnation, id));
+            let was_called = self.called.entry(node).or_default().get(id) == Some(incarnation);
             let is_true = match outcome {
-                Outcome::Paid => self.made.contains(&id),
+                Outcome::Paid => self.made.get(id),
                 Outcome::TurnedAway => !was_called,
                 Outcome::Unanswered => was_called,
             };
@@ -256,27 +263,27 @@ pub struct Recovers {
 }
 
 impl Recovers {
-    /// A caller that may not call before it is answered. One whose circuit is open may when its rest is over, though there
-    /// may be no request for it then.
+    /// Returns a caller that is blocked until its probe is answered. An open circuit does not count: it allows a call
+    /// after the cool-down, even if no request arrives to demonstrate that.
     fn waiting(&self) -> Option<NodeId> {
         let waits = |open: &OpenCircuit| !matches!(open.circuit, Circuit::Open(_));
         self.callers.0.iter().find(|(_, open)| waits(open)).map(|(node, _)| *node)
     }
 
     fn update(&mut self, now: Time) {
-        let is_well = !self.is_overloaded && self.waiting().is_none();
-        // The last rest may end when no client is there to show it.
+        let is_healthy = !self.is_overloaded && self.waiting().is_none();
+        // The last cool-down may end without any step occurring, so compute its end in advance.
         let rests = self.callers.0.values().map(|open| open.since.saturating_add(open.rest));
         let from = rests.max().filter(|end| *end > now);
         let known = self.since.filter(|since| *since <= now);
-        self.since = is_well.then(|| from.or(known).unwrap_or(now));
+        self.since = is_healthy.then(|| from.or(known).unwrap_or(now));
     }
 }
 
-impl Goal<Shielded> for Recovers {
-    fn observe(&mut self, step: &Step<'_, Shielded>) {
-        self.callers.see(step);
-        if let Some(Shielded::Service(service)) = step.state {
+impl Goal<PaymentNode> for Recovers {
+    fn observe(&mut self, step: &Step<'_, PaymentNode>) {
+        self.callers.update(step);
+        if let Some(PaymentNode::Service(service)) = step.state {
             self.is_overloaded = service.is_overloaded();
         }
         self.update(step.time);
@@ -298,7 +305,7 @@ impl Goal<Shielded> for Recovers {
                 format!("{SERVICE} is overloaded: its queueing delay exceeds the callers' timeout")
             }
             Some(node) => format!("{node} is waiting for an answer before it calls again"),
-            None => format!("the circuits of {:?} are open", self.callers.0.keys()),
+            None => format!("the circuits of {:?} are open", self.callers.0.keys().collect_vec()),
         }
     }
 }
@@ -314,19 +321,19 @@ mod tests {
 
     const CALLER: u32 = 1;
 
-    /// A caller whose third call in a row has just failed, and the effects of that.
-    fn opened() -> (Alone<Shielded>, [Effect<Shielded>; 1]) {
+    /// Returns a caller whose third consecutive call has just failed, and the effects of that failure.
+    fn opened() -> (Alone<PaymentNode>, [Effect<PaymentNode>; 1]) {
         let mut node = testing::node(CALLER, None);
         (1..=3).for_each(|number| drop(node.asked(number, Pay)));
         (1..=3).for_each(|number| drop(node.rings(Timer::Silence(request(number)))));
         (node, [fails()])
     }
 
-    fn fails() -> Effect<Shielded> {
+    fn fails() -> Effect<PaymentNode> {
         Effect::SetTimer { timer: Timer::Again(ID), delay: Duration::ZERO.into() }
     }
 
-    fn sends(to: NodeId, message: Message) -> Effect<Shielded> {
+    fn sends(to: NodeId, message: Message) -> Effect<PaymentNode> {
         Effect::Send { to: Destination::One(to), message }
     }
 
@@ -334,12 +341,12 @@ mod tests {
         Attempt { id: ID, number }
     }
 
-    /// The verdict of a check on this step of the caller, so many milliseconds after the start.
+    /// Runs `check` on a step that the caller takes `millis` milliseconds into the run.
     fn at(
         millis: u64,
-        check: &mut impl Invariant<Shielded>,
-        node: &Alone<Shielded>,
-        effects: &[Effect<Shielded>],
+        check: &mut impl Invariant<PaymentNode>,
+        node: &Alone<PaymentNode>,
+        effects: &[Effect<PaymentNode>],
     ) -> Result<(), String> {
         let time = Time::ZERO + Duration::from_millis(millis);
         check.observe(&Step { time, ..step(CALLER, node, effects) })
@@ -352,7 +359,7 @@ mod tests {
         let confirms = [sends(NodeId(CALLER), Message::Paid(attempt(1)))];
         let mut sees = |effects: &[_]| check.observe(&step(SERVICE.0, &service, effects));
         assert_eq!(sees(&pays), Ok(()));
-        assert_eq!(sees(&pays), Ok(()), "a crash came between");
+        assert_eq!(sees(&pays), Ok(()), "the first payment was never confirmed");
         assert_eq!(sees(&confirms), Ok(()));
         assert_eq!(
             sees(&pays),
@@ -361,12 +368,12 @@ mod tests {
     }
 
     #[test]
-    fn a_caller_with_an_open_circuit_rests() {
+    fn an_open_circuit_must_wait_for_the_cool_down() {
         let (mut check, (node, failed)) = (LeftAlone::default(), opened());
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
-        let error = at(600, &mut check, &node, &calls).expect_err("one is enough");
+        let error = at(600, &mut check, &node, &calls).expect_err("a second probe is too early");
         assert_eq!(
             error,
             "n1 waited only 100ms before calling the service, but the \
@@ -375,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn a_circuit_opens_after_so_many_failures_in_a_row() {
+    fn a_circuit_opens_at_the_failure_threshold() {
         let (node, failed) = opened();
         let closed = testing::node(CALLER, None);
         let answered = [Effect::CancelTimer { timer: Timer::Silence(ID) }];
@@ -384,7 +391,7 @@ mod tests {
         let mut other = check.clone();
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(0, &mut other, &closed, &answered), Ok(()));
-        let error = at(0, &mut other, &node, &failed).expect_err("one in between was answered");
+        let error = at(0, &mut other, &node, &failed).expect_err("a success reset the count");
         let expected = "n1 opened its circuit when the count of consecutive failures was 1, but \
                         the threshold is 3";
         assert_eq!(error, expected);
@@ -396,7 +403,7 @@ mod tests {
         let closed = testing::node(CALLER, None);
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
-        let error = at(1, &mut check.clone(), &closed, &[]).expect_err("by what?");
+        let error = at(1, &mut check.clone(), &closed, &[]).expect_err("no probe was sent");
         assert_eq!(error, "n1 closed its circuit without first probing the service");
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
         let error = at(501, &mut check.clone(), &closed, &[]).expect_err("too early");
@@ -408,20 +415,20 @@ mod tests {
     }
 
     #[test]
-    fn it_has_recovered_when_no_caller_rests_and_the_service_is_not_overloaded() {
+    fn recovery_requires_closed_circuits_and_no_overload() {
         let (mut goal, (node, _)) = (Recovers::default(), opened());
         let mut service = testing::node(SERVICE.0, None);
-        let mut see = |me, state: &Alone<Shielded>| {
+        let mut update = |me, state: &Alone<PaymentNode>| {
             goal.observe(&step(me, state, &[]));
             let is_met = goal.met_since().is_some_and(|since| since <= Time::from_nanos(1));
             (is_met, goal.waiting_for())
         };
-        assert!(see(SERVICE.0, &service).0);
-        assert_eq!(see(CALLER, &node), (false, format!("the circuits of [n{CALLER}] are open")));
-        assert!(see(CALLER, &testing::node(CALLER, None)).0);
+        assert!(update(SERVICE.0, &service).0);
+        assert_eq!(update(CALLER, &node), (false, format!("the circuits of [n{CALLER}] are open")));
+        assert!(update(CALLER, &testing::node(CALLER, None)).0);
         (1..=21).for_each(|number| drop(service.hears(CALLER, Message::Pay(attempt(number)))));
         assert_eq!(
-            see(0, &service).1,
+            update(0, &service).1,
             "n0 is overloaded: its queueing delay exceeds the callers' timeout"
         );
     }

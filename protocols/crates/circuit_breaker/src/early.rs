@@ -1,10 +1,10 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey};
 
-use super::Shielded;
+use super::PaymentNode;
 
-impl Durable for Shielded {
+impl Durable for PaymentNode {
     fn must_survive(&self, state: &mut Survey) {
         if let Self::Service(service) = self {
             state.part("payments", &service.paid);

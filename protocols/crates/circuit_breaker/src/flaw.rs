@@ -1,22 +1,20 @@
-//! The flaws that circuit breakers can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: tries_once }`.
+/// A known bug, switched on by a setting such as `config: { flaw: tries_once }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "circuit_breaker/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// A successful call does not reset the failure count, so occasional failures eventually open
     /// the circuit.
-    ///
-    /// An answered call does not reset the count of failures.
     #[breaks(opens_for_a_reason)]
     #[flaw(trigger = "paid_before", scenario = "circuit_breaker/lossy")]
     NeverForgives,
     /// A late answer to an earlier call closes the circuit, although no probe has succeeded.
     ///
-    /// The result of a call counts even if the circuit has changed since.
+    /// A call's result is counted even if the circuit has changed state since the call was made.
     #[breaks(closes_when_answered, left_alone)]
     #[flaw(trigger = "opened", scenario = "circuit_breaker/pauses")]
     CountsStragglers,
@@ -28,7 +26,7 @@ pub enum Flaw {
     FloodsHalfOpen,
     /// If the probe call is lost, the caller never calls the service again.
     ///
-    /// A half-open circuit waits for ever for the one call that it let through.
+    /// The circuit stays half-open forever, waiting for the probe's reply.
     #[breaks(recovers)]
     #[flaw(trigger = "tried_again", scenario = "circuit_breaker/pauses")]
     TriesOnce,
@@ -38,8 +36,6 @@ pub enum Flaw {
     #[flaw(trigger = "opened", scenario = "circuit_breaker/wrong_clocks", no_swarm)]
     RestsByWallClock,
     /// If a reply is lost and the call is retried, the service makes the payment twice.
-    ///
-    /// The service makes a payment again for each retried call.
     #[breaks(paid_once)]
     #[flaw(trigger = "paid_before", scenario = "circuit_breaker/lossy")]
     PaysAgain,

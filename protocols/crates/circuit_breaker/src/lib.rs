@@ -1,36 +1,35 @@
-//! Circuit breakers: a caller stops calling a service that fails, and tries again after a rest
-//! (Nygard 2007).
+//! Circuit breakers: a caller stops calling a failing service, and probes it again after a cool-down (Nygard 2007).
 //!
 //! # Guarantees
 //!
-//! A service that was overloaded or paused recovers soon after. A confirmed payment is not made
-//! again, however often it is requested.
+//! The service recovers quickly from an overload or a pause. A confirmed payment is never repeated, however often it is
+//! requested.
 //!
-//! It does **not** promise that a payment is made: while a circuit is open, requests are rejected.
+//! There is **no** guarantee that a payment is made, since requests are rejected while a circuit is open.
 //!
 //! # How it works
 //!
-//! The first node is the service. It makes one payment after another, in the order of the calls,
-//! and each takes time. All other nodes are callers: clients send requests to them, and they call
-//! the service. A call that is not answered in time has failed, and is retried after a back-off.
+//! The first node is the service. It processes payments one at a time in arrival order, and each takes a fixed time.
+//! All other nodes are callers, which call the service on behalf of clients. A call that times out has failed, and is
+//! retried after a back-off.
 //!
-//! Such retries keep an overloaded service overloaded: the longer its queue, the more calls time
-//! out and are repeated, until it works only for callers that have given up. The overload outlasts
-//! its cause: a *metastable failure* (Bronson et al. 2021). So each caller has a [`Breaker`]. When
-//! too many calls in a row have failed, its circuit opens, and no call is made. After a rest a
-//! single call probes the service: an answer closes the circuit, a timeout begins another rest.
+//! Retries keep an overloaded service overloaded: the longer its queue, the more calls time out and are repeated, until
+//! all its work is for callers that have given up. An overload that outlasts its cause is a *metastable failure*
+//! (Bronson et al. 2021). To prevent it, each caller has a [`Breaker`]. After too many consecutive failures, the
+//! circuit opens and no calls are made. After a cool-down, a single call probes the service: a reply closes the
+//! circuit, and a timeout starts another cool-down.
 //!
-//! The result of a call counts only if the circuit has not changed since the call was made, and an
-//! answer after the timeout counts as none.
+//! A call's result counts only if the circuit has not changed state since the call was made. Replies that arrive after
+//! the timeout are ignored.
 //!
 //! # Assumptions
 //!
-//! The service has the capacity for all requests, if none is retried. Monotonic clocks run at about
-//! the same rate; wall clocks may be wrong.
+//! The service has enough capacity for all requests as long as none is retried. Monotonic clocks run at about the same
+//! rate; wall clocks may be wrong.
 //!
 //! # Differences from the book
 //!
-//! * There a half-open circuit lets all calls through, or a chosen few. Here it is one.
+//! * In the book, a half-open circuit admits all calls or a chosen few. Here it admits exactly one.
 //! * Back-offs are drawn between zero and a limit that doubles with each attempt ("full jitter",
 //!   Brooker 2015).
 //!
@@ -61,7 +60,7 @@ pub use self::caller::Caller;
 pub use self::checks::{
     BacksOff, ClosesWhenAnswered, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce, Recovers,
 };
-pub use self::released::Flaw;
+pub use self::released::{Flaw, Shielded};
 pub use self::service::Service;
 pub use self::subject::Payments;
 pub use self::wire::{Attempt, Message, Outcome, Pay, Record, Timer};
@@ -79,15 +78,15 @@ pub struct Config {
     pub work: Duration,
     /// How long a caller waits for an answer.
     pub timeout: Duration,
-    /// The number of calls for one request, after which the caller gives up.
+    /// The maximum number of calls per request.
     pub attempts: u32,
-    /// The longest back-off before the second attempt. It doubles before each further one.
+    /// The maximum back-off before the second attempt. It doubles with each further attempt.
     pub pause: Duration,
     /// The number of failed calls in a row after which the circuit opens.
     pub failures: u32,
     /// How long the circuit stays open.
     pub rest: Duration,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -106,8 +105,8 @@ impl Default for Config {
 }
 
 impl Config {
-    /// The pause after so many failed calls: random, so that callers do not return together, and twice as long at most after
-    /// each further one.
+    /// Returns the back-off after `failed` failed calls. It is random so that callers do not retry in lockstep, and its
+    /// upper limit doubles with each failure.
     fn back_off(&self, failed: u32) -> Delay {
         let longest = self.pause.as_nanos() << (failed - 1).min(16);
         (Duration::ZERO..=Duration::from_nanos(longest)).into()
@@ -116,14 +115,14 @@ impl Config {
 
 /// A node: the service or a caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Shielded {
+pub enum PaymentNode {
     /// Makes payments.
     Service(Service),
     /// Calls the service for clients.
     Caller(Caller),
 }
 
-impl Protocol for Shielded {
+impl Protocol for PaymentNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -152,7 +151,7 @@ impl Protocol for Shielded {
         match (self, message) {
             (Self::Service(node), Message::Pay(attempt)) => node.on_pay(cx, from, attempt),
             (Self::Caller(node), Message::Paid(attempt)) => node.on_paid(cx, attempt),
-            // Sent to the wrong role.
+            // Ignore messages meant for another role.
             _ => {}
         }
     }

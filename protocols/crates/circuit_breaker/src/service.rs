@@ -1,18 +1,17 @@
-//! The service: makes one payment after another, and each takes time.
+//! The payment service, which processes calls one at a time.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Attempt, Message, Timer};
-use super::{Config, Shielded};
+use super::{Config, PaymentNode};
 
-/// The service.
+/// The node that processes payments.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Service {
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The calls, in the order of their arrival. The first one is in progress.
+    /// The pending calls in arrival order. The first one is in progress.
     queue: VecDeque<(NodeId, Attempt)>,
     /// The payments that were made.
     pub(super) paid: BTreeSet<RequestId>,
@@ -23,22 +22,22 @@ impl Service {
         Self { config, flaw, queue: VecDeque::new(), paid: BTreeSet::new() }
     }
 
-    /// Whether a call that arrives now will time out before its turn.
+    /// Returns whether a call that arrives now would time out in the queue.
     #[must_use]
     pub fn is_overloaded(&self) -> bool {
         let wait = self.config.work.as_nanos().saturating_mul(self.queue.len() as u64);
         Duration::from_nanos(wait) > self.config.timeout
     }
 
-    pub(super) fn on_pay(&mut self, cx: &mut Context<Shielded>, from: NodeId, attempt: Attempt) {
+    pub(super) fn on_pay(&mut self, cx: &mut Context<PaymentNode>, from: NodeId, attempt: Attempt) {
         self.queue.push_back((from, attempt));
         if self.queue.len() == 1 {
             cx.set_timer(Timer::Work, self.config.work);
         }
     }
 
-    /// The work for a call is done: the payment is made, unless it was made before.
-    pub(super) fn on_work(&mut self, cx: &mut Context<Shielded>) {
+    /// Completes the call at the head of the queue, making its payment unless it is a duplicate.
+    pub(super) fn on_work(&mut self, cx: &mut Context<PaymentNode>) {
         let Some((caller, attempt)) = self.queue.pop_front() else { return };
         self.pay(cx, attempt.id);
         cx.send(caller, Message::Paid(attempt));
@@ -57,7 +56,7 @@ mod tests {
 
     const WORK: &str = "timer Work in 10ms";
 
-    fn service(flaw: Option<Flaw>) -> Alone<Shielded> {
+    fn service(flaw: Option<Flaw>) -> Alone<PaymentNode> {
         testing::node(0, flaw)
     }
 
@@ -69,7 +68,7 @@ mod tests {
     fn it_does_one_payment_after_the_other() {
         let mut node = service(None);
         assert_eq!(node.hears(1, call(ID, 1)), [WORK]);
-        assert!(node.hears(2, call(request(2), 1)).is_empty(), "it is busy");
+        assert!(node.hears(2, call(request(2), 1)).is_empty(), "the service is busy");
         let first = ["write Paid(c1#1)", "flush", "-> n1 Paid(c1#1, 1)", WORK];
         assert_eq!(node.rings(Timer::Work), first);
         let second = ["write Paid(c1#2)", "flush", "-> n2 Paid(c1#2, 1)"];
@@ -93,11 +92,11 @@ mod tests {
     fn it_is_overloaded_when_its_queue_outlasts_the_timeout() {
         let mut node = service(None);
         for number in 1..=21 {
-            let Shielded::Service(service) = &*node else { panic!("it is one") };
+            let PaymentNode::Service(service) = &*node else { panic!("node 0 is the service") };
             assert!(!service.is_overloaded(), "{number}");
             node.hears(1, call(request(number), 1));
         }
-        let Shielded::Service(service) = &*node else { panic!("it is one") };
+        let PaymentNode::Service(service) = &*node else { panic!("node 0 is the service") };
         assert!(service.is_overloaded());
     }
 }

@@ -1,4 +1,4 @@
-//! Circuit breakers as a subject of scenarios: payments at a service that can be overloaded.
+//! Declares the operations, properties and fault model that `circuit_breaker` scenarios can use.
 
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
@@ -9,7 +9,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Pay, Timer};
 use super::{
     BacksOff, ClosesWhenAnswered, Config, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce,
-    Recovers, Shielded,
+    PaymentNode, Recovers,
 };
 
 /// Payments at a service that can be overloaded.
@@ -17,8 +17,8 @@ use super::{
 pub struct Payments;
 
 impl Subject for Payments {
-    type Protocol = Shielded;
-    type Client = OneReply<Shielded>;
+    type Protocol = PaymentNode;
+    type Client = OneReply<PaymentNode>;
 
     const NAME: &'static str = "circuit_breaker";
     const PROMISE: &'static str =
@@ -69,8 +69,8 @@ const QUANTITIES: &[Quantity<Payments>] = &[Quantity {
 
 fn pauses(run: &RunOf<Payments>) -> Vec<Duration> {
     let callers = run.processes().filter_map(|node| match node {
-        Shielded::Caller(caller) => Some(caller),
-        Shielded::Service(_) => None,
+        PaymentNode::Caller(caller) => Some(caller),
+        PaymentNode::Service(_) => None,
     });
     callers.flat_map(|caller| caller.pauses().iter().copied()).collect()
 }
@@ -107,7 +107,7 @@ const PROPERTIES: &[Property<Payments>] = &[
     Property::invariant::<BacksOff>(),
     Property::invariant::<OutcomeIsTrue>(),
     Property::goal::<Recovers>(),
-    Property::invariant::<StateIsDurable<Shielded>>(),
+    Property::invariant::<StateIsDurable<PaymentNode>>(),
 ];
 
 #[cfg(test)]
@@ -119,7 +119,7 @@ mod tests {
         assert_eq!((OPERATIONS.parse)("pay", &|_| None), Ok(Pay));
         assert!((OPERATIONS.parse)("pay x", &|_| None).is_err());
         for outcome in ["paid", "turned_away", "unanswered"] {
-            let told = (OPERATIONS.parse_told)(outcome).expect("one of them");
+            let told = (OPERATIONS.parse_told)(outcome).expect("a valid outcome");
             assert_eq!(format!("{told:?}"), outcome);
         }
     }

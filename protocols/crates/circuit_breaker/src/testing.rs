@@ -4,11 +4,11 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
-use super::{Config, Shielded};
+use super::{Config, PaymentNode};
 
 pub(super) const ID: RequestId = request(1);
 
 /// Node `me` of a cluster of three.
-pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<Shielded> {
+pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<PaymentNode> {
     Alone::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

@@ -1,9 +1,8 @@
-//! Requests, messages, timers and records. A payment is identified by the request that asked for
-//! it.
+//! Requests, messages, timers and disk records. A payment is identified by its request ID.
 
 use sim_protocol_parts::prelude::*;
 
-/// A client's request: a payment.
+/// A client's request to make a payment.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("pay")]
 pub struct Pay;
@@ -11,7 +10,7 @@ pub struct Pay;
 /// The reply to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Outcome {
-    /// The payment is made.
+    /// The payment was made.
     #[debug("paid")]
     Paid,
     /// The request was rejected without a call, because the circuit is open or the request is invalid. Another caller, or this
@@ -23,7 +22,7 @@ pub enum Outcome {
     Unanswered,
 }
 
-/// One call for a payment.
+/// A single attempt to make a payment.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{id}, {number}")]
 pub struct Attempt {
@@ -38,14 +37,14 @@ pub struct Attempt {
 pub enum Message {
     /// A caller requests a payment.
     Pay(Attempt),
-    /// The service has made the payment, now or before.
+    /// The service confirms the payment, which an earlier attempt may have made.
     Paid(Attempt),
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The service has finished the work for a call.
+    /// The service has finished processing a call.
     Work,
     /// A call was not answered in time.
     Silence(RequestId),
