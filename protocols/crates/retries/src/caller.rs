@@ -1,39 +1,39 @@
-//! A caller: calls the service for clients, and again after a pause.
+//! A caller, which calls the service on behalf of clients and retries with back-off.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Attempt, Message, Outcome, Timer};
-use super::{Config, Retries, SERVICE};
+use super::{Config, RetryNode, SERVICE};
 
-/// A caller.
+/// A node that calls the service on behalf of clients and retries with back-off.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Caller {
     pub(super) config: Config,
-    /// The requests under way.
-    calls: BTreeMap<RequestId, Call>,
+    /// The requests in progress.
+    calls: SortedMap<RequestId, Call>,
     pub(super) statistics: Statistics,
 }
 
-/// A request under way.
+/// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Call {
-    /// How often the service was called.
+    /// The number of calls made so far.
     attempts: u32,
-    /// When the last call was made, or had failed.
+    /// When the last call was made or, if it has failed, when it timed out.
     since: Time,
 }
 
-/// The calls of a caller since its start.
+/// Statistics about a caller's calls since it started.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Statistics {
     /// The number of calls for each finished request.
     pub(super) attempts: Vec<u32>,
-    /// Each retry: when it was made, and after which pause.
+    /// The time of each retry, and the back-off that preceded it.
     pub(super) retries: Vec<(Time, Duration)>,
 }
 
 impl Config {
-    /// The least pause after so many failed calls.
+    /// Returns the minimum back-off after `failed` failed calls.
     pub(super) fn pause_after(&self, failed: u32) -> Duration {
         Duration::from_nanos(self.base.as_nanos().saturating_mul(1 << (failed - 1).min(16)))
     }
@@ -41,24 +41,24 @@ impl Config {
 
 impl Caller {
     pub(super) fn new(config: Config) -> Self {
-        Self { config, calls: BTreeMap::new(), statistics: Statistics::default() }
+        Self { config, calls: SortedMap::new(), statistics: Statistics::default() }
     }
 
-    /// A client sends a request, perhaps once more.
-    pub(super) fn on_request(&mut self, cx: &mut Context<Retries>, id: RequestId) {
+    /// Calls the service for a client's request, unless that request is already in progress.
+    pub(super) fn on_request(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
         if !self.calls.contains_key(&id) {
             self.call(cx, Attempt { id, number: 1 });
         }
     }
 
-    fn call(&mut self, cx: &mut Context<Retries>, attempt: Attempt) {
+    fn call(&mut self, cx: &mut Context<RetryNode>, attempt: Attempt) {
         self.calls.insert(attempt.id, Call { attempts: attempt.number, since: cx.now() });
         cx.send(SERVICE, Message::Call(attempt));
         cx.set_timer(Timer::Silence(attempt.id), self.config.timeout);
     }
 
-    /// The service has answered. That counts for whichever call it was: all of them are for one request.
-    pub(super) fn on_answer(&mut self, cx: &mut Context<Retries>, attempt: Attempt) {
+    /// Completes a request. A reply to any of its attempts counts.
+    pub(super) fn on_answer(&mut self, cx: &mut Context<RetryNode>, attempt: Attempt) {
         if self.calls.contains_key(&attempt.id) {
             cx.cancel_timer(Timer::Silence(attempt.id));
             cx.cancel_timer(Timer::Pause(attempt.id));
@@ -66,8 +66,8 @@ impl Caller {
         }
     }
 
-    /// A call was not answered in time.
-    pub(super) fn on_timeout(&mut self, cx: &mut Context<Retries>, id: RequestId) {
+    /// Handles a call timeout by scheduling a retry or giving up.
+    pub(super) fn on_timeout(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
         let Some(call) = self.calls.get_mut(&id) else { return };
         call.since = cx.now();
         let attempts = call.attempts;
@@ -75,19 +75,19 @@ impl Caller {
             cx.reached("gave_up");
             return self.end(cx, id, Outcome::GaveUp);
         }
-        let least = self.least_pause(attempts);
+        let least = self.min_back_off(attempts);
         cx.set_timer(Timer::Pause(id), least..=least.saturating_add(self.config.jitter));
     }
 
-    /// The pause is over, and the service is called again.
-    pub(super) fn on_pause_over(&mut self, cx: &mut Context<Retries>, id: RequestId) {
+    /// Retries a call after its back-off.
+    pub(super) fn on_pause_over(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
         let Some(&Call { attempts, since }) = self.calls.get(&id) else { return };
         cx.reached("retried");
         self.statistics.retries.push((cx.now(), cx.now().since(since)));
         self.call(cx, Attempt { id, number: attempts + 1 });
     }
 
-    fn end(&mut self, cx: &mut Context<Retries>, id: RequestId, outcome: Outcome) {
+    fn end(&mut self, cx: &mut Context<RetryNode>, id: RequestId, outcome: Outcome) {
         self.statistics.attempts.extend(self.calls.remove(&id).map(|call| call.attempts));
         cx.reply(id, outcome);
     }
@@ -102,7 +102,7 @@ mod tests {
     const ID: RequestId = request(1);
     const SILENCE: &str = "timer Silence(c1#1) in 200ms";
 
-    fn caller(flaw: Option<Flaw>) -> Alone<Retries> {
+    fn caller(flaw: Option<Flaw>) -> Alone<RetryNode> {
         Alone::new(1, 3, Config { flaw, ..Config::default() })
     }
 
@@ -125,7 +125,7 @@ mod tests {
         node.rings(Timer::Silence(ID));
         let answer = || Message::Answer(Attempt { id: ID, number: 1 });
         assert_eq!(node.hears(0, answer()).last().map(String::as_str), Some("=> c1#1 answered"));
-        assert!(node.hears(0, answer()).is_empty(), "it was answered");
+        assert!(node.hears(0, answer()).is_empty(), "a duplicate");
     }
 
     #[test]

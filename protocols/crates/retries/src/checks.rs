@@ -1,17 +1,17 @@
-//! The invariants of retries, checked against the calls that the service gets.
+//! The invariants of retries, checked against the calls that are sent to the service.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome};
-use super::{Config, Retries};
+use super::{Config, RetryNode};
 
-/// The last call of each caller for each request, and when it was made.
-type Calls = BTreeMap<(NodeId, RequestId), (u32, Time)>;
+/// The number and time of the latest attempt for each caller and request.
+type LatestAttempts = SortedMap<(NodeId, RequestId), (u32, Time)>;
 
-/// The config of the caller that took this step, if a caller did.
-fn config(step: &Step<'_, Retries>) -> Option<Config> {
+/// Returns the node's configuration if it is a caller.
+fn config(step: &Step<'_, RetryNode>) -> Option<Config> {
     match step.state {
-        Some(Retries::Caller(caller)) => Some(caller.config),
+        Some(RetryNode::Caller(caller)) => Some(caller.config),
         _ => None,
     }
 }
@@ -19,11 +19,11 @@ fn config(step: &Step<'_, Retries>) -> Option<Config> {
 /// `backs_off`: a caller waits for the configured back-off delay, which doubles with each retry.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
-    calls: Calls,
+    calls: LatestAttempts,
 }
 
-impl Invariant<Retries> for BacksOff {
-    fn observe(&mut self, step: &Step<'_, Retries>) -> Result<(), String> {
+impl Invariant<RetryNode> for BacksOff {
+    fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         for message in step.messages() {
             let Message::Call(attempt) = message else { continue };
@@ -35,7 +35,7 @@ impl Invariant<Retries> for BacksOff {
             };
             let least = config.timeout.saturating_add(config.pause_after(number));
             let waited = step.time.since(made);
-            // The caller measures it by its own clock, which may run a little fast.
+            // The caller measures the delay with its own clock, which may run slightly fast.
             if waited < Duration::from_nanos(least.as_nanos() / 100 * 99) {
                 let node = step.node;
                 return Err(format!(
@@ -53,11 +53,11 @@ impl Invariant<Retries> for BacksOff {
 /// `tries_enough`: a caller gives up after exactly the configured number of attempts.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TriesEnough {
-    calls: Calls,
+    calls: LatestAttempts,
 }
 
-impl Invariant<Retries> for TriesEnough {
-    fn observe(&mut self, step: &Step<'_, Retries>) -> Result<(), String> {
+impl Invariant<RetryNode> for TriesEnough {
+    fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         let attempts = config.attempts.get();
         for message in step.messages() {
@@ -92,18 +92,18 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{Alone, request, step};
 
-    /// The verdict on a step with this effect, so many milliseconds after the start.
+    /// Runs `check` on a step that has `effect` and occurs `millis` milliseconds into the run.
     fn at(
         millis: u64,
-        check: &mut impl Invariant<Retries>,
-        effect: Effect<Retries>,
+        check: &mut impl Invariant<RetryNode>,
+        effect: Effect<RetryNode>,
     ) -> Result<(), String> {
-        let node: Alone<Retries> = Alone::new(1, 2, Config::default());
+        let node: Alone<RetryNode> = Alone::new(1, 2, Config::default());
         let time = Time::ZERO + Duration::from_millis(millis);
         check.observe(&Step { time, ..step(1, &node, &[effect]) })
     }
 
-    fn calls(number: u32) -> Effect<Retries> {
+    fn calls(number: u32) -> Effect<RetryNode> {
         let message = Message::Call(Attempt { id: request(1), number });
         Effect::Send { to: Destination::One(SERVICE), message }
     }

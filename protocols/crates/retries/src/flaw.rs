@@ -1,8 +1,8 @@
-//! The flaws of retries that a scenario can configure.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: never_doubles }`.
+/// A known bug, switched on by a setting such as `config: { flaw: never_doubles }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "retries/swarm")]

@@ -2,27 +2,28 @@
 //!
 //! # Guarantees
 //!
-//! A caller makes a limited number of attempts, and pauses before each further one, at least twice as long each time.
-//! It gives up only after the last attempt has timed out.
+//! A caller makes a limited number of attempts, and the minimum delay between them doubles each time. It gives up only
+//! after the last attempt has timed out.
 //!
-//! It does **not** limit the load on a service that stays down for longer: that is what a circuit breaker is for.
+//! Back-off does **not** limit the load on a service during a long outage. That requires a circuit breaker.
 //!
 //! # How it works
 //!
-//! The first node is the service, all others are callers. Clients send requests to the callers, and these call the
-//! service. A call that is not answered in time has failed. Before the next one the caller pauses for `base`, doubled with
-//! each failure, plus a random part of `jitter`.
+//! The first node is the service. All others are callers, which call it on behalf of clients. A call that times out has
+//! failed. Before retrying, the caller waits for `base`, doubled with each failure, plus a random delay of up to
+//! `jitter`.
 //!
-//! Without that part, all callers that failed together return together, again and again: the service gets all retries
-//! within an instant, and may fail once more.
+//! Without jitter, callers that failed together keep retrying together. The service then receives all retries at once,
+//! and may fail again.
 //!
 //! # Assumptions
 //!
-//! A call may be repeated without harm. Messages may be lost, delayed, duplicated and reordered.
+//! Calls are idempotent. Messages may be lost, delayed, duplicated and reordered.
 //!
 //! # Differences from the article
 //!
-//! * There the whole pause is random ("full jitter"). Here only what is added to it is, as in most exercises.
+//! * In the article, the whole delay is random ("full jitter"). Here jitter is added to a fixed delay, as in most
+//!   exercises.
 //!
 //! # Read first
 //!
@@ -47,6 +48,9 @@ pub use self::flaw::Flaw;
 pub use self::subject::RetriedCalls;
 pub use self::wire::{Attempt, Message, Outcome, Request, Timer};
 
+/// The released name of [`RetryNode`].
+pub use self::RetryNode as Retries;
+
 sim_protocol_parts::engine!(RetriedCalls);
 
 /// The service: the first node. All others are callers.
@@ -57,35 +61,41 @@ pub const SERVICE: NodeId = NodeId(0);
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The greatest number of calls for one request.
+    /// The maximum number of calls per request.
     pub attempts: NonZeroU32,
-    /// The least pause before the second call. It doubles before each further one.
+    /// The minimum back-off before the second call. It doubles with each further call.
     pub base: Duration,
-    /// The greatest random part that is added to each pause.
+    /// The maximum random delay added to each back-off.
     pub jitter: Duration,
     /// How long a caller waits for an answer.
     pub timeout: Duration,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let [base, jitter, timeout] = [1_000, 1_000, 200].map(Duration::from_millis);
-        Self { attempts: NonZeroU32::new(3).expect("not zero"), base, jitter, timeout, flaw: None }
+        Self {
+            attempts: NonZeroU32::new(3).expect("3 is not zero"),
+            base,
+            jitter,
+            timeout,
+            flaw: None,
+        }
     }
 }
 
 /// A node: the service or a caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Retries {
+pub enum RetryNode {
     /// Answers calls.
     Service,
     /// Calls the service for clients.
     Caller(Caller),
 }
 
-impl Protocol for Retries {
+impl Protocol for RetryNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -106,7 +116,7 @@ impl Protocol for Retries {
         match (self, message) {
             (Self::Service, Message::Call(attempt)) => cx.send(from, Message::Answer(attempt)),
             (Self::Caller(caller), Message::Answer(attempt)) => caller.on_answer(cx, attempt),
-            // Sent to the wrong role.
+            // Ignore messages meant for another role.
             _ => {}
         }
     }

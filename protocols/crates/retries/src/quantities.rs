@@ -1,9 +1,9 @@
-//! The quantities of retries that a sweep can measure.
+//! The retry statistics that a sweep can measure.
 
 use sim_protocol_parts::prelude::*;
 
 use super::caller::{Caller, Statistics};
-use super::{RetriedCalls, Retries};
+use super::{RetriedCalls, RetryNode};
 
 pub(super) const NUMBERS: &[&str] = &["attempts", "peak"];
 
@@ -12,14 +12,16 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
         name: "pause",
         about: "the time between a failed call and the next one",
         gauge: Gauge::Lengths(|run| {
-            all(run).flat_map(|it| it.retries.iter().map(|(_, pause)| *pause)).collect()
+            all(run)
+                .flat_map(|statistics| statistics.retries.iter().map(|(_, pause)| *pause))
+                .collect()
         }),
     },
     Quantity {
         name: "attempts",
         about: "the number of calls made for a request",
         gauge: Gauge::Lengths(|run| {
-            let attempts = all(run).flat_map(|it| &it.attempts);
+            let attempts = all(run).flat_map(|statistics| &statistics.attempts);
             attempts.map(|attempts| Duration::from_secs(u64::from(*attempts))).collect()
         }),
     },
@@ -27,7 +29,9 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
         name: "peak",
         about: "the number of retries that the service receives in its busiest 100 ms",
         gauge: Gauge::Lengths(|run| {
-            let times = all(run).flat_map(|it| it.retries.iter().map(|(time, _)| *time)).collect();
+            let times = all(run)
+                .flat_map(|statistics| statistics.retries.iter().map(|(time, _)| *time))
+                .collect();
             vec![Duration::from_secs(busiest(times, Duration::from_millis(100)))]
         }),
     },
@@ -35,12 +39,12 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
 
 fn all(run: &RunOf<RetriedCalls>) -> impl Iterator<Item = &Statistics> {
     run.processes().filter_map(|node| match node {
-        Retries::Caller(Caller { statistics, .. }) => Some(statistics),
-        Retries::Service => None,
+        RetryNode::Caller(Caller { statistics, .. }) => Some(statistics),
+        RetryNode::Service => None,
     })
 }
 
-/// The greatest number of these times within a window of this length.
+/// Returns the largest number of `times` that fall within any interval of length `window`.
 fn busiest(mut times: Vec<Time>, window: Duration) -> u64 {
     times.sort_unstable();
     let mut first = 0;

@@ -1,4 +1,6 @@
-//! The rules on which retries rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,18 +8,18 @@ use super::caller::Caller;
 use super::flaw::Flaw;
 
 impl Caller {
-    /// Whether a request has had its last call: the first one is an attempt too.
+    /// Returns whether a request has used all its attempts. The first call counts as an attempt.
     pub(super) fn is_last(&self, attempts: u32) -> bool {
         let retries = attempts - 1;
         let counted =
-            if self.config.flaw == Some(Flaw::CountsRetries) { retries } else { attempts };
+            if self.config.flaw != Some(Flaw::CountsRetries) { attempts } else { retries };
         counted >= self.config.attempts.get()
     }
 
-    /// The least pause after so many failed calls. It doubles, because a service that is still down needs longer than
-    /// expected. It begins when the call has failed: until then the service may be working on it.
-    pub(super) fn least_pause(&self, attempts: u32) -> Duration {
-        let doubled = if self.config.flaw == Some(Flaw::NeverDoubles) { 0 } else { attempts - 1 };
+    /// Returns the minimum back-off after `attempts` failed calls. It doubles each time, because the outage is proving
+    /// longer than expected. It starts at the timeout, since until then the service may still be working on the call.
+    pub(super) fn min_back_off(&self, attempts: u32) -> Duration {
+        let doubled = if self.config.flaw != Some(Flaw::NeverDoubles) { attempts - 1 } else { 0 };
         let pause = self.config.pause_after(doubled + 1);
         if self.config.flaw != Some(Flaw::PausesFromTheCall) {
             return pause;

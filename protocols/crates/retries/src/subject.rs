@@ -1,4 +1,4 @@
-//! The subject `retries`: calls of a service that may be down.
+//! Declares the operations, properties and fault model that `retries` scenarios can use.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
@@ -6,15 +6,15 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Outcome, Request, Timer};
-use super::{BacksOff, Retries, TriesEnough};
+use super::{BacksOff, RetryNode, TriesEnough};
 
-/// Calls of a service that may be down.
+/// Retried calls to a service that may be down.
 #[derive(Clone, Copy, Debug)]
 pub struct RetriedCalls;
 
 impl Subject for RetriedCalls {
-    type Protocol = Retries;
-    type Client = OneReply<Retries>;
+    type Protocol = RetryNode;
+    type Client = OneReply<RetryNode>;
 
     const NAME: &'static str = "retries";
     const PROMISE: &'static str = "exponential back-off with jitter: callers spread out their retries to a service \
@@ -63,8 +63,8 @@ mod tests {
         assert_eq!((OPERATIONS.parse)("call", &|_| None), Ok(Request));
         assert!((OPERATIONS.parse)("call x", &|_| None).is_err());
         for outcome in ["answered", "gave up"] {
-            let told = (OPERATIONS.parse_told)(outcome).expect("one of them");
-            assert_eq!(format!("{told:?}"), outcome);
+            let parsed = (OPERATIONS.parse_told)(outcome).expect("a valid outcome");
+            assert_eq!(format!("{parsed:?}"), outcome);
         }
     }
 }

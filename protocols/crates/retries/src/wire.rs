@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A client's request: a call of the service.
+/// A client's request to call the service.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("call")]
 pub struct Request;
@@ -18,13 +18,13 @@ pub enum Outcome {
     GaveUp,
 }
 
-/// One call for a request.
+/// A single attempt to call the service.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{id}, {number}")]
 pub struct Attempt {
     /// The client's request.
     pub id: RequestId,
-    /// The number of the call, from one.
+    /// The attempt number, starting at one.
     pub number: u32,
 }
 
@@ -42,6 +42,6 @@ pub enum Message {
 pub enum Timer {
     /// A call was not answered in time.
     Silence(RequestId),
-    /// The pause before the next call is over.
+    /// The back-off before the next attempt has elapsed.
     Pause(RequestId),
 }
