@@ -1,11 +1,11 @@
-//! The invariants and the goal of the transactions. The clients' histories are judged by
+//! Percolator's invariants and liveness property. Client histories are checked by
 //! [`ListAppend`](sim_core::check::consistency::ListAppend).
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::Percolator;
-use super::wire::{Fate, Record, Reply, Timestamp};
+use super::wire::{Record, Reply, Timestamp, TransactionOutcome};
 
 /// `timestamps_grow`: the oracle hands out increasing timestamps.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -30,7 +30,9 @@ impl Invariant<Percolator> for TimestampsGrow {
 }
 
 /// The outcomes that a node records in a step.
-fn settled<'a>(step: &Step<'a, Percolator>) -> impl Iterator<Item = (Timestamp, Fate)> + use<'a> {
+fn settled<'a>(
+    step: &Step<'a, Percolator>,
+) -> impl Iterator<Item = (Timestamp, TransactionOutcome)> + use<'a> {
     step.records().filter_map(|record| match *record {
         Record::Settled { start, fate } => Some((start, fate)),
         _ => None,
@@ -39,10 +41,10 @@ fn settled<'a>(step: &Step<'a, Percolator>) -> impl Iterator<Item = (Timestamp, 
 
 /// `one_fate`: no node commits a transaction that another node aborts.
 ///
-/// All nodes record the same outcome of a transaction, with the same end.
+/// All nodes must record the same outcome for a transaction, including the commit timestamp.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneFate {
-    first: BTreeMap<Timestamp, (NodeId, Fate)>,
+    first: SortedMap<Timestamp, (NodeId, TransactionOutcome)>,
 }
 
 impl Invariant<Percolator> for OneFate {
@@ -63,12 +65,11 @@ impl Invariant<Percolator> for OneFate {
 
 /// `locks_last`: a restarted node still holds every lock that it confirmed to a client.
 ///
-/// A node that knows the outcome needs the lock no longer.
+/// A node no longer needs the lock once it knows the transaction's outcome.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LocksLast {
-    /// The transactions whose locks each node confirmed, and the incarnation in which it was seen
-    /// last.
-    held: BTreeMap<NodeId, (u32, BTreeSet<Timestamp>)>,
+    /// For each node, its last observed incarnation and the transactions whose locks it has confirmed.
+    held: SortedMap<NodeId, (u32, SortedSet<Timestamp>)>,
 }
 
 impl Invariant<Percolator> for LocksLast {
@@ -100,13 +101,13 @@ impl Invariant<Percolator> for LocksLast {
 /// `first_committer_wins`: of two concurrent transactions that write the same key, at most one
 /// commits.
 ///
-/// A transaction that commits a write began after the last one that wrote the key had ended.
+/// A transaction may commit a write only if it started after the key's previous writer committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstCommitterWins {
     /// The keys that each transaction has locked on each node.
-    locked: BTreeMap<(Timestamp, NodeId), Vec<Key>>,
-    /// The last transaction that wrote each key: its start and its end.
-    last: BTreeMap<Key, (Timestamp, Timestamp)>,
+    locked: SortedMap<(Timestamp, NodeId), Vec<Key>>,
+    /// The start and commit timestamps of each key's last writer.
+    last: SortedMap<Key, (Timestamp, Timestamp)>,
 }
 
 impl Invariant<Percolator> for FirstCommitterWins {
@@ -119,7 +120,7 @@ impl Invariant<Percolator> for FirstCommitterWins {
         }
         for (start, fate) in settled(step) {
             let keys = self.locked.remove(&(start, step.node)).unwrap_or_default();
-            let Fate::Committed(end) = fate else { continue };
+            let TransactionOutcome::Committed(end) = fate else { continue };
             for key in keys {
                 if let Some((began, ended)) = self.last.insert(key, (start, end))
                     && ended > start

@@ -1,4 +1,4 @@
-//! The client: it coordinates its own transactions (§2.2), and repeats one after a conflict.
+//! The client, which coordinates its own transactions (§2.2) and retries them after a conflict.
 
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
@@ -10,27 +10,27 @@ use super::reads::Read;
 use super::wire::{Reply, Request, Timestamp};
 use super::{ORACLE, Percolator, holder};
 
-/// Executes one transaction after another.
+/// A client that executes one transaction at a time.
 #[derive(Clone, Hash, Debug)]
 pub struct Transactor {
     operations: u32,
-    running: Option<Running>,
+    running: Option<ActiveTransaction>,
 }
 
 #[derive(Clone, Hash, Debug)]
-struct Running {
+struct ActiveTransaction {
     id: RequestId,
     transaction: Transaction,
-    gives_up: Time,
+    deadline: Time,
     phase: Phase,
     /// The nodes that have not answered in this phase.
     awaited: NodeSet,
     start: Timestamp,
-    /// The lists that it read.
-    found: BTreeMap<Key, List>,
+    /// The lists read so far.
+    found: SortedMap<Key, List>,
 }
 
-/// The answers that it waits for.
+/// The stage of a transaction, which determines the replies that the client is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Phase {
     Start,
@@ -38,7 +38,7 @@ enum Phase {
     Locks,
     End,
     Commits(Timestamp),
-    /// Another transaction was in its way, and it begins again a little later.
+    /// Backing off after a conflict, before starting again.
     Pause,
 }
 
@@ -55,11 +55,11 @@ impl Client<Percolator> for Transactor {
     fn next(&mut self, cx: &mut ClientContext<Percolator, Self>, transaction: Transaction) {
         self.operations += 1;
         let id = RequestId { client: cx.setup().me, number: self.operations };
-        let gives_up = cx.now().saturating_add(cx.setup().timeout);
+        let deadline = cx.now().saturating_add(cx.setup().timeout);
         cx.invoke(id, transaction.clone());
         let (phase, awaited) = (Phase::Start, NodeSet::new());
-        let (start, found) = (Timestamp::default(), BTreeMap::new());
-        let running = Running { id, transaction, gives_up, phase, awaited, start, found };
+        let (start, found) = (Timestamp::default(), SortedMap::new());
+        let running = ActiveTransaction { id, transaction, deadline, phase, awaited, start, found };
         self.running.insert(running).enter(cx, phase);
     }
 
@@ -74,7 +74,7 @@ impl Client<Percolator> for Transactor {
             return;
         };
         let Answer::Reply(reply) = answer else { return };
-        // Answers for an earlier start may be delayed: they are about another transaction.
+        // Delayed replies may belong to an earlier attempt, which had a different start timestamp.
         let this = running.start;
         let is_this = |start| start == this;
         match (running.phase, reply) {
@@ -117,16 +117,19 @@ impl Client<Percolator> for Transactor {
 
     fn on_timer(&mut self, cx: &mut ClientContext<Percolator, Self>) {
         let Some(running) = &mut self.running else { return };
-        if cx.now() >= running.gives_up {
-            // Only this client commits the transaction: before that phase it has failed for
-            // certain.
-            let may_be = matches!(running.phase, Phase::Commits(_));
+        if cx.now() >= running.deadline {
+            // Only this client can commit the transaction, so a timeout before the commit phase is a definite failure.
+            let may_have_committed = matches!(running.phase, Phase::Commits(_));
             self.running = None;
-            return cx.complete(if may_be { Outcome::Unknown } else { Outcome::Refused });
+            return cx.complete(if may_have_committed {
+                Outcome::Unknown
+            } else {
+                Outcome::Refused
+            });
         }
         match running.phase {
             Phase::Pause => running.enter(cx, Phase::Start),
-            _ => running.ask(cx),
+            _ => running.send_requests(cx),
         }
     }
 }
@@ -140,7 +143,7 @@ impl Transactor {
     }
 }
 
-impl Running {
+impl ActiveTransaction {
     /// Enters a phase, and sends its requests.
     fn enter(&mut self, cx: &mut ClientContext<Percolator, Transactor>, phase: Phase) {
         let nodes = cx.setup().nodes;
@@ -152,11 +155,11 @@ impl Running {
             Phase::Commits(_) => NodeSet::from_iter([holder(self.primary(), nodes)]),
             Phase::Pause => NodeSet::new(),
         };
-        self.ask(cx);
+        self.send_requests(cx);
     }
 
     /// Sends the request of this phase to the nodes that have not answered.
-    fn ask(&self, cx: &mut ClientContext<Percolator, Transactor>) {
+    fn send_requests(&self, cx: &mut ClientContext<Percolator, Transactor>) {
         let start = self.start;
         for node in self.awaited.iter() {
             let is_there = |key: &Key| holder(*key, cx.setup().nodes) == node;
@@ -179,24 +182,24 @@ impl Running {
             cx.send(node, self.id, request);
         }
         let after = match self.phase {
-            // Two transactions in each other's way must not come back at the same time.
+            // Stagger the retries, so that conflicting transactions do not collide again.
             Phase::Pause => Duration::from_millis(5 * (1 + u64::from(self.id.client.0 % 4))),
             _ => cx.setup().retry,
         };
-        cx.set_timer(self.gives_up.since(cx.now()).min(after));
+        cx.set_timer(self.deadline.since(cx.now()).min(after));
     }
 
-    /// Tells the outcome to all nodes that may have locks, but for one that knows it. Sent once: a
-    /// node that misses it will ask.
+    /// Sends the outcome to every node that may hold locks, apart from `except`. It is sent only once, because a node
+    /// that misses it will ask.
     fn announce_outcome(
         &self,
         cx: &mut ClientContext<Percolator, Transactor>,
-        knows: Option<NodeId>,
+        except: Option<NodeId>,
         request: &Request,
     ) {
         let nodes = cx.setup().nodes;
         let holders: NodeSet = self.keys_to_lock().map(|key| holder(key, nodes)).collect();
-        for node in holders.iter().filter(|node| Some(*node) != knows) {
+        for node in holders.iter().filter(|node| Some(*node) != except) {
             cx.send(node, self.id, request.clone());
         }
     }
@@ -218,7 +221,7 @@ impl Running {
         self.transaction.appends[0]
     }
 
-    /// The new list of a key.
+    /// Returns the list that the transaction writes to `key`.
     fn new_list(&self, key: Key) -> List {
         let before = &self.found[&key];
         match self.transaction.appends.contains(&key) {

@@ -10,13 +10,11 @@ use super::released::Flaw;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// How long a client with locks may be silent before the node asks for the outcome, or aborts
-    /// the transaction.
+    /// How long a node holds a lock before it asks for the transaction's outcome or aborts it.
     pub patience: Duration,
-    /// The number of versions that are kept of each key. A transaction that reads from before them
-    /// has to begin again.
+    /// The number of versions retained per key. A transaction that needs an older version must restart.
     pub versions: NonZeroUsize,
-    /// The flaw of this node, if any.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 

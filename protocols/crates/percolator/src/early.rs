@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey};
 

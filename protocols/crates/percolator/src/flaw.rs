@@ -1,8 +1,8 @@
-//! The flaws of snapshot transactions that a scenario can configure.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: reads_past_locks }`.
+/// A known bug, switched on by a setting such as `config: { flaw: reads_past_locks }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "percolator/swarm")]
 #[non_exhaustive]
@@ -10,7 +10,8 @@ pub enum Flaw {
     /// Write conflicts are detected by start timestamp instead of commit timestamp, which causes
     /// lost updates.
     ///
-    /// A write conflicts with transactions that began later, instead of those that committed since.
+    /// A write conflicts only with transactions that started later, instead of all those that committed after its
+    /// start.
     #[breaks(first_committer_wins, snapshot_isolation)]
     #[flaw(trigger = "write_conflict", scenario = "percolator/busy")]
     ComparesStarts,
@@ -28,8 +29,6 @@ pub enum Flaw {
     #[flaw(trigger = "found_locked", scenario = "percolator/busy")]
     LocksTwice,
     /// A node confirms locks before they are durable, so a crash loses part of a transaction.
-    ///
-    /// A confirmed lock may be lost in a crash.
     #[breaks(locks_last, snapshot_isolation)]
     #[flaw(trigger = "locks_kept", scenario = "percolator/crashes")]
     LockNotDurable,
@@ -39,8 +38,6 @@ pub enum Flaw {
     #[flaw(trigger = "in_doubt", scenario = "percolator/lossy")]
     UndoesWhenInDoubt,
     /// A node reports a transaction as aborted, but later allows it to acquire locks and commit.
-    ///
-    /// A transaction can lock and commit after it was reported as aborted.
     #[breaks(one_fate, snapshot_isolation)]
     #[flaw(trigger = "undone_unseen", scenario = "percolator/late")]
     ForgetsWhatItUndid,
@@ -54,8 +51,6 @@ pub enum Flaw {
     #[flaw(trigger = "oracle_back", scenario = "percolator/crashes")]
     ReusesTimestamps,
     /// A read at a timestamp before the oldest retained version returns an empty list.
-    ///
-    /// A version that is no longer kept counts as an empty list.
     #[breaks(snapshot_isolation)]
     #[flaw(trigger = "past_forgotten", scenario = "percolator/late")]
     ForgottenIsNothing,

@@ -1,19 +1,19 @@
-//! Locks: a node locks keys for a transaction, and ensures that no lock stays for ever.
+//! Acquiring and releasing locks, and resolving those that a client has abandoned.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::Found;
 
 use super::versions::Version;
-use super::wire::{Fate, Message, Record, Reply, Timer, Timestamp};
+use super::wire::{Message, Record, Reply, Timer, Timestamp, TransactionOutcome};
 use super::{Percolator, holder};
 
-/// The keys that a transaction has locked on a node, to write them.
+/// The write locks that a transaction holds on one node.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{values:?}, primary {primary:?}")]
 pub struct Lock {
     /// The primary key, whose node decides the outcome of the transaction.
     pub primary: Key,
-    /// The new lists.
+    /// The locked keys and the lists to write to them.
     pub values: Found,
 }
 
@@ -24,7 +24,7 @@ impl Lock {
 }
 
 impl Percolator {
-    /// The transaction that has locked a key, by its start.
+    /// Returns the start timestamp of the transaction that has locked `key`.
     pub(super) fn lock_of(&self, key: Key) -> Option<Timestamp> {
         self.locks.iter().find(|(_, lock)| lock.has(key)).map(|(start, _)| *start)
     }
@@ -52,8 +52,8 @@ impl Percolator {
         cx.reply(id, Reply::Prewritten { start });
     }
 
-    /// Commits a transaction that has all its locks. On the node of the primary key, this is the
-    /// commit point.
+    /// Commits a transaction that holds all its locks. On the node that stores the primary key, this is the commit
+    /// point.
     pub(super) fn on_commit(
         &mut self,
         cx: &mut Context<Self>,
@@ -62,9 +62,9 @@ impl Percolator {
         end: Timestamp,
     ) {
         if self.locks.contains_key(&start) {
-            self.settle(cx, start, Fate::Committed(end));
+            self.settle(cx, start, TransactionOutcome::Committed(end));
         }
-        let is_committed = matches!(self.fates.get(&start), Some(Fate::Committed(_)));
+        let is_committed = matches!(self.fates.get(&start), Some(TransactionOutcome::Committed(_)));
         if !is_committed {
             cx.reached("committed_too_late");
         }
@@ -75,26 +75,27 @@ impl Percolator {
         );
     }
 
-    /// Aborts a transaction for its client.
+    /// Aborts a transaction at its client's request.
     pub(super) fn on_undo(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         if !self.fates.contains_key(&start) {
-            self.settle(cx, start, Fate::Undone);
+            self.settle(cx, start, TransactionOutcome::Undone);
         }
     }
 
-    /// The client of a transaction with locks here has been silent for too long.
+    /// Handles a lock timeout. Aborts the transaction if its primary key is on this node, and otherwise asks for the
+    /// outcome.
     pub(super) fn on_doubt(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         let Some(lock) = self.locks.get(&start) else { return };
-        let decides = holder(lock.primary, self.nodes);
-        if decides == self.me {
+        let primary_node = holder(lock.primary, self.nodes);
+        if primary_node == self.me {
             cx.reached("client_undone");
-            return self.settle(cx, start, Fate::Undone);
+            return self.settle(cx, start, TransactionOutcome::Undone);
         }
         cx.reached("in_doubt");
-        self.inquire(cx, decides, start);
+        self.inquire(cx, primary_node, start);
     }
 
-    /// Another node asks for the outcome of a transaction whose primary key is here.
+    /// Answers a query about the outcome of a transaction whose primary key is on this node.
     pub(super) fn on_inquire(&mut self, cx: &mut Context<Self>, from: NodeId, start: Timestamp) {
         if self.locks.contains_key(&start) {
             // Not decided yet. The other node will ask again.
@@ -104,18 +105,28 @@ impl Percolator {
             cx.reached("undone_unseen");
             self.undo_unseen(cx, start);
         }
-        let fate = self.fates.get(&start).copied().unwrap_or(Fate::Undone);
+        let fate = self.fates.get(&start).copied().unwrap_or(TransactionOutcome::Undone);
         cx.send(from, Message::Became { start, fate });
     }
 
-    pub(super) fn on_became(&mut self, cx: &mut Context<Self>, start: Timestamp, fate: Fate) {
+    pub(super) fn on_outcome(
+        &mut self,
+        cx: &mut Context<Self>,
+        start: Timestamp,
+        fate: TransactionOutcome,
+    ) {
         if self.locks.contains_key(&start) {
             self.settle(cx, start, fate);
         }
     }
 
     /// Records an outcome on disk, so that it is final, and applies it.
-    pub(super) fn settle(&mut self, cx: &mut Context<Self>, start: Timestamp, fate: Fate) {
+    pub(super) fn settle(
+        &mut self,
+        cx: &mut Context<Self>,
+        start: Timestamp,
+        fate: TransactionOutcome,
+    ) {
         cx.persist(Record::Settled { start, fate });
         cx.cancel_timer(Timer::Doubt(start));
         self.apply(start, fate);
@@ -123,9 +134,9 @@ impl Percolator {
     }
 
     /// Removes the locks of a transaction, and adds its versions if it committed.
-    pub(super) fn apply(&mut self, start: Timestamp, fate: Fate) {
+    pub(super) fn apply(&mut self, start: Timestamp, fate: TransactionOutcome) {
         let lock = self.locks.remove(&start);
-        if let (Some(lock), Fate::Committed(end)) = (lock, fate) {
+        if let (Some(lock), TransactionOutcome::Committed(end)) = (lock, fate) {
             for (key, list) in lock.values.0 {
                 let version = Version { start, end, list };
                 self.keys.entry(key).or_default().add(version, self.config.versions);
@@ -164,7 +175,7 @@ mod tests {
             "=> c1#1 Prewritten(@1)",
         ];
         assert_eq!(node.asked(1, prewrite(1, X, &[7])), locks);
-        assert_eq!(node.asked(1, prewrite(1, X, &[7])), ["=> c1#1 Prewritten(@1)"], "a copy");
+        assert_eq!(node.asked(1, prewrite(1, X, &[7])), ["=> c1#1 Prewritten(@1)"], "a duplicate");
         let conflict = ["reached found_locked", "=> c1#2 Conflict(@2)"];
         assert_eq!(node.asked(2, prewrite(2, X, &[8])), conflict);
         let commits = [
@@ -174,7 +185,7 @@ mod tests {
             "=> c1#1 Committed(@1)",
         ];
         assert_eq!(node.asked(1, commit(1, 3)), commits);
-        assert_eq!(node.asked(1, commit(1, 3)), ["=> c1#1 Committed(@1)"], "a copy");
+        assert_eq!(node.asked(1, commit(1, 3)), ["=> c1#1 Committed(@1)"], "a duplicate");
         let conflict = ["reached write_conflict", "=> c1#2 Conflict(@2)"];
         assert_eq!(node.asked(2, prewrite(2, X, &[8])), conflict, "it began before that commit");
         assert_eq!(node.asked(3, prewrite(4, X, &[7, 8])).len(), 4);
@@ -200,11 +211,11 @@ mod tests {
         node.asked(1, prewrite(1, Y, &[7]));
         let asks = ["reached in_doubt", "-> n0 Inquire(@1)", "timer Doubt(@1) in 200ms"];
         assert_eq!(doubts(&mut node, 1), asks);
-        let fate = Fate::Committed(Timestamp(3));
+        let fate = TransactionOutcome::Committed(Timestamp(3));
         let became = Message::Became { start: Timestamp(1), fate };
         let settles = ["write Settled(@1, committed @3)", "flush", "cancel Doubt(@1)"];
         assert_eq!(node.hears(0, became.clone()), settles);
-        assert!(node.hears(0, became).is_empty(), "a copy");
+        assert!(node.hears(0, became).is_empty(), "a duplicate");
         let mut flawed = super::super::testing::node(1, Some(Flaw::UndoesWhenInDoubt));
         flawed.asked(1, prewrite(1, Y, &[7]));
         assert_eq!(doubts(&mut flawed, 1)[1], "write Settled(@1, undone)");
@@ -230,7 +241,7 @@ mod tests {
         let (one, two) = (Timestamp(1), Timestamp(2));
         let starts = restarted.finds([
             Record::Locked { start: one, lock: lock(X) },
-            Record::Settled { start: one, fate: Fate::Undone },
+            Record::Settled { start: one, fate: TransactionOutcome::Undone },
             Record::Locked { start: two, lock: lock(X) },
         ]);
         assert_eq!(starts, ["reached locks_kept", "timer Doubt(@2) in 200ms"]);

@@ -1,12 +1,11 @@
-//! The timestamp oracle (§2.3): its timestamps increase, and none is handed out twice, even after a
-//! crash.
+//! The timestamp oracle (§2.3), which issues strictly increasing timestamps, even across crashes.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Record, Reply, Timestamp};
 use super::{ORACLE, Percolator};
 
-/// The number of timestamps that one write to the disk reserves. A crash may skip so many.
+/// The number of timestamps reserved by each disk write. A crash may skip up to this many.
 const RESERVED: u64 = 100;
 
 /// The state of the oracle.
@@ -18,8 +17,7 @@ pub(super) struct Oracle {
 }
 
 impl Oracle {
-    /// After a restart it cannot know the latest timestamp, and goes on after all that were
-    /// reserved.
+    /// Resumes after the reserved range, since a restarted oracle cannot know how much of it was used.
     pub(super) const fn restored(limit: Timestamp) -> Self {
         Self { latest: limit, limit }
     }
@@ -27,7 +25,7 @@ impl Oracle {
 
 impl Percolator {
     /// Replies with the next timestamp.
-    pub(super) fn hand_out(
+    pub(super) fn issue_timestamp(
         &mut self,
         cx: &mut Context<Self>,
         id: RequestId,

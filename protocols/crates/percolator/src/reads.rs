@@ -1,4 +1,4 @@
-//! Reads: a node returns the lists of a snapshot.
+//! Snapshot reads.
 
 use std::mem;
 
@@ -6,21 +6,21 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{Found, List};
 
 use super::Percolator;
-use super::versions::Past;
+use super::versions::VersionLookup;
 use super::wire::{Reply, Timestamp};
 
 /// A request to read from a snapshot.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{keys:?} at {at:?}")]
 pub struct Read {
-    /// The snapshot: the start of the transaction.
+    /// The snapshot to read, which is the transaction's start timestamp.
     pub at: Timestamp,
-    /// The keys.
+    /// The keys to read.
     pub keys: Vec<Key>,
 }
 
 impl Percolator {
-    /// Answers a read, at once or when the locks in its way are released.
+    /// Answers a read, or queues it until the conflicting locks are released.
     pub(super) fn on_read(&mut self, cx: &mut Context<Self>, id: RequestId, read: Read) {
         if self.waits(&read) {
             cx.reached("read_waited");
@@ -38,23 +38,23 @@ impl Percolator {
         );
     }
 
-    /// A lock was released: reads that waited for it may be answered.
+    /// Retries the queued reads after a lock has been released.
     pub(super) fn retry_reads(&mut self, cx: &mut Context<Self>) {
         for (id, read) in mem::take(&mut self.waiting) {
             self.on_read(cx, id, read);
         }
     }
 
-    /// The list under a key at a time; `None` if that version is no longer kept.
+    /// Returns the value of `key` in snapshot `at`, or `None` if that version has been discarded.
     fn list_at(&self, cx: &mut Context<Self>, key: Key, at: Timestamp) -> Option<List> {
         let Some(versions) = self.keys.get(&key) else { return Some(List::default()) };
         if versions.latest().is_some_and(|latest| latest.end > at) {
             cx.reached("read_the_past");
         }
         match versions.last_of(|version| self.is_visible(version, at)) {
-            Past::Was(version) => Some(version.list.clone()),
-            Past::Nothing => Some(List::default()),
-            Past::Forgotten => {
+            VersionLookup::Visible(version) => Some(version.list.clone()),
+            VersionLookup::Unwritten => Some(List::default()),
+            VersionLookup::Forgotten => {
                 cx.reached("past_forgotten");
                 self.forgotten()
             }
@@ -75,7 +75,7 @@ mod tests {
         node.asked(number, Request::Read(Read { at: Timestamp(at), keys: vec![X] }))
     }
 
-    /// A node on which `x` was empty until `@3`, and has an element from then on.
+    /// Returns a node on which an append to `x` started at `@1` and committed at `@3`.
     fn written(flaw: Option<Flaw>) -> Node {
         let mut node = node(0, flaw);
         node.asked(1, prewrite(1, X, &[7]));
@@ -99,7 +99,7 @@ mod tests {
         assert_eq!(
             reads(&mut node, 2, 4),
             ["=> c1#2 Found(x [c1#7] at @4)"],
-            "it cannot end before"
+            "the lock is newer than the snapshot"
         );
         assert_eq!(reads(&mut node, 2, 6), ["reached read_waited"]);
         let answered = node.asked(1, commit(5, 7));
@@ -115,8 +115,8 @@ mod tests {
             node.asked(1, prewrite(start, X, &[u32::try_from(start).expect("at most 17")]));
             node.asked(1, commit(start, start + 1));
         }
-        let told = reads(&mut node, 2, 3);
-        assert_eq!(told[1..], ["reached past_forgotten", "=> c1#2 Forgotten(@3)"]);
+        let effects = reads(&mut node, 2, 3);
+        assert_eq!(effects[1..], ["reached past_forgotten", "=> c1#2 Forgotten(@3)"]);
         assert_eq!(reads(&mut node, 2, 4)[1], "=> c1#2 Found(x [c1#3] at @4)");
     }
 }

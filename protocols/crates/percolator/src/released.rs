@@ -1,4 +1,7 @@
-//! The parts that programs use which were written against 0.1.0.
+//! Names kept for compatibility with earlier releases.
+
+/// The released name of [`TransactionOutcome`](crate::TransactionOutcome).
+pub use crate::TransactionOutcome as Fate;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

@@ -1,5 +1,6 @@
-//! The rules on which the transactions rest. Each begins with its reason and the correct line; the flaws that break it
-//! follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
@@ -8,40 +9,41 @@ use super::Percolator;
 use super::flaw::Flaw;
 use super::reads::Read;
 use super::versions::Version;
-use super::wire::{Fate, Message, Record, Timer, Timestamp};
+use super::wire::{Message, Record, Timer, Timestamp, TransactionOutcome};
 
-/// Snapshots.
+/// Rules for snapshots.
 impl Percolator {
-    /// A read waits if a key is locked since before its snapshot: the transaction with the lock may commit with an end from
-    /// before the snapshot too.
+    /// Returns whether a read must wait for a lock that predates its snapshot. The lock's owner may still commit with a
+    /// timestamp before the snapshot.
     pub(super) fn waits(&self, read: &Read) -> bool {
-        let is_in_the_way = |key: &Key| self.lock_of(*key).is_some_and(|owner| owner <= read.at);
-        read.keys.iter().any(is_in_the_way) && self.flaw != Some(Flaw::ReadsPastLocks)
+        let is_blocked = |key: &Key| self.lock_of(*key).is_some_and(|owner| owner <= read.at);
+        read.keys.iter().any(is_blocked) && self.flaw != Some(Flaw::ReadsPastLocks)
     }
 
-    /// A snapshot has what was committed before it, and not what had only begun: that may still commit.
+    /// Returns whether snapshot `at` includes `version`. The commit timestamp decides, because a transaction that had
+    /// only started could still commit after the snapshot was read.
     pub(super) fn is_visible(&self, version: &Version, at: Timestamp) -> bool {
         let since =
-            if self.flaw == Some(Flaw::VisibleByStart) { version.start } else { version.end };
+            if self.flaw != Some(Flaw::VisibleByStart) { version.end } else { version.start };
         since <= at
     }
 
-    /// A version that is no longer kept is unknown, and no empty list.
+    /// Returns the result of reading a discarded version. Its value is unknown, which is not the same as an empty list.
     pub(super) fn forgotten(&self) -> Option<List> {
         (self.flaw == Some(Flaw::ForgottenIsNothing)).then(List::default)
     }
 
-    /// The timestamp to record when more are handed out: the last one of them, because a restarted oracle goes on after the
-    /// recorded one.
+    /// Returns the timestamp to persist when reserving a range. This is the end of the range, because a restarted
+    /// oracle continues after the persisted value.
     pub(super) fn recorded(&self, latest: Timestamp, last: Timestamp) -> Timestamp {
-        if self.flaw == Some(Flaw::ReusesTimestamps) { latest } else { last }
+        if self.flaw != Some(Flaw::ReusesTimestamps) { last } else { latest }
     }
 }
 
-/// Locks and outcomes.
+/// Rules for locks and outcomes.
 impl Percolator {
-    /// A transaction conflicts with another one that has locked a key, or has committed a write of it since this start:
-    /// neither of the two would include the other.
+    /// Returns whether another transaction has locked `key` or committed a write to it since `start`. In either case,
+    /// neither write would include the other.
     #[track_caller]
     pub(super) fn has_conflict(&self, cx: &mut Context<Self>, key: Key, start: Timestamp) -> bool {
         if self.lock_of(key).is_some() {
@@ -54,7 +56,7 @@ impl Percolator {
         latest.start >= start || self.flaw != Some(Flaw::ComparesStarts)
     }
 
-    /// A lock is on disk before its client hears of it: the client commits when it has all.
+    /// Syncs a lock before it is confirmed, because the client commits as soon as all its locks are confirmed.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, locked: Record) {
         cx.write(locked);
@@ -63,27 +65,33 @@ impl Percolator {
         }
     }
 
-    /// A client that commits too late hears that its transaction was aborted.
+    /// Returns whether to report a commit as successful. A client that commits too late must learn that it was aborted.
     pub(super) fn is_confirmed(&self, is_committed: bool) -> bool {
         is_committed || self.flaw == Some(Flaw::CommitsWithoutLock)
     }
 
-    /// A node in doubt asks the one that decides: the transaction may be committed there.
+    /// Asks the primary key's node for the outcome, since the transaction may already have committed there.
     #[track_caller]
-    pub(super) fn inquire(&mut self, cx: &mut Context<Self>, decides: NodeId, start: Timestamp) {
-        if self.flaw == Some(Flaw::UndoesWhenInDoubt) {
-            return self.settle(cx, start, Fate::Undone);
+    pub(super) fn inquire(
+        &mut self,
+        cx: &mut Context<Self>,
+        primary_node: NodeId,
+        start: Timestamp,
+    ) {
+        if self.flaw != Some(Flaw::UndoesWhenInDoubt) {
+            cx.send(primary_node, Message::Inquire { start });
+            cx.set_timer(Timer::Doubt(start), self.config.patience);
+        } else {
+            self.settle(cx, start, TransactionOutcome::Undone);
         }
-        cx.send(decides, Message::Inquire { start });
-        cx.set_timer(Timer::Doubt(start), self.config.patience);
     }
 
-    /// An unknown transaction is aborted for good before another node hears so: it must not lock its primary key any more,
-    /// and commit.
+    /// Durably aborts an unknown transaction before reporting it as aborted, so that it cannot later lock its primary
+    /// key and commit.
     #[track_caller]
     pub(super) fn undo_unseen(&mut self, cx: &mut Context<Self>, start: Timestamp) {
         if self.flaw != Some(Flaw::ForgetsWhatItUndid) {
-            self.settle(cx, start, Fate::Undone);
+            self.settle(cx, start, TransactionOutcome::Undone);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The subject `percolator`: transactions with snapshot isolation.
+//! Declares the operations, properties and fault model that `percolator` scenarios can use.
 
 use sim_core::check::consistency::{Keeps, Level};
 use sim_protocol_parts::early::StateIsDurable;
@@ -13,7 +13,7 @@ use super::{
     Unlocked,
 };
 
-/// Lists under keys, read and appended to by transactions.
+/// A store of lists that transactions read and append to under snapshot isolation.
 #[derive(Clone, Copy, Debug)]
 pub struct SnapshotStore;
 
@@ -43,7 +43,7 @@ impl Subject for SnapshotStore {
     }
 }
 
-/// Replies that no property judges, each with the reason.
+/// The requests whose replies no property checks, each with the reason.
 const UNJUDGED: &[Point] = &[
     point("Commit", "a client ignores a reply that belongs to another transaction"),
     point("Read at", "a client ignores a reply that belongs to another transaction"),

@@ -11,18 +11,18 @@ use super::{Config, Percolator};
 
 pub(super) type Node = Alone<Percolator>;
 
-/// A node of two. The first one stores `x`, the other one `y`.
+/// Creates one of two nodes. Node 0 stores `x`, and node 1 stores `y`.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 2, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// The timer for the transaction with this start expires.
+/// Fires the lock timer of the transaction that started at `start`.
 pub(super) fn doubts(node: &mut Node, start: u64) -> Vec<String> {
     node.rings(Timer::Doubt(Timestamp(start)))
 }
 
-/// A prewrite of a key with the primary key `x`. The new list has these requests of the first
-/// client.
+/// Builds a prewrite of `key` with primary key `x`. The new list holds the first client's requests with the given
+/// `numbers`.
 pub(super) fn prewrite(start: u64, key: Key, numbers: &[u32]) -> Request {
     let list = List(numbers.iter().map(|number| request(*number)).collect());
     let lock = Lock { primary: Key(0), values: Found(vec![(key, list)]) };

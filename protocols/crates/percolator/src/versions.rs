@@ -5,36 +5,36 @@ use std::num::NonZeroUsize;
 use super::wire::Timestamp;
 use sim_protocol_parts::transactions::List;
 
-/// The last few versions of a key, the oldest first.
+/// The most recent versions of a key, oldest first.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Versions {
     kept: Vec<Version>,
-    /// Whether there were older ones.
+    /// Whether any older versions have been discarded.
     is_cut: bool,
 }
 
-/// The list that a transaction wrote under a key.
+/// A value that a transaction wrote to a key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Version {
-    /// The start of that transaction.
+    /// The writer's start timestamp.
     pub(super) start: Timestamp,
-    /// Its end: the list is valid from then on.
+    /// The writer's commit timestamp, from which the value is visible.
     pub(super) end: Timestamp,
     pub(super) list: List,
 }
 
-/// The state of a key at a time.
-pub(super) enum Past<'a> {
-    /// It had this version.
-    Was(&'a Version),
-    /// It had not been written yet.
-    Nothing,
-    /// The version is no longer kept.
+/// The result of looking up a key in a snapshot.
+pub(super) enum VersionLookup<'a> {
+    /// The snapshot contains this version.
+    Visible(&'a Version),
+    /// The key had not been written yet.
+    Unwritten,
+    /// The version has been discarded.
     Forgotten,
 }
 
 impl Versions {
-    /// Adds a version, and keeps at most this many.
+    /// Adds a version, and discards the oldest if there are more than `keep`.
     pub(super) fn add(&mut self, version: Version, keep: NonZeroUsize) {
         let place = self.kept.partition_point(|other| other.end <= version.end);
         self.kept.insert(place, version);
@@ -49,12 +49,12 @@ impl Versions {
         self.kept.last()
     }
 
-    /// The last version that matches.
-    pub(super) fn last_of(&self, is_one: impl Fn(&Version) -> bool) -> Past<'_> {
-        match self.kept.iter().rfind(|version| is_one(version)) {
-            Some(version) => Past::Was(version),
-            None if self.is_cut => Past::Forgotten,
-            None => Past::Nothing,
+    /// Looks up the most recent version that satisfies `is_visible`.
+    pub(super) fn last_of(&self, is_visible: impl Fn(&Version) -> bool) -> VersionLookup<'_> {
+        match self.kept.iter().rfind(|version| is_visible(version)) {
+            Some(version) => VersionLookup::Visible(version),
+            None if self.is_cut => VersionLookup::Forgotten,
+            None => VersionLookup::Unwritten,
         }
     }
 }

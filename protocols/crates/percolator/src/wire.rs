@@ -1,5 +1,4 @@
-//! Messages between clients and nodes, and records on disk. A transaction is identified by its
-//! start.
+//! Requests, replies, messages and disk records. A transaction is identified by its start timestamp.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::Found;
@@ -7,7 +6,7 @@ use sim_protocol_parts::transactions::Found;
 use super::locks::Lock;
 use super::reads::Read;
 
-/// A timestamp: a place in the order of all starts and ends.
+/// A logical timestamp, which orders the starts and commits of all transactions.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("@{_0}")]
 pub struct Timestamp(pub u64);
@@ -15,37 +14,37 @@ pub struct Timestamp(pub u64);
 /// A client's request to a node.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
-    /// The start of a new transaction, from the oracle.
+    /// Requests a start timestamp from the oracle.
     Start,
-    /// The lists of a snapshot.
+    /// Reads keys from a snapshot.
     #[debug("Read({_0:?})")]
     Read(Read),
-    /// Locks on the keys that a transaction writes.
+    /// Locks the keys that a transaction writes.
     #[debug("Prewrite({start:?}, {lock:?})")]
     Prewrite {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
         /// The keys, with their new lists.
         lock: Lock,
     },
-    /// The end of a transaction that has all its locks, from the oracle.
+    /// Requests a commit timestamp from the oracle, once all locks are held.
     #[debug("End({start:?})")]
     End {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
-    /// The commit of a transaction.
+    /// Commits a transaction.
     #[debug("Commit({start:?}, {end:?})")]
     Commit {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
-        /// Its end.
+        /// The commit timestamp.
         end: Timestamp,
     },
-    /// The abort of a transaction.
+    /// Aborts a transaction.
     #[debug("Undo({start:?})")]
     Undo {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
 }
@@ -53,64 +52,64 @@ pub enum Request {
 /// A node's reply to a client.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
-    /// The start of the transaction.
+    /// The oracle has issued this start timestamp.
     #[debug("Start({_0:?})")]
     Start(Timestamp),
     /// The requested lists.
     #[debug("Found({found:?} at {at:?})")]
     Found {
-        /// The snapshot.
+        /// The snapshot's timestamp.
         at: Timestamp,
-        /// The lists.
+        /// The value of each requested key.
         found: Found,
     },
     /// A requested version is no longer kept.
     #[debug("Forgotten({at:?})")]
     Forgotten {
-        /// The snapshot.
+        /// The snapshot's timestamp.
         at: Timestamp,
     },
     /// The keys on this node are locked.
     #[debug("Prewritten({start:?})")]
     Prewritten {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
-    /// Another transaction has locked or written one of the keys, or this one is aborted.
+    /// Another transaction has locked or written one of the keys, or this transaction has been aborted.
     #[debug("Conflict({start:?})")]
     Conflict {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
-    /// The end of the transaction.
+    /// The oracle has issued a commit timestamp.
     #[debug("End({start:?}, {end:?})")]
     End {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
-        /// Its end.
+        /// The commit timestamp.
         end: Timestamp,
     },
     /// The transaction is committed.
     #[debug("Committed({start:?})")]
     Committed {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
-    /// The transaction was aborted before, and has no effect.
+    /// The commit failed because the transaction had already been aborted.
     #[debug("TooLate({start:?})")]
     TooLate {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
 }
 
 /// The outcome of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Fate {
-    /// It committed, with this end.
+pub enum TransactionOutcome {
+    /// The transaction committed at this timestamp.
     #[debug("committed {_0:?}")]
     Committed(Timestamp),
-    /// It was aborted, and has no effect.
+    /// The transaction was aborted.
     #[debug("undone")]
     Undone,
 }
@@ -118,38 +117,38 @@ pub enum Fate {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A node with locks of a transaction asks the node of its primary key for the outcome.
+    /// Asks the node that stores a transaction's primary key for the outcome.
     #[debug("Inquire({start:?})")]
     Inquire {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
     },
-    /// The answer.
+    /// Reports a transaction's outcome in reply to `Inquire`.
     #[debug("Became({start:?}, {fate:?})")]
     Became {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
         /// The outcome.
-        fate: Fate,
+        fate: TransactionOutcome,
     },
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The client of a transaction with locks here has been silent for too long.
+    /// The locks of the transaction with this start timestamp have timed out.
     Doubt(Timestamp),
 }
 
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
-    /// The oracle has handed out no timestamp after this one.
+    /// An upper bound on the timestamps that the oracle has issued.
     Limit(Timestamp),
     /// A transaction has locked keys.
     #[debug("Locked({start:?}, {lock:?})")]
     Locked {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
         /// The keys, with their new lists.
         lock: Lock,
@@ -157,9 +156,9 @@ pub enum Record {
     /// The outcome of a transaction.
     #[debug("Settled({start:?}, {fate:?})")]
     Settled {
-        /// The transaction.
+        /// The transaction's start timestamp.
         start: Timestamp,
         /// The outcome.
-        fate: Fate,
+        fate: TransactionOutcome,
     },
 }
