@@ -1,15 +1,15 @@
-//! The invariants and the goal of the transactions. They are judged by the log of the primary.
+//! The store's invariants and liveness property, checked against the primary's log.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::Accountable;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::Mvcc;
-use super::versions::Past;
+use super::versions::VersionLookup;
 use super::wire::{Commit, Reply, Request, Timestamp, Value};
 
-/// The commits that the primary has added to its log since the last step that was seen.
-fn news<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
+/// Returns the commits that the primary has logged since the previous call, and advances `known`.
+fn new_commits<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
     let Some(Mvcc::Primary(primary)) = step.state else { return &[] };
     let log = primary.log();
     let new = log.get(*known..).unwrap_or_default();
@@ -21,12 +21,12 @@ fn news<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SnapshotReads {
     known: usize,
-    keys: BTreeMap<Key, Vec<(Timestamp, Value)>>,
+    keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
 }
 
 impl Invariant<Mvcc> for SnapshotReads {
     fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
-        for commit in news(step, &mut self.known) {
+        for commit in new_commits(step, &mut self.known) {
             for (key, value) in &*commit.writes {
                 self.keys.entry(*key).or_default().push((commit.at, *value));
             }
@@ -38,8 +38,9 @@ impl Invariant<Mvcc> for SnapshotReads {
             let right = upto.checked_sub(1).and_then(|last| versions[last].1);
             if *value != right {
                 let node = step.node;
-                let [value, right] = [*value, right]
-                    .map(|read| read.map_or_else(|| "absent".to_owned(), |it| it.to_string()));
+                let [value, right] = [*value, right].map(|read| {
+                    read.map_or_else(|| "absent".to_owned(), |value| value.to_string())
+                });
                 return Err(format!(
                     "{id} read {key:?} = {value} from snapshot {at:?} on {node}, but \
                      the correct result was {right}"
@@ -55,12 +56,12 @@ impl Invariant<Mvcc> for SnapshotReads {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstCommitterWins {
     known: usize,
-    last: BTreeMap<Key, Timestamp>,
+    last: SortedMap<Key, Timestamp>,
 }
 
 impl Invariant<Mvcc> for FirstCommitterWins {
     fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
-        for commit in news(step, &mut self.known) {
+        for commit in new_commits(step, &mut self.known) {
             for (key, _) in &*commit.writes {
                 let last = self.last.insert(*key, commit.at).unwrap_or_default();
                 if last > commit.start {
@@ -81,13 +82,13 @@ impl Invariant<Mvcc> for FirstCommitterWins {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoFalseConflict {
     known: usize,
-    /// The last two writes of each key: one of them may be that of the refused transaction.
-    last: BTreeMap<Key, [Option<(Timestamp, RequestId)>; 2]>,
+    /// The last two writes to each key. Two are needed because one may belong to the refused transaction itself.
+    last: SortedMap<Key, [Option<(Timestamp, RequestId)>; 2]>,
 }
 
 impl Invariant<Mvcc> for NoFalseConflict {
     fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
-        for commit in news(step, &mut self.known) {
+        for commit in new_commits(step, &mut self.known) {
             for (key, _) in &*commit.writes {
                 let last = self.last.entry(*key).or_default();
                 *last = [Some((commit.at, commit.id)), last[0]];
@@ -109,13 +110,13 @@ impl Invariant<Mvcc> for NoFalseConflict {
 
 /// `open_snapshots_are_kept`: no version that an open transaction may read is garbage collected.
 ///
-/// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or `patience` is over.
+/// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or `patience` elapses.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OpenSnapshotsAreKept {
     incarnation: u32,
     horizon: Timestamp,
-    /// The transaction of each client: the number of its `Begin`, its snapshot, and the time of the reply.
-    open: BTreeMap<ClientId, (u32, Timestamp, Time)>,
+    /// For each client's open transaction, the request number of its `Begin`, its snapshot, and the time of the reply.
+    open: SortedMap<ClientId, (u32, Timestamp, Time)>,
 }
 
 impl Invariant<Mvcc> for OpenSnapshotsAreKept {
@@ -138,7 +139,7 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
         if std::mem::replace(&mut self.horizon, horizon) == horizon {
             return Ok(());
         }
-        // The clock of the primary may be fast by a hundredth.
+        // The primary's clock may run up to 1 % fast.
         let patience = Duration::from_nanos(primary.config.patience.as_nanos() / 100 * 99);
         for (client, (_, start, began)) in &self.open {
             if *start < horizon && step.time.since(*began) < patience {
@@ -152,13 +153,14 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
     }
 }
 
-/// Replies come from the versions that a node has, and from the outcomes that the primary remembers.
+/// Every reply must match the node's versions, or the outcome that the primary has recorded.
 impl Accountable for Mvcc {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let versions = self.versions();
         let is_right = match (self, request, reply) {
             (_, Request::Read { key, at }, Reply::Found { key: found, at: then, value }) => {
-                (key, at) == (found, then) && versions.read(*key, *at) == Past::Was(*value)
+                (key, at) == (found, then)
+                    && versions.read(*key, *at) == VersionLookup::Visible(*value)
             }
             (_, Request::Read { at, .. }, Reply::Expired) => *at < versions.horizon(),
             (_, Request::Read { at, .. }, Reply::Early) => *at > versions.latest(),
@@ -181,12 +183,12 @@ impl Accountable for Mvcc {
 
 /// `collected`: eventually every version that no transaction needs is garbage collected.
 ///
-/// No node has versions or tombstones that no transaction needs, nor reads that it could answer, and that remains so.
+/// From some point on, no node holds unneeded versions or tombstones, or delays a read that it could answer.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Collected {
     waiting: Waiting<()>,
-    /// The incarnation, the last commit and the horizon of each node. While they stay, so do its versions.
-    seen: BTreeMap<NodeId, (u32, Timestamp, Timestamp)>,
+    /// Each node's incarnation, last commit and horizon. Its versions change only when one of these does.
+    seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,
 }
 
 impl Goal<Mvcc> for Collected {
@@ -195,7 +197,7 @@ impl Goal<Mvcc> for Collected {
         let now = (step.incarnation, versions.latest(), versions.horizon());
         if self.seen.insert(step.node, now) != Some(now) {
             let has_garbage = versions.has_garbage()
-                || matches!(step.state, Some(Mvcc::Replica(replica)) if replica.keeps_due_read());
+                || matches!(step.state, Some(Mvcc::Replica(replica)) if replica.has_overdue_read());
             self.waiting.see(step.time, step.node, has_garbage.then_some(()));
         }
     }

@@ -1,4 +1,4 @@
-//! The client: it has one transaction at a time, and keeps its writes until it commits.
+//! The client, which runs one transaction at a time and buffers its writes until it commits.
 
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
@@ -10,7 +10,7 @@ use sim_protocol_parts::words::parse_word;
 use super::wire::{Reply, Request, Timestamp, Value};
 use super::{Mvcc, PRIMARY};
 
-/// A step of a client. The first one begins a transaction.
+/// A client operation. A transaction is started implicitly if the operation needs one.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Operation {
@@ -20,7 +20,7 @@ pub enum Operation {
     /// Reads a key in the transaction.
     #[debug("get {_0:?}")]
     Get(Key),
-    /// Reads a key as of a time, outside of any transaction.
+    /// Reads a key as of a timestamp, outside any transaction.
     #[debug("get {_0:?} at {}", _1.0)]
     GetAt(Key, Timestamp),
     /// Writes a key.
@@ -37,35 +37,35 @@ pub enum Operation {
     Abort,
 }
 
-/// The result of a step.
+/// The result of an [`Operation`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
-pub enum Told {
-    /// The transaction reads as of this time.
+pub enum OperationResult {
+    /// The transaction reads the snapshot at this timestamp.
     #[debug("as of {}", _0.0)]
     Began(Timestamp),
     /// The value of the key.
-    #[debug("{}", _0.map_or_else(|| "absent".into(), |it| it.to_string()))]
+    #[debug("{}", _0.map_or_else(|| "absent".into(), |value| value.to_string()))]
     Value(Value),
-    /// The write will take effect with the commit, or the transaction is aborted.
+    /// The write was buffered, or the abort succeeded.
     #[debug("done")]
     Done,
-    /// The transaction is committed at this time.
+    /// The transaction committed at this timestamp.
     #[debug("committed at {}", _0.0)]
     Committed(Timestamp),
-    /// The transaction has no effect: another one has written the same key since its start.
+    /// The commit was refused, because another transaction wrote one of the same keys after this one started.
     #[debug("conflict")]
     Conflict,
-    /// The transaction has no effect, or the read no result: its snapshot is older than all that are kept.
+    /// The read or commit failed, because its snapshot has been garbage collected.
     #[debug("expired")]
     Expired,
-    /// There is no commit of that time yet.
+    /// The requested timestamp is later than the last commit.
     #[debug("early")]
     Early,
 }
 
-/// The operations, as scripts write them.
-pub(super) const OPERATIONS: Operations<Operation, Operation, Told> = Operations {
+/// Generates and parses the operations and their results.
+pub(super) const OPERATIONS: Operations<Operation, Operation, OperationResult> = Operations {
     names: &["get", "put", "delete", "commit", "abort"],
     draw,
     parse: |text, _| parse(text),
@@ -73,35 +73,35 @@ pub(super) const OPERATIONS: Operations<Operation, Operation, Told> = Operations
     ..Operations::NONE
 };
 
-/// A client with its transaction.
+/// A client session, with at most one open transaction.
 #[derive(Clone, Hash, Debug)]
 pub struct Session {
     /// The node that serves the next read.
     target: NodeId,
     requests: u32,
-    open: Option<Open>,
-    running: Option<Running>,
+    open: Option<OpenTransaction>,
+    running: Option<PendingOperation>,
 }
 
 /// An open transaction.
 #[derive(Clone, Hash, Debug)]
-struct Open {
+struct OpenTransaction {
     start: Timestamp,
-    writes: BTreeMap<Key, Value>,
+    writes: SortedMap<Key, Value>,
 }
 
 #[derive(Clone, Hash, Debug)]
-struct Running {
+struct PendingOperation {
     id: RequestId,
     operation: Operation,
     request: Request,
-    gives_up: Time,
+    deadline: Time,
 }
 
 impl Client<Mvcc> for Session {
     type Task = Operation;
     type Asked = Operation;
-    type Told = Told;
+    type Told = OperationResult;
 
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
@@ -110,14 +110,14 @@ impl Client<Mvcc> for Session {
 
     fn next(&mut self, cx: &mut ClientContext<Mvcc, Self>, operation: Operation) {
         self.target = cx.setup().beside.unwrap_or(self.target);
-        let gives_up = cx.now().saturating_add(cx.setup().timeout);
+        let deadline = cx.now().saturating_add(cx.setup().timeout);
         let id = self.next_id(cx);
         cx.invoke(id, operation);
-        self.running = Some(Running { id, operation, request: Request::Begin, gives_up });
+        self.running = Some(PendingOperation { id, operation, request: Request::Begin, deadline });
         match operation {
-            Operation::GetAt(key, at) => self.ask(cx, Request::Read { key, at }),
-            _ if self.open.is_none() => self.ask(cx, Request::Begin),
-            _ => self.go_on(cx),
+            Operation::GetAt(key, at) => self.start_request(cx, Request::Read { key, at }),
+            _ if self.open.is_none() => self.start_request(cx, Request::Begin),
+            _ => self.execute(cx),
         }
     }
 
@@ -132,28 +132,28 @@ impl Client<Mvcc> for Session {
             return;
         };
         let Answer::Reply(reply) = answer else { return };
-        let told = match reply {
+        let result = match reply {
             Reply::Begun(start) => {
-                self.open = Some(Open { start, writes: BTreeMap::new() });
-                return self.go_on(cx);
+                self.open = Some(OpenTransaction { start, writes: SortedMap::new() });
+                return self.execute(cx);
             }
-            Reply::Found { value, .. } => Told::Value(value),
-            Reply::Early => Told::Early,
-            Reply::Committed(at) => Told::Committed(at),
-            Reply::Conflict { .. } => Told::Conflict,
-            Reply::Expired => Told::Expired,
-            Reply::Aborted => Told::Done,
+            Reply::Found { value, .. } => OperationResult::Value(value),
+            Reply::Early => OperationResult::Early,
+            Reply::Committed(at) => OperationResult::Committed(at),
+            Reply::Conflict { .. } => OperationResult::Conflict,
+            Reply::Expired => OperationResult::Expired,
+            Reply::Aborted => OperationResult::Done,
         };
         let is_over = !matches!(reply, Reply::Found { .. } | Reply::Early);
         if is_over && !matches!(running.operation, Operation::GetAt(..)) {
             self.open = None;
         }
-        self.end(cx, Outcome::Ok(told));
+        self.end(cx, Outcome::Ok(result));
     }
 
     fn on_timer(&mut self, cx: &mut ClientContext<Mvcc, Self>) {
         let Some(running) = &self.running else { return };
-        if cx.now() >= running.gives_up {
+        if cx.now() >= running.deadline {
             let may_commit = matches!(running.request, Request::Commit { .. });
             if may_commit || matches!(running.request, Request::Abort) {
                 self.open = None;
@@ -171,38 +171,38 @@ impl Session {
         RequestId { client: cx.setup().me, number: self.requests }
     }
 
-    /// Takes a step of the open transaction.
-    fn go_on(&mut self, cx: &mut ClientContext<Mvcc, Self>) {
+    /// Executes the pending operation in the open transaction.
+    fn execute(&mut self, cx: &mut ClientContext<Mvcc, Self>) {
         let (Some(running), Some(open)) = (&self.running, &mut self.open) else { return };
-        let told = match running.operation {
-            Operation::Begin => Told::Began(open.start),
+        let result = match running.operation {
+            Operation::Begin => OperationResult::Began(open.start),
             Operation::Put(key, value) => {
                 open.writes.insert(key, Some(value));
-                Told::Done
+                OperationResult::Done
             }
             Operation::Delete(key) => {
                 open.writes.insert(key, None);
-                Told::Done
+                OperationResult::Done
             }
             Operation::Get(key) | Operation::GetAt(key, _) => match open.writes.get(&key) {
-                Some(own) => Told::Value(*own),
+                Some(own) => OperationResult::Value(*own),
                 None => {
                     let at = open.start;
-                    return self.ask(cx, Request::Read { key, at });
+                    return self.start_request(cx, Request::Read { key, at });
                 }
             },
             Operation::Commit => {
                 let writes = open.writes.iter().map(|(key, value)| (*key, *value)).collect();
                 let start = open.start;
-                return self.ask(cx, Request::Commit { start, writes });
+                return self.start_request(cx, Request::Commit { start, writes });
             }
-            Operation::Abort => return self.ask(cx, Request::Abort),
+            Operation::Abort => return self.start_request(cx, Request::Abort),
         };
-        self.end(cx, Outcome::Ok(told));
+        self.end(cx, Outcome::Ok(result));
     }
 
-    /// Sends a request, with a number of its own.
-    fn ask(&mut self, cx: &mut ClientContext<Mvcc, Self>, request: Request) {
+    /// Sends `request` under a new request ID.
+    fn start_request(&mut self, cx: &mut ClientContext<Mvcc, Self>, request: Request) {
         let id = self.next_id(cx);
         if let Some(running) = &mut self.running {
             (running.id, running.request) = (id, request);
@@ -214,10 +214,10 @@ impl Session {
         let Some(running) = &self.running else { return };
         let to = if let Request::Read { .. } = running.request { self.target } else { PRIMARY };
         cx.send(to, running.id, running.request.clone());
-        cx.set_timer(running.gives_up.since(cx.now()).min(cx.setup().retry));
+        cx.set_timer(running.deadline.since(cx.now()).min(cx.setup().retry));
     }
 
-    fn end(&mut self, cx: &mut ClientContext<Mvcc, Self>, outcome: Outcome<Told>) {
+    fn end(&mut self, cx: &mut ClientContext<Mvcc, Self>, outcome: Outcome<OperationResult>) {
         self.running = None;
         cx.cancel_timer();
         cx.complete(outcome);
@@ -251,19 +251,25 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
-/// The results without a number.
-const WORDS: &[Told] = &[Told::Value(None), Told::Done, Told::Conflict, Told::Expired, Told::Early];
+/// The results that scripts write as a single word.
+const WORDS: &[OperationResult] = &[
+    OperationResult::Value(None),
+    OperationResult::Done,
+    OperationResult::Conflict,
+    OperationResult::Expired,
+    OperationResult::Early,
+];
 
-fn parse_told(text: &str) -> Result<Told, String> {
+fn parse_told(text: &str) -> Result<OperationResult, String> {
     const HELP: &str = "write a value, `absent`, `done`, `as of 3`, `committed at 4`, `conflict`, `expired` or `early`";
     let number = |text: &str| text.parse().map_err(|_| HELP.to_owned());
-    if let Ok(told) = parse_word(text, WORDS) {
-        Ok(told)
+    if let Ok(result) = parse_word(text, WORDS) {
+        Ok(result)
     } else if let Some(time) = text.strip_prefix("as of ") {
-        Ok(Told::Began(Timestamp(number(time)?)))
+        Ok(OperationResult::Began(Timestamp(number(time)?)))
     } else if let Some(time) = text.strip_prefix("committed at ") {
-        Ok(Told::Committed(Timestamp(number(time)?)))
+        Ok(OperationResult::Committed(Timestamp(number(time)?)))
     } else {
-        Ok(Told::Value(Some(number(text)?)))
+        Ok(OperationResult::Value(Some(number(text)?)))
     }
 }

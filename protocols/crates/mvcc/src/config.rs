@@ -4,16 +4,16 @@ use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// The config of a node.
+/// A node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of past commits whose snapshots can be read although no transaction uses them.
+    /// The number of past snapshots that stay readable even if no transaction uses them.
     pub retain: u64,
-    /// The time after which an open transaction no longer keeps its snapshot.
+    /// How long an open transaction protects its snapshot from garbage collection.
     pub patience: Duration,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey, Timers};
 
@@ -15,7 +15,7 @@ impl Durable for Mvcc {
         }
     }
 
-    /// A replica pulls the commits that it lacks.
+    /// A replica may lose commits, because it fetches them from the primary again.
     fn may_lose(&self, _: &Self::Record) -> bool {
         matches!(self, Self::Replica(_))
     }

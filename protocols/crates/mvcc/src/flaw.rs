@@ -1,8 +1,8 @@
-//! The flaws of the store that a scenario can configure.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: collects_visible }`.
+/// A known bug, switched on by a setting such as `config: { flaw: collects_visible }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "mvcc/swarm")]
@@ -22,8 +22,6 @@ pub enum Flaw {
     ReadsAhead,
     /// A replica installs the writes of a transaction one at a time, so readers can see only some
     /// of them.
-    ///
-    /// A replica shows a part of a transaction before the rest.
     #[breaks(snapshot_reads, collected)]
     #[flaw(trigger = "Push", scenario = "mvcc/busy")]
     InstallsOneByOne,
@@ -39,8 +37,6 @@ pub enum Flaw {
     #[flaw(trigger = "aborted", scenario = "mvcc/busy")]
     AbortsPinHorizon,
     /// Tombstones are never garbage collected, so a deleted key takes up space forever.
-    ///
-    /// Tombstones are never dropped.
     #[breaks(collected)]
     #[flaw(trigger = "Push", scenario = "mvcc/busy")]
     KeepsTombstones,

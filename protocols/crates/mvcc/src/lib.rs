@@ -1,33 +1,34 @@
-//! Multi-version concurrency control: transactions read from snapshots, and old versions are collected behind the
-//! oldest snapshot in use (Bernstein and Goodman 1983; Berenson et al. 1995).
+//! Multi-version concurrency control: transactions read from snapshots, and versions that no snapshot needs are garbage
+//! collected (Bernstein and Goodman 1983; Berenson et al. 1995).
 //!
 //! # Guarantees
 //!
-//! A transaction reads, writes and deletes keys, one step after another. It reads the values of one moment, and its
-//! own writes. Of two concurrent transactions that write the same key the first to commit succeeds, and the other one
-//! is refused and told so (*snapshot isolation*). The snapshot has every commit that was answered before the
-//! transaction began. Write skew is possible.
+//! A transaction reads, writes and deletes keys interactively. It sees a consistent snapshot and its own writes. Of two
+//! concurrent transactions that write the same key, the first to commit succeeds and the other is refused (*snapshot
+//! isolation*). The snapshot includes every commit that was acknowledged before the transaction began. Write skew is
+//! possible.
 //!
 //! # How it works
 //!
-//! Each commit has a number, which serves as the time. The first node is the *primary*: it numbers the commits, and
-//! refuses a transaction if another one has written one of its keys since its start (`primary`). All others are
-//! *replicas*: they install the commits in the same order, and serve reads of any time that they have reached
-//! (`replica`). The client keeps the writes of its transaction until it commits (`client`).
+//! Each commit has a sequence number, which serves as its timestamp. The first node is the *primary*: it numbers the
+//! commits, and refuses a transaction if another has written one of its keys since it started. All other nodes are
+//! *replicas*: they install the commits in the same order, and serve reads at any timestamp that they have reached. The
+//! client buffers its writes until it commits.
 //!
-//! Each key has its *versions*. A version that no open transaction can see is garbage (`versions`). The primary knows
-//! the open transactions, and tells the replicas the oldest snapshot in use. It forgets them in a crash, and after
-//! `patience`. Such a transaction is refused when it reads what is collected, and when it commits.
+//! Each key has a list of *versions*, and a version that no open transaction can see is garbage. The primary tracks the
+//! open transactions, and tells the replicas the oldest snapshot in use, the *horizon*. It forgets a transaction when
+//! it crashes or when `patience` elapses. Once that transaction's snapshot has been collected, its reads and its commit
+//! are refused.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered. No node is
-//! Byzantine. While the primary is down no transaction begins or ends. Clocks decide nothing but how long a forgotten
-//! transaction holds up the collection.
+//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. No
+//! node is Byzantine. No transaction can begin or end while the primary is down. Clocks only determine how long an
+//! abandoned transaction delays garbage collection.
 //!
 //! # Differences from the papers
 //!
-//! * The primary checks for conflicts at the commit, and never blocks a writer.
+//! * The primary checks for conflicts at commit time, and never blocks a writer.
 //! * The log of all commits is kept for the replicas.
 //!
 //! # Read first
@@ -51,12 +52,12 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::versions::Past;
+use self::versions::VersionLookup;
 
 pub use self::checks::{
     Collected, FirstCommitterWins, NoFalseConflict, OpenSnapshotsAreKept, SnapshotReads,
 };
-pub use self::client::{Operation, Session, Told};
+pub use self::client::{Operation, OperationResult, Session};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::primary::Primary;
@@ -65,22 +66,25 @@ pub use self::subject::MultiVersionStore;
 pub use self::versions::Versions;
 pub use self::wire::{Commit, Message, Reply, Request, Timer, Timestamp, Value};
 
+/// The released name of [`OperationResult`].
+pub use self::OperationResult as Told;
+
 sim_protocol_parts::engine!(MultiVersionStore);
 
 /// The primary: the first node.
 pub const PRIMARY: NodeId = NodeId(0);
 
-/// A node, in one of the two roles.
+/// A node: the primary or a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Mvcc {
-    /// It orders the commits.
+    /// Orders the commits.
     Primary(Primary),
-    /// It has a copy of all versions.
+    /// Replicates the versions and serves reads.
     Replica(Replica),
 }
 
 impl Mvcc {
-    /// The versions that it has.
+    /// Returns the versions stored on this node.
     #[must_use]
     pub const fn versions(&self) -> &Versions {
         match self {
@@ -90,14 +94,14 @@ impl Mvcc {
     }
 }
 
-/// Answers a read of a time that the node has reached.
+/// Answers a read at a timestamp that the node has reached.
 fn answer(cx: &mut Context<Mvcc>, versions: &Versions, id: RequestId, key: Key, at: Timestamp) {
     if at < versions.latest() {
         cx.reached("read_the_past");
     }
     match versions.read(key, at) {
-        Past::Was(value) => cx.reply(id, Reply::Found { key, at, value }),
-        Past::Collected => {
+        VersionLookup::Visible(value) => cx.reply(id, Reply::Found { key, at, value }),
+        VersionLookup::Collected => {
             cx.reached("expired");
             cx.reply(id, Reply::Expired);
         }
@@ -147,7 +151,7 @@ impl Protocol for Mvcc {
             (Self::Replica(replica), Message::Push { commits, horizon }) => {
                 replica.on_push(cx, &commits, horizon);
             }
-            // Meant for the other role.
+            // Ignore messages meant for another role.
             _ => {}
         }
     }

@@ -1,4 +1,4 @@
-//! The primary: it orders the commits, refuses conflicts, and knows the oldest snapshot in use.
+//! The primary, which orders commits, detects conflicts and tracks the oldest snapshot in use.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
@@ -7,18 +7,18 @@ use super::versions::Versions;
 use super::wire::{Commit, Message, Reply, Timer, Timestamp, Value};
 use super::{Config, Mvcc};
 
-/// The number of commits that a message carries at most.
+/// The maximum number of commits per message.
 const BATCH: usize = 64;
 
-/// The primary.
+/// The node that orders commits and detects conflicts.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Primary {
     pub(super) config: Config,
     pub(super) versions: Versions,
-    /// All commits, for replicas that lack them.
+    /// All commits, kept so that replicas can catch up.
     pub(super) log: Vec<Commit>,
-    /// The open transaction of each client: the request that began it, and its snapshot. A crash loses them.
-    pub(super) open: BTreeMap<ClientId, (RequestId, Timestamp)>,
+    /// The `Begin` request and snapshot of each client's open transaction. Not persisted.
+    pub(super) open: SortedMap<ClientId, (RequestId, Timestamp)>,
     /// The outcome of the last transaction of each client.
     pub(super) outcomes: Sessions<Reply>,
 }
@@ -29,19 +29,19 @@ impl Primary {
             config,
             versions: Versions::default(),
             log: Vec::new(),
-            open: BTreeMap::new(),
+            open: SortedMap::new(),
             outcomes: Sessions::default(),
         }
     }
 
-    /// A transaction begins, with the snapshot of the last commit.
+    /// Begins a transaction whose snapshot includes all commits so far.
     pub(super) fn on_begin(&mut self, cx: &mut Context<Mvcc>, id: RequestId) {
-        // A delayed copy, whose transaction has ended, must not keep a snapshot.
+        // A delayed duplicate must not pin a snapshot for a transaction that has already ended.
         if self.outcomes.is_past(id) || self.has_later(id) {
             return;
         }
         let start = match self.open.get(&id.client) {
-            // A retry: the client may have the first answer by now.
+            // A retry gets the same snapshot, since the client may have received the first reply by now.
             Some((first, start)) if *first == id => *start,
             _ => {
                 cx.set_timer(Timer::Age(id.client), self.config.patience);
@@ -103,18 +103,19 @@ impl Primary {
         cx.reply(id, Reply::Aborted);
     }
 
-    /// Whether the client of a request has begun a later transaction, which a delayed copy of the request must not end.
+    /// Returns whether the client has begun a transaction after request `id`. A delayed duplicate must not end that
+    /// transaction.
     fn has_later(&self, id: RequestId) -> bool {
         self.open.get(&id.client).is_some_and(|(begin, _)| begin.number > id.number)
     }
 
-    /// A client has not ended its transaction in time: its snapshot is not kept any longer.
+    /// Releases the snapshot of a transaction that has been open for too long.
     pub(super) fn on_age(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
         cx.reached("too_old");
         self.end(cx, client);
     }
 
-    /// A transaction has ended, so its snapshot is no longer in use.
+    /// Ends the client's transaction and releases its snapshot.
     pub(super) fn end(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
         if self.open.remove(&client).is_some() {
             cx.cancel_timer(Timer::Age(client));
@@ -122,14 +123,14 @@ impl Primary {
         self.collect();
     }
 
-    /// Collects the versions behind the oldest snapshot in use.
+    /// Garbage collects the versions that no open or retained snapshot needs.
     fn collect(&mut self) {
         let recent = Timestamp(self.versions.latest().0.saturating_sub(self.config.retain));
         let horizon = self.oldest_in_use().map_or(recent, |oldest| oldest.min(recent));
         self.versions.collect(horizon, &self.config);
     }
 
-    /// The commits after a time, with the horizon.
+    /// Builds a message with the next batch of commits after `known`, and the current horizon.
     fn after(&self, known: Timestamp) -> Option<Message> {
         let rest = self.log.get(usize::try_from(known.0).ok()?..)?;
         let commits = rest.iter().take(BATCH).cloned().collect();
@@ -153,14 +154,15 @@ impl Primary {
         &self.log
     }
 
-    /// Applies a commit that is on its disk.
+    /// Applies a commit that is already durable.
     pub(super) fn restore(&mut self, commit: Commit) {
         self.versions.install(&commit, &self.config);
         self.outcomes.remember(commit.id, Reply::Committed(commit.at));
         self.log.push(commit);
     }
 
-    /// After a crash no transaction is known to be open. Those with older snapshots can neither read nor commit.
+    /// Collects garbage after a restart. The open transactions have been forgotten, so those with older snapshots can
+    /// no longer read or commit.
     pub(super) fn on_restart(&mut self, cx: &mut Context<Mvcc>) {
         if !self.log.is_empty() {
             cx.reached("primary_back");

@@ -1,4 +1,4 @@
-//! A replica: it installs the commits of the primary in their order, and serves reads.
+//! A replica, which installs the primary's commits in order and serves reads.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,23 +6,23 @@ use super::versions::Versions;
 use super::wire::{Commit, Message, Timer, Timestamp};
 use super::{Config, Mvcc, PRIMARY};
 
-/// A replica.
+/// A node that installs the primary's commits in order and serves reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica {
     pub(super) config: Config,
     pub(super) versions: Versions,
-    /// Reads of snapshots that it has not reached.
-    waiting: BTreeMap<RequestId, (Key, Timestamp)>,
-    /// Writes that it installs later. Only a flawed replica has any.
+    /// Reads that are waiting for the replica to catch up with their snapshot.
+    waiting: SortedMap<RequestId, (Key, Timestamp)>,
+    /// Writes whose installation has been deferred. Only a flawed replica has any.
     pub(super) later: Option<Commit>,
 }
 
 impl Replica {
     pub(super) fn new(config: Config) -> Self {
-        Self { config, versions: Versions::default(), waiting: BTreeMap::new(), later: None }
+        Self { config, versions: Versions::default(), waiting: SortedMap::new(), later: None }
     }
 
-    /// Asks for the next commits, again and again: a message of the primary may be lost.
+    /// Polls the primary for new commits, since a push may have been lost.
     pub(super) fn pull(&self, cx: &mut Context<Mvcc>) {
         cx.send(PRIMARY, Message::Pull(self.versions.latest()));
         cx.set_timer(Timer::Pull, Duration::from_millis(50));
@@ -56,11 +56,11 @@ impl Replica {
             if commit.at.0 != self.versions.latest().0 + 1 {
                 continue;
             }
-            // Nothing waits for the disk: after a crash it asks for the commits that it has lost.
+            // No sync is needed: after a crash, the replica fetches any lost commits again.
             cx.write(commit.clone());
             self.install(commit);
         }
-        // The horizon may be ahead of this replica, which needs its last versions.
+        // The horizon may be ahead of this replica, which must still keep its latest versions.
         self.versions.collect(horizon.min(self.versions.latest()), &self.config);
         let latest = self.versions.latest();
         let ready = |(id, (key, at)): (&RequestId, &(Key, Timestamp))| {
@@ -72,8 +72,8 @@ impl Replica {
         }
     }
 
-    /// Whether it keeps a read of a snapshot that it has reached.
-    pub(super) fn keeps_due_read(&self) -> bool {
+    /// Returns whether a read is still queued even though the replica has reached its snapshot.
+    pub(super) fn has_overdue_read(&self) -> bool {
         self.waiting.values().any(|(_, at)| *at <= self.versions.latest())
     }
 

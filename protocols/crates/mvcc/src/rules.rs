@@ -1,4 +1,6 @@
-//! The rules on which the store rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -14,8 +16,8 @@ impl Config {
 }
 
 impl Primary {
-    /// Whether the outcome of a transaction is known. It holds for a repeated commit too, which would otherwise conflict with
-    /// its own writes.
+    /// Returns whether a commit request has already been decided. A retry must get the same outcome, or it would
+    /// conflict with its own writes.
     #[track_caller]
     pub(super) fn is_decided(&self, cx: &mut Context<Mvcc>, id: RequestId) -> bool {
         let is_past = self.outcomes.is_past(id);
@@ -25,44 +27,42 @@ impl Primary {
         is_past && !self.config.has(Flaw::ConflictsWithItself)
     }
 
-    /// The oldest snapshot that a transaction may still read. The transactions are in the order of their clients.
+    /// Returns the oldest snapshot that a transaction may still read. Open transactions are ordered by client, not by
+    /// age, so all must be considered.
     pub(super) fn oldest_in_use(&self) -> Option<Timestamp> {
         let mut open = self.open().map(|(_, start)| start);
-        if self.config.has(Flaw::AsksTheFirstReader) { open.next() } else { open.min() }
+        if !self.config.has(Flaw::AsksTheFirstReader) { open.min() } else { open.next() }
     }
 
-    /// An aborted transaction no longer uses its snapshot, like one that has committed.
+    /// Releases an aborted transaction's snapshot, just as a commit does.
     #[track_caller]
     pub(super) fn abort(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
-        if self.config.has(Flaw::AbortsPinHorizon) {
-            return cx.cancel_timer(Timer::Age(client));
+        if !self.config.has(Flaw::AbortsPinHorizon) {
+            self.end(cx, client);
+        } else {
+            cx.cancel_timer(Timer::Age(client));
         }
-        self.end(cx, client);
     }
 }
 
 impl Replica {
-    /// Whether a read has to wait: the replica lacks commits that its snapshot includes.
+    /// Returns whether a read must wait because the replica lacks some of the commits in its snapshot.
     pub(super) fn must_wait(&self, at: Timestamp) -> bool {
         at > self.versions.latest() && !self.config.has(Flaw::ReadsAhead)
     }
 
-    /// Installs all writes of a commit at once, so that no read sees a part of the transaction.
+    /// Installs all writes of a commit atomically, so that no read sees a partial transaction.
     pub(super) fn install(&mut self, commit: &Commit) {
         self.install_rest();
-        if self.config.has(Flaw::InstallsOneByOne)
-            && let Some((first, rest)) = commit.writes.split_first()
-        {
-            self.versions
-                .install(&Commit { writes: [*first].into(), ..commit.clone() }, &self.config);
-            self.later =
-                (!rest.is_empty()).then(|| Commit { writes: rest.into(), ..commit.clone() });
-            return;
+        if !self.config.has(Flaw::InstallsOneByOne) {
+            return self.versions.install(commit, &self.config);
         }
-        self.versions.install(commit, &self.config);
+        let (first, rest) = commit.writes.split_at(commit.writes.len().min(1));
+        self.versions.install(&Commit { writes: first.into(), ..commit.clone() }, &self.config);
+        self.later = (!rest.is_empty()).then(|| Commit { writes: rest.into(), ..commit.clone() });
     }
 
-    /// Installs the writes that a flawed replica has put off.
+    /// Installs the writes that a flawed replica has deferred.
     pub(super) fn install_rest(&mut self) {
         if let Some(rest) = self.later.take() {
             self.versions.install(&rest, &self.config);
@@ -70,21 +70,21 @@ impl Replica {
     }
 }
 
-/// Adds a version of a key. A deletion adds one too, without a value: older snapshots still see the earlier ones.
+/// Adds a version of a key. A deletion adds a tombstone, because older snapshots must still see the earlier versions.
 pub(super) fn add(
     versions: &mut Vec<(Timestamp, Value)>,
     at: Timestamp,
     value: Value,
     config: &Config,
 ) {
-    if value.is_none() && config.has(Flaw::DeletesAtOnce) {
-        versions.clear();
-    }
     versions.push((at, value));
+    if value.is_none() && config.has(Flaw::DeletesAtOnce) {
+        versions.drain(..versions.len() - 1);
+    }
 }
 
-/// Drops the versions of a key that no snapshot from the horizon on can see. The last one up to the horizon stays: the
-/// snapshot of the horizon sees it.
+/// Drops the versions that no snapshot at or after `horizon` can see. The last version at or before the horizon is
+/// still visible, so it is kept.
 pub(super) fn drop_unseen(
     versions: &mut Vec<(Timestamp, Value)>,
     horizon: Timestamp,
@@ -92,10 +92,10 @@ pub(super) fn drop_unseen(
 ) {
     let old = versions.partition_point(|(written, _)| *written <= horizon);
     let drops_seen = config.has(Flaw::CollectsVisible) && old < versions.len();
-    versions.drain(..if drops_seen { old } else { old.saturating_sub(1) });
+    versions.drain(..if !drops_seen { old.saturating_sub(1) } else { old });
 }
 
-/// Whether all snapshots from the horizon on see that a key is deleted: then nothing of it has to stay.
+/// Returns whether a key is deleted in every snapshot at or after `horizon`, so that its tombstone can be dropped.
 pub(super) fn is_gone(
     versions: &[(Timestamp, Value)],
     horizon: Timestamp,

@@ -1,4 +1,4 @@
-//! The subject `mvcc`: transactions over versions.
+//! Declares the operations, properties and fault model that `mvcc` scenarios can use.
 
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
@@ -12,7 +12,7 @@ use super::{
     SnapshotReads,
 };
 
-/// A store that keeps versions.
+/// A multi-version key-value store with snapshot isolation.
 #[derive(Clone, Copy, Debug)]
 pub struct MultiVersionStore;
 
@@ -34,7 +34,7 @@ impl Subject for MultiVersionStore {
         .varies(&[("patience", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    /// The primary, which serves reads too.
+    /// The primary alone is enough, since it also serves reads.
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }

@@ -1,4 +1,4 @@
-//! The versions of the keys, and their garbage collection.
+//! Version storage and garbage collection.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,11 +8,11 @@ use super::{Config, rules};
 /// The committed versions that a node has.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Versions {
-    /// The versions of each key, the oldest first. A deleted key has a version without a value, its tombstone.
-    keys: BTreeMap<Key, Vec<(Timestamp, Value)>>,
+    /// The versions of each key, oldest first. A version without a value is a tombstone.
+    keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
     /// The keys with more than one version, or with a tombstone.
-    garbage: BTreeSet<Key>,
-    /// The last commit.
+    garbage: SortedSet<Key>,
+    /// The timestamp of the last installed commit.
     pub(super) latest: Timestamp,
     /// The oldest snapshot that can be read.
     horizon: Timestamp,
@@ -20,15 +20,15 @@ pub struct Versions {
 
 /// The state of a key in a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Past {
+pub(super) enum VersionLookup {
     /// The key had this value, or none.
-    Was(Value),
-    /// The versions of that snapshot are collected.
+    Visible(Value),
+    /// The snapshot has been garbage collected.
     Collected,
 }
 
 impl Versions {
-    /// The last commit that it has.
+    /// Returns the timestamp of the last installed commit.
     #[must_use]
     pub const fn latest(&self) -> Timestamp {
         self.latest
@@ -40,27 +40,27 @@ impl Versions {
         self.horizon
     }
 
-    /// Whether it has versions or tombstones that only older snapshots need.
+    /// Returns whether there are versions or tombstones that only older snapshots need.
     #[must_use]
     pub fn has_garbage(&self) -> bool {
-        // The keys themselves decide: `garbage` is the collector's own index, which may lack one.
+        // Also scan the keys, because `garbage` is the collector's own index and a bug could leave it incomplete.
         let is_garbage =
             |versions: &Vec<(Timestamp, Value)>| !matches!(versions[..], [(_, Some(_))]);
         !self.garbage.is_empty() || self.keys.values().any(is_garbage)
     }
 
-    /// The last commit that wrote a key. Zero if its versions are collected.
+    /// Returns the timestamp of the last write to `key`, or zero if it has no versions.
     pub(super) fn last_write(&self, key: Key) -> Timestamp {
         self.keys.get(&key).and_then(|versions| versions.last()).map_or(Timestamp(0), |(at, _)| *at)
     }
 
-    /// The value of a key in a snapshot: that of the last commit up to it.
-    pub(super) fn read(&self, key: Key, at: Timestamp) -> Past {
+    /// Reads the last value that was committed to `key` at or before `at`.
+    pub(super) fn read(&self, key: Key, at: Timestamp) -> VersionLookup {
         if at < self.horizon {
-            return Past::Collected;
+            return VersionLookup::Collected;
         }
         let versions = self.keys.get(&key).map_or(&[][..], Vec::as_slice);
-        Past::Was(
+        VersionLookup::Visible(
             versions.iter().rfind(|(written, _)| *written <= at).and_then(|(_, value)| *value),
         )
     }
@@ -77,7 +77,7 @@ impl Versions {
         }
     }
 
-    /// Drops the versions that no snapshot from this one on can see.
+    /// Drops the versions that no snapshot at or after `horizon` can see.
     pub(super) fn collect(&mut self, horizon: Timestamp, config: &Config) {
         if horizon <= self.horizon {
             return;

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A time: the number of a commit. The snapshot of a time has all commits up to it.
+/// A commit's sequence number. The snapshot at a timestamp includes all commits up to and including it.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("@{_0}")]
 pub struct Timestamp(pub u64);
@@ -14,25 +14,25 @@ pub type Value = Option<u64>;
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
-    /// The present time, for a new transaction.
+    /// Begins a transaction at the current timestamp.
     Begin,
-    /// The value of a key at a time.
+    /// Reads a key from a snapshot.
     #[debug("Read({key:?} {at:?})")]
     Read {
         /// The key.
         key: Key,
-        /// The time.
+        /// The snapshot's timestamp.
         at: Timestamp,
     },
-    /// The commit of a transaction.
+    /// Commits a transaction.
     #[debug("Commit(since {start:?}: {})", listed(writes))]
     Commit {
-        /// The time of its snapshot.
+        /// The timestamp of the transaction's snapshot.
         start: Timestamp,
-        /// Its writes.
+        /// The buffered writes.
         writes: Rc<[(Key, Value)]>,
     },
-    /// The end of a transaction without any effect.
+    /// Aborts the open transaction.
     Abort,
 }
 
@@ -40,55 +40,55 @@ pub enum Request {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
-    /// The transaction has begun, with the snapshot of this time.
+    /// The transaction has begun, and reads the snapshot at this timestamp.
     #[debug("Begun({_0:?})")]
     Begun(Timestamp),
-    /// The value of a key at a time.
-    #[debug("Found({key:?} {at:?}: {})", value.map_or_else(|| "absent".into(), |it| it.to_string()))]
+    /// The value of a key in a snapshot.
+    #[debug("Found({key:?} {at:?}: {})", value.map_or_else(|| "absent".into(), |value| value.to_string()))]
     Found {
         /// The key.
         key: Key,
-        /// The time.
+        /// The snapshot's timestamp.
         at: Timestamp,
         /// The value.
         value: Value,
     },
-    /// The transaction is committed at this time.
+    /// The transaction committed at this timestamp.
     #[debug("Committed({_0:?})")]
     Committed(Timestamp),
-    /// The transaction has no effect: another one has written this key since its start.
+    /// The commit was refused, because another transaction wrote `key` after `start`.
     #[debug("Conflict({key:?} since {start:?})")]
     Conflict {
         /// The key.
         key: Key,
-        /// The start of the refused transaction.
+        /// The refused transaction's start timestamp.
         start: Timestamp,
     },
-    /// The snapshot is older than all that are kept.
+    /// The snapshot has been garbage collected.
     Expired,
-    /// There is no commit of that time yet.
+    /// The requested timestamp is later than the last commit.
     Early,
     /// The transaction is aborted.
     Aborted,
 }
 
-/// A committed transaction: a record on the disks of all nodes.
+/// A committed transaction, as stored on every node's disk.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Commit {
-    /// The time of the commit.
+    /// The commit timestamp.
     pub at: Timestamp,
-    /// The time of the snapshot that it read.
+    /// The timestamp of the snapshot that the transaction read.
     pub start: Timestamp,
-    /// The request for it.
+    /// The ID of the commit request.
     pub id: RequestId,
-    /// The written keys: a value, or none for a deletion.
+    /// The new value of each written key, or `None` for a deletion.
     pub writes: Rc<[(Key, Value)]>,
 }
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A replica asks for the commits after this one.
+    /// A replica asks for the commits after this timestamp.
     #[debug("Pull(after {_0:?})")]
     Pull(Timestamp),
     /// The primary sends commits, in order.
@@ -106,7 +106,7 @@ pub enum Message {
 pub enum Timer {
     /// A replica asks for the next commits.
     Pull,
-    /// A transaction of this client has lasted too long.
+    /// This client's transaction has been open for too long.
     #[debug("Age({_0})")]
     Age(ClientId),
 }
@@ -117,7 +117,7 @@ impl fmt::Debug for Commit {
     }
 }
 
-/// `x 7, y deleted`
+/// Formats writes as `x 7, y deleted`.
 fn listed(writes: &[(Key, Value)]) -> String {
     let mut shown = writes.iter().map(|(key, value)| match value {
         Some(value) => format!("{key:?} {value}"),
