@@ -1,5 +1,4 @@
-//! The invariants and the goal of the lock manager. Whether transactions are serializable is judged
-//! by their history.
+//! The lock manager's invariants and liveness property. Serializability is checked on the history.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::InOrder;
@@ -8,7 +7,7 @@ use sim_protocol_parts::waiting::Waiting;
 use super::wire::{Owner, Record, Token};
 use super::{LockManager, Manager};
 
-/// The manager's state after a step, if it is the manager's.
+/// Returns the state after `step` if the node is the manager.
 fn manager<'a>(step: &Step<'a, LockManager>) -> Option<&'a Manager> {
     match step.state {
         Some(LockManager::Manager(manager)) => Some(manager),
@@ -16,7 +15,7 @@ fn manager<'a>(step: &Step<'a, LockManager>) -> Option<&'a Manager> {
     }
 }
 
-/// The locks that a step grants, by its records.
+/// Returns the lock grants that a step logged.
 fn granted_locks<'a>(
     step: &Step<'a, LockManager>,
 ) -> impl Iterator<Item = (Key, Owner, Token)> + use<'a> {
@@ -48,17 +47,22 @@ impl Invariant<LockManager> for TokensGrow {
     }
 }
 
-/// The lengths of the manager's queues. Most steps are repeated requests, which change nothing: as many as all waiting
-/// owners send in `retry`.
+/// The lengths of the manager's queues, used to skip steps that change nothing. Most steps are like that, because every
+/// waiting owner repeats its request once per `retry` interval.
 #[derive(Clone, Default, Hash, Debug)]
-struct Queues(Vec<(Key, usize)>);
+struct QueueLengths(Vec<(Key, usize)>);
 
-impl Queues {
-    /// Whether a step changed a holder or a queue. A step adds or removes one owner, so that a length tells.
+impl QueueLengths {
+    /// Returns whether the step changed a lock holder or a queue. A step adds or removes a single owner, so comparing
+    /// lengths is enough.
     fn have_changed(&mut self, manager: &Manager, step: &Step<'_, LockManager>) -> bool {
-        let now = manager.waiting().map(|(key, queue)| (key, queue.len())).collect();
-        let before = std::mem::replace(&mut self.0, now);
-        before != self.0 || step.records().next().is_some()
+        let lengths = || manager.waiting().map(|(key, queue)| (key, queue.len()));
+        if lengths().eq(self.0.iter().copied()) {
+            return step.records().next().is_some();
+        }
+        self.0.clear();
+        self.0.extend(lengths());
+        true
     }
 }
 
@@ -66,7 +70,7 @@ impl Queues {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
     waiting: InOrder<Key, Owner>,
-    queues: Queues,
+    queues: QueueLengths,
 }
 
 impl Invariant<LockManager> for FirstComeFirstServed {
@@ -79,8 +83,8 @@ impl Invariant<LockManager> for FirstComeFirstServed {
             let queues = manager.waiting();
             queues.flat_map(|(key, queue)| queue.iter().map(move |owner| (key, *owner)))
         };
-        let still = in_queues().collect();
         for (key, owner, _) in granted_locks(step) {
+            let still = in_queues().filter(|(wanted, _)| *wanted == key).collect();
             if let Some(other) = self.waiting.passed_over(key, owner, &still) {
                 return Err(format!(
                     "{owner:?} was granted lock {key:?} before {other:?}, which had waited longer"
@@ -99,7 +103,7 @@ pub struct NoCircle;
 impl Invariant<LockManager> for NoCircle {
     fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
         let Some(manager) = manager(step) else { return Ok(()) };
-        // Each owner in a cycle holds a lock for which another one waits.
+        // Every owner in a cycle holds a lock that another is waiting for, so only those holders need checking.
         let mut holders = manager.waiting().filter_map(|(key, _)| manager.holder(key));
         match holders.find(|owner| manager.waits_for(*owner).any(|other| other == *owner)) {
             Some(owner) => {
@@ -119,7 +123,7 @@ pub struct Unlocked {
 impl Goal<LockManager> for Unlocked {
     fn observe(&mut self, step: &Step<'_, LockManager>) {
         if let Some(manager) = manager(step) {
-            self.waiting.see(step.time, step.node, manager.lent());
+            self.waiting.see(step.time, step.node, manager.first_held());
         }
     }
 
@@ -132,8 +136,8 @@ impl Goal<LockManager> for Unlocked {
     }
 
     fn waiting_for(&self) -> String {
-        let lent = self.waiting.nodes().next();
-        lent.map_or_else(String::new, |(_, (key, owner))| {
+        let first_held = self.waiting.nodes().next();
+        first_held.map_or_else(String::new, |(_, (key, owner))| {
             format!("{owner:?} still holds lock {key:?}")
         })
     }
@@ -150,7 +154,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    fn judged(
+    fn passes(
         check: &mut impl Invariant<LockManager>,
         state: &LockManager,
         effects: &[Effect<LockManager>],
@@ -172,22 +176,22 @@ mod tests {
         let mut check = FirstComeFirstServed::default();
         for worker in 2..=4 {
             acquire(&mut manager, worker);
-            assert!(judged(&mut check, &manager, &[]));
+            assert!(passes(&mut check, &manager, &[]));
         }
-        assert!(!judged(&mut check.clone(), &manager, &grants(4, 2)), "3 has waited longer");
+        assert!(!passes(&mut check.clone(), &manager, &grants(4, 2)), "3 has waited longer");
         manager.hears(2, Message::Release { id: request(2) });
-        assert!(judged(&mut check, &manager, &grants(3, 2)));
+        assert!(passes(&mut check, &manager, &grants(3, 2)));
     }
 
     #[test]
     fn tokens_must_grow_and_a_deadlock_is_found() {
         let mut manager = node(MANAGER, Some(Flaw::NoCircleCheck));
         let mut check = TokensGrow::default();
-        assert!(judged(&mut check, &manager, &grants(2, 1)));
-        assert!(!judged(&mut check, &manager, &grants(3, 1)));
+        assert!(passes(&mut check, &manager, &grants(2, 1)));
+        assert!(!passes(&mut check, &manager, &grants(3, 1)));
         let mut acquires = |worker, locks, key| {
             manager.hears(worker, Message::Acquire { id: request(worker), locks, key });
-            judged(&mut NoCircle, &manager, &[])
+            passes(&mut NoCircle, &manager, &[])
         };
         assert!(acquires(2, vec![], X) && acquires(3, vec![], Y) && acquires(4, vec![], X));
         assert!(acquires(2, vec![(X, Token(1))], Y));

@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey, Timers};
 
@@ -20,7 +20,7 @@ impl Durable for LockManager {
         }
     }
 
-    /// A lock that comes back is released when its lease ends.
+    /// Losing a release is safe: the recovered lock is freed again when its lease expires.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Freed(_))
     }

@@ -1,8 +1,8 @@
-//! The flaws of the lock manager that a scenario can configure.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: no_fencing }`.
+/// A known bug, switched on by a setting such as `config: { flaw: no_fencing }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "lock_manager/swarm")]
 #[non_exhaustive]
@@ -18,8 +18,6 @@ pub enum Flaw {
     #[flaw(trigger = "fenced", scenario = "lock_manager/sleepers")]
     ReadsDoNotFence,
     /// The store keeps fencing tokens only in memory, so it accepts stale writes after a restart.
-    ///
-    /// The store keeps the tokens in memory only.
     #[breaks(serializable)]
     #[flaw(trigger = "store_back", scenario = "lock_manager/crashes")]
     FencesInMemory,
@@ -28,8 +26,6 @@ pub enum Flaw {
     #[flaw(trigger = "done_before", scenario = "lock_manager/sleepers")]
     DoesItTwice,
     /// Grants are not durable, so the manager reuses fencing tokens after a crash.
-    ///
-    /// A lock is granted before that is on disk.
     #[breaks(tokens_grow, serializable)]
     #[flaw(trigger = "manager_back", scenario = "lock_manager/crashes")]
     GrantNotDurable,

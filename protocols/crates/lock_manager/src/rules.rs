@@ -1,4 +1,6 @@
-//! The rules on which the locks rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,28 +9,29 @@ use super::wire::{Locks, Owner, Record, Timer};
 use super::{LockManager, Manager, Store};
 
 impl Manager {
-    /// A repeated request does not prolong the lease: the worker may receive nothing, and ask for ever.
+    /// Leaves the lease unchanged when a holder repeats its request. A worker that cannot receive messages would
+    /// otherwise renew it forever.
     #[track_caller]
-    pub(super) fn hear_again(&self, cx: &mut Context<LockManager>, owner: Owner) {
+    pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManager>, owner: Owner) {
         if self.flaw == Some(Flaw::WaitsForTheDeaf) {
             cx.set_timer(Timer::Lease(owner), self.config.lease);
         }
     }
 
-    /// An owner that would wait for itself gives way: the owners of a circle wait for each other for ever.
-    pub(super) fn gives_way(&self, is_circle: bool) -> bool {
-        is_circle && self.flaw != Some(Flaw::NoCircleCheck)
+    /// Returns whether to deny a request. One that would close a cycle must be denied, or the owners would deadlock.
+    pub(super) fn must_deny(&self, is_cycle: bool) -> bool {
+        is_cycle && self.flaw != Some(Flaw::NoCircleCheck)
     }
 
-    /// The first request is served first, so that each is served in the end.
-    pub(super) fn queue_up(queue: &mut VecDeque<Owner>, owner: Owner, flaw: Option<Flaw>) {
+    /// Queues an owner in FIFO order, so that no request starves.
+    pub(super) fn enqueue(queue: &mut VecDeque<Owner>, owner: Owner, flaw: Option<Flaw>) {
         queue.push_back(owner);
         if flaw == Some(Flaw::NewcomersFirst) {
             queue.rotate_right(1);
         }
     }
 
-    /// A grant is on disk before the worker hears of it: after a crash, no token may be used again.
+    /// Syncs a grant before it is sent, so that no token is reused after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<LockManager>, granted: Record) {
         cx.write(granted);
@@ -37,7 +40,7 @@ impl Manager {
         }
     }
 
-    /// The locks of a worker that is silent for a whole lease are free again: it may have crashed for good.
+    /// Frees the locks of a worker whose lease has expired, since it may never come back.
     #[track_caller]
     pub(super) fn reclaim(&mut self, cx: &mut Context<LockManager>, owner: Owner) {
         if self.flaw != Some(Flaw::WaitsForTheDead) {
@@ -47,17 +50,18 @@ impl Manager {
 }
 
 impl Store {
-    /// A read makes older tokens stale, as a write does: the worker will write what follows from it.
+    /// Records the tokens of a read, just like those of a write, because the worker's write will depend on what it
+    /// read.
     #[track_caller]
     pub(super) fn fence_read(&mut self, cx: &mut Context<LockManager>, locks: &Locks) {
-        let is_news = locks.iter().any(|(key, token)| self.fences.get(key) != Some(token));
-        if is_news && self.flaw != Some(Flaw::ReadsDoNotFence) {
+        let is_new = locks.iter().any(|(key, token)| self.fences.get(key) != Some(token));
+        if is_new && self.flaw != Some(Flaw::ReadsDoNotFence) {
             self.fence(cx, locks);
             cx.flush();
         }
     }
 
-    /// Remembers tokens, also after a crash, which makes older ones stale.
+    /// Records tokens in memory and on disk, so that older ones are rejected even after a crash.
     #[track_caller]
     pub(super) fn fence(&mut self, cx: &mut Context<LockManager>, locks: &Locks) {
         if self.flaw != Some(Flaw::FencesInMemory) {
@@ -66,12 +70,14 @@ impl Store {
         self.fences.extend(locks.iter().copied());
     }
 
-    /// A transaction is executed once, through whichever workers its client retries it.
+    /// Returns whether a transaction has already been executed. It must run only once, even if it is retried through
+    /// another worker.
     pub(super) fn is_done(&self, id: RequestId) -> bool {
         self.done.is_past(id) && self.flaw != Some(Flaw::DoesItTwice)
     }
 
-    /// The store rejects stale tokens: the lease of such a worker is over, and another one has its locks.
+    /// Returns whether to reject a request. A stale token means that the worker's lease has expired and another worker
+    /// has acquired the lock.
     pub(super) fn rejects(&self, is_stale: bool) -> bool {
         is_stale && self.flaw != Some(Flaw::NoFencing)
     }

@@ -1,4 +1,4 @@
-//! The subject `lock_manager`: leased locks, with a store of lists.
+//! Declares the operations, properties and fault model that `lock_manager` scenarios can use.
 
 use sim_core::check::consistency::{Keeps, Level};
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
@@ -10,7 +10,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, FirstComeFirstServed, LockManager, NoCircle, TokensGrow, Unlocked};
 
-/// Lists under keys, which are locked to be read or appended to.
+/// A store of lists that transactions lock before reading or appending.
 #[derive(Clone, Copy, Debug)]
 pub struct LockedStore;
 
@@ -38,7 +38,7 @@ impl Subject for LockedStore {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// A manager, a store and a worker.
+    /// Progress needs the manager, the store and one worker.
     fn quorum(_: &Cluster<Config>) -> usize {
         3
     }

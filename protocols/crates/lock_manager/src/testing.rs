@@ -12,12 +12,12 @@ pub(super) type Node = Alone<LockManager>;
 pub(super) const X: Key = Key(0);
 pub(super) const Y: Key = Key(1);
 
-/// A node of five.
+/// Creates node `me` in a cluster of five.
 pub(super) fn node(me: NodeId, flaw: Option<Flaw>) -> Node {
     Node::flawed(me.0, 5, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// The owner with the request of its worker's number.
+/// Returns an owner whose node ID and request number are both `worker`.
 pub(super) const fn owner(worker: u32) -> Owner {
     Owner { worker: NodeId(worker), id: request(worker) }
 }

@@ -1,20 +1,20 @@
-//! Messages between nodes, and records on disk.
+//! Messages, timers and disk records.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::Found;
 
-/// A fencing token: the number of a granted lock, in the order of all of them.
+/// A fencing token: the sequence number of a lock grant.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("#{_0}")]
 pub struct Token(pub u64);
 
-/// The owner of a lock, or of a request for one: a worker, for a transaction.
+/// Identifies who holds or requests a lock: a worker acting for a particular transaction.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{id} on {worker}")]
 pub struct Owner {
     /// The worker.
     pub worker: NodeId,
-    /// The request for the transaction.
+    /// The transaction's request ID.
     pub id: RequestId,
 }
 
@@ -24,25 +24,26 @@ pub type Locks = Vec<(Key, Token)>;
 /// A message between nodes about a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Named)]
 pub enum Message {
-    /// A worker requests one more lock. A retry also renews its lease, until it has that lock.
+    /// A worker requests another lock. Until the lock is granted, each retry also renews the worker's lease.
     Acquire {
         /// The transaction.
         id: RequestId,
-        /// The locks that it has: they tell a delayed copy from a new request.
+        /// The locks that the worker already holds, which distinguish a new request from a delayed duplicate.
         locks: Locks,
         /// The key to lock.
         key: Key,
     },
-    /// The worker has the lock.
+    /// The manager grants a lock.
     Granted {
         /// The transaction.
         id: RequestId,
         /// The key.
         key: Key,
-        /// Its fencing token, higher than those of all earlier holders.
+        /// The fencing token, which is higher than those of all earlier holders.
         token: Token,
     },
-    /// The worker has lost its locks, or its request would close a cycle. It has no locks now.
+    /// The manager denies a request, because the lease has expired or waiting would deadlock. The worker now holds no
+    /// locks.
     Denied {
         /// The transaction.
         id: RequestId,
@@ -56,37 +57,38 @@ pub enum Message {
     Read {
         /// The transaction.
         id: RequestId,
-        /// Its locks.
+        /// The keys to read, with their fencing tokens.
         locks: Locks,
     },
-    /// The lists under these keys.
+    /// The store's reply to a read.
     Values {
         /// The transaction.
         id: RequestId,
-        /// The last token of the read: the worker may have begun again since.
+        /// The last token in the read request, which identifies the attempt in case the worker has since restarted the
+        /// transaction.
         token: Token,
-        /// The lists.
+        /// The value of each locked key.
         found: Found,
     },
-    /// A worker writes.
+    /// A worker writes a transaction's results to the store.
     Write {
         /// The transaction.
         id: RequestId,
-        /// Its locks.
+        /// The locked keys, with their fencing tokens.
         locks: Locks,
         /// The new lists.
         values: Found,
-        /// The lists that it read, for the reply to its client.
+        /// The lists that the transaction read, which form the reply to the client.
         found: Found,
     },
-    /// The transaction is executed, now or earlier.
+    /// The store has executed the transaction, in this or an earlier attempt.
     Done {
         /// The transaction.
         id: RequestId,
-        /// The lists that it read, for the reply to its client.
+        /// The lists that the transaction read, which form the reply to the client.
         found: Found,
     },
-    /// A token is stale: another worker has had the lock since.
+    /// The store rejected a stale token, because another worker has since acquired the lock.
     Fenced {
         /// The transaction.
         id: RequestId,
@@ -96,9 +98,9 @@ pub enum Message {
 /// The timers of the nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The lease of an owner that has locks, or waits for one.
+    /// The lease of an owner that holds or awaits locks has expired.
     Lease(Owner),
-    /// A worker got no answer in time, or its pause is over.
+    /// A worker's request has timed out, or its back-off has elapsed.
     Retry(RequestId),
 }
 
@@ -115,7 +117,7 @@ pub enum Record {
         /// The fencing token.
         token: Token,
     },
-    /// An owner has no locks any more.
+    /// The manager released all of an owner's locks.
     Freed(Owner),
     /// The store has seen these tokens.
     #[debug("Fenced({})", listed(_0))]
@@ -127,7 +129,7 @@ pub enum Record {
         id: RequestId,
         /// The new lists.
         values: Found,
-        /// The lists that it read, for the reply to its client.
+        /// The lists that the transaction read, which form the reply to the client.
         found: Found,
     },
 }
@@ -156,7 +158,7 @@ impl fmt::Debug for Message {
     }
 }
 
-/// `x #3, y #4`
+/// Formats locks as `x #3, y #4`.
 fn listed(locks: &Locks) -> String {
     locks.iter().map(|(key, token)| format!("{key:?} {token:?}")).join(", ")
 }
