@@ -1,14 +1,16 @@
-//! The invariants and the goal of service discovery.
+//! The invariants and liveness property of service discovery.
+
+use std::sync::Arc;
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{List, key};
-use super::{Discovery, REGISTRY, Registry};
+use super::wire::{ServiceList, key};
+use super::{DiscoveryNode, REGISTRY, Registry};
 
-/// The registry after its own step.
-fn registry<'a>(step: &Step<'a, Discovery>) -> Option<&'a Registry> {
+/// Returns the state after `step` if the node is the registry.
+fn registry<'a>(step: &Step<'a, DiscoveryNode>) -> Option<&'a Registry> {
     match step.state {
-        Some(Discovery::Registry(registry)) => Some(registry),
+        Some(DiscoveryNode::Registry(registry)) => Some(registry),
         _ => None,
     }
 }
@@ -16,12 +18,12 @@ fn registry<'a>(step: &Step<'a, Discovery>) -> Option<&'a Registry> {
 /// `leased`: no reply lists a service that has been silent for longer than its lease.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Leased {
-    /// When each service was heard last: by the registry's clock, and in simulated time.
-    heard: BTreeMap<NodeId, (Time, Time)>,
+    /// The time of each service's last renewal, on the registry's clock and in simulated time.
+    heard: SortedMap<NodeId, (Time, Time)>,
 }
 
-impl Invariant<Discovery> for Leased {
-    fn observe(&mut self, step: &Step<'_, Discovery>) -> Result<(), String> {
+impl Invariant<DiscoveryNode> for Leased {
+    fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         let Some(registry) = registry(step) else { return Ok(()) };
         for (service, renewed) in registry.renewed() {
             let heard = self.heard.entry(service).or_insert((renewed, step.time));
@@ -29,7 +31,7 @@ impl Invariant<Discovery> for Leased {
                 *heard = (renewed, step.time);
             }
         }
-        // The registry measures a lease by its own clock, which may run a little slow.
+        // The registry measures leases with its own clock, which may run slightly slow.
         let longest = Duration::from_nanos(registry.config.lease.as_nanos() / 100 * 101);
         // A reply that waits for a sync leaves late, which is no different from a slow network. Only the registry's clock
         // shows when it was decided.
@@ -39,9 +41,12 @@ impl Invariant<Discovery> for Leased {
             false => step.time.since(heard),
         };
         for (id, list) in step.replies() {
-            let listed = self.heard.iter().filter(|(service, _)| list.0.contains(&key(**service)));
-            let mut silences = listed.map(|(service, heard)| (service, silence_since(*heard)));
-            if let Some((service, silence)) = silences.find(|(_, silence)| *silence > longest) {
+            let silences =
+                self.heard.iter().map(|(&service, heard)| (service, silence_since(*heard)));
+            let mut expired = silences.filter(|(_, silence)| *silence > longest);
+            if let Some((service, silence)) =
+                expired.find(|(service, _)| list.0.contains(&key(*service)))
+            {
                 return Err(format!(
                     "the reply to {id} listed service {service}, which had been silent \
                      for {silence}"
@@ -56,8 +61,8 @@ impl Invariant<Discovery> for Leased {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UpToDate;
 
-impl Invariant<Discovery> for UpToDate {
-    fn observe(&mut self, step: &Step<'_, Discovery>) -> Result<(), String> {
+impl Invariant<DiscoveryNode> for UpToDate {
+    fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         match registry(step).and_then(Registry::left_behind) {
             Some(client) => Err(format!(
                 "client {client} was watching for changes, but was not notified of the latest one"
@@ -70,23 +75,28 @@ impl Invariant<Discovery> for UpToDate {
 /// `remembers`: a change that was reported to a client survives a crash of the registry.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Remembers {
-    /// The list of which a client was told last, until the registry writes a change.
-    told: Option<List>,
+    /// The list most recently sent to a client, or `None` if the registry has written a change since.
+    last_sent: Option<Arc<ServiceList>>,
 }
 
-impl Invariant<Discovery> for Remembers {
-    fn observe(&mut self, step: &Step<'_, Discovery>) -> Result<(), String> {
+impl Invariant<DiscoveryNode> for Remembers {
+    fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
+        let current = registry(step).map(|registry| &registry.list.shared);
         for effect in step.effects {
             match effect {
-                Effect::Write { .. } => self.told = None,
-                Effect::Reply { reply, .. } => self.told = Some(reply.clone()),
+                Effect::Write { .. } => self.last_sent = None,
+                Effect::Reply { reply, .. } => {
+                    // Sharing the list turns later comparisons into pointer comparisons.
+                    let shared = current.filter(|list| list.as_ref() == reply).cloned();
+                    self.last_sent = shared.or_else(|| Some(Arc::new(reply.clone())));
+                }
                 _ => {}
             }
         }
-        match registry(step).map(Registry::list).zip(self.told.as_ref()) {
-            Some((list, told)) if list != told => Err(format!(
+        match current.zip(self.last_sent.as_ref()) {
+            Some((list, last_sent)) if list != last_sent => Err(format!(
                 "the service list on {REGISTRY} was `{list:?}`, although a client had already \
-                 received `{told:?}`"
+                 received `{last_sent:?}`"
             )),
             _ => Ok(()),
         }
@@ -96,26 +106,32 @@ impl Invariant<Discovery> for Remembers {
 /// `discovered`: eventually the list contains exactly the services that are up.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Discovered {
-    up: BTreeSet<NodeId>,
-    list: List,
+    up: SortedSet<NodeId>,
+    list: Arc<ServiceList>,
     since: Option<Time>,
 }
 
 impl Discovered {
     fn update(&mut self, now: Time) {
-        let is_met = self.list.0 == self.up.iter().map(|service| key(*service)).collect();
+        let is_met = self.list.0.len() == self.up.len()
+            && self.up.iter().all(|service| self.list.0.contains(&key(*service)));
         self.since = is_met.then(|| self.since.unwrap_or(now));
     }
 }
 
-impl Goal<Discovery> for Discovered {
-    fn observe(&mut self, step: &Step<'_, Discovery>) {
-        match registry(step) {
-            Some(registry) => self.list.clone_from(registry.list()),
-            None if step.node != REGISTRY => drop(self.up.insert(step.node)),
-            None => {}
+impl Goal<DiscoveryNode> for Discovered {
+    fn observe(&mut self, step: &Step<'_, DiscoveryNode>) {
+        let has_changed = match registry(step).map(|registry| &registry.list.shared) {
+            Some(list) if Arc::ptr_eq(list, &self.list) => false,
+            Some(list) => {
+                self.list = Arc::clone(list);
+                true
+            }
+            None => step.node != REGISTRY && self.up.insert(step.node),
+        };
+        if has_changed || self.since.is_none() {
+            self.update(step.time);
         }
-        self.update(step.time);
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {

@@ -1,18 +1,18 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey, Timers};
 
-use super::{Discovery, Timer};
+use super::{DiscoveryNode, Timer};
 
-impl Durable for Discovery {
+impl Durable for DiscoveryNode {
     fn must_survive(&self, state: &mut Survey) {
         if let Self::Registry(registry) = self {
-            state.part("list of services", &registry.list);
+            state.part("list of services", registry.list());
         }
     }
 }
 
-impl Timers for Discovery {
+impl Timers for DiscoveryNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Registry(registry) => {

@@ -1,8 +1,8 @@
-//! The flaws of service discovery that a scenario can configure.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: keeps_the_silent }`.
+/// A known bug, switched on by a setting such as `config: { flaw: keeps_the_silent }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "registry/swarm")]

@@ -1,28 +1,28 @@
-//! Service discovery: services register with a lease, and clients watch the list of them, as in etcd and Consul.
+//! Service discovery as in etcd and Consul: services register with a lease, and clients watch the service list.
 //!
 //! # Guarantees
 //!
-//! The list names no service that has been silent for longer than its lease. A client that watches is told of the first
-//! change since it was last told the list, also if that came before it asked. A change that a client was told of survives a
-//! crash of the registry.
+//! The list never includes a service that has been silent for longer than its lease. A watch reports the first change
+//! since the client last received the list, even if that change preceded the request. A change that was reported to a
+//! client survives a crash of the registry.
 //!
 //! # How it works
 //!
-//! The first node is the registry, all others are services. Each service registers a key: the second node `x`, the third
-//! one `y`. It sends a sign of life three times in the length of a lease. When the registry has heard nothing from a service
-//! for that long, it removes its key.
+//! The first node is the registry, and all others are services. Each service registers a key: `x` for the second node,
+//! `y` for the third, and so on. It sends three heartbeats per lease period. If the registry receives none for a whole
+//! period, it removes the key.
 //!
-//! The registry remembers what it told each client last. A client that watches gets a reply as soon as the list is another
-//! one. This memory does not survive a restart, so the first watch after a restart returns at once.
+//! The registry remembers the last list that it sent to each client, and answers a watch as soon as the current list
+//! differs. This state is volatile, so the first watch after a restart returns immediately.
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered. The registry is one node:
-//! the lock service shows how Raft replicates such a table.
+//! Nodes may crash and restart with their disks intact. Messages may be lost, delayed, duplicated and reordered. The
+//! registry is a single node; the `lock_service` protocol shows how to replicate such a table with Raft.
 //!
 //! # Differences from the systems
 //!
-//! * There a key has a value, such as an address, and a client names the revision after which it watches.
+//! * In etcd and Consul, a key has a value such as an address, and a client specifies the revision from which to watch.
 //!
 //! # Read first
 //!
@@ -43,7 +43,12 @@ pub use self::checks::{Discovered, Leased, Remembers, UpToDate};
 pub use self::flaw::Flaw;
 pub use self::server::Registry;
 pub use self::subject::ServiceDiscovery;
-pub use self::wire::{Change, List, Message, Request, Timer};
+pub use self::wire::{Change, Message, Request, ServiceList, Timer};
+
+/// The released name of [`DiscoveryNode`].
+pub use self::DiscoveryNode as Discovery;
+/// The released name of [`ServiceList`].
+pub use self::ServiceList as List;
 
 sim_protocol_parts::engine!(ServiceDiscovery);
 
@@ -55,9 +60,9 @@ pub const REGISTRY: NodeId = NodeId(0);
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The silence after which a service is removed.
+    /// How long a service stays listed without a heartbeat.
     pub lease: Duration,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -69,26 +74,26 @@ impl Default for Config {
 
 /// A node: the registry or a service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Discovery {
-    /// Has the list of the services.
+pub enum DiscoveryNode {
+    /// Maintains the service list.
     Registry(Registry),
-    /// Renews its lease.
+    /// A service, which only renews its lease.
     Service(Config),
 }
 
-impl Discovery {
+impl DiscoveryNode {
     fn renew(config: Config, cx: &mut Context<Self>) {
         cx.send(REGISTRY, Message::Renew);
         cx.set_timer(Timer::Renew, Duration::from_nanos(config.lease.as_nanos() / 3));
     }
 }
 
-impl Protocol for Discovery {
+impl Protocol for DiscoveryNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
-    type Reply = List;
+    type Reply = ServiceList;
     type Record = Change;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {

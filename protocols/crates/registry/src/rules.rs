@@ -1,35 +1,36 @@
-//! The rules on which service discovery rests. Each begins with its reason and the correct line; the flaws that break it
-//! follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
 use super::server::Registry;
 use super::wire::Change;
-use super::{Discovery, Flaw};
+use super::{DiscoveryNode, Flaw};
 
 impl Registry {
-    /// Whether a lease is over that was renewed at this time. The clock says so and not a timer: a registry that was paused may
-    /// handle a request before the timer.
-    pub(super) fn is_over(&self, renewed: Time, now: Time) -> bool {
+    /// Returns whether a lease last renewed at `renewed` has expired. This reads the clock instead of relying on a
+    /// timer, because after a pause the registry may handle a request before the timer fires.
+    pub(super) fn has_expired(&self, renewed: Time, now: Time) -> bool {
         now.since(renewed) >= self.config.lease && self.config.flaw != Some(Flaw::KeepsTheSilent)
     }
 
-    /// A registration sends the list to the watching clients, so expired leases end with it. A registry that was paused may
-    /// handle the registration before their timers.
+    /// Returns whether a registration first removes expired leases. It must, because it sends the list to all watchers,
+    /// and after a pause it may be handled before the lease timers fire.
     pub(super) fn checks_leases_first(&self) -> bool {
         self.config.flaw != Some(Flaw::WaitsForTheTimer)
     }
 
-    /// Whether a client that watches is told the list at once: it may have changed since the client was told, and the next
-    /// change may never come.
-    pub(super) fn is_news(&self, client: ClientId) -> bool {
+    /// Returns whether to answer a watch immediately, because the list has changed since the client last received it.
+    /// Another change may never come.
+    pub(super) fn has_update_for(&self, client: ClientId) -> bool {
         let told = self.sessions.get(&client).map(|session| &session.told);
-        told != Some(&self.list)
+        told != Some(&self.list.shared)
             && (told.is_none() || self.config.flaw != Some(Flaw::WaitsForTheNext))
     }
 
-    /// Writes changes of the list. They are on disk before any client is told.
-    pub(super) fn write(&self, cx: &mut Context<Discovery>, changes: &[Change]) {
+    /// Syncs changes to the list before any client learns of them.
+    pub(super) fn write(&self, cx: &mut Context<DiscoveryNode>, changes: &[Change]) {
         changes.iter().for_each(|change| cx.write(*change));
         if self.config.flaw != Some(Flaw::TellsUnwritten) {
             cx.flush();

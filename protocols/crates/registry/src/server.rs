@@ -1,30 +1,41 @@
-//! The registry: it has the list of the services, and tells clients of changes.
+//! The registry, which maintains the service list and notifies clients of changes.
+
+use std::sync::Arc;
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Change, List, Request, Timer, key};
-use super::{Config, Discovery};
+use super::wire::{Change, Request, ServiceList, Timer, key};
+use super::{Config, DiscoveryNode};
 
-/// The registry.
+/// The node that maintains the service list and notifies clients of changes.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Registry {
     pub(super) config: Config,
-    pub(super) list: List,
-    /// When each registered service was heard last.
-    renewed: BTreeMap<NodeId, Time>,
+    pub(super) list: CurrentList,
+    /// The time of each registered service's last renewal.
+    renewed: SortedMap<NodeId, Time>,
     /// The last reply to each client.
-    pub(super) sessions: BTreeMap<ClientId, Session>,
-    /// When it last replied, by its own clock.
+    pub(super) sessions: SortedMap<ClientId, Session>,
+    /// The time of the last reply, on the registry's clock.
     pub(super) answered: Time,
-    /// The clients that wait for a change.
-    waiting: BTreeMap<ClientId, RequestId>,
+    /// The pending watch request of each client.
+    waiting: SortedMap<ClientId, RequestId>,
 }
 
 /// The last reply to a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Session {
     id: RequestId,
-    pub(super) told: List,
+    pub(super) told: Arc<ServiceList>,
+}
+
+/// The service list, with a shared copy that sessions and checks can keep and compare cheaply.
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{owned:?}")]
+pub(super) struct CurrentList {
+    /// Needed because [`Registry::list`] is `const` and so cannot dereference an `Arc`.
+    owned: ServiceList,
+    pub(super) shared: Arc<ServiceList>,
 }
 
 impl Registry {
@@ -34,48 +45,49 @@ impl Registry {
 
     /// The keys of the registered services.
     #[must_use]
-    pub const fn list(&self) -> &List {
-        &self.list
+    pub const fn list(&self) -> &ServiceList {
+        &self.list.owned
     }
 
-    /// When each registered service was heard last, by the clock of the registry.
+    /// Returns the time of each registered service's last renewal, on the registry's clock.
     pub fn renewed(&self) -> impl Iterator<Item = (NodeId, Time)> {
         self.renewed.iter().map(|(service, time)| (*service, *time))
     }
 
-    /// A client that waits for a change, though the list is not the one that it was told.
+    /// Returns a client that is still waiting even though the list has changed since its last reply.
     #[must_use]
     pub fn left_behind(&self) -> Option<ClientId> {
         let is_behind = |client: &&ClientId| {
-            self.sessions.get(client).is_none_or(|session| session.told != self.list)
+            self.sessions.get(client).is_none_or(|session| session.told != self.list.shared)
         };
         self.waiting.keys().find(is_behind).copied()
     }
 
-    /// Makes a change, now or after a restart.
+    /// Applies a new or recovered change.
     pub(super) fn apply(&mut self, change: Change, now: Time) {
         match change {
             Change::Added(service) => {
-                self.list.0.insert(key(service));
+                self.list.owned.0.insert(key(service));
                 self.renewed.insert(service, now);
             }
             Change::Removed(service) => {
-                self.list.0.remove(&key(service));
+                self.list.owned.0.remove(&key(service));
                 self.renewed.remove(&service);
             }
         }
+        self.list.shared = Arc::new(self.list.owned.clone());
     }
 
-    /// After a restart, all leases begin anew: the registry does not know when the services were heard.
-    pub(super) fn begin_leases(&mut self, cx: &mut Context<Discovery>) {
+    /// Restarts all leases after a crash, because renewal times are not persisted.
+    pub(super) fn begin_leases(&mut self, cx: &mut Context<DiscoveryNode>) {
         for (service, renewed) in &mut self.renewed {
             *renewed = cx.now();
             cx.set_timer(Timer::Lease(*service), self.config.lease);
         }
     }
 
-    /// A service is up.
-    pub(super) fn on_renewal(&mut self, cx: &mut Context<Discovery>, service: NodeId) {
+    /// Renews a service's lease, or registers the service if it is not listed.
+    pub(super) fn on_renewal(&mut self, cx: &mut Context<DiscoveryNode>, service: NodeId) {
         cx.set_timer(Timer::Lease(service), self.config.lease);
         if let Some(renewed) = self.renewed.get_mut(&service) {
             *renewed = cx.now();
@@ -88,17 +100,17 @@ impl Registry {
         }
     }
 
-    /// Removes the services whose leases are over, all at once: no client is told of a list with some of them.
-    pub(super) fn end_leases(&mut self, cx: &mut Context<Discovery>) {
+    /// Removes all expired services in one batch, so that no client receives a list that still contains some of them.
+    pub(super) fn end_leases(&mut self, cx: &mut Context<DiscoveryNode>) {
         let over = self.expired(cx);
         if !over.is_empty() {
             self.change(cx, &over);
         }
     }
 
-    /// The removals of the services whose leases are over.
-    fn expired(&self, cx: &mut Context<Discovery>) -> Vec<Change> {
-        let over = self.renewed.iter().filter(|(_, renewed)| self.is_over(**renewed, cx.now()));
+    /// Returns a removal for each service whose lease has expired.
+    fn expired(&self, cx: &mut Context<DiscoveryNode>) -> Vec<Change> {
+        let over = self.renewed.iter().filter(|(_, renewed)| self.has_expired(**renewed, cx.now()));
         let over: Vec<Change> = over.map(|(service, _)| Change::Removed(*service)).collect();
         if !over.is_empty() {
             cx.reached("lease_over");
@@ -106,7 +118,7 @@ impl Registry {
         over
     }
 
-    fn change(&mut self, cx: &mut Context<Discovery>, changes: &[Change]) {
+    fn change(&mut self, cx: &mut Context<DiscoveryNode>, changes: &[Change]) {
         for change in changes {
             self.apply(*change, cx.now());
         }
@@ -119,24 +131,24 @@ impl Registry {
 
     pub(super) fn on_request(
         &mut self,
-        cx: &mut Context<Discovery>,
+        cx: &mut Context<DiscoveryNode>,
         id: RequestId,
         request: Request,
     ) {
         self.waiting.remove(&id.client);
         self.end_leases(cx);
         let is_repeated = self.sessions.get(&id.client).is_some_and(|session| session.id == id);
-        if request == Request::List || is_repeated || self.is_news(id.client) {
+        if request == Request::List || is_repeated || self.has_update_for(id.client) {
             self.answer(cx, id);
         } else {
             self.waiting.insert(id.client, id);
         }
     }
 
-    fn answer(&mut self, cx: &mut Context<Discovery>, id: RequestId) {
-        self.sessions.insert(id.client, Session { id, told: self.list.clone() });
+    fn answer(&mut self, cx: &mut Context<DiscoveryNode>, id: RequestId) {
+        self.sessions.insert(id.client, Session { id, told: Arc::clone(&self.list.shared) });
         self.answered = cx.now();
-        cx.reply(id, self.list.clone());
+        cx.reply(id, self.list.owned.clone());
     }
 }
 
@@ -146,23 +158,23 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::Alone;
 
-    fn registry(flaw: Option<Flaw>) -> Alone<Discovery> {
-        let mut node: Alone<Discovery> = Alone::new(0, 3, Config { flaw, ..Config::default() });
+    fn registry(flaw: Option<Flaw>) -> Alone<DiscoveryNode> {
+        let mut node: Alone<DiscoveryNode> = Alone::new(0, 3, Config { flaw, ..Config::default() });
         assert_eq!(node.hears(1, Message::Renew).last().map(String::as_str), Some("flush"));
         node
     }
 
     #[test]
-    fn a_client_that_watches_is_told_of_each_change() {
+    fn a_watcher_is_notified_of_each_change() {
         let mut node = registry(None);
-        assert_eq!(node.asked(1, Request::Watch), ["=> c1#1 x"], "it was told nothing yet");
+        assert_eq!(node.asked(1, Request::Watch), ["=> c1#1 x"], "the first watch returns at once");
         assert!(node.asked(2, Request::Watch).is_empty());
         assert_eq!(node.hears(2, Message::Renew).last().map(String::as_str), Some("=> c1#2 x,y"));
         assert_eq!(node.asked(2, Request::Watch), ["=> c1#2 x,y"], "the reply was lost");
     }
 
     #[test]
-    fn a_change_before_the_request_is_told_at_once() {
+    fn an_earlier_change_is_reported_immediately() {
         for (flaw, told) in [(None, 1), (Some(Flaw::WaitsForTheNext), 0)] {
             let mut node = registry(flaw);
             node.asked(1, Request::List);

@@ -1,4 +1,4 @@
-//! The subject `registry`: service discovery.
+//! Declares the operations, properties and fault model that `registry` scenarios can use.
 
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::parse_key;
@@ -6,16 +6,16 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
-use super::wire::{List, Message, Request, Timer};
-use super::{Discovered, Discovery, Leased, Remembers, UpToDate};
+use super::wire::{Message, Request, ServiceList, Timer};
+use super::{Discovered, DiscoveryNode, Leased, Remembers, UpToDate};
 
-/// Services that register with a lease, and clients that watch the list of them.
+/// Services that register with a lease, and clients that watch the service list.
 #[derive(Clone, Copy, Debug)]
 pub struct ServiceDiscovery;
 
 impl Subject for ServiceDiscovery {
-    type Protocol = Discovery;
-    type Client = OneReply<Discovery>;
+    type Protocol = DiscoveryNode;
+    type Client = OneReply<DiscoveryNode>;
 
     const NAME: &'static str = "registry";
     const PROMISE: &'static str = "service discovery: a service is listed while it renews its lease, and clients are \
@@ -41,10 +41,12 @@ const OPERATIONS: OperationsOf<ServiceDiscovery> = Operations {
     draw: |kind, _, _, _| if kind == 0 { Request::List } else { Request::Watch },
     parse: |text, _| parse_word(text, &[Request::List, Request::Watch]),
     parse_told: |text| match text.trim() {
-        "none" => Ok(List::default()),
-        keys => {
-            keys.split(',').map(|key| parse_key(key.trim())).collect::<Result<_, _>>().map(List)
-        }
+        "none" => Ok(ServiceList::default()),
+        keys => keys
+            .split(',')
+            .map(|key| parse_key(key.trim()))
+            .collect::<Result<_, _>>()
+            .map(ServiceList),
     },
     ..Operations::NONE
 };
@@ -60,6 +62,6 @@ const PROPERTIES: &[Property<ServiceDiscovery>] = &[
     Property::invariant::<UpToDate>(),
     Property::invariant::<Remembers>(),
     Property::goal::<Discovered>(),
-    Property::invariant::<StateIsDurable<Discovery>>(),
-    Property::invariant::<TimersAreSet<Discovery>>(),
+    Property::invariant::<StateIsDurable<DiscoveryNode>>(),
+    Property::invariant::<TimersAreSet<DiscoveryNode>>(),
 ];

@@ -5,40 +5,40 @@ use sim_protocol_parts::prelude::*;
 /// A client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
-    /// The list as it is.
+    /// Returns the current list.
     #[debug("list")]
     List,
-    /// The list as soon as it is another one than the client was told last.
+    /// Returns the list as soon as it differs from the one that the client last received.
     #[debug("watch")]
     Watch,
 }
 
 /// The keys of the registered services.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct List(pub BTreeSet<Key>);
+pub struct ServiceList(pub BTreeSet<Key>);
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
-    /// A service is up, and registers or renews its lease.
+    /// A heartbeat, which registers the sender or renews its lease.
     Renew,
 }
 
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// The next sign of life is due.
+    /// The service's next heartbeat is due.
     Renew,
-    /// This service has been silent for the length of its lease.
+    /// The given service's lease has expired.
     Lease(NodeId),
 }
 
-/// A record on the disk of the registry: a change of the list.
+/// A change to the service list, as stored on the registry's disk.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
     /// A service has registered.
     Added(NodeId),
-    /// The lease of a service is over.
+    /// A service's lease has expired.
     Removed(NodeId),
 }
 
@@ -47,8 +47,8 @@ pub(super) const fn key(service: NodeId) -> Key {
     Key(service.0.saturating_sub(1))
 }
 
-/// The syntax of expected replies in scripts: `x,y`.
-impl fmt::Debug for List {
+/// Uses the script syntax for expected replies, such as `x,y`.
+impl fmt::Debug for ServiceList {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0.is_empty() {
             return f.write_str("none");
