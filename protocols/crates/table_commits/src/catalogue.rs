@@ -1,4 +1,4 @@
-//! The catalogue: it has the current snapshot, and replaces it by compare-and-swap.
+//! The catalogue, which stores the current snapshot and replaces it by compare-and-swap.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
@@ -6,13 +6,12 @@ use sim_protocol_parts::sessions::Sessions;
 use super::flaw::Flaw;
 use super::{Attempt, Cx, Message, Record, Snapshot};
 
-/// The node that names the current snapshot.
+/// The node that stores the table's current snapshot.
 #[derive(Clone, Debug)]
 pub struct Catalogue {
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
     pub(super) snapshot: Snapshot,
-    /// The latest request of each client that was committed, with its attempt.
+    /// Each client's last committed request, and the attempt that committed it.
     pub(super) committed: Sessions<Attempt>,
 }
 
@@ -35,11 +34,11 @@ impl Catalogue {
 
     fn swap(&mut self, cx: &mut Cx, from: NodeId, attempt: Attempt, mut snapshot: Snapshot) {
         match self.committed.output(attempt.id) {
-            // A copy of a commit that succeeded.
+            // A duplicate of a commit that succeeded.
             Some(committed) if *committed == attempt => {
                 return cx.send(from, Message::Committed(attempt));
             }
-            // The client has gone on, and whether this attempt succeeded is no longer known.
+            // The client has since committed a newer request, so this attempt's outcome is no longer known.
             None if self.committed.is_past(attempt.id) => return,
             _ => {}
         }
@@ -73,7 +72,11 @@ mod tests {
             let mut catalogue = node(0, flaw);
             let done = catalogue.hears(2, commit(1, 0));
             assert_eq!(done.last().map(String::as_str), Some("-> n2 Committed(c1#1 n2.1)"));
-            assert_eq!(catalogue.hears(2, commit(1, 0)), ["-> n2 Committed(c1#1 n2.1)"], "a copy");
+            assert_eq!(
+                catalogue.hears(2, commit(1, 0)),
+                ["-> n2 Committed(c1#1 n2.1)"],
+                "a duplicate"
+            );
             catalogue.hears(3, commit(2, 0))
         };
         assert_eq!(second(None), ["reached conflict", "-> n3 Conflict(c1#1 n2.2)"]);

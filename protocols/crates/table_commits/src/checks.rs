@@ -1,8 +1,8 @@
-//! The invariants of the table. Serializability is judged by the history.
+//! The table's invariants. Serializability is checked on the history.
 
 use sim_protocol_parts::prelude::*;
 
-use super::{File, Files, Message, Node, Record, Snapshot};
+use super::{FileId, Files, Message, Node, Record, Snapshot};
 
 /// The snapshots that the catalogue wrote in a step.
 fn committed<'a>(step: &Step<'a, Node>) -> impl Iterator<Item = &'a Snapshot> {
@@ -33,7 +33,7 @@ impl Invariant<Node> for LinearHistory {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FilesExist {
     current: Rc<Files>,
-    removed: BTreeSet<File>,
+    removed: BTreeSet<FileId>,
 }
 
 impl Invariant<Node> for FilesExist {
@@ -63,11 +63,11 @@ impl Invariant<Node> for FilesExist {
 /// `names_are_new`: a query engine never uses the same attempt or file number for two requests, even
 /// after a restart.
 ///
-/// A delayed reply would count for the wrong attempt, and a file would be overwritten.
+/// Otherwise a delayed reply could be matched to the wrong attempt, or a file could be overwritten.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct NamesAreNew(BTreeMap<(NodeId, u64), RequestId>);
+pub(super) struct NamesAreUnique(SortedMap<NodeId, SortedMap<u64, RequestId>>);
 
-impl Invariant<Node> for NamesAreNew {
+impl Invariant<Node> for NamesAreUnique {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         for message in step.messages() {
             let (attempt, files) = match message {
@@ -77,7 +77,7 @@ impl Invariant<Node> for NamesAreNew {
             };
             for number in files.iter().map(|(file, _)| file.number).chain([attempt.number]) {
                 let (node, id) = (step.node, attempt.id);
-                let first = *self.0.entry((node, number)).or_insert(id);
+                let first = *self.0.entry(node).or_default().entry(number).or_insert(id);
                 if first != id {
                     return Err(format!(
                         "{node} used the number {number} for both {first} and {id}"
@@ -100,7 +100,7 @@ mod tests {
     use sim_protocol_parts::testing::{request, step};
     use sim_protocol_parts::transactions::List;
 
-    const FILE: File = File { by: NodeId(2), number: 5 };
+    const FILE: FileId = FileId { by: NodeId(2), number: 5 };
 
     fn commits(number: u64, parent: u64) -> [Effect<Node>; 1] {
         let files = Rc::new([(Key(0), FILE)].into());
@@ -124,7 +124,7 @@ mod tests {
         let mut check = FilesExist::default();
         assert_eq!(check.clone().observe(&step(1, &store, &removes)), Ok(()));
         assert_eq!(check.observe(&step(0, &catalogue, &commits(1, 0))), Ok(()));
-        let error = check.observe(&step(1, &store, &removes)).expect_err("it is needed");
+        let error = check.observe(&step(1, &store, &removes)).expect_err("the file is in use");
         assert_eq!(
             error,
             "file n2.5 of partition x was removed, although the current snapshot referred to it"
@@ -133,7 +133,7 @@ mod tests {
 
     #[test]
     fn a_number_serves_one_request() {
-        let (mut check, engine) = (NamesAreNew::default(), node(2, None));
+        let (mut check, engine) = (NamesAreUnique::default(), node(2, None));
         let mut sends = |message| {
             check.observe(&step(2, &engine, &[Effect::Send { to: Destination::Others, message }]))
         };

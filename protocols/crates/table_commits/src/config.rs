@@ -4,17 +4,16 @@ use sim_protocol_parts::prelude::*;
 
 use super::released::Flaw;
 
-/// The config of a node.
+/// A node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The time for which a file is kept that the current snapshot does not have. It must be longer than a commit
-    /// takes.
+    /// How long to keep a file that the current snapshot does not reference. This must be longer than any commit takes.
     pub retention: Duration,
-    /// The interval at which orphan files are looked for.
+    /// The interval between scans for orphan files.
     pub clean: Duration,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey};
 
@@ -16,7 +16,7 @@ impl Durable for Node {
         }
     }
 
-    /// A file that comes back is removed again.
+    /// Losing a removal is safe: the next cleanup removes the file again.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Removed(_))
     }

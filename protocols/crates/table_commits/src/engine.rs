@@ -1,36 +1,35 @@
-//! A query engine: it executes a transaction on a snapshot, and commits the result as the next one.
+//! A query engine, which executes a transaction on a snapshot and commits the result as the next snapshot.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{Found, List, Transaction};
 
 use super::flaw::Flaw;
 use super::rules::ends_with_commit;
-use super::{Attempt, CATALOGUE, Config, Cx, File, Message, STORE, Snapshot};
+use super::{Attempt, CATALOGUE, Config, Cx, FileId, Message, STORE, Snapshot};
 
 /// A node that reads and writes the table for clients.
 #[derive(Clone, Debug)]
 pub struct Engine {
     me: NodeId,
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The latest number that it gave to an attempt or a file.
+    /// The last number assigned to an attempt or a file.
     pub(super) latest: u64,
-    operations: BTreeMap<ClientId, Operation>,
+    operations: SortedMap<ClientId, Operation>,
 }
 
-/// The latest request of a client.
+/// The progress of a client's latest request.
 #[derive(Clone, Debug)]
 pub(super) struct Operation {
     attempt: Attempt,
     pub(super) transaction: Transaction,
-    /// The message that it waits to be answered, and the receiver.
+    /// The last message sent and its recipient, kept for retransmission.
     sent: (NodeId, Message),
-    /// The snapshot that it read.
+    /// The snapshot that the current attempt is based on.
     pub(super) snapshot: Snapshot,
-    pub(super) found: BTreeMap<Key, List>,
-    /// The files that it wrote, and when.
-    written: Vec<(Key, File)>,
+    pub(super) found: SortedMap<Key, List>,
+    /// The files that the current attempt wrote, at time `wrote`.
+    written: Vec<(Key, FileId)>,
     wrote: Time,
     /// The attempts that may have been committed, with the lists that they read.
     pub(super) in_doubt: Vec<(Attempt, Found)>,
@@ -39,20 +38,20 @@ pub(super) struct Operation {
 
 impl Engine {
     pub(super) fn new(me: NodeId, config: Config, flaw: Option<Flaw>) -> Self {
-        Self { me, config, flaw, latest: 0, operations: BTreeMap::new() }
+        Self { me, config, flaw, latest: 0, operations: SortedMap::new() }
     }
 
     /// Starts a transaction, or repeats its last message if its client retries it.
     pub(super) fn execute(&mut self, cx: &mut Cx, id: RequestId, transaction: Transaction) {
         if let Some(operation) = self.operations.get(&id.client) {
-            let (latest, sent) = (operation.attempt.id.number, operation.sent.clone());
+            let latest = operation.attempt.id.number;
             if latest > id.number {
                 return; // A delayed duplicate: its client has sent a later request.
             } else if latest == id.number {
                 if let Some(found) = &operation.reply {
                     return cx.reply(id, found.clone());
                 }
-                if self.repeat(cx, id.client, sent) {
+                if self.repeat(cx, id.client, operation.sent.clone()) {
                     return;
                 }
             }
@@ -63,7 +62,7 @@ impl Engine {
             transaction,
             sent: (CATALOGUE, Message::Load(attempt)),
             snapshot: Snapshot::default(),
-            found: BTreeMap::new(),
+            found: SortedMap::new(),
             written: Vec::new(),
             wrote: cx.now(),
             in_doubt: Vec::new(),
@@ -73,7 +72,7 @@ impl Engine {
         self.begin(cx, id.client);
     }
 
-    /// Begins an attempt, with the current snapshot.
+    /// Starts a new attempt by loading the current snapshot.
     fn begin(&mut self, cx: &mut Cx, client: ClientId) {
         self.latest += 1;
         let Some(operation) = self.operations.get_mut(&client) else { return };
@@ -99,14 +98,15 @@ impl Engine {
         };
         let client = attempt.id.client;
         let operation = self.operations.get_mut(&client);
-        let Some(operation) = operation.filter(|it| it.attempt == attempt && it.awaits(&message))
+        let Some(operation) =
+            operation.filter(|pending| pending.attempt == attempt && pending.awaits(&message))
         else {
-            return; // For an earlier attempt, or a copy.
+            return; // A duplicate, or a reply to an earlier attempt.
         };
         match message {
             Message::Loaded(_, _, Some(committed)) if ends_with_commit(self.flaw) => {
                 cx.reached("already_committed");
-                let found = operation.in_doubt.iter().find(|(it, _)| *it == committed);
+                let found = operation.in_doubt.iter().find(|(attempt, _)| *attempt == committed);
                 let found = found.map(|(_, found)| found.clone()).unwrap_or_default();
                 operation.reply(cx, found);
             }
@@ -122,7 +122,7 @@ impl Engine {
                 }
                 operation.write(cx, self.me, &mut self.latest);
             }
-            // Its files may soon count as orphans.
+            // The write took so long that its files could soon be removed as orphans, so start again.
             Message::Written(_)
                 if cx.now().since(operation.wrote).as_nanos()
                     > self.config.retention.as_nanos() / 2 =>
@@ -140,7 +140,7 @@ impl Engine {
 }
 
 impl Operation {
-    /// Whether a message answers the one that it has sent last.
+    /// Returns whether `reply` answers the last message sent.
     const fn awaits(&self, reply: &Message) -> bool {
         self.reply.is_none()
             && matches!(
@@ -166,7 +166,7 @@ impl Operation {
         Found(self.found.iter().map(|(key, list)| (*key, list.clone())).collect())
     }
 
-    /// Reads the files of a snapshot, and no others.
+    /// Requests the files that the transaction needs, all from the same snapshot.
     fn read(&mut self, cx: &mut Cx, snapshot: Snapshot, flaw: Option<Flaw>) {
         let snapshot = self.based_on(snapshot, flaw);
         let files = self.transaction.read().filter_map(|key| snapshot.files.get(&key).copied());
@@ -186,14 +186,14 @@ impl Operation {
         }
     }
 
-    /// Writes new files for the partitions that it changes.
+    /// Writes a new file for each partition that the transaction modifies.
     fn write(&mut self, cx: &mut Cx, by: NodeId, latest: &mut u64) {
         let id = self.attempt.id;
         let mut files = Vec::new();
         self.written.clear();
         for key in &self.transaction.appends {
             *latest += 1;
-            let file = File { by, number: *latest };
+            let file = FileId { by, number: *latest };
             files.push((file, self.found[key].with(id)));
             self.written.push((*key, file));
         }
@@ -225,7 +225,7 @@ mod tests {
     }
 
     fn loaded(number: u64, snapshot: u64, committed: Option<Attempt>) -> Message {
-        let files = Rc::new([(X, File { by: NodeId(3), number: snapshot })].into());
+        let files = Rc::new([(X, FileId { by: NodeId(3), number: snapshot })].into());
         Message::Loaded(attempt(number), Snapshot { number: snapshot, parent: 0, files }, committed)
     }
 

@@ -1,8 +1,8 @@
-//! The flaws that a node can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: no_compare_and_swap }`.
+/// A known bug, switched on by a setting such as `config: { flaw: no_compare_and_swap }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "table_commits/swarm")]
 #[non_exhaustive]

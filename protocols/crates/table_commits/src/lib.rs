@@ -8,37 +8,38 @@
 //!
 //! # How it works
 //!
-//! The first node is the *catalogue*, the second the *object store*, and all others are *query engines*. A table has
-//! one data file a partition, and a *snapshot* names them. Files and snapshots never change.
+//! The first node is the *catalogue*, the second is the *object store*, and all others are *query engines*. A table has
+//! one data file per partition, and a *snapshot* lists those files. Files and snapshots are immutable.
 //!
 //! * A reader asks the catalogue for the current snapshot, and reads its files.
-//! * A writer does the same, writes new files, and asks the catalogue to replace the snapshot that it has read by one
-//!   with the new files. The catalogue does so only if that snapshot is still the current one (*compare-and-swap*).
-//!   Otherwise there is a *conflict*: the writer deletes its files and executes the transaction again, on the new
-//!   snapshot.
+//! * A writer does the same, writes new files, and asks the catalogue to replace the snapshot it read with one that
+//!   includes them. The catalogue does so only if the old snapshot is still current (*compare-and-swap*). Otherwise
+//!   there is a *conflict*, and the writer deletes its files and reruns the transaction on the new snapshot.
 //!
-//! If the reply to a commit is lost, its state is unknown. The writer sends the same commit again, which succeeds
-//! once at most. Another engine, or a writer that has restarted, first learns from the catalogue whether the request
-//! is committed.
+//! If the reply to a commit is lost, the outcome is unknown. The writer resends the same commit, which can succeed at
+//! most once. Another engine, or a restarted writer, first asks the catalogue whether the request has already been
+//! committed.
 //!
-//! Writers that crash leave files that no snapshot names (*orphans*). The store removes a file when the current
-//! snapshot has not had it for the time of `retention`. Until then it may belong to a commit in progress, or a reader
-//! may need it. Because replies may be delayed, a snapshot counts as of the time at which the store asked for it.
+//! A writer that crashes leaves behind *orphans*, files that no snapshot references. The store removes a file once it
+//! has been unreferenced for the `retention` period. Until then, the file may belong to a commit in progress, or a
+//! reader may still need it. Because replies may be delayed, the store treats a snapshot as valid only at the time it
+//! was requested.
 //!
 //! # Assumptions
 //!
-//! Catalogue and store have disks; engines lose everything in a crash. No node is Byzantine. Messages are lost,
-//! delayed, duplicated and reordered. A commit takes less than half of the `retention`: only this depends on clocks.
+//! The catalogue and the store have disks, whereas engines lose everything in a crash. No node is Byzantine. Messages
+//! may be lost, delayed, duplicated and reordered. The only timing assumption is that a commit takes less than half of
+//! `retention`.
 //!
 //! # Differences from Iceberg
 //!
-//! * Metadata is not a tree of files in the store: the catalogue has the list of files itself. Only the current
+//! * The catalogue holds the file list directly, instead of pointing to a tree of metadata files. Only the current
 //!   snapshot is kept.
-//! * A commit that appends rows adds a file there, and may be repeated without reading the table again. Here each
-//!   commit replaces the file of its partition, as a copy-on-write update does.
-//! * Whether a request is committed is found by the latest request of each client, as streaming writers do with the
-//!   checkpoint in the summary of a snapshot. Iceberg itself looks for the metadata file of the commit in the log of
-//!   the latest ones.
+//! * In Iceberg, an append adds a file and can be retried without rereading the table. Here each commit replaces its
+//!   partition's file, like a copy-on-write update.
+//! * The catalogue recognises a committed request by remembering each client's latest one, much as streaming writers
+//!   store a checkpoint in the snapshot summary. Iceberg itself searches the recent metadata log for the commit's
+//!   metadata file.
 //!
 //! # Read first
 //!
@@ -66,10 +67,10 @@ pub use self::catalogue::Catalogue;
 pub use self::checks::{FilesExist, LinearHistory};
 pub use self::config::Config;
 pub use self::engine::Engine;
-pub use self::released::Flaw;
+pub use self::released::{File, Flaw};
 pub use self::store::Store;
 pub use self::subject::TableCommits;
-pub use self::wire::{Attempt, File, Files, Message, Record, Snapshot, Timer};
+pub use self::wire::{Attempt, FileId, Files, Message, Record, Snapshot, Timer};
 
 sim_protocol_parts::engine!(TableCommits);
 
@@ -83,14 +84,14 @@ const TURN: Duration = Duration::from_millis(500);
 
 type Cx = Context<Node>;
 
-/// A node.
+/// A node: the catalogue, the object store or a query engine.
 #[derive(Clone, Debug)]
 pub enum Node {
-    /// It names the current snapshot.
+    /// Stores the current snapshot.
     Catalogue(Catalogue),
-    /// It has the data files.
+    /// Stores the data files.
     Store(Store),
-    /// It reads and writes the table for clients.
+    /// Reads and writes the table on behalf of clients.
     Engine(Engine),
 }
 
@@ -133,7 +134,7 @@ impl Protocol for Node {
         match self {
             Self::Catalogue(_) => {}
             Self::Store(store) => store.look_for_orphans(cx),
-            // Above the numbers that it gave before a crash.
+            // Starting from the clock avoids reusing numbers assigned before a crash.
             Self::Engine(engine) => engine.latest = cx.now().as_nanos(),
         }
     }
@@ -142,7 +143,7 @@ impl Protocol for Node {
         match self {
             Self::Engine(engine) => engine.execute(cx, id, transaction),
             _ => {
-                // The choice moves on with time, or a client would be sent to a dead engine forever.
+                // Rotate the choice over time, so that a client is not sent to a dead engine forever.
                 let turns = usize::try_from(cx.now().as_nanos() / TURN.as_nanos()).unwrap_or(0);
                 cx.redirect(id, in_turn(cx, STORE, id.client.index() + turns));
             }

@@ -1,4 +1,7 @@
-//! The parts that programs use which were written against 0.1.0.
+//! Names kept for compatibility with earlier releases.
+
+/// The released name of [`FileId`](crate::FileId).
+pub use crate::FileId as File;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

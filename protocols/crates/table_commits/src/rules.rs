@@ -1,4 +1,6 @@
-//! The rules on which the commits rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,36 +9,43 @@ use super::flaw::Flaw;
 use super::{Catalogue, Cx, Message, Snapshot, Store};
 
 impl Catalogue {
-    /// A snapshot replaces the current one only if it was made from it (compare-and-swap): it lacks all other commits.
+    /// Returns whether `snapshot` is based on the current one (compare-and-swap). Otherwise it would discard
+    /// intervening commits.
     pub(super) fn may_replace(&self, snapshot: &Snapshot) -> bool {
         snapshot.parent == self.snapshot.number || self.flaw == Some(Flaw::NoCompareAndSwap)
     }
 }
 
 impl Store {
-    /// A file that the current snapshot lacks is kept for some time: a commit in progress may be about to name it, or a
-    /// reader may still have the snapshot before.
+    /// Returns how long to keep an unreferenced file. A commit in progress may be about to add it, or a reader may
+    /// still be using an older snapshot.
     pub(super) fn retention(&self) -> Duration {
-        let at_once = self.flaw == Some(Flaw::RemovesOrphansAtOnce);
-        if at_once { Duration::ZERO } else { self.config.retention }
+        if self.flaw != Some(Flaw::RemovesOrphansAtOnce) {
+            self.config.retention
+        } else {
+            Duration::ZERO
+        }
     }
 
-    /// A list of the files in use has no date. It may have been delayed for longer than the retention period, and so lack a
-    /// file that was committed long ago. The store therefore loads the snapshot before it removes a file, and counts the
-    /// reply as of the time at which it asked.
+    /// Returns whether a `Used` message alone justifies removing files. It does not: it has no timestamp, so it may
+    /// have been delayed beyond the retention period and lack a file committed long ago. The store instead loads the
+    /// snapshot first, and treats it as valid at the time of the request.
     pub(super) fn trusts_undated_lists(&self) -> bool {
         matches!(self.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
     }
 }
 
-/// Whether a file that was unused still is. If a snapshot has it now, its time begins anew when no snapshot has it any more.
-pub(super) fn remains_unused(is_used: bool, flaw: Option<Flaw>) -> bool {
-    !is_used || flaw == Some(Flaw::RemembersTheNew)
+/// Returns whether a file loses its "unused" mark once a snapshot references it. It must, so that its retention period
+/// starts afresh when it is next unreferenced.
+pub(super) fn unmarks_used_files(flaw: Option<Flaw>) -> bool {
+    flaw != Some(Flaw::RemembersTheNew)
 }
 
 impl Engine {
-    /// Repeats the last message of a request. A commit without an answer may have succeeded: then the snapshot has its files,
-    /// and to execute the transaction again would write the rows twice. Returns whether the request goes on.
+    /// Resends the last message of a retried request, and returns whether the current attempt continues.
+    ///
+    /// An unanswered commit may have succeeded. Its files must therefore be kept, and rerunning the transaction could
+    /// write its rows twice.
     #[track_caller]
     pub(super) fn repeat(
         &mut self,
@@ -45,31 +54,38 @@ impl Engine {
         (to, message): (NodeId, Message),
     ) -> bool {
         let is_commit = matches!(message, Message::Commit(..));
-        match self.flaw {
-            Some(Flaw::RepeatsInDoubt) if is_commit => return false,
-            Some(Flaw::DeletesInDoubt) if is_commit => self.delete(cx, client),
-            _ => {}
+        let is_flawed = matches!(self.flaw, Some(Flaw::RepeatsInDoubt | Flaw::DeletesInDoubt));
+        if !is_flawed || !is_commit {
+            cx.send(to, message);
+            return true;
         }
-        cx.send(to, message);
-        true
+        if self.flaw == Some(Flaw::DeletesInDoubt) {
+            self.delete(cx, client);
+            cx.send(to, message);
+            return true;
+        }
+        false
     }
 }
 
-/// A request is over when the catalogue has a commit of it: by another engine, or by this one before a crash.
+/// Returns whether a request is finished once the catalogue reports it as committed. The commit may have come from
+/// another engine, or from this one before a crash.
 pub(super) fn ends_with_commit(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::RepeatsInDoubt)
 }
 
 impl Operation {
-    /// An attempt after a conflict begins with the new snapshot: the last one lacks the files of the commits since.
+    /// Returns the snapshot that an attempt works on. After a conflict this must be the new one, because the old one
+    /// lacks the intervening commits.
     pub(super) fn based_on(&self, snapshot: Snapshot, flaw: Option<Flaw>) -> Snapshot {
-        if flaw == Some(Flaw::RetriesOnOldSnapshot) && !self.in_doubt.is_empty() {
-            return Snapshot { files: self.snapshot.files.clone(), ..snapshot };
+        if flaw != Some(Flaw::RetriesOnOldSnapshot) || self.in_doubt.is_empty() {
+            return snapshot;
         }
-        snapshot
+        Snapshot { files: self.snapshot.files.clone(), ..snapshot }
     }
 
-    /// An attempt reads all keys again, also those that it does not change: what it writes may depend on them.
+    /// Returns whether a new attempt rereads `key`. It must reread even the keys that it does not modify, since its
+    /// writes may depend on them.
     pub(super) fn reads_again(&self, key: Key, flaw: Option<Flaw>) -> bool {
         let was_read = self.found.contains_key(&key) && !self.transaction.appends.contains(&key);
         !was_read || flaw != Some(Flaw::KeepsItsReads)

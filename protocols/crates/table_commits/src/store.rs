@@ -1,26 +1,25 @@
-//! The object store: it has the data files, and removes those that no snapshot needs.
+//! The object store, which holds the data files and removes orphans.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
 use super::flaw::Flaw;
-use super::rules::remains_unused;
-use super::{Attempt, CATALOGUE, Config, Cx, File, Files, Message, Record, Timer};
+use super::rules::unmarks_used_files;
+use super::{Attempt, CATALOGUE, Config, Cx, FileId, Files, Message, Record, Timer};
 
-/// The node that has the data files.
+/// The node that stores the data files.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub(super) config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    pub(super) files: BTreeMap<File, List>,
-    /// The files that the current snapshot does not have, and since when.
-    unused: BTreeMap<File, Time>,
+    pub(super) files: SortedMap<FileId, List>,
+    /// The files that the current snapshot does not reference, each with the time when this was first noticed.
+    unused: SortedMap<FileId, Time>,
 }
 
 impl Store {
     pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, files: BTreeMap::new(), unused: BTreeMap::new() }
+        Self { config, flaw, files: SortedMap::new(), unused: SortedMap::new() }
     }
 
     pub(super) fn handle(&mut self, cx: &mut Cx, from: NodeId, message: Message) {
@@ -47,14 +46,14 @@ impl Store {
         }
     }
 
-    fn remove(&mut self, cx: &mut Cx, file: File) {
+    fn remove(&mut self, cx: &mut Cx, file: FileId) {
         self.unused.remove(&file);
         if self.files.remove(&file).is_some() {
             cx.write(Record::Removed(file));
         }
     }
 
-    /// Takes in a list of the files in use. If some seem to be orphans, loads the snapshot to confirm that.
+    /// Handles a list of the files in use. If other files appear to be orphans, loads the snapshot to confirm this.
     fn on_used(&mut self, cx: &mut Cx, used: &Files) {
         self.mark(used, cx.now());
         if self.trusts_undated_lists() {
@@ -64,25 +63,31 @@ impl Store {
         }
     }
 
-    /// Notes which files a snapshot does not have.
+    /// Marks the files that are not in `used` as unused, and unmarks the others.
     fn mark(&mut self, used: &Files, now: Time) {
-        let used: BTreeSet<&File> = used.values().collect();
-        let flaw = self.flaw;
-        self.unused.retain(|file, _| remains_unused(used.contains(file), flaw));
-        for file in self.files.keys().filter(|file| !used.contains(file)) {
-            self.unused.entry(*file).or_insert(now);
+        if unmarks_used_files(self.flaw) {
+            for file in used.values() {
+                self.unused.remove(file);
+            }
+        }
+        let used: SortedSet<FileId> = used.values().copied().collect();
+        // `unused` is a subset of `files` in the same order, so a single pass finds the unmarked files.
+        let mut marked = self.unused.keys().peekable();
+        let unmarked = self.files.keys().filter(move |file| marked.next_if_eq(file).is_none());
+        for file in unmarked.filter(|file| !used.contains(file)).copied().collect_vec() {
+            self.unused.insert(file, now);
         }
     }
 
-    /// The files that had been unused for the whole retention period at this time.
-    fn orphans_at(&self, time: Time) -> impl Iterator<Item = File> {
+    /// Returns the files that had been unused for the whole retention period as of `time`.
+    fn orphans_at(&self, time: Time) -> impl Iterator<Item = FileId> {
         let is_over = move |since: Time| since.saturating_add(self.retention()) <= time;
         self.unused.iter().filter(move |(_, since)| is_over(**since)).map(|(file, _)| *file)
     }
 
-    /// Removes the files that were orphans at this time.
+    /// Removes the files that were orphans as of `time`.
     fn sweep(&mut self, cx: &mut Cx, time: Time) {
-        for file in self.orphans_at(time).collect::<Vec<File>>() {
+        for file in self.orphans_at(time).collect::<Vec<FileId>>() {
             cx.reached("orphan_removed");
             self.remove(cx, file);
         }
@@ -106,8 +111,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::kv::Key;
 
-    fn file(number: u64) -> File {
-        File { by: NodeId(2), number }
+    fn file(number: u64) -> FileId {
+        FileId { by: NodeId(2), number }
     }
 
     fn at(seconds: u64) -> Time {
@@ -118,13 +123,14 @@ mod tests {
         Rc::new([(Key(0), file(1))].into())
     }
 
-    /// The reply to the scan that began at this time.
+    /// Builds the reply to a scan that started `seconds` into the run.
     fn loaded(seconds: u64) -> Message {
         let snapshot = Snapshot { files: used(), ..Snapshot::default() };
         Message::Loaded(Attempt::scan(at(seconds)), snapshot, None)
     }
 
-    /// The effects of a message at this time, on a store whose second file has been unused from the start.
+    /// Delivers `message`, `seconds` into the run, to a store whose second file has always been unused. Returns the
+    /// effects.
     fn effects(flaw: Option<Flaw>, seconds: u64, message: Message) -> Vec<String> {
         let mut store = node(1, flaw);
         let files = [1, 2].map(|number| (file(number), List::default())).to_vec();
@@ -148,7 +154,7 @@ mod tests {
         assert_eq!(effects(None, 10, Message::Used(used())), ["-> n0 Load(scan at 10s)"]);
         assert_eq!(effects(None, 11, loaded(10)), REMOVED);
         let at_once = effects(Some(Flaw::RemovesOrphansAtOnce), 9, Message::Used(used()));
-        assert!(at_once.is_empty(), "it was removed before");
+        assert!(at_once.is_empty(), "the file was already removed");
     }
 
     #[test]

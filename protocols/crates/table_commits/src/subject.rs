@@ -1,11 +1,11 @@
-//! The table as a subject of scenarios.
+//! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
 use sim_core::check::consistency::{Keeps, Level};
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
-use super::checks::NamesAreNew;
+use super::checks::NamesAreUnique;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
@@ -62,7 +62,7 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<TableCommits>] = &[
     Property::invariant::<LinearHistory>(),
     Property::invariant::<FilesExist>(),
-    Property::invariant::<NamesAreNew>(),
+    Property::invariant::<NamesAreUnique>(),
     Property::of_the_history(
         "serializable",
         "transactions appear to run one at a time, each between its request and its reply",

@@ -11,7 +11,7 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<Node> {
     Alone::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
-/// An attempt of the first engine.
+/// An attempt by the first engine.
 pub(super) const fn attempt(number: u64) -> Attempt {
     Attempt { id: request(1), by: NodeId(2), number }
 }

@@ -1,31 +1,31 @@
-//! Messages, and records on disk.
+//! Messages, timers and disk records.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
 use super::STORE;
 
-/// The name of a data file. Each file has a new one, and never changes.
+/// The unique name of an immutable data file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{by:?}.{number}")]
-pub struct File {
-    /// The query engine that wrote it.
+pub struct FileId {
+    /// The query engine that wrote the file.
     pub by: NodeId,
-    /// Its number there.
+    /// A number that is unique within that engine.
     pub number: u64,
 }
 
 /// The data file of each partition.
-pub type Files = BTreeMap<Key, File>;
+pub type Files = BTreeMap<Key, FileId>;
 
 /// A snapshot of the table.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Snapshot {
     /// The number of commits so far.
     pub number: u64,
-    /// The snapshot that its writer had loaded.
+    /// The number of the snapshot that this one was based on.
     pub parent: u64,
-    /// Its files.
+    /// The data files that make up the table.
     pub files: Rc<Files>,
 }
 
@@ -34,14 +34,14 @@ pub struct Snapshot {
 pub struct Attempt {
     /// The request.
     pub id: RequestId,
-    /// The engine that makes it.
+    /// The query engine making the attempt.
     pub by: NodeId,
-    /// Its number there.
+    /// A number that is unique within that engine.
     pub number: u64,
 }
 
 impl Attempt {
-    /// The store's scan for orphans that begins at this time. It belongs to no request: those are numbered from 1.
+    /// Identifies an orphan scan that starts at `now`. It uses request number 0, which no client request has.
     pub(super) const fn scan(now: Time) -> Self {
         Self { id: RequestId { client: ClientId(0), number: 0 }, by: STORE, number: now.as_nanos() }
     }
@@ -61,34 +61,34 @@ impl fmt::Debug for Attempt {
 pub enum Message {
     /// An engine or the store asks the catalogue for the current snapshot.
     Load(Attempt),
-    /// The snapshot; and the attempt that committed this request, if one did.
+    /// The current snapshot, and the attempt that has already committed this request, if any.
     Loaded(Attempt, Snapshot, Option<Attempt>),
     /// An engine reads files.
-    Read(Attempt, Vec<File>),
-    /// Their contents; `None` for a file that was removed.
+    Read(Attempt, Vec<FileId>),
+    /// The contents of the requested files, with `None` for any that have been removed.
     Contents(Attempt, Vec<Option<List>>),
     /// An engine writes files.
-    Write(Attempt, Vec<(File, List)>),
+    Write(Attempt, Vec<(FileId, List)>),
     /// The files are durable.
     Written(Attempt),
-    /// The catalogue is to replace the parent of this snapshot by it.
+    /// Asks the catalogue to install this snapshot if its parent is still current.
     Commit(Attempt, Snapshot),
-    /// It did.
+    /// The commit succeeded.
     Committed(Attempt),
-    /// The parent was no longer the current snapshot.
+    /// The commit failed, because the parent was no longer the current snapshot.
     Conflict(Attempt),
-    /// The files of a commit that failed are not needed.
-    Delete(Vec<File>),
+    /// Asks the store to delete the files of a failed commit.
+    Delete(Vec<FileId>),
     /// The store asks the catalogue which files are in use.
     ListUsed,
-    /// Those of the current snapshot.
+    /// The files that the current snapshot references.
     Used(Rc<Files>),
 }
 
-/// A timer of the store.
+/// The object store's timer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// Orphan files are looked for.
+    /// Starts a scan for orphan files.
     Clean,
 }
 
@@ -97,8 +97,8 @@ pub enum Timer {
 pub enum Record {
     /// The catalogue has a new current snapshot.
     Snapshot(Attempt, Snapshot),
-    /// The store has a file.
-    File(File, List),
-    /// The store has removed it.
-    Removed(File),
+    /// The store has written a file.
+    File(FileId, List),
+    /// The store has removed a file.
+    Removed(FileId),
 }
