@@ -1,21 +1,21 @@
-//! The invariant of the query engine, and the judge of its answers.
+//! The query engine's invariant, and the check of its results.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
-use super::{Attempt, Message, Node, Record, Rows, Run, Sum, Total};
+use super::{Attempt, ExecutionId, Message, Node, Record, RowRange, SumQuery, Total};
 
 /// `outputs_exist`: the coordinator selects only task outputs that the exchange node has stored.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutputsExist {
-    stored: BTreeMap<Run, BTreeSet<Attempt>>,
+    stored: SortedMap<ExecutionId, SortedSet<Attempt>>,
     /// The latest incarnation of the exchange that has finished a step.
     incarnation: u32,
 }
 
 impl Invariant<Node> for OutputsExist {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
-        // A write that a crash cut short may have reached the disk, which only the next process shows.
+        // A write interrupted by a crash may still have reached the disk, which only becomes visible after the restart.
         if let Some(Node::Exchange(exchange)) = step.state
             && std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation
         {
@@ -35,7 +35,8 @@ impl Invariant<Node> for OutputsExist {
         for message in step.messages() {
             let Message::Collect(run, selected) = message else { continue };
             let stored = self.stored.get(run);
-            let is_missing = |it: &&Attempt| !stored.is_some_and(|stored| stored.contains(it));
+            let is_missing =
+                |attempt: &&Attempt| !stored.is_some_and(|stored| stored.contains(attempt));
             if let Some(attempt) = selected.iter().find(is_missing) {
                 return Err(format!(
                     "task attempt {attempt:?} was treated as finished, but its output had \
@@ -47,20 +48,23 @@ impl Invariant<Node> for OutputsExist {
     }
 }
 
-/// `counted_once`: an answer has each row of its query once.
+/// `counted_once`: a result counts each row of its query exactly once.
 pub(super) struct CountedOnce;
 
-impl Judge<Sum, Total> for CountedOnce {
-    fn judge(&mut self, history: &History<Sum, Total>) -> Judgement {
+impl Judge<SumQuery, Total> for CountedOnce {
+    fn judge(&mut self, history: &History<SumQuery, Total>) -> Judgement {
         for operation in history.operations() {
-            let Outcome::Ok(Total(told)) = operation.outcome else { continue };
-            let (Sum(rows), id) = (operation.asked, operation.id);
-            let right = Rows { after: 0, to: rows }.sum();
-            if told != right {
-                let off =
-                    if told > right { "were counted more than once" } else { "were not counted" };
+            let Outcome::Ok(Total(actual)) = operation.outcome else { continue };
+            let (SumQuery(rows), id) = (operation.asked, operation.id);
+            let expected = RowRange { after: 0, to: rows }.sum();
+            if actual != expected {
+                let off = if actual > expected {
+                    "were counted more than once"
+                } else {
+                    "were not counted"
+                };
                 return Judgement::Violated(format!(
-                    "{id} (`sum {rows}`) returned {told} instead of {right}: some rows {off}"
+                    "{id} (`sum {rows}`) returned {actual} instead of {expected}: some rows {off}"
                 ));
             }
         }

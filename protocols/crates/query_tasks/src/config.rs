@@ -6,28 +6,28 @@ use sim_protocol_parts::prelude::*;
 
 use super::released::Flaw;
 
-/// The config of a node.
+/// A node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of tasks of a query.
+    /// The number of tasks per query.
     pub tasks: NonZeroU16,
-    /// The time that a worker needs for a task.
+    /// How long a worker takes to execute a task.
     pub work: Duration,
-    /// The time that the coordinator waits for a task.
+    /// How long the coordinator waits for a task before retrying.
     pub patience: Duration,
-    /// The work that is executed again when a worker is silent.
+    /// What to rerun when a task times out.
     pub retry: Retry,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
-/// The work that is executed again when a worker is silent.
+/// What the coordinator reruns when a task times out.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Retry {
-    /// Its task.
+    /// Only the task that timed out.
     Task,
     /// The whole query.
     Query,
@@ -36,7 +36,7 @@ pub enum Retry {
 impl Default for Config {
     fn default() -> Self {
         let [work, patience] = [100, 300].map(Duration::from_millis);
-        let tasks = NonZeroU16::new(8).expect("eight");
+        let tasks = NonZeroU16::new(8).expect("8 is not zero");
         Self { tasks, work, patience, retry: Retry::Task, flaw: None }
     }
 }

@@ -1,22 +1,23 @@
-//! The coordinator: it divides queries into tasks, and selects one output of each.
+//! The coordinator, which divides queries into tasks and selects one output per task.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::turns::in_turn;
 
 use super::flaw::Flaw;
 use super::rules::turn;
-use super::{Attempt, Config, Cx, EXCHANGE, Message, Retry, Rows, Run, Sum, Timer, Total};
+use super::{
+    Attempt, Config, Cx, EXCHANGE, ExecutionId, Message, Retry, RowRange, SumQuery, Timer, Total,
+};
 
 /// The node that divides queries into tasks.
 #[derive(Clone, Debug)]
 pub struct Coordinator {
     config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    /// The latest number that it gave to an execution of a query.
+    /// The number of the most recent query execution.
     latest: u64,
     /// The latest query of each client.
-    queries: BTreeMap<ClientId, Query>,
+    queries: SortedMap<ClientId, Query>,
 }
 
 /// The latest query of a client.
@@ -24,7 +25,7 @@ pub struct Coordinator {
 struct Query {
     id: RequestId,
     rows: u32,
-    run: Run,
+    run: ExecutionId,
     tasks: Vec<Task>,
     /// The number of tasks without an output.
     open: usize,
@@ -35,13 +36,13 @@ struct Query {
 struct Task {
     /// The number of attempts.
     attempts: u32,
-    /// The attempt whose output counts.
+    /// The attempt whose output is used in the result.
     selected: Option<u32>,
 }
 
 impl Coordinator {
     pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, latest: 0, queries: BTreeMap::new() }
+        Self { config, flaw, latest: 0, queries: SortedMap::new() }
     }
 
     pub(super) fn on_start(&mut self, cx: &mut Cx) {
@@ -51,21 +52,23 @@ impl Coordinator {
         self.latest = self.first_number(cx.now());
     }
 
-    pub(super) fn on_request(&mut self, cx: &mut Cx, id: RequestId, Sum(rows): Sum) {
-        if let Some(query) = self.queries.get(&id.client).filter(|it| it.id.number >= id.number) {
-            // A repeated request, or a late copy of an earlier one.
+    pub(super) fn on_request(&mut self, cx: &mut Cx, id: RequestId, SumQuery(rows): SumQuery) {
+        if let Some(query) =
+            self.queries.get(&id.client).filter(|query| query.id.number >= id.number)
+        {
+            // A retry, or a delayed duplicate of an earlier request.
             if let Some(total) = query.total.filter(|_| query.id == id) {
                 cx.reply(id, total);
             }
             return;
         }
-        let run = Run { client: id.client, number: 0 };
+        let run = ExecutionId { client: id.client, number: 0 };
         let query = Query { id, rows, run, tasks: Vec::new(), open: 0, total: None };
         self.queries.insert(id.client, query);
         self.execute(cx, id.client);
     }
 
-    /// Executes a query from the beginning, under a new name.
+    /// Executes the client's query from the beginning, under a new execution ID.
     fn execute(&mut self, cx: &mut Cx, client: ClientId) {
         let Some(query) = self.queries.get_mut(&client) else { return };
         self.latest += 1;
@@ -77,9 +80,9 @@ impl Coordinator {
         }
     }
 
-    /// The query of this run, if it is still open.
-    fn open(&mut self, run: Run) -> Option<&mut Query> {
-        self.queries.get_mut(&run.client).filter(|it| it.run == run && it.total.is_none())
+    /// Returns the query that `run` is executing, unless it has finished or been restarted.
+    fn open(&mut self, run: ExecutionId) -> Option<&mut Query> {
+        self.queries.get_mut(&run.client).filter(|query| query.run == run && query.total.is_none())
     }
 
     pub(super) fn on_message(&mut self, cx: &mut Cx, message: Message) {
@@ -112,8 +115,8 @@ impl Coordinator {
         }
     }
 
-    /// A worker has been silent for too long.
-    pub(super) fn on_task_timer(&mut self, cx: &mut Cx, run: Run, task: u32) {
+    /// Handles a task timeout.
+    pub(super) fn on_task_timer(&mut self, cx: &mut Cx, run: ExecutionId, task: u32) {
         let Some(query) = self.open(run) else { return };
         if query.tasks[task as usize].selected.is_some() {
             return;
@@ -123,8 +126,8 @@ impl Coordinator {
         self.retry(cx, run, task, has_others);
     }
 
-    /// Executes a task once more, or all tasks of its query.
-    pub(super) fn execute_again(&mut self, cx: &mut Cx, run: Run, task: u32) {
+    /// Reruns the task or its whole query, depending on the retry policy.
+    pub(super) fn execute_again(&mut self, cx: &mut Cx, run: ExecutionId, task: u32) {
         let (config, flaw) = (self.config, self.flaw);
         match config.retry {
             Retry::Task => {
@@ -135,27 +138,27 @@ impl Coordinator {
         }
     }
 
-    /// Asks the exchange for the sum, until it answers.
-    pub(super) fn collect(&mut self, cx: &mut Cx, run: Run) {
+    /// Asks the exchange to sum the selected outputs, and sets a retry timer.
+    pub(super) fn collect(&mut self, cx: &mut Cx, run: ExecutionId) {
         let patience = self.config.patience;
         let Some(query) = self.open(run) else { return };
         let selected = (0..)
             .zip(&query.tasks)
-            .filter_map(|(task, it)| it.selected.map(|number| Attempt { run, task, number }));
+            .filter_map(|(task, state)| state.selected.map(|number| Attempt { run, task, number }));
         cx.send(EXCHANGE, Message::Collect(run, selected.collect()));
         cx.set_timer(Timer::Collect(run), patience);
     }
 }
 
 impl Query {
-    /// Gives a task to the next worker.
+    /// Assigns a task to the next worker.
     fn attempt(&mut self, cx: &mut Cx, config: &Config, task: u32, flaw: Option<Flaw>) {
-        let it = &mut self.tasks[task as usize];
-        let before = it.attempts;
-        it.attempts += 1;
-        let attempt = Attempt { run: self.run, task, number: it.attempts };
+        let state = &mut self.tasks[task as usize];
+        let before = state.attempts;
+        state.attempts += 1;
+        let attempt = Attempt { run: self.run, task, number: state.attempts };
         if let Some(worker) = in_turn(cx, EXCHANGE, turn(task, before, flaw)) {
-            let rows = Rows::of_task(self.rows, task, config.tasks());
+            let rows = RowRange::of_task(self.rows, task, config.tasks());
             cx.send(worker, Message::Execute(attempt, rows));
         }
         cx.set_timer(Timer::Task(self.run, task), config.patience);
@@ -169,20 +172,20 @@ mod tests {
     use sim_protocol_parts::testing::request;
 
     fn asks(node: &mut Alone<Node>, number: u32) -> Vec<String> {
-        node.does(|node, cx| Protocol::on_request(node, cx, request(number), Sum(100)))
+        node.does(|node, cx| Protocol::on_request(node, cx, request(number), SumQuery(100)))
     }
 
     #[test]
     fn a_silent_worker_loses_its_task_and_the_first_output_counts() {
         let mut coordinator = node(0, None);
-        let told = asks(&mut coordinator, 1);
+        let effects = asks(&mut coordinator, 1);
         let gives = [
             "-> n2 Execute(c1:1/0.1, 1..=50)",
             "timer Task(c1:1, 0) in 300ms",
             "-> n3 Execute(c1:1/1.1, 51..=100)",
             "timer Task(c1:1, 1) in 300ms",
         ];
-        assert_eq!(told, gives);
+        assert_eq!(effects, gives);
         let again = coordinator.rings(Timer::Task(run(1), 1));
         assert_eq!(again[..2], ["reached retried", "-> n2 Execute(c1:1/1.2, 51..=100)"]);
         coordinator.hears(2, Message::Finished(attempt(1, 2)));
@@ -199,8 +202,8 @@ mod tests {
     fn a_whole_query_is_executed_again_under_another_name() {
         let mut coordinator = node(0, None);
         coordinator.does(|node, _| {
-            let Node::Coordinator(it) = node else { panic!("node 0 is it") };
-            it.config.retry = Retry::Query;
+            let Node::Coordinator(state) = node else { panic!("node 0 is the coordinator") };
+            state.config.retry = Retry::Query;
         });
         asks(&mut coordinator, 1);
         coordinator.hears(2, Message::Finished(attempt(0, 1)));

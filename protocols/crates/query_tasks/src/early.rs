@@ -1,4 +1,4 @@
-//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
 use sim_protocol_parts::early::{Durable, Survey};
 
@@ -11,7 +11,7 @@ impl Durable for Node {
         }
     }
 
-    /// Outputs that come back only take up space.
+    /// Losing a deletion is safe: the recovered outputs only take up space.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Forgotten(_))
     }

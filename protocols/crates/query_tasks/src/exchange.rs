@@ -1,21 +1,20 @@
-//! The exchange: it has the outputs of tasks.
+//! The exchange, which stores task outputs.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Attempt, Cx, Message, Record, Run};
+use super::{Attempt, Cx, ExecutionId, Message, Record};
 
-/// The node that has the outputs of tasks.
+/// The node that stores task outputs.
 #[derive(Clone, Debug)]
 pub struct Exchange {
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    pub(super) outputs: BTreeMap<Run, BTreeMap<(u32, u32), u64>>,
+    pub(super) outputs: SortedMap<ExecutionId, SortedMap<(u32, u32), u64>>,
 }
 
 impl Exchange {
     pub(super) const fn new(flaw: Option<Flaw>) -> Self {
-        Self { flaw, outputs: BTreeMap::new() }
+        Self { flaw, outputs: SortedMap::new() }
     }
 
     pub(super) fn restore(&mut self, record: Record) {
@@ -38,7 +37,7 @@ impl Exchange {
     pub(super) fn on_message(&mut self, cx: &mut Cx, from: NodeId, message: Message) {
         match message {
             Message::Store(attempt, sum) => {
-                // An output never changes: this may be a late copy.
+                // Outputs are immutable, so a duplicate is not written again.
                 if self.output(attempt).is_none() {
                     self.store(attempt, sum);
                     cx.write(Record::Output(attempt, sum));
@@ -56,7 +55,7 @@ impl Exchange {
         }
     }
 
-    fn forget(&mut self, cx: &mut Cx, run: Run) {
+    fn forget(&mut self, cx: &mut Cx, run: ExecutionId) {
         if self.outputs.remove(&run).is_some() {
             cx.write(Record::Forgotten(run));
         }
@@ -97,6 +96,6 @@ mod tests {
         let collect = Message::Collect(run(1), [attempt(0, 1)].into());
         assert_eq!(exchange.hears(0, collect.clone()), ["-> n0 Collected(c1:1, 10)"]);
         assert_eq!(exchange.hears(0, Message::Forget(run(1))), ["write Forgotten(c1:1)"]);
-        assert!(exchange.hears(0, collect).is_empty(), "it cannot tell");
+        assert!(exchange.hears(0, collect).is_empty(), "the outputs were deleted");
     }
 }

@@ -1,8 +1,8 @@
-//! The flaws that a node can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: counts_every_attempt }`.
+/// A known bug, switched on by a setting such as `config: { flaw: counts_every_attempt }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "query_tasks/swarm")]
 #[non_exhaustive]

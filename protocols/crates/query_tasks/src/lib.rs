@@ -1,34 +1,35 @@
-//! A distributed query engine that survives its workers, as Trino with fault-tolerant execution.
+//! A distributed query engine that tolerates worker failures, modelled on Trino's fault-tolerant execution.
 //!
 //! # Guarantees
 //!
-//! The answer to a query is that of a single machine: each row counts once, however often its task was executed. A query
-//! is answered while the coordinator, the exchange and one worker are up.
+//! A query returns the same result as on a single machine: each row counts once, however often its task ran. Queries
+//! complete as long as the coordinator, the exchange and one worker are up.
 //!
 //! # How it works
 //!
-//! The first node is the *coordinator*, the second the *exchange*, and all others are *workers*. A query adds the rows of
-//! a table. The coordinator divides them into *tasks*.
+//! The first node is the *coordinator*, the second is the *exchange*, and all others are *workers*. A query sums the
+//! rows of a table, which the coordinator divides into *tasks*.
 //!
 //! * A worker executes a task, stores the output in the exchange, and then tells the coordinator.
-//! * If it does not do so for some time, the coordinator gives the task to the next worker: another *attempt*. The first
-//!   one may still finish, so that there are several outputs of a task.
-//! * The coordinator selects one attempt of each task, and the exchange adds the outputs of these alone.
+//! * If a task times out, the coordinator starts another *attempt* on the next worker. The first attempt may still
+//!   finish, so a task can have several outputs.
+//! * The coordinator selects one attempt per task, and the exchange sums only the selected outputs.
 //!
-//! With `retry: query`, a silent worker costs the outputs of all tasks: the whole query is executed again.
+//! With `retry: query`, a single timeout discards all outputs and reruns the whole query.
 //!
-//! A coordinator that restarts has forgotten its queries. Clients ask again, and it executes them under new names.
+//! A restarted coordinator has forgotten its queries. When clients retry, it executes them under new IDs.
 //!
 //! # Assumptions
 //!
-//! The exchange has a disk; coordinator and workers lose everything in a crash. No node is Byzantine. Messages are lost,
-//! delayed, duplicated and reordered. With `retry: query`, a task must take less time than the coordinator waits.
+//! The exchange has a disk, whereas the coordinator and the workers lose everything in a crash. No node is Byzantine.
+//! Messages may be lost, delayed, duplicated and reordered. With `retry: query`, a task must finish within the
+//! coordinator's timeout.
 //!
 //! # Differences from Trino
 //!
-//! * A query has a single stage of tasks. There, tasks also read the outputs of other tasks, and select attempts by the
-//!   same rule.
-//! * There a query fails when a task has failed four times, and pauses between attempts grow.
+//! * A query has a single stage. In Trino, tasks also read the outputs of other tasks, and select attempts by the same
+//!   rule.
+//! * Trino backs off between attempts, and fails a query once a task has failed four times.
 //! * The table never changes.
 //!
 //! # Read first
@@ -55,9 +56,9 @@ pub use self::checks::OutputsExist;
 pub use self::config::{Config, Retry};
 pub use self::coordinator::Coordinator;
 pub use self::exchange::Exchange;
-pub use self::released::Flaw;
+pub use self::released::{Flaw, Rows, Run, Sum};
 pub use self::subject::QueryTasks;
-pub use self::wire::{Attempt, Message, Record, Rows, Run, Sum, Timer, Total};
+pub use self::wire::{Attempt, ExecutionId, Message, Record, RowRange, SumQuery, Timer, Total};
 pub use self::worker::Worker;
 
 sim_protocol_parts::engine!(QueryTasks);
@@ -69,14 +70,14 @@ pub const EXCHANGE: NodeId = NodeId(1);
 
 type Cx = Context<Node>;
 
-/// A node.
+/// A node: the coordinator, the exchange or a worker.
 #[derive(Clone, Debug)]
 pub enum Node {
-    /// It divides queries into tasks, and answers clients.
+    /// Divides queries into tasks, and replies to clients.
     Coordinator(Coordinator),
-    /// It has the outputs of tasks.
+    /// Stores task outputs.
     Exchange(Exchange),
-    /// It executes tasks.
+    /// Executes tasks.
     Worker(Worker),
 }
 
@@ -84,7 +85,7 @@ impl Protocol for Node {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
-    type Request = Sum;
+    type Request = SumQuery;
     type Reply = Total;
     type Record = Record;
 
@@ -112,7 +113,7 @@ impl Protocol for Node {
         }
     }
 
-    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, query: Sum) {
+    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, query: SumQuery) {
         match self {
             Self::Coordinator(coordinator) => coordinator.on_request(cx, id, query),
             _ => cx.redirect(id, Some(COORDINATOR)),

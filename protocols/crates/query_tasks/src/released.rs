@@ -1,4 +1,11 @@
-//! The parts that programs use which were written against 0.1.0.
+//! Names kept for compatibility with earlier releases.
+
+/// The released name of [`ExecutionId`](crate::ExecutionId).
+pub use crate::ExecutionId as Run;
+/// The released name of [`RowRange`](crate::RowRange).
+pub use crate::RowRange as Rows;
+/// The released name of [`SumQuery`](crate::SumQuery).
+pub use crate::SumQuery as Sum;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

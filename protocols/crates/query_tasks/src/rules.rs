@@ -1,36 +1,40 @@
-//! The rules on which the queries rest. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Attempt, COORDINATOR, Coordinator, Cx, Exchange, Message, Run, Worker};
+use super::{Attempt, COORDINATOR, Coordinator, Cx, Exchange, ExecutionId, Message, Worker};
 
 impl Coordinator {
-    /// The number after which those of executions begin: above the ones from before a crash, because the exchange may have
-    /// outputs with these names.
+    /// Returns the initial value of the execution counter. It must exceed all numbers used before a crash, because the
+    /// exchange may still hold outputs under those.
     pub(super) fn first_number(&self, now: Time) -> u64 {
-        if self.flaw == Some(Flaw::BeginsAtOne) { 0 } else { now.as_nanos() }
+        if self.flaw != Some(Flaw::BeginsAtOne) { now.as_nanos() } else { 0 }
     }
 
-    /// A task is executed again when its worker is silent for too long: the worker may be dead, and the sum needs all rows.
+    /// Reruns a task that has timed out, because its worker may be dead and the result must include all rows.
     #[track_caller]
-    pub(super) fn retry(&mut self, cx: &mut Cx, run: Run, task: u32, has_others: bool) {
-        match self.flaw {
-            Some(Flaw::WaitsForTheDead) => {}
-            Some(Flaw::AnswersWithout) if has_others => self.collect(cx, run),
-            _ => self.execute_again(cx, run, task),
+    pub(super) fn retry(&mut self, cx: &mut Cx, run: ExecutionId, task: u32, has_others: bool) {
+        let omits_task = self.flaw == Some(Flaw::AnswersWithout) && has_others;
+        if !omits_task && self.flaw != Some(Flaw::WaitsForTheDead) {
+            self.execute_again(cx, run, task);
+        } else if omits_task {
+            self.collect(cx, run);
         }
     }
 }
 
-/// Which worker gets a task: at each attempt the next one, since the last one may be dead.
+/// Returns the round-robin index of the worker for an attempt. Each retry uses the next worker, since the previous one
+/// may be dead.
 pub(super) fn turn(task: u32, attempts: u32, flaw: Option<Flaw>) -> usize {
-    let turn = if flaw == Some(Flaw::AsksTheSame) { task } else { task + attempts };
+    let turn = if flaw != Some(Flaw::AsksTheSame) { task + attempts } else { task };
     turn as usize
 }
 
 impl Worker {
-    /// A task is finished when its output is stored: before that, the message with the output may be lost.
+    /// Reports a task as finished only once its output is stored, because the message carrying the output may be lost.
     #[track_caller]
     pub(super) fn report(&self, cx: &mut Cx, attempt: Attempt, is_stored: bool) {
         let is_finished = is_stored != (self.flaw == Some(Flaw::FinishesBeforeStoring));
@@ -41,7 +45,7 @@ impl Worker {
 }
 
 impl Exchange {
-    /// The coordinator counts on a stored output even after a crash of this node.
+    /// Syncs an output before it is acknowledged, because the coordinator relies on it even if the exchange crashes.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Cx) {
         if self.flaw != Some(Flaw::KeepsOutputsInMemory) {
@@ -49,11 +53,12 @@ impl Exchange {
         }
     }
 
-    /// The sum of the selected outputs, if all are there: one of each task, which may have been executed twice.
-    pub(super) fn add(&self, run: Run, selected: &[Attempt]) -> Option<u64> {
-        if self.flaw == Some(Flaw::CountsEveryAttempt) {
-            return self.outputs.get(&run).map(|outputs| outputs.values().sum());
+    /// Sums the selected outputs, or returns `None` if any is missing. Other outputs are ignored, since a task may have
+    /// run twice.
+    pub(super) fn add(&self, run: ExecutionId, selected: &[Attempt]) -> Option<u64> {
+        if self.flaw != Some(Flaw::CountsEveryAttempt) {
+            return selected.iter().map(|attempt| self.output(*attempt)).sum();
         }
-        selected.iter().map(|attempt| self.output(*attempt)).sum()
+        self.outputs.get(&run).map(|outputs| outputs.values().sum())
     }
 }

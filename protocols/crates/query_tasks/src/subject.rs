@@ -1,4 +1,4 @@
-//! The query engine as a subject of scenarios.
+//! Declares the operations, properties and fault model that `query_tasks` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::StateIsDurable;
@@ -9,9 +9,9 @@ use super::checks::CountedOnce;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, Node, OutputsExist, Sum, Total};
+use super::{Config, Node, OutputsExist, SumQuery, Total};
 
-/// A query engine that executes lost tasks again.
+/// A query engine that reruns lost tasks.
 #[derive(Clone, Copy, Debug)]
 pub struct QueryTasks;
 
@@ -32,27 +32,27 @@ impl Subject for QueryTasks {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 5, 7])
         .survives(Deaths::OneAfter(2))
-        // With less patience or more tasks, retries overload an exchange that has a slow disk.
+        // With a shorter timeout or more tasks, retries overload an exchange that has a slow disk.
         .configured(&[("patience", "1s")])
         .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])
         .answers_within(Duration::from_secs(10));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    /// Coordinator, exchange and a worker.
+    /// Progress needs the coordinator, the exchange and one worker.
     fn quorum(_: &Cluster<Config>) -> usize {
         3
     }
 }
 
 /// A random query over up to 1,000 rows.
-fn draw(_: usize, _: Scope, _: RequestId, draw: &mut Draw) -> Sum {
-    Sum(below(1_000, draw) + 1)
+fn draw(_: usize, _: Scope, _: RequestId, draw: &mut Draw) -> SumQuery {
+    SumQuery(below(1_000, draw) + 1)
 }
 
-fn parse(text: &str, _: NodeByName<'_>) -> Result<Sum, String> {
+fn parse(text: &str, _: NodeByName<'_>) -> Result<SumQuery, String> {
     let rows = text.trim().strip_prefix("sum ").and_then(|rows| rows.trim().parse().ok());
-    rows.map(Sum).ok_or_else(|| "write `sum 100`, to add the rows 1 to 100".into())
+    rows.map(SumQuery).ok_or_else(|| "write `sum 100`, to add the rows 1 to 100".into())
 }
 
 fn parse_told(text: &str) -> Result<Total, String> {

@@ -5,23 +5,23 @@ use std::num::NonZeroU16;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Attempt, Config, Run};
+use super::{Attempt, Config, ExecutionId};
 
 pub(super) use super::Node;
 pub(super) use sim_protocol_parts::testing::Alone;
 
 /// The coordinator (node 0), the exchange (node 1) or one of two workers. A query has two tasks.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<Node> {
-    let tasks = NonZeroU16::new(2).expect("two");
+    let tasks = NonZeroU16::new(2).expect("2 is not zero");
     Alone::flawed(me, 4, Config { tasks, ..Config::default() }, flaw.map(|flaw| flaw.name()))
 }
 
-/// A run of the first client.
-pub(super) const fn run(number: u64) -> Run {
-    Run { client: ClientId(0), number }
+/// An execution of the first client's query.
+pub(super) const fn run(number: u64) -> ExecutionId {
+    ExecutionId { client: ClientId(0), number }
 }
 
-/// An attempt in its first run.
+/// A task attempt in the first client's first execution.
 pub(super) const fn attempt(task: u32, number: u32) -> Attempt {
     Attempt { run: run(1), task, number }
 }

@@ -1,13 +1,12 @@
-//! A worker: it executes tasks, and has no state but its timers.
+//! A worker, which executes tasks and is stateless apart from its timers.
 
 use super::flaw::Flaw;
-use super::{Attempt, Config, Cx, EXCHANGE, Message, Rows, Timer};
+use super::{Attempt, Config, Cx, EXCHANGE, Message, RowRange, Timer};
 
 /// A node that executes tasks.
 #[derive(Clone, Copy, Debug)]
 pub struct Worker {
     pub(super) config: Config,
-    /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
 }
 
@@ -22,8 +21,9 @@ impl Worker {
         }
     }
 
-    /// The task is executed. A message that is lost from here on costs another attempt.
-    pub(super) fn finish(&self, cx: &mut Cx, attempt: Attempt, rows: Rows) {
+    /// Sends a finished task's output to the exchange. Nothing is retransmitted, so a lost message leads to another
+    /// attempt.
+    pub(super) fn finish(&self, cx: &mut Cx, attempt: Attempt, rows: RowRange) {
         cx.send(EXCHANGE, Message::Store(attempt, rows.sum()));
         self.report(cx, attempt, false);
     }
