@@ -1,33 +1,33 @@
-//! Checkpoints: a snapshot of the store replaces the log up to it.
+//! Checkpoints, which replace a prefix of the log with a snapshot of the store.
 
 use sim_core::files::Call;
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
-use super::format::seal_state;
+use super::format::encode_state;
 use super::log::segment;
 
-/// The snapshot of the last checkpoint. Its name is the marker behind which the log begins.
+/// The file that holds the current snapshot. Renaming a file to this name commits a checkpoint.
 pub(super) const SNAPSHOT: &str = "snapshot";
 
-/// The next snapshot, until it is synced.
+/// The temporary file that holds a new snapshot until it is synced.
 const NEXT: &str = "snapshot.next";
 
 impl WriteAheadLog {
-    /// Makes a checkpoint if the log is long enough.
+    /// Takes a checkpoint if enough entries have been applied since the last one.
     pub(super) fn checkpoint_if_due(&mut self, cx: &mut Context<Self>) {
         if self.since_snapshot() >= u64::from(self.config.checkpoint_every.get()) {
             self.checkpoint(cx);
         }
     }
 
-    /// Writes a snapshot, and removes the log segments that it covers. Each step is durable before
-    /// the next one removes data that recovery would need without it.
+    /// Writes a snapshot, and removes the log segments that it covers. Each step is synced before the next, so no data
+    /// is removed until its replacement is durable.
     fn checkpoint(&mut self, cx: &mut Context<Self>) {
         if !self.waiting.is_empty() {
             cx.reached("checkpoint_amid_changes");
         }
-        cx.write(Call::Write { file: NEXT.into(), at: 0, bytes: seal_state(&self.state) });
+        cx.write(Call::Write { file: NEXT.into(), at: 0, bytes: encode_state(&self.state) });
         self.sync_snapshot(cx, NEXT);
         cx.write(Call::Rename { from: NEXT.into(), to: SNAPSHOT.into() });
         self.sync_snapshot_name(cx);
@@ -37,7 +37,7 @@ impl WriteAheadLog {
         self.begin_segment(cx);
     }
 
-    /// Removes the log segments that have no entry behind this one.
+    /// Removes the log segments that contain no entries after `covered`.
     pub(super) fn truncate(&mut self, cx: &mut Context<Self>, covered: u64) {
         while let Some(first) = self.removable(covered) {
             self.segments.remove(0);
@@ -45,7 +45,7 @@ impl WriteAheadLog {
         }
     }
 
-    /// The first log segment, if it has entries, but none behind this one.
+    /// Returns the oldest segment if it is not empty and contains no entries after `covered`.
     pub(super) fn covered(&self, covered: u64) -> Option<u64> {
         let &first = self.segments.first()?;
         let next = self.segments.get(1).copied().unwrap_or_else(|| self.last() + 1);

@@ -4,25 +4,24 @@ use sim_core::files::Call;
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
-use super::format::{Check, Entry};
+use super::format::{Entry, Verification};
 
-/// The entry that an effect writes, if it writes one.
+/// Decodes the log entry that `effect` writes, if any.
 fn entry(effect: &Effect<WriteAheadLog>) -> Option<Entry> {
     match effect {
         Effect::Write { record: Call::Write { file, bytes, .. } } if file.starts_with("log.") => {
-            Entry::open(bytes, Check::Checksum)
+            Entry::decode(bytes, Verification::Checksum)
         }
         _ => None,
     }
 }
 
-/// The last seen incarnation of the process, to notice restarts.
+/// The last observed incarnation of a process, used to detect restarts.
 #[derive(Clone, Default, Hash, Debug)]
 struct Incarnation(u32);
 
 impl Incarnation {
-    /// The process, if this is the first step after a restart that is seen: it has just read its
-    /// disk.
+    /// Returns the recovered state if this is the first complete step after a restart.
     fn restarted<'a>(&mut self, step: &Step<'a, WriteAheadLog>) -> Option<&'a WriteAheadLog> {
         let state = step.state.filter(|_| step.incarnation > self.0)?;
         self.0 = step.incarnation;
@@ -33,9 +32,9 @@ impl Incarnation {
 /// `answered_is_kept`: after a crash, the store still has every change that was confirmed to a
 /// client.
 ///
-/// That holds even if the disk reported errors.
+/// This must hold even if the disk has reported errors.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept(BTreeMap<NodeId, Answered>);
+pub struct AnsweredIsKept(SortedMap<NodeId, AcknowledgedWrites>);
 
 impl Invariant<WriteAheadLog> for AnsweredIsKept {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
@@ -43,15 +42,15 @@ impl Invariant<WriteAheadLog> for AnsweredIsKept {
     }
 }
 
-/// The requests of one node.
+/// Tracks the writes that one node has acknowledged.
 #[derive(Clone, Default, Hash, Debug)]
-struct Answered {
+struct AcknowledgedWrites {
     incarnation: Incarnation,
-    /// For each client its latest request in the log, and its latest answered one.
-    requests: BTreeMap<ClientId, (u32, u32)>,
+    /// For each client, the numbers of its latest logged request and its latest acknowledged one.
+    requests: SortedMap<ClientId, (u32, u32)>,
 }
 
-impl Answered {
+impl AcknowledgedWrites {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         if let Some(state) = self.incarnation.restarted(step) {
             let answered = self.requests.iter().map(|(&client, &(_, number))| (client, number));
@@ -80,7 +79,7 @@ impl Answered {
 /// `recovers_the_past`: after a crash, the store's state is exactly the result of applying a prefix
 /// of the log in order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RecoversThePast(BTreeMap<NodeId, Past>);
+pub struct RecoversThePast(SortedMap<NodeId, LogDigests>);
 
 impl Invariant<WriteAheadLog> for RecoversThePast {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
@@ -88,15 +87,15 @@ impl Invariant<WriteAheadLog> for RecoversThePast {
     }
 }
 
-/// The log of one node.
+/// Tracks the states that one node may validly recover.
 #[derive(Clone, Default, Hash, Debug)]
-struct Past {
+struct LogDigests {
     incarnation: Incarnation,
-    /// For each entry the digest of all up to it.
+    /// The digest of each prefix of the log.
     log: Vec<u64>,
 }
 
-impl Past {
+impl LogDigests {
     fn digest(&self, length: u64) -> Option<u64> {
         let last = usize::try_from(length).ok()?.checked_sub(1);
         last.map_or(Some(0), |last| self.log.get(last).copied())
@@ -112,13 +111,13 @@ impl Past {
                      replaying its log up to entry {length}"
                 ));
             }
-            self.log.truncate(usize::try_from(length).expect("in memory"));
+            self.log.truncate(usize::try_from(length).expect("the length fits in usize"));
         }
         for Entry { lsn, operation } in step.effects.iter().filter_map(entry) {
             let before = self.digest(lsn - 1).ok_or_else(|| {
                 format!("{} appended entry {lsn}, but the previous entry was missing", step.node)
             })?;
-            self.log.truncate(usize::try_from(lsn - 1).expect("in memory"));
+            self.log.truncate(usize::try_from(lsn - 1).expect("the length fits in usize"));
             self.log.push(operation.digest(before));
         }
         Ok(())
@@ -150,11 +149,11 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
 
 /// `covered_files_go`: every log segment that is covered by the snapshot is removed from disk.
 ///
-/// The check judges the segments that the running process has written.
+/// Only segments written by the running process are checked.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct CoveredFilesGo(BTreeMap<(NodeId, u32), BTreeSet<u64>>);
+pub(super) struct CoveredSegmentsAreRemoved(SortedMap<(NodeId, u32), SortedSet<u64>>);
 
-impl Invariant<WriteAheadLog> for CoveredFilesGo {
+impl Invariant<WriteAheadLog> for CoveredSegmentsAreRemoved {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let files = self.0.entry((step.node, step.incarnation)).or_default();
@@ -196,7 +195,7 @@ mod tests {
             node
         });
         for (me, node) in (0..).zip(&stores) {
-            let bytes = node.files.read("log.1").expect("it has a log").to_vec();
+            let bytes = node.files.read("log.1").expect("the segment exists").to_vec();
             let record = Call::Write { file: "log.1".into(), at: 0, bytes };
             let request = RequestId { client: ClientId(me), number: 1 };
             let output = sim_protocol_parts::kv::Output::Done;
@@ -224,7 +223,7 @@ mod tests {
             record: Call::Write { file: file.into(), at: 0, bytes: Vec::new() },
         };
         let (mut check, (mut node, _)) =
-            (CoveredFilesGo::default(), Node::starting(1, Files::default()));
+            (CoveredSegmentsAreRemoved::default(), Node::starting(1, Files::default()));
         assert_eq!(check.observe(&step(0, &node.process, &[begins("log.1")])), Ok(()));
         node.asked(0, "put x 1");
         node.synced(1);

@@ -1,8 +1,8 @@
-//! The flaws that a write-ahead log can be configured with.
+//! The known bugs that a scenario can switch on.
 
 use sim_protocol_parts::prelude::*;
 
-/// A flaw: `config: { flaw: answers_before_sync }`.
+/// A known bug, switched on by a setting such as `config: { flaw: answers_before_sync }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "write_ahead_log/swarm")]
 #[non_exhaustive]
@@ -20,8 +20,6 @@ pub enum Flaw {
     #[flaw(trigger = "segment_begun", scenario = "write_ahead_log/power_cuts")]
     NoDirectorySync,
     /// Recovery does not verify checksums, so it misreads a torn entry.
-    ///
-    /// Recovery does not compare checksums.
     #[breaks(recovers_the_past)]
     #[flaw(trigger = "entry_torn", scenario = "write_ahead_log/power_cuts")]
     NoChecksum,
@@ -31,7 +29,7 @@ pub enum Flaw {
     GoesOnAfterGap,
     /// Recovery leaves a gap in the log, and the next recovery stops there and loses newer entries.
     ///
-    /// Recovery does not cut off the log behind the last whole entry.
+    /// Recovery does not truncate the log after the last complete entry.
     #[breaks(answered_is_kept, recovers_the_past)]
     #[flaw(trigger = "tail_found", scenario = "write_ahead_log/power_cuts")]
     KeepsTheTail,
@@ -45,7 +43,7 @@ pub enum Flaw {
     MarkerBeforeSnapshot,
     /// The log is truncated while a crash can still bring back the old snapshot.
     ///
-    /// The log is cut off before the new snapshot's name is synced.
+    /// The log is truncated before the snapshot's rename is synced.
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
     TruncatesBeforeMarker,

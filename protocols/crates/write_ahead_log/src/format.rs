@@ -1,4 +1,6 @@
-//! The format of entries and snapshots: a length, a checksum, and words of eight bytes.
+//! The on-disk format of entries and snapshots: a length, a checksum, and a sequence of 64-bit words.
+
+use std::borrow::Cow;
 
 use sim_core::files::SECTOR;
 use sim_protocol_parts::kv::{Command, Kv, Output};
@@ -6,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 use sim_protocol_parts::state::{Operation, State};
 
-/// A change of the store, with its place in the log.
+/// A log entry, which records one change to the store.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
     /// The log sequence number, counted from one.
@@ -15,12 +17,12 @@ pub struct Entry {
     pub operation: Operation<Command>,
 }
 
-/// Each entry has a sector to itself, so no durable sector is written again, and no entry is lost
-/// with another.
+/// The space reserved for each entry. Using a whole sector means that durable sectors are never rewritten, and that a
+/// torn write damages only one entry.
 pub(super) const BLOCK: usize = SECTOR;
 
 impl Entry {
-    pub(super) fn seal(&self) -> Vec<u8> {
+    pub(super) fn encode(&self) -> Vec<u8> {
         let Operation { id, command } = &self.operation;
         let (kind, value, expected) = match *command {
             Command::Put { value, .. } => (0, value, 0),
@@ -29,15 +31,13 @@ impl Entry {
             Command::CompareAndSet { expected, value, .. } => (3, value, expected),
         };
         let (client, number) = (id.client.0.into(), id.number.into());
-        seal(&[self.lsn, client, number, kind, command.key().0.into(), value, expected])
+        encode(&[self.lsn, client, number, kind, command.key().0.into(), value, expected])
     }
 
-    /// Decodes an entry, if it is whole.
-    pub(super) fn open(bytes: &[u8], check: Check) -> Option<Self> {
-        let words = open(bytes, check)?;
-        let &[lsn, client, number, kind, key, value, expected] = words.as_slice() else {
-            return None;
-        };
+    /// Decodes an entry, or returns `None` if it is incomplete or corrupt.
+    pub(super) fn decode(bytes: &[u8], check: Verification) -> Option<Self> {
+        let payload = decode(bytes, check)?;
+        let [lsn, client, number, kind, key, value, expected] = words(&payload)?.collect_array()?;
         let key = Key(u32::try_from(key).ok()?);
         let command = match kind {
             0 => Command::Put { key, value },
@@ -50,11 +50,14 @@ impl Entry {
     }
 }
 
-/// Encodes the store and the sessions of its clients.
-pub(super) fn seal_state(state: &State<Kv>) -> Vec<u8> {
-    let values: Vec<_> = state.machine().iter().collect();
-    let mut words = vec![state.length(), state.digest(), values.len() as u64];
-    words.extend(values.iter().flat_map(|(key, value)| [key.0.into(), *value]));
+/// Encodes the store and its client sessions.
+pub(super) fn encode_state(state: &State<Kv>) -> Vec<u8> {
+    let (keys, clients) = (state.machine().iter().count(), state.sessions().iter().count());
+    let mut words = Vec::with_capacity(3 + 2 * keys + 4 * clients);
+    words.extend([state.length(), state.digest(), keys as u64]);
+    for (key, value) in state.machine().iter() {
+        words.extend([key.0.into(), value]);
+    }
     words.extend(state.sessions().iter().flat_map(|(id, output)| {
         let (kind, value) = match *output {
             Output::Done => (0, 0),
@@ -64,12 +67,12 @@ pub(super) fn seal_state(state: &State<Kv>) -> Vec<u8> {
         };
         [id.client.0.into(), id.number.into(), kind, value]
     }));
-    seal(&words)
+    encode(&words)
 }
 
-/// Decodes the bytes of [`seal_state`], if they are whole.
-pub(super) fn open_state(bytes: &[u8], check: Check) -> Option<State<Kv>> {
-    let words = open(bytes, check)?;
+/// Decodes the output of [`encode_state`], or returns `None` if it is incomplete or corrupt.
+pub(super) fn decode_state(bytes: &[u8], check: Verification) -> Option<State<Kv>> {
+    let words = words(&decode(bytes, check)?)?.collect_vec();
     let (&[length, digest, count], rest) = words.split_first_chunk()?;
     let (values, clients) = rest.split_at_checked(usize::try_from(count).ok()?.checked_mul(2)?)?;
     let value = |pair: &[u64]| Some((Key(u32::try_from(pair[0]).ok()?), pair[1]));
@@ -92,37 +95,51 @@ fn request(client: u64, number: u64) -> Option<RequestId> {
     Some(RequestId { client, number: u32::try_from(number).ok()? })
 }
 
-/// Whether decoding compares the checksum.
+/// Whether decoding verifies the checksum.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Check {
+pub(super) enum Verification {
     Checksum,
-    Nothing,
+    Skipped,
 }
 
 /// The size in bytes of the length and the checksum.
 const HEADER: usize = 8;
 
-fn seal(words: &[u64]) -> Vec<u8> {
-    let payload: Vec<u8> = words.iter().flat_map(|word| word.to_le_bytes()).collect();
-    let length = u32::try_from(payload.len()).expect("no snapshot has four gigabytes");
-    let checksum = crc32fast::hash(&payload);
-    [&length.to_le_bytes()[..], &checksum.to_le_bytes(), &payload].concat()
+fn encode(words: &[u64]) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(HEADER + size_of_val(words));
+    bytes.extend([0; HEADER]);
+    for word in words {
+        bytes.extend(word.to_le_bytes());
+    }
+    let (header, payload) = bytes.split_at_mut(HEADER);
+    let length = u32::try_from(payload.len()).expect("a snapshot is smaller than 4 GiB");
+    header[..4].copy_from_slice(&length.to_le_bytes());
+    header[4..].copy_from_slice(&crc32fast::hash(payload).to_le_bytes());
+    bytes
 }
 
-/// Decodes words. Without the checksum, bytes that are missing at the end count as zeros, as on
+/// Returns the payload of a record. If the checksum is not verified, missing trailing bytes read as zeros, as on a
 /// disk.
-fn open(bytes: &[u8], check: Check) -> Option<Vec<u64>> {
+fn decode(bytes: &[u8], check: Verification) -> Option<Cow<'_, [u8]>> {
     let (header, payload) = bytes.split_first_chunk::<HEADER>()?;
     let [length, checksum] = [0, 4]
         .map(|at| u32::from_le_bytes([header[at], header[at + 1], header[at + 2], header[at + 3]]));
     let length = usize::try_from(length).ok().filter(|length| *length > 0)?;
-    let mut payload = payload[..length.min(payload.len())].to_vec();
-    if check == Check::Checksum && crc32fast::hash(&payload) != checksum {
+    let mut payload = Cow::Borrowed(&payload[..length.min(payload.len())]);
+    if check == Verification::Checksum && crc32fast::hash(&payload) != checksum {
         return None;
     }
-    payload.resize(length.min(BLOCK.max(payload.len())), 0);
-    let word = |bytes: &[u8]| bytes.try_into().ok().map(u64::from_le_bytes);
-    payload.chunks(8).map(word).collect()
+    let padded = length.min(BLOCK);
+    if payload.len() < padded {
+        payload.to_mut().resize(padded, 0);
+    }
+    Some(payload)
+}
+
+/// Splits `payload` into little-endian words, or returns `None` if any bytes are left over.
+fn words(payload: &[u8]) -> Option<impl Iterator<Item = u64>> {
+    let (words, rest) = payload.as_chunks();
+    rest.is_empty().then(|| words.iter().copied().map(u64::from_le_bytes))
 }
 
 #[cfg(test)]
@@ -137,25 +154,29 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_is_read_as_it_was_written_and_no_part_of_it() {
+    fn entries_round_trip_and_partial_ones_are_rejected() {
         for command in ["put x 1", "cas k7 2 18446744073709551615", "delete y", "get z"] {
             let entry = entry(3, command);
-            let bytes = entry.seal();
+            let bytes = entry.encode();
             assert!(bytes.len() <= BLOCK);
-            assert_eq!(Entry::open(&bytes, Check::Checksum), Some(entry));
+            assert_eq!(Entry::decode(&bytes, Verification::Checksum), Some(entry));
             for length in 0..bytes.len() {
-                assert_eq!(Entry::open(&bytes[..length], Check::Checksum), None, "{length} bytes");
+                assert_eq!(
+                    Entry::decode(&bytes[..length], Verification::Checksum),
+                    None,
+                    "{length} bytes"
+                );
             }
         }
-        assert_eq!(Entry::open(&[0; BLOCK], Check::Checksum), None);
-        assert_eq!(Entry::open(&[0; BLOCK], Check::Nothing), None);
+        assert_eq!(Entry::decode(&[0; BLOCK], Verification::Checksum), None);
+        assert_eq!(Entry::decode(&[0; BLOCK], Verification::Skipped), None);
     }
 
     #[test]
     fn without_a_checksum_half_an_entry_reads_as_another() {
-        let bytes = entry(3, "put y 5").seal();
+        let bytes = entry(3, "put y 5").encode();
         let half = &bytes[..bytes.len() / 2];
-        assert_eq!(Entry::open(half, Check::Nothing), Some(entry(3, "put x 0")));
+        assert_eq!(Entry::decode(half, Verification::Skipped), Some(entry(3, "put x 0")));
     }
 
     #[test]
@@ -166,9 +187,9 @@ mod tests {
             operation.id.number = u32::try_from(lsn).expect("a small number");
             state.apply(&operation);
         }
-        let bytes = seal_state(&state);
-        assert_eq!(open_state(&bytes, Check::Checksum), Some(state));
-        assert_eq!(open_state(&bytes[..bytes.len() - 1], Check::Checksum), None);
-        assert_eq!(open_state(&[], Check::Nothing), None);
+        let bytes = encode_state(&state);
+        assert_eq!(decode_state(&bytes, Verification::Checksum), Some(state));
+        assert_eq!(decode_state(&bytes[..bytes.len() - 1], Verification::Checksum), None);
+        assert_eq!(decode_state(&[], Verification::Skipped), None);
     }
 }

@@ -1,40 +1,36 @@
-//! A key-value store behind a write-ahead log, on a disk of files that loses unsynced data.
+//! A key-value store with a write-ahead log, on a file system that loses unsynced data in a crash.
 //!
 //! # Guarantees
 //!
-//! A change that was confirmed to a client survives every crash (*durable*). After a crash the
-//! store has the changes of a prefix of the log, each of them whole, and no others. The log does
-//! not grow without bound.
+//! A change that was acknowledged to a client survives every crash (*durability*). After a crash, the store reflects
+//! exactly a prefix of the log, with no partial changes. The log does not grow without bound.
 //!
 //! # How it works
 //!
-//! Each change is appended to the log as an entry. Once the entry is synced it is applied to the
-//! store, and its client gets a reply. From time to time a *checkpoint* writes the whole store to a
-//! file with a temporary name; once that is synced, the file is renamed to replace the last
-//! *snapshot*. The rename is the marker: from then on the log begins behind the snapshot, and the
-//! log segments that it covers are removed.
+//! Each change is appended to the log. Once the entry is synced, it is applied to the store and acknowledged. A
+//! periodic *checkpoint* writes the whole store to a temporary file, syncs it, and renames it over the previous
+//! *snapshot*. The rename is the commit point: from then on the log starts after the snapshot, and the segments that
+//! the snapshot covers are removed.
 //!
-//! Recovery reads the snapshot and replays the log behind it, up to the first entry that is not
-//! whole. No entry behind that one was confirmed, and all of them are cut off before a new one is
-//! written: otherwise the next recovery would stop at the same gap, or go on with the entries
-//! behind it.
+//! Recovery loads the snapshot and replays the log after it, stopping at the first incomplete entry. No later entry can
+//! have been acknowledged, so the log is truncated there before anything new is written. Otherwise the next recovery
+//! would stop at the same gap, or replay the stale entries after it.
 //!
-//! A failed sync leaves pages that are marked as clean but are not on disk; a second sync finds
-//! nothing to write, and succeeds. So all entries that are not known to be durable are written
-//! again, and then synced.
+//! A failed sync leaves pages marked clean even though they are not on disk, so a second sync would succeed without
+//! writing anything. All entries that are not known to be durable are therefore rewritten before the next sync.
 //!
 //! # Assumptions
 //!
-//! One node; several nodes are independent stores, each with its own log. A sector is written as a whole, or as its first
-//! half, and does not rot: a log alone cannot tell a synced entry that rotted from one that was
-//! never synced. That takes copies on other nodes (Alagappan et al. 2018).
+//! Each node is an independent store with its own log. A write stores either a whole sector or its first half, and
+//! synced data is never corrupted. A log alone cannot distinguish a corrupted entry from one that was never synced;
+//! that requires replicas on other nodes (Alagappan et al. 2018).
 //!
 //! # Differences from the paper
 //!
-//! * ARIES logs changes of pages, and undoes those of uncommitted transactions. Here an entry is a
-//!   whole transaction, and is applied once it is durable: there is nothing to undo.
-//! * ARIES does not stop for a checkpoint, which only notes the dirty pages. Here a checkpoint
-//!   writes the whole store, and requests wait.
+//! * ARIES logs page updates, and undoes those of uncommitted transactions. Here each entry is a whole transaction and
+//!   is applied only once it is durable, so there is nothing to undo.
+//! * An ARIES checkpoint only records the dirty pages, and does not block requests. Here a checkpoint writes the whole
+//!   store while requests wait.
 //!
 //! # Read first
 //!
@@ -77,13 +73,13 @@ sim_protocol_parts::engine!(LoggedKv);
 pub struct Config {
     /// The number of entries between checkpoints.
     pub checkpoint_every: NonZeroU32,
-    /// The flaw to run with.
+    /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        let checkpoint_every = const { NonZeroU32::new(1_000).expect("it is not zero") };
+        let checkpoint_every = const { NonZeroU32::new(1_000).expect("1000 is not zero") };
         Self { checkpoint_every, flaw: None }
     }
 }
@@ -92,22 +88,21 @@ impl Default for Config {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct WriteAheadLog {
     config: Config,
-    /// Its flaw, if any.
     flaw: Option<flaw::Flaw>,
-    /// The store after all entries that are known to be durable.
+    /// The result of applying all entries that are known to be durable.
     state: State<Kv>,
     /// Appended entries that are not known to be durable, oldest first.
     waiting: VecDeque<Entry>,
-    /// The log segments, each by its first entry. New entries go into the last one.
+    /// The first log sequence number of each segment. New entries go into the last segment.
     segments: Vec<u64>,
-    /// The last entry that the snapshot covers.
+    /// The sequence number of the last entry that the snapshot covers.
     snapshot: u64,
-    /// The files of the previous process, until recovery has read them.
+    /// The files left by the previous process. Empty once recovery has read them.
     found: Files,
 }
 
 impl WriteAheadLog {
-    /// The store after all entries that are known to be durable.
+    /// Returns the result of applying all entries that are known to be durable.
     #[must_use]
     pub const fn state(&self) -> &State<Kv> {
         &self.state

@@ -1,4 +1,4 @@
-//! Appending to the log, and failed syncs.
+//! Appending to the log, and handling failed syncs.
 
 use sim_core::files::Call;
 use sim_protocol_parts::kv::Command;
@@ -8,23 +8,23 @@ use sim_protocol_parts::state::Operation;
 use super::WriteAheadLog;
 use super::format::{BLOCK, Entry};
 
-/// The name of the segment that begins with this entry.
+/// Returns the file name of the segment that starts with entry `first`.
 pub(super) fn segment(first: u64) -> String {
     format!("log.{first}")
 }
 
 /// The offset of an entry in the segment that begins with entry `first`.
 pub(super) fn offset(first: u64, lsn: u64) -> usize {
-    usize::try_from(lsn - first).expect("no file has so many") * BLOCK
+    usize::try_from(lsn - first).expect("the offset fits in usize") * BLOCK
 }
 
 impl WriteAheadLog {
-    /// The last entry that was appended.
+    /// Returns the sequence number of the last appended entry.
     pub(super) fn last(&self) -> u64 {
         self.state.length() + self.waiting.len() as u64
     }
 
-    /// Begins a new segment, into which the next entries go.
+    /// Starts a new segment for subsequent entries.
     pub(super) fn begin_segment(&mut self, cx: &mut Context<Self>) {
         let first = self.last() + 1;
         if self.segments.last() != Some(&first) {
@@ -45,19 +45,20 @@ impl WriteAheadLog {
         self.sync_entry(cx, lsn);
     }
 
-    /// Writes an entry to its place on disk.
+    /// Writes an entry at its offset in its segment.
     pub(super) fn write(&self, cx: &mut Context<Self>, entry: &Entry) {
         let first = self.segment_of(entry.lsn);
         let (file, at) = (segment(first), offset(first, entry.lsn));
-        cx.write(Call::Write { file, at, bytes: entry.seal() });
+        cx.write(Call::Write { file, at, bytes: entry.encode() });
     }
 
-    /// The segment of an entry, by its first entry. It exists, unless a flaw removed it.
+    /// Returns the first sequence number of the segment that contains `lsn`. The segment exists unless a flaw has
+    /// removed it.
     fn segment_of(&self, lsn: u64) -> u64 {
         self.segments.iter().copied().rfind(|first| *first <= lsn).unwrap_or(lsn)
     }
 
-    /// All entries up to this one are durable: they are applied, and their clients get replies.
+    /// Applies and acknowledges all entries up to `lsn`, which are now durable.
     pub(super) fn on_durable(&mut self, cx: &mut Context<Self>, lsn: u64) {
         while self.waiting.front().is_some_and(|entry| entry.lsn <= lsn) {
             let Some(Entry { operation, .. }) = self.waiting.pop_front() else { return };
@@ -68,7 +69,8 @@ impl WriteAheadLog {
         self.checkpoint_if_due(cx);
     }
 
-    /// Makes the waiting entries durable in another way. A second failure ends the process (rule 3).
+    /// Rewrites and flushes the pending entries after a failed sync. If the flush also fails, the process crashes (rule
+    /// 3 of the engine's contract).
     pub(super) fn on_sync_failure(&mut self, cx: &mut Context<Self>) {
         if self.waiting.is_empty() {
             return;
@@ -104,7 +106,7 @@ mod tests {
         );
         let logs = ["write log.1 at 0: 64 bytes", "write fsync log.1", "sync 1"];
         assert_eq!(node.asked(0, "put x 1"), logs);
-        assert_eq!(node.asked(0, "put x 1"), [""; 0], "it waits already");
+        assert_eq!(node.asked(0, "put x 1"), [""; 0], "the entry is already pending");
         assert_eq!(node.asked(1, "get x"), ["=> c2#1 absent"]);
         assert_eq!(node.asked(2, "put x 2")[0], "write log.1 at 512: 64 bytes");
         assert_eq!(node.synced(2), ["=> c1#1 done", "=> c3#1 done"]);
@@ -127,7 +129,7 @@ mod tests {
             "=> c1#1 done",
             "=> c2#1 done",
         ];
-        assert_eq!(node.refused(1), again);
-        assert_eq!(node.refused(2), [""; 0], "it is durable by now");
+        assert_eq!(node.sync_fails(1), again);
+        assert_eq!(node.sync_fails(2), [""; 0], "the entry is already durable");
     }
 }

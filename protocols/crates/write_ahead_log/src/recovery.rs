@@ -1,20 +1,20 @@
-//! Recovery from the files of the previous process.
+//! Crash recovery.
 
 use sim_core::files::{Call, Files};
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::checkpoint::SNAPSHOT;
-use super::format::{BLOCK, Check, Entry, open_state};
+use super::format::{BLOCK, Entry, Verification, decode_state};
 use super::log::{offset, segment};
 
 impl WriteAheadLog {
-    /// Reads the snapshot and then the log, and cuts off all data behind the last whole entry. A
-    /// crash during recovery leaves the same entries to be found.
+    /// Loads the snapshot, replays the log, and truncates it after the last complete entry. Recovery is idempotent, so
+    /// it is safe to crash during it.
     pub(super) fn recover(&mut self, cx: &mut Context<Self>) {
         let found = std::mem::take(&mut self.found);
         let check = self.check();
-        let snapshot = found.read(SNAPSHOT).and_then(|bytes| open_state(bytes, check));
+        let snapshot = found.read(SNAPSHOT).and_then(|bytes| decode_state(bytes, check));
         self.state = snapshot.unwrap_or_default();
         self.snapshot = self.state.length();
         self.segments = segments(&found);
@@ -22,21 +22,20 @@ impl WriteAheadLog {
         // A crash may have brought back segments that the last checkpoint removed.
         self.truncate(cx, self.snapshot);
         self.remove_rest(cx);
-        // The last segment ends sooner if an empty one behind a gap has just been removed.
+        // Removing an empty segment after a gap can reveal that the snapshot also covers the segment before it.
         self.truncate(cx, self.snapshot);
         self.begin_segment(cx);
-        // Without this, a process that always crashes before its next checkpoint would have an ever
-        // longer log.
+        // Otherwise the log would grow without bound if the process always crashed before its next checkpoint.
         self.checkpoint_if_due(cx);
     }
 
-    /// Applies the log behind the snapshot, up to the first missing entry.
-    fn replay(&mut self, cx: &mut Context<Self>, found: &Files, check: Check) {
+    /// Applies the entries after the snapshot, up to the first missing one.
+    fn replay(&mut self, cx: &mut Context<Self>, found: &Files, check: Verification) {
         let mut has_gap = false;
         for &first in &self.segments {
             let blocks = found.read(&segment(first)).unwrap_or_default().chunks(BLOCK);
             for (lsn, block) in (first..).zip(blocks).filter(|(lsn, _)| *lsn > self.snapshot) {
-                let entry = Entry::open(block, check).filter(|entry| entry.lsn == lsn);
+                let entry = Entry::decode(block, check).filter(|entry| entry.lsn == lsn);
                 let Some(entry) = entry else {
                     if block.iter().any(|byte| *byte != 0) {
                         cx.reached("entry_torn");
@@ -59,7 +58,7 @@ impl WriteAheadLog {
         }
     }
 
-    /// Removes all data behind the last whole entry.
+    /// Removes all data after the last complete entry.
     pub(super) fn cut_tail(&mut self, cx: &mut Context<Self>) {
         let next = self.last() + 1;
         for first in self.segments.extract_if(.., |first| *first > next) {
@@ -68,14 +67,14 @@ impl WriteAheadLog {
         if let Some(&first) = self.segments.last() {
             let file = segment(first);
             cx.write(Call::Truncate { file: file.clone(), length: offset(first, next) });
-            // Without this sync a crash could keep the next segment and this gap, at which recovery
-            // would stop.
+            // Without this sync, a crash could preserve both the next segment and this gap, and recovery would stop at
+            // the gap.
             cx.persist(Call::Sync { file });
         }
     }
 }
 
-/// The log segments, in order.
+/// Returns the first sequence number of each segment file, in ascending order.
 fn segments(found: &Files) -> Vec<u64> {
     let names = found.iter().filter_map(|(name, _)| name.strip_prefix("log."));
     names.filter_map(|first| first.parse().ok()).sorted_unstable().collect()
@@ -89,7 +88,7 @@ mod tests {
     use super::*;
 
     /// Files with a snapshot of two changes, and three more in the log.
-    fn left() -> Files {
+    fn sample_files() -> Files {
         let (mut node, _) = Node::starting(2, Files::default());
         for (client, command) in (0..).zip(["put x 1", "put y 2"]) {
             node.asked(client, command);
@@ -108,24 +107,24 @@ mod tests {
 
     #[test]
     fn recovery_reads_the_snapshot_and_then_the_log() {
-        let (store, files) = found(left());
+        let (store, files) = found(sample_files());
         assert_eq!(store, "{x: 3, z: 4}");
-        assert_eq!(found(files).0, store, "and again");
+        assert_eq!(found(files).0, store, "recovery is idempotent");
     }
 
     #[test]
-    fn entries_behind_a_missing_one_are_cut_off() {
-        let mut files = left();
+    fn entries_after_a_gap_are_truncated() {
+        let mut files = sample_files();
         files.apply(&Call::Write { file: "log.3".into(), at: BLOCK + 20, bytes: vec![0; 20] });
         let (store, files) = found(files);
         assert_eq!(store, "{x: 3, y: 2}");
         assert_eq!(files.read("log.3").map(<[u8]>::len), Some(BLOCK), "one entry is left");
-        assert_eq!(found(files).0, store, "and again");
+        assert_eq!(found(files).0, store, "recovery is idempotent");
     }
 
     #[test]
     fn a_covered_segment_is_removed_although_a_later_one_begins_behind_a_gap() {
-        let mut files = left();
+        let mut files = sample_files();
         files.apply(&Call::Remove { file: "log.3".into() });
         files.apply(&Call::Write { file: "log.1".into(), at: 0, bytes: vec![7; 2 * BLOCK] });
         files.apply(&Call::Write { file: "log.4".into(), at: 0, bytes: Vec::new() });
@@ -135,7 +134,7 @@ mod tests {
 
     #[test]
     fn segments_that_a_checkpoint_had_removed_are_removed_again() {
-        let mut files = left();
+        let mut files = sample_files();
         files.apply(&Call::Write { file: "log.1".into(), at: 0, bytes: vec![7; 2 * BLOCK] });
         let (store, files) = found(files);
         assert_eq!((&*store, files.read("log.1")), ("{x: 3, z: 4}", None));

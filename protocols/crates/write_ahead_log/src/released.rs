@@ -1,4 +1,4 @@
-//! The parts that programs use which were written against 0.1.0.
+//! Names kept for compatibility with earlier releases.
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

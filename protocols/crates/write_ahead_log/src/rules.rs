@@ -1,4 +1,6 @@
-//! The rules on which the log rests. Each begins with its reason and the correct line; the flaws that break it follow.
+//! The rules that the protocol's correctness depends on.
+//!
+//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
 
 use sim_core::files::Call;
 use sim_core::protocol::Tag;
@@ -6,11 +8,11 @@ use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::flaw::Flaw;
-use super::format::Check;
+use super::format::Verification;
 
-/// Appending.
+/// Rules for appending.
 impl WriteAheadLog {
-    /// A new file has no name after a crash until its directory is synced, whatever was synced in the file.
+    /// Syncs the directory. Until then, a crash may lose a new file even if its contents were synced.
     #[track_caller]
     pub(super) fn sync_segment_name(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::NoDirectorySync) {
@@ -18,7 +20,8 @@ impl WriteAheadLog {
         }
     }
 
-    /// Syncs an entry. Its client gets the reply when that is over: until then, the entry is only in the cache.
+    /// Starts syncing an entry. The client gets its reply only when the sync completes, since until then the entry is
+    /// only in the page cache.
     #[track_caller]
     pub(super) fn sync_entry(&mut self, cx: &mut Context<Self>, lsn: u64) {
         cx.sync(Tag(lsn));
@@ -27,8 +30,8 @@ impl WriteAheadLog {
         }
     }
 
-    /// Writes the waiting entries again after a failed sync. The cache has dropped them as if they were on disk, and so a
-    /// second sync alone would succeed.
+    /// Rewrites the pending entries after a failed sync. The page cache has marked them clean, so a second sync alone
+    /// would succeed without writing them.
     #[track_caller]
     pub(super) fn write_again(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::SyncsAgain) {
@@ -37,9 +40,9 @@ impl WriteAheadLog {
     }
 }
 
-/// Checkpoints.
+/// Rules for checkpoints.
 impl WriteAheadLog {
-    /// The new snapshot is durable before it takes the name of the last one.
+    /// Syncs the new snapshot, which must be durable before it replaces the old one.
     #[track_caller]
     pub(super) fn sync_snapshot(&self, cx: &mut Context<Self>, file: &str) {
         if self.flaw != Some(Flaw::MarkerBeforeSnapshot) {
@@ -47,7 +50,8 @@ impl WriteAheadLog {
         }
     }
 
-    /// That name is durable before the log is cut off: a crash may bring back the old snapshot, which needs the log.
+    /// Syncs the rename before the log is truncated. Otherwise a crash could restore the old snapshot, which still
+    /// needs the log.
     #[track_caller]
     pub(super) fn sync_snapshot_name(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::TruncatesBeforeMarker) {
@@ -55,9 +59,10 @@ impl WriteAheadLog {
         }
     }
 
-    /// The snapshot covers the applied entries. Those that wait are in the log alone.
+    /// Returns the last entry that the snapshot covers. Entries that are still waiting for a sync exist only in the
+    /// log.
     pub(super) fn last_covered(&self) -> u64 {
-        if self.flaw == Some(Flaw::CoversWaiting) { self.last() } else { self.snapshot }
+        if self.flaw != Some(Flaw::CoversWaiting) { self.snapshot } else { self.last() }
     }
 
     /// The next log segment to remove: one that the snapshot covers, so that the log stays short.
@@ -66,19 +71,25 @@ impl WriteAheadLog {
     }
 }
 
-/// Recovery.
+/// Rules for recovery.
 impl WriteAheadLog {
-    /// An entry counts with its checksum: a torn one may look like another.
-    pub(super) fn check(&self) -> Check {
-        if self.flaw == Some(Flaw::NoChecksum) { Check::Nothing } else { Check::Checksum }
+    /// Returns how recovery validates entries. It must verify checksums, because a torn entry can look like a different
+    /// valid one.
+    pub(super) fn check(&self) -> Verification {
+        if self.flaw != Some(Flaw::NoChecksum) {
+            Verification::Checksum
+        } else {
+            Verification::Skipped
+        }
     }
 
-    /// Recovery applies the entries before the first missing one, and none behind it.
-    pub(super) fn applies(&self, is_behind_gap: bool) -> bool {
-        !is_behind_gap || self.flaw == Some(Flaw::GoesOnAfterGap)
+    /// Returns whether recovery applies an entry. Entries after a gap must be skipped.
+    pub(super) fn applies(&self, is_after_gap: bool) -> bool {
+        !is_after_gap || self.flaw == Some(Flaw::GoesOnAfterGap)
     }
 
-    /// Recovery removes what it did not apply: the next one would stop at the same gap, and lose the entries since.
+    /// Removes the entries that recovery did not apply. Otherwise the next recovery would stop at the same gap and lose
+    /// all newer entries.
     #[track_caller]
     pub(super) fn remove_rest(&mut self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::KeepsTheTail) {

@@ -1,14 +1,14 @@
-//! The write-ahead log as a subject of scenarios, with a key-value store.
+//! Declares the operations, properties and fault model that `write_ahead_log` scenarios can use.
 
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::prelude::*;
 
-use super::checks::CoveredFilesGo;
+use super::checks::CoveredSegmentsAreRemoved;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::{AnsweredIsKept, Config, LogStaysShort, RecoversThePast, WriteAheadLog};
 
-/// The [`Kv`] store behind a write-ahead log.
+/// A [`Kv`] store with a write-ahead log.
 #[derive(Clone, Copy, Debug)]
 pub struct LoggedKv;
 
@@ -53,6 +53,6 @@ const PROPERTIES: &[Property<LoggedKv>] = &[
     Property::invariant::<AnsweredIsKept>(),
     Property::invariant::<RecoversThePast>(),
     Property::invariant::<LogStaysShort>(),
-    Property::invariant::<CoveredFilesGo>(),
+    Property::invariant::<CoveredSegmentsAreRemoved>(),
     kv::linearizability(Kv::linearizable),
 ];

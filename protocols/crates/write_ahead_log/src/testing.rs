@@ -15,9 +15,9 @@ pub(super) struct Node {
 }
 
 impl Node {
-    /// A node that starts with these files.
+    /// Starts a node from `files`, and returns it with the effects of its recovery.
     pub(super) fn starting(checkpoint_every: u32, files: Files) -> (Self, Vec<String>) {
-        let checkpoint_every = checkpoint_every.try_into().expect("it is not zero");
+        let checkpoint_every = checkpoint_every.try_into().expect("the interval is not zero");
         let cluster = Cluster::new(vec![Config { checkpoint_every, flaw: None }]);
         let process = WriteAheadLog::new(NodeId(0), &cluster);
         let mut node = Self { process, files: files.clone() };
@@ -40,7 +40,7 @@ impl Node {
         told(&cx)
     }
 
-    /// The first request of a client.
+    /// Delivers `command` as the first request of `client`.
     pub(super) fn asked(&mut self, client: u32, command: &str) -> Vec<String> {
         let id = RequestId { client: ClientId(client), number: 1 };
         let command = parse_command(command).expect("a command");
@@ -51,7 +51,7 @@ impl Node {
         self.does(|process, cx| process.on_disk(cx, DiskDone::Synced(Tag(lsn))))
     }
 
-    pub(super) fn refused(&mut self, lsn: u64) -> Vec<String> {
+    pub(super) fn sync_fails(&mut self, lsn: u64) -> Vec<String> {
         self.does(|process, cx| process.on_disk(cx, DiskDone::Failed(Tag(lsn))))
     }
 }
