@@ -117,8 +117,12 @@ impl LogDigests {
             let before = self.digest(lsn - 1).ok_or_else(|| {
                 format!("{} appended entry {lsn}, but the previous entry was missing", step.node)
             })?;
-            self.log.truncate(usize::try_from(lsn - 1).expect("the length fits in usize"));
-            self.log.push(operation.digest(before));
+            let digest = operation.digest(before);
+            // Rewriting an entry after a failed sync leaves the later entries in place, and a crash may keep them.
+            if self.digest(lsn) != Some(digest) {
+                self.log.truncate(usize::try_from(lsn - 1).expect("the length fits in usize"));
+                self.log.push(digest);
+            }
         }
         Ok(())
     }
