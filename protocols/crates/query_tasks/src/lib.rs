@@ -25,6 +25,8 @@
 //! Messages may be lost, delayed, duplicated and reordered. With `retry: query`, a task must finish within the
 //! coordinator's timeout.
 //!
+//! Execution IDs are derived from the coordinator's clock, which must therefore keep running across restarts.
+//!
 //! # Differences from Trino
 //!
 //! * A query has a single stage. In Trino, tasks also read the outputs of other tasks, and select attempts by the same

@@ -30,6 +30,8 @@ impl Subject for QueryTasks {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // The coordinator has no disk, so it derives execution IDs from its clock.
+        .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
         .survives(Deaths::OneAfter(2))
         // With a shorter timeout or more tasks, retries overload an exchange that has a slow disk.
