@@ -33,6 +33,8 @@ impl Subject for SnapshotStore {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 2, 3, 4, 5])
         .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
+        // Conflicts are not resolved fairly: with slow disks, a transaction can keep losing them for over 2 s.
+        .answers_within(Duration::from_secs(5))
         .does_not_guarantee(&["serializable"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
