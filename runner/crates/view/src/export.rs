@@ -90,7 +90,7 @@ impl PreparedExport<'_> {
 }
 
 /// Prepares the requested exports, along with notes for the user. `run` must be given if any format [needs
-/// events](Notation::has_events). `models` are the user's custom models for `sim check`.
+/// events](ExportFormat::has_events). `models` are the user's custom models for `sim check`.
 ///
 /// # Errors
 /// Fails if a format cannot express part of the run.

@@ -1,5 +1,4 @@
-//! The results of `sim run` and `sim merge`, in the formats that were asked for: printed as they come in, or written
-//! to files.
+//! Prints or saves the results of `sim run` and `sim merge` in the requested formats.
 
 use std::cell::RefCell;
 use std::fs;

@@ -3,8 +3,7 @@
 //! The syntax is described in [Workflow commands for GitHub Actions], and the escaping in [the toolkit]. GitHub shows
 //! at most ten errors per step.
 //!
-//! [Workflow commands for GitHub Actions]: https://docs.github.com/en/actions/reference/workflow-commands-for-github-
-//! actions
+//! [Workflow commands for GitHub Actions]: https://docs.github.com/en/actions/reference/workflow-commands-for-github-actions
 //! [the toolkit]: https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts
 
 use std::path::{Path, PathBuf};

@@ -4,8 +4,7 @@
 //! element and attribute written here, and [Jenkins's], which requires fewer.
 //!
 //! [Apache Ant's]: https://github.com/windyroad/JUnit-Schema/blob/master/JUnit.xsd
-//! [Jenkins's]: https://github.com/jenkinsci/xunit-
-//! plugin/tree/master/src/main/resources/org/jenkinsci/plugins/xunit/types/model/xsd
+//! [Jenkins's]: https://github.com/jenkinsci/xunit-plugin/tree/master/src/main/resources/org/jenkinsci/plugins/xunit/types/model/xsd
 
 use anstream::adapter::strip_str;
 use sim_core::Duration;

@@ -24,7 +24,7 @@ impl FinalVerdict {
     /// The verdict of a sweep.
     pub fn of(summary: &Summary, determinism: Option<&Determinism>, interrupted: bool) -> Self {
         let mut ending = Self::of_the_runs(summary, determinism, interrupted);
-        ending.caveats.extend(summary.warnings().iter().map(|it| format!("warning: {it}")));
+        ending.caveats.extend(summary.warnings().iter().map(|text| format!("warning: {text}")));
         ending.why.extend_from_slice(&ending.caveats);
         ending
     }
