@@ -11,7 +11,7 @@ use std::fmt;
 use sim_core::{Duration, Time};
 
 use crate::histogram::Histogram;
-use crate::measure::{Measure, Reading, Sort};
+use crate::measure::{Measure, QuantityKind, Reading};
 
 /// The estimate of a quantity from the runs of a sweep.
 #[derive(Clone, Debug)]
@@ -83,7 +83,7 @@ impl Estimate {
     #[must_use]
     pub fn interval(&self) -> Option<[f64; 2]> {
         let value = self.value()?;
-        if self.measure.sort != Sort::Point {
+        if self.measure.sort != QuantityKind::Point {
             let reach = IN_95_PERCENT * self.error()?;
             return Some([value - reach, value + reach]);
         }
@@ -99,8 +99,8 @@ impl Estimate {
     pub fn deviation(&self) -> Option<f64> {
         let (law, _) = self.measure.law?;
         let error = match self.measure.sort {
-            Sort::Point => (law * (1.0 - law) / self.runs).sqrt(),
-            Sort::Share | Sort::Number | Sort::Lengths => self.error()?,
+            QuantityKind::Point => (law * (1.0 - law) / self.runs).sqrt(),
+            QuantityKind::Share | QuantityKind::Number | QuantityKind::Lengths => self.error()?,
         };
         (error > 0.0).then_some((self.value()? - law) / error)
     }
@@ -151,13 +151,13 @@ pub struct Scale {
 
 impl Scale {
     /// The unit in which a number of this size is easy to read.
-    pub fn of(sort: Sort, value: f64) -> Self {
+    pub fn of(sort: QuantityKind, value: f64) -> Self {
         let (factor, unit) = match sort {
-            Sort::Point | Sort::Share => (100.0, "%"),
-            Sort::Number => (1.0, ""),
-            Sort::Lengths if value >= 1.0 => (1.0, "s"),
-            Sort::Lengths if value >= 1e-3 => (1e3, "ms"),
-            Sort::Lengths => (1e6, "us"),
+            QuantityKind::Point | QuantityKind::Share => (100.0, "%"),
+            QuantityKind::Number => (1.0, ""),
+            QuantityKind::Lengths if value >= 1.0 => (1.0, "s"),
+            QuantityKind::Lengths if value >= 1e-3 => (1e3, "ms"),
+            QuantityKind::Lengths => (1e6, "us"),
         };
         Self { factor, unit }
     }
@@ -206,7 +206,11 @@ fn seconds(length: Duration) -> f64 {
 mod tests {
     use super::*;
 
-    fn estimate(sort: Sort, law: f64, readings: impl IntoIterator<Item = Reading>) -> Estimate {
+    fn estimate(
+        sort: QuantityKind,
+        law: f64,
+        readings: impl IntoIterator<Item = Reading>,
+    ) -> Estimate {
         let mut estimate = Estimate::new(Measure { name: "x", sort, law: Some((law, "me")) });
         readings.into_iter().for_each(|reading| estimate.add(&reading));
         estimate
@@ -222,14 +226,14 @@ mod tests {
     #[test]
     fn how_many_runs_reach_a_point_lies_within_wilsons_interval() {
         let reached = |run| Reading::Reached((run < 10).then_some(Time::from_nanos(run)));
-        let found = estimate(Sort::Point, 0.2, (0..100).map(reached));
+        let found = estimate(QuantityKind::Point, 0.2, (0..100).map(reached));
         assert_close(found.value(), 0.1);
         // Reference values for the Wilson interval: 0.0552 and 0.1744.
         assert_close(found.interval().map(|bounds| bounds[0]), 0.05523);
         assert_close(found.interval().map(|bounds| bounds[1]), 0.17437);
         assert_close(found.deviation(), -2.5);
         assert_eq!(found.lengths.count(), 10);
-        let never = estimate(Sort::Point, 0.0, (0..100).map(|_| Reading::Reached(None)));
+        let never = estimate(QuantityKind::Point, 0.0, (0..100).map(|_| Reading::Reached(None)));
         assert_eq!((never.value(), never.deviation()), (Some(0.0), None));
         assert_close(never.interval().map(|bounds| bounds[1]), 0.03699);
     }
@@ -240,13 +244,14 @@ mod tests {
             Reading::Lengths(secs.iter().map(|&secs| Duration::from_secs(secs)).collect())
         };
         // Each run has the same duration twice: four durations, but only two independent ones.
-        let found = estimate(Sort::Lengths, 1.0, [lengths(&[1, 1]), lengths(&[3, 3])]);
+        let found = estimate(QuantityKind::Lengths, 1.0, [lengths(&[1, 1]), lengths(&[3, 3])]);
         assert_close(found.value(), 2.0);
         assert_close(found.deviation(), 1.0);
-        let agreed = estimate(Sort::Number, 1.0, [Reading::Ratio(4, 2), Reading::Ratio(6, 3)]);
+        let agreed =
+            estimate(QuantityKind::Number, 1.0, [Reading::Ratio(4, 2), Reading::Ratio(6, 3)]);
         assert_eq!((agreed.interval(), agreed.deviation()), (Some([2.0, 2.0]), None));
-        let alone = estimate(Sort::Share, 1.0, [Reading::Ratio(1, 2)]);
+        let alone = estimate(QuantityKind::Share, 1.0, [Reading::Ratio(1, 2)]);
         assert_eq!((alone.value(), alone.interval()), (Some(0.5), None));
-        assert_eq!(estimate(Sort::Share, 1.0, []).value(), None);
+        assert_eq!(estimate(QuantityKind::Share, 1.0, []).value(), None);
     }
 }

@@ -275,7 +275,7 @@ fn contradicted_prediction(estimate: &Estimate) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::measure::{Measure, Reading, Sort};
+    use crate::measure::{Measure, QuantityKind, Reading};
     use crate::outcome::{Operations, Outcome, Verdict};
     use crate::property_results::groups;
     use crate::summary::Expectations;
@@ -322,8 +322,9 @@ mod tests {
 
     #[test]
     fn contradicting_a_prediction_is_inconclusive() {
-        let measures =
-            |law| vec![Measure { name: "share", sort: Sort::Point, law: Some((law, "the law")) }];
+        let measures = |law| {
+            vec![Measure { name: "share", sort: QuantityKind::Point, law: Some((law, "the law")) }]
+        };
         let says = |law, runs| {
             let reached = |seed| Outcome {
                 readings: vec![Reading::Reached((seed % 2 == 0).then_some(Time::ZERO))],
@@ -344,14 +345,15 @@ mod tests {
 
     #[test]
     fn a_value_that_the_scenario_does_not_expect_is_unmet() {
-        let measures = vec![Measure { name: "share", sort: Sort::Point, law: None }];
+        let measures = vec![Measure { name: "share", sort: QuantityKind::Point, law: None }];
         let says = |values: &str, runs: u64| {
             let expectations = Expectations {
                 measures: measures.clone(),
                 enough_seeds: 10,
                 ..Expectations::default()
             };
-            let expected = ExpectedRange::read("share", Sort::Point, values).expect("a range");
+            let expected =
+                ExpectedRange::read("share", QuantityKind::Point, values).expect("a range");
             let mut summary = Summary::new(expectations, 0..runs, 3).expecting(vec![expected]);
             for seed in 0..runs {
                 let reached = Reading::Reached((seed % 2 == 0).then_some(Time::ZERO));

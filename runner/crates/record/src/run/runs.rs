@@ -22,7 +22,7 @@ use super::caveats::{Warnings, subject};
 use super::seed_runner::SeedRunner;
 use super::spared::spare;
 use super::{panics, watch};
-use crate::measure::{Measure, Sort};
+use crate::measure::{Measure, QuantityKind};
 use crate::named_environment::NamedEnvironment;
 use crate::outcome::Outcome;
 use crate::recording::{DecisionTape, EventLogRecorder};
@@ -293,7 +293,7 @@ impl PreparedScenario {
         let measure = |&name: &&'static str| {
             let is_drawn = self.outline().swarm.is_some();
             let law = if is_drawn { None } else { self.terms.law(name, world, &cluster) };
-            Measure { name, sort: Sort::of(name, &self.facts), law }
+            Measure { name, sort: QuantityKind::of(name, &self.facts), law }
         };
         self.outline().measure.iter().map(measure).collect()
     }

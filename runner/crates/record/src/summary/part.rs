@@ -356,7 +356,7 @@ mod tests {
     use sim_core::rng::{Draw, Key};
 
     use super::*;
-    use crate::measure::{Measure, Reading, Sort};
+    use crate::measure::{Measure, QuantityKind, Reading};
     use crate::outcome::{Operations, Verdict};
     use crate::summary::Expectations;
 
@@ -431,7 +431,9 @@ mod tests {
     fn expectations() -> Expectations {
         let measure = |sort| Measure { name: "it", sort, law: None };
         Expectations {
-            measures: [Sort::Point, Sort::Share, Sort::Lengths].map(measure).into(),
+            measures: [QuantityKind::Point, QuantityKind::Share, QuantityKind::Lengths]
+                .map(measure)
+                .into(),
             schedule: vec![(1, String::new()), (2, String::new())],
             ..Expectations::default()
         }
