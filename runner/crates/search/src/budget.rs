@@ -1,4 +1,4 @@
-//! Limits of real time: that which several sweeps share, and that of a search.
+//! Wall-clock limits: a budget shared by several sweeps, and the deadline of a single search.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -6,7 +6,7 @@ use sim_core::Duration;
 
 use sim_record::run::stopwatch::Stopwatch;
 
-/// The time until which sweeps may run; without an end if none was set.
+/// An optional wall-clock time limit for one or more sweeps.
 #[derive(Clone, Copy)]
 pub struct Budget {
     clock: Stopwatch,
@@ -18,12 +18,13 @@ impl Budget {
     /// How long a sweep may exceed its budget to finish its first seed, without which it has no result.
     pub const GRACE: Duration = Duration::from_secs(5);
 
-    /// A budget that begins now.
+    /// Starts a budget of the given length. `None` means no limit.
     pub fn new(length: Option<Duration>) -> Self {
         Self { clock: Stopwatch::start(), from: Duration::ZERO, until: length }
     }
 
-    /// The share of the next sweep, if so many are left. Time that a sweep does not use goes to the later ones.
+    /// Returns the next sweep's equal share of the remaining time, given the number of sweeps left. Time that a sweep
+    /// does not use goes to the later ones.
     pub fn share(self, sweeps: usize) -> Self {
         let from = self.clock.elapsed();
         let share = |until: Duration| {
@@ -33,13 +34,13 @@ impl Budget {
         Self { from, until: self.until.map(share), ..self }
     }
 
-    /// The time left, if there is an end.
+    /// The remaining time, or `None` if there is no limit.
     pub(crate) fn left(self) -> Option<Duration> {
         let now = self.clock.elapsed().as_nanos();
         Some(Duration::from_nanos(self.until?.as_nanos().saturating_sub(now)))
     }
 
-    /// Whether the time is over.
+    /// Whether the budget has run out.
     pub fn is_over(self) -> bool {
         self.left().is_some_and(Duration::is_zero)
     }
@@ -50,7 +51,7 @@ impl Budget {
         Self { until: self.until.map(|until| until.saturating_add(grace)), ..self }.is_over()
     }
 
-    /// The part of the time that is over, in thousandths.
+    /// The fraction of the budget used so far, in thousandths.
     pub(crate) fn spent(self) -> u64 {
         let all =
             self.until.map_or(0, |until| until.as_nanos().saturating_sub(self.from.as_nanos()));
@@ -59,13 +60,14 @@ impl Budget {
     }
 }
 
-/// When a search must end: after some real time, or when the user stops it. Every thread checks it before each run.
+/// Ends a search when its time limit expires or the user interrupts it. Every thread checks the deadline before each
+/// run.
 #[derive(Clone, Copy)]
 pub(super) struct Deadline<'a> {
     clock: Stopwatch,
-    /// The real time that may be used.
+    /// The wall-clock time limit.
     time: Duration,
-    /// Set from outside to stop early.
+    /// Set by the caller to interrupt the search.
     stop: &'a AtomicBool,
 }
 
@@ -74,12 +76,12 @@ impl<'a> Deadline<'a> {
         Self { clock: Stopwatch::start(), time, stop }
     }
 
-    /// An earlier deadline, after this percentage of the time.
+    /// Returns an earlier deadline, which expires after `percent` percent of the time limit.
     pub(super) fn after_percent(self, percent: u64) -> Self {
         Self { time: Duration::from_nanos(self.time.as_nanos() / 100 * percent), ..self }
     }
 
-    /// Whether no further run may begin.
+    /// Whether the search has run out of time or been interrupted.
     pub(super) fn is_over(&self) -> bool {
         self.is_interrupted() || self.elapsed() >= self.time
     }
@@ -89,12 +91,12 @@ impl<'a> Deadline<'a> {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// The real time that is left.
+    /// The remaining wall-clock time.
     pub(super) fn left(&self) -> Duration {
         Duration::from_nanos(self.time.as_nanos().saturating_sub(self.elapsed().as_nanos()))
     }
 
-    /// The real time that was used.
+    /// The wall-clock time since the search started.
     pub(super) fn elapsed(&self) -> Duration {
         self.clock.elapsed()
     }
@@ -105,13 +107,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sweeps_share_what_earlier_ones_left() {
+    fn sweeps_share_the_remaining_time() {
         let hours = |hours: u64| Duration::from_secs(hours * 3_600);
         let budget = Budget::new(Some(hours(8)));
-        let share = budget.share(4).left().expect("it has an end");
+        let share = budget.share(4).left().expect("the budget has a limit");
         assert!(share <= hours(2) && share > hours(1), "{share}");
         assert!(budget.share(0).left() > Some(hours(7)), "the last one gets the rest");
         assert!(!budget.is_over() && Budget::new(Some(Duration::ZERO)).is_over());
-        assert!(!Budget::new(None).share(3).is_over(), "there is no end");
+        assert!(!Budget::new(None).share(3).is_over(), "an unlimited budget never runs out");
     }
 }

@@ -10,11 +10,12 @@ pub struct Parting {
     pub event: usize,
     /// The event in the first run, with the effect that differs; `None` if that run had ended.
     pub first: Option<String>,
-    /// The same for the second run.
+    /// The event in the second run, with the effect that differs; `None` if that run had ended.
     pub second: Option<String>,
 }
 
-/// Runs a seed twice; returns the first difference, if there is one, and if no signal leaves too little time.
+/// Runs a seed twice and returns the first difference. Returns `None` if the runs are identical, or if a signal
+/// interrupts them.
 pub fn parting(scenario: &dyn Prepared, seed: u64) -> Option<Parting> {
     let twice = || (scenario.fingerprints(seed), scenario.fingerprints(seed));
     let (first, second) = watch::in_time(twice)?;
@@ -52,7 +53,7 @@ pub fn parting(scenario: &dyn Prepared, seed: u64) -> Option<Parting> {
     Some(Parting { event: event + 1, first: cut(first), second: cut(second) })
 }
 
-/// The beginning of a line, and the part around the place where it differs from another.
+/// Shortens a long line to its beginning and the characters around position `place`.
 fn around(line: &str, place: usize) -> String {
     const BEGINNING: usize = 80;
     const BEFORE: usize = 40;

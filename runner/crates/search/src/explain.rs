@@ -1,17 +1,17 @@
-//! Explains why a run violated a property, as data: its causes, a change that would have prevented the violation, and
-//! the time from which on it was inevitable.
+//! Analyses why a run violated a property: what caused the violation, what change would have prevented it, and when it
+//! became inevitable.
 //!
-//! All of this comes from running the same seed with variations. It does not depend on the number of threads, unless
-//! the time runs out.
+//! The analysis reruns the same seed with variations. Its result does not depend on the number of threads, unless the
+//! time runs out.
 
+mod counterfactual;
 mod divergence;
 mod evidence;
-mod futures;
+mod failure_curve;
 mod link;
-mod moment;
 mod passing;
 mod recorded;
-mod sibling;
+mod violation_time;
 mod workers;
 
 use std::collections::BTreeSet;
@@ -29,13 +29,13 @@ use sim_record::variation::{Decision, Variation};
 use self::evidence::Evidence;
 pub use self::evidence::{Step, View};
 pub use self::link::Link;
-use self::passing::Passing;
-use self::recorded::Recorded;
-use self::workers::Workers;
+use self::passing::PassingRuns;
+use self::recorded::RecordedRun;
+use self::workers::VariationRunner;
 
-/// The run to explain, and the limits of the work.
+/// The run to explain, and the resources that the analysis may use.
 pub struct ExplainOptions<'a> {
-    /// A scenario of one run.
+    /// The scenario that reproduces the failing run.
     pub scenario: &'a dyn Prepared,
     /// The same scenario with the bug switched off, if there is a way to do that.
     pub control: Option<&'a dyn Prepared>,
@@ -43,15 +43,15 @@ pub struct ExplainOptions<'a> {
     pub seed: u64,
     /// The violated property.
     pub property: &'static str,
-    /// The result of that run.
+    /// The outcome of the failing run.
     pub outcome: Outcome,
     /// The number of threads.
     pub jobs: usize,
-    /// The real time that may be used.
+    /// The wall-clock time limit.
     pub time: Duration,
     /// Set to stop the search early.
     pub stop: &'a AtomicBool,
-    /// Where progress is shown.
+    /// The progress indicator.
     pub progress: &'a Spinner,
 }
 
@@ -64,32 +64,32 @@ pub struct Explanation {
     pub property: &'static str,
     /// The checker's description of the violation.
     pub message: String,
-    /// When the violation was seen.
+    /// When the violation was detected.
     pub seen_ns: u64,
-    /// When it happened. A property that is judged at the end of a run was violated at the earliest end with which the
-    /// run violates it too.
+    /// When the violation happened. For a property that is only checked at the end of a run, this is the earliest time
+    /// at which the run could end and still violate it.
     pub broken_ns: u64,
-    /// The steps that speak of what the violation names, in order of time.
+    /// The steps most relevant to the violation, in chronological order.
     pub evidence: Vec<Step>,
-    /// The first step that the control takes differently, if there is a control.
+    /// The first step that behaves differently with the bug switched off, if there is a control.
     pub first_difference: Option<Link>,
-    /// Its causes: a chain for each node or operation that the violation names, and one for the place where it was
-    /// seen.
+    /// The causal chains: one for each node or operation that the violation names, and one for the node at which it was
+    /// detected.
     pub chains: Vec<Chain>,
-    /// The faults that were active when it happened.
+    /// The faults that were active when the violation happened.
     pub faults: Vec<Link>,
     /// The closest run that differs in one decision and passes, or at least fails later.
     pub sibling: Option<Sibling>,
-    /// How often the run still fails when its random choices change from various times on.
+    /// How likely the violation was at different points in the run.
     pub futures: Option<Futures>,
-    /// Whether everything was tried; otherwise the time ran out, or the user stopped the search.
+    /// Whether the analysis finished without running out of time or being interrupted.
     pub is_complete: bool,
 }
 
-/// The causes of an event, the oldest first.
+/// The chain of causes that leads to an event.
 #[derive(Clone, Debug, Serialize)]
 pub struct Chain {
-    /// The subject of that event: `B`, `c1#7`, or the property.
+    /// The node (`B`), operation (`c1#7`) or property that the chain leads to.
     pub to: String,
     /// The events of the chain, oldest first.
     pub links: Vec<Link>,
@@ -102,7 +102,7 @@ pub struct Sibling {
     pub entry: Vec<(&'static str, String)>,
     /// The original decision.
     pub was: Vec<(&'static str, String)>,
-    /// The time of the decision, and its event in the run.
+    /// The time of the decision.
     pub at_ns: u64,
     pub(crate) event: usize,
     /// Whether a slightly smaller change does not prevent the violation.
@@ -116,33 +116,34 @@ pub struct Sibling {
 /// The first event in which two runs differ.
 #[derive(Clone, Debug, Serialize)]
 pub struct Parting {
-    /// In the failing run; `None` if it had ended.
+    /// The event in the failing run; `None` if that run had already ended.
     pub here: Option<Link>,
-    /// In the other run.
+    /// The event in the changed run; `None` if that run had already ended.
     pub there: Option<Link>,
 }
 
-/// How many runs fail if all random choices from a time on are drawn anew.
+/// The failure rate over time. Each point replays the run up to some time, continues it with fresh random choices, and
+/// counts the continuations that still fail.
 #[derive(Clone, Debug, Serialize)]
 pub struct Futures {
-    /// The number of runs for each time.
+    /// The number of continuations per point.
     pub of_each: u64,
-    /// A run fails if it violates the property until this time.
+    /// A continuation counts as failing if it violates the property by this time.
     pub until_ns: u64,
-    /// In order of time.
+    /// The measured points, in chronological order.
     pub points: Vec<Point>,
-    /// Where the share of failing runs rises most, if it rises.
+    /// The interval in which the failure rate rises most, if it rises significantly.
     pub lost: Option<Lost>,
 }
 
 impl Futures {
-    /// Whether all of them fail: then the scenario alone causes the violation.
+    /// Whether every continuation fails, which means that the violation does not depend on random choices.
     pub fn all_fail(&self) -> bool {
         self.points.iter().all(|point| point.failing == self.of_each)
     }
 }
 
-/// The failing runs for one time.
+/// The number of failing continuations from one point in time.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct Point {
     /// The time from which the random choices differ.
@@ -151,30 +152,30 @@ pub struct Point {
     pub failing: u64,
 }
 
-/// The events and decisions between two neighbouring points.
+/// The interval between two adjacent points in which the failure rate rises most.
 #[derive(Clone, Debug, Serialize)]
 pub struct Lost {
     /// The index of the later point.
     pub point: usize,
     /// The events between the two points.
     pub events: Vec<Link>,
-    /// The decisions between them, as entries of a schedule.
+    /// The decisions made between the two points, formatted as schedule entries.
     pub decisions: Vec<Vec<(&'static str, String)>>,
 }
 
 /// The failing run, and the data that its explanation needs.
-struct Case<'a> {
-    workers: Workers<'a>,
+struct FailingRun<'a> {
+    workers: VariationRunner<'a>,
     run: &'a Chronicle,
     /// All events that the violation may depend on.
     past: BTreeSet<EventId>,
-    /// In the order in which they were made.
+    /// The random decisions of the run, in the order in which they were made.
     decisions: Vec<Decision>,
     /// When the violation happened.
-    broken: Time,
+    violated_at: Time,
 }
 
-impl Case<'_> {
+impl FailingRun<'_> {
     /// The decisions that the violation may depend on.
     fn relevant_decisions(&self) -> impl DoubleEndedIterator<Item = &Decision> {
         let numbers: BTreeSet<u64> =
@@ -183,18 +184,18 @@ impl Case<'_> {
     }
 }
 
-/// Explains a run. `known` gets the explanation so far, and the events of the run once these are recorded. The last call
-/// has the whole explanation.
+/// Explains a run. After each stage, `publish` is called with the explanation so far and, once they have been recorded,
+/// the events of the run. The last call receives the final explanation.
 pub fn explain(
     options: &ExplainOptions<'_>,
-    mut known: impl FnMut(&Explanation, Option<&Chronicle>),
+    mut publish: impl FnMut(&Explanation, Option<&Chronicle>),
 ) {
     let ExplainOptions { scenario, seed, property, ref outcome, .. } = *options;
     let (seen, message) = match &outcome.verdict {
         Verdict::Violated(violation) => (violation.time, violation.message.clone()),
         Verdict::Passed | Verdict::Inconclusive { .. } => (outcome.ended, String::new()),
     };
-    let workers = Workers::new(options);
+    let workers = VariationRunner::new(options);
     let mut explanation = Explanation {
         seed: seed.to_string(),
         property,
@@ -209,8 +210,8 @@ pub fn explain(
         futures: None,
         is_complete: false,
     };
-    known(&explanation, None);
-    let Recorded { run, lines, has_states } = Recorded::of(&workers, outcome);
+    publish(&explanation, None);
+    let RecordedRun { run, lines, has_states } = RecordedRun::of(&workers, outcome);
     let past = run.past_of_violation();
     let evidence = Evidence::of(&run, &lines, &past);
     let difference = options.control.and_then(|control| {
@@ -222,36 +223,37 @@ pub fn explain(
         divergence::first_difference(&run, &other)
     });
     explanation.first_difference = difference.map(|id| Link::of(&run, id));
-    let steps =
-        |passing: &Passing| evidence.iter().flat_map(|it| it.steps(passing, difference)).collect();
-    let mut passing = Passing::default();
+    let steps = |passing: &PassingRuns| {
+        evidence.iter().flat_map(|it| it.steps(passing, difference)).collect()
+    };
+    let mut passing = PassingRuns::default();
     explanation.evidence = steps(&passing);
     explanation.chains = chains(&run);
     explanation.faults = faults(&run, seen);
-    known(&explanation, Some(&run));
+    publish(&explanation, Some(&run));
     if workers.deadline.is_over() {
         options.progress.over();
         return;
     }
-    let broken = moment::broken(&workers, &run, seen);
-    explanation.broken_ns = broken.as_nanos();
-    explanation.faults = faults(&run, broken);
+    let violated_at = violation_time::violated_at(&workers, &run, seen);
+    explanation.broken_ns = violated_at.as_nanos();
+    explanation.faults = faults(&run, violated_at);
     let decisions = scenario.decisions(seed, &Variation::default());
-    let case = Case { workers, run: &run, past, decisions, broken };
-    // These few runs come first, because the search for a sibling may use up the budget.
+    let case = FailingRun { workers, run: &run, past, decisions, violated_at };
+    // These few runs come first, because the search for a counterfactual may use up the budget.
     if has_states {
         passing.add_other_seeds(&case.workers);
     }
-    if let Some((sibling, lines)) = sibling::nearest(&case) {
+    if let Some((sibling, lines)) = counterfactual::nearest(&case) {
         passing.lines = sibling.breaks_ns.is_none().then_some(lines);
         explanation.sibling = Some(sibling);
     }
     explanation.evidence = steps(&passing);
-    known(&explanation, Some(&run));
-    explanation.futures = futures::draw(&case);
+    publish(&explanation, Some(&run));
+    explanation.futures = failure_curve::draw(&case);
     explanation.is_complete = has_states && !case.workers.deadline.is_over();
     options.progress.over();
-    known(&explanation, Some(&run));
+    publish(&explanation, Some(&run));
 }
 
 fn chains(run: &Chronicle) -> Vec<Chain> {
@@ -264,7 +266,7 @@ fn chains(run: &Chronicle) -> Vec<Chain> {
     chains.collect()
 }
 
-/// The faults that were active at a time.
+/// Returns the faults that were active at time `at`.
 fn faults(run: &Chronicle, at: Time) -> Vec<Link> {
     let ids = (0..run.events.len()).map(EventId);
     let there = ids.filter(|id| match &run.event(*id).what {

@@ -1,11 +1,11 @@
-//! The threads of an exhaustive search.
+//! Runs an exhaustive search on several threads.
 
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use sim_core::explore::Workers;
 
-/// A number of threads.
+/// Distributes the work of an exhaustive search over this many threads.
 pub struct Threads(pub usize);
 
 impl Workers for Threads {

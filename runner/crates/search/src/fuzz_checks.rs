@@ -1,4 +1,5 @@
-//! Checks of the loader that hold for any bytes: for the fuzz target, and for the test that mutates scenarios.
+//! Checks that the scenario loader handles arbitrary bytes. Used by the fuzz target and by the test that mutates
+//! scenarios.
 
 use std::path::Path;
 
@@ -8,19 +9,19 @@ use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::{ScenarioErrors, Source};
 
-/// The result for some bytes.
+/// How the loader handled an input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Loaded {
-    /// They are not a valid scenario, and the errors say why.
+    /// The input was rejected with well-formed errors.
     Refused,
-    /// They are a valid scenario, and its first seed ran.
+    /// The input is a valid scenario, and its first seed ran.
     Ran,
 }
 
 /// Reads bytes as a scenario. If it is valid, runs the first events of its first seed.
 ///
 /// # Errors
-/// If an error of the loader is defective, or the run panicked.
+/// Returns a description of the problem if the loader reports a malformed error, or the run panics.
 pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<Loaded, String> {
     let source = match Source::from_bytes(Path::new("x.yaml"), bytes.to_vec()) {
         Ok(source) => source,
@@ -29,7 +30,7 @@ pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<Loaded, String> {
     if let Err(errors) = catalogue.prepare(&source) {
         return refused(&errors);
     }
-    // With few events the run is short, whatever its length in the scenario.
+    // Limit the number of events, so that the run is short regardless of the scenario's duration.
     let few = [String::from("limits.events=500")];
     let prepared = source.with_overrides(&few).and_then(|source| catalogue.prepare(&source));
     let scenario = match prepared {
@@ -37,20 +38,20 @@ pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<Loaded, String> {
         Err(errors) => return refused(&errors),
     };
     match scenario.worker().run(scenario.seeds().start).verdict {
-        Verdict::Violated(broken) if broken.property == builtin::NO_PANIC => Err(broken.message),
+        Verdict::Violated(failure) if failure.property == builtin::NO_PANIC => Err(failure.message),
         _ => Ok(Loaded::Ran),
     }
 }
 
-/// Checks that all errors have a position and a remedy, and fit into 80 columns.
+/// Checks that every error has a position and a suggested fix, and fits in 80 columns.
 fn refused(errors: &ScenarioErrors) -> Result<Loaded, String> {
     if let Some(defect) = errors.defect() {
         return Err(defect);
     }
-    let said = errors.to_string();
-    match said.lines().find(|line| line.chars().count() > 80) {
+    let message = errors.to_string();
+    match message.lines().find(|line| line.chars().count() > 80) {
         Some(wide) => Err(format!("this line has more than 80 columns: {wide}")),
-        None if said.is_empty() => Err(String::from("the errors have no text")),
+        None if message.is_empty() => Err(String::from("the errors have no text")),
         None => Ok(Loaded::Refused),
     }
 }

@@ -1,4 +1,4 @@
-//! Searches, which turn many runs into one answer.
+//! Analyses that combine many runs: sweeping seeds, shrinking and explaining failures, and searching for known flaws.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 

@@ -1,5 +1,5 @@
-//! The progress of a sweep, on standard error: a bar on a terminal, and a line every ten seconds elsewhere. The thread
-//! that adds up the results draws it, at most ten times a second, so it slows no run.
+//! Reports progress on standard error: as a bar on a terminal, and otherwise as a line every ten seconds. The thread
+//! that collects results does the drawing, at most ten times a second, so runs are not slowed down.
 
 use std::io::{self, IsTerminal, Write};
 
@@ -13,9 +13,9 @@ use sim_record::summary::Summary;
 use sim_text::durations::spent;
 use sim_text::words::{grouped, many};
 
-/// A line about long work: it is redrawn on a terminal, and printed every ten seconds elsewhere.
+/// A status line for a long task. It is redrawn in place on a terminal, and otherwise printed every ten seconds.
 pub struct StatusLine {
-    /// The line on a terminal.
+    /// The progress bar, if standard error is a terminal.
     bar: Option<ProgressBar>,
     is_quiet: bool,
     clock: Stopwatch,
@@ -26,7 +26,7 @@ const BETWEEN_DRAWS: Duration = Duration::from_millis(100);
 const BETWEEN_LINES: Duration = Duration::from_secs(10);
 
 impl StatusLine {
-    /// The line of work of unknown length.
+    /// Creates a status line for a task of unknown length.
     pub fn new(is_quiet: bool) -> Self {
         Self::drawn_as(spinner, is_quiet)
     }
@@ -49,7 +49,7 @@ impl StatusLine {
         })
     }
 
-    /// Shows a text, given the elapsed time, if an update is due.
+    /// If an update is due, calls `text` with the elapsed time and shows the result.
     pub fn update(&mut self, text: impl FnOnce(Duration) -> String) {
         let Some(text) = self.due().map(text) else { return };
         match &self.bar {
@@ -79,21 +79,21 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// The progress of a number of seeds; `what` names the work, such as `run` or `run again`.
+    /// Creates the progress display for a sweep of `seeds` seeds. `what` labels the work, such as `run` or `run again`.
     pub fn new(what: impl Into<String>, seeds: u64, is_quiet: bool, budget: Budget) -> Self {
         Self { line: StatusLine::drawn_as(|| bar(seeds), is_quiet), what: what.into(), budget }
     }
 
     /// Handles an event of the sweep.
-    pub fn update(&mut self, summary: &Summary, news: &SweepEvent<'_>) {
-        match news {
+    pub fn update(&mut self, summary: &Summary, event: &SweepEvent<'_>) {
+        match event {
             SweepEvent::Counted(_) => self.seen(summary, &[]),
             SweepEvent::Waits(under_way) => self.seen(summary, under_way),
             SweepEvent::Overdue(_) => {}
         }
     }
 
-    /// Shows the progress, and the seeds that take long.
+    /// Shows the progress, including any slow seeds.
     fn seen(&mut self, summary: &Summary, under_way: &[UnderWay]) {
         let Some(now) = self.line.due() else { return };
         let all = (!summary.is_endless()).then(|| summary.seeds.end - summary.seeds.start);
@@ -140,12 +140,12 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// No task is done yet; `what` names a task, such as `search`.
+    /// Creates the progress display for `all` tasks. `what` is the noun for one task, such as `search`.
     pub fn new(what: &'static str, all: u64, is_quiet: bool) -> Self {
         Self { line: StatusLine::drawn_as(|| bar(all), is_quiet), what, all, done: 0 }
     }
 
-    /// Counts a task as done, and shows a word about it.
+    /// Counts a task as done, and shows its description.
     pub fn seen(&mut self, about: &str) {
         self.done += 1;
         if self.line.bar.is_some() || self.line.due().is_some() {
@@ -153,7 +153,7 @@ impl Tally {
         }
     }
 
-    /// Shows how far the next task is.
+    /// Shows the status of the current task.
     pub fn is_at(&mut self, what: impl FnOnce() -> String) {
         if self.line.due().is_some() {
             self.show(&what());
@@ -201,7 +201,7 @@ pub struct Spinner {
 }
 
 impl Spinner {
-    /// Starts with this text.
+    /// Creates a spinner with an initial message.
     pub fn new(is_quiet: bool, with: &'static str) -> Self {
         let bar = || spinner().with_prefix(with);
         Self { bar: (!is_quiet && is_drawable()).then(bar) }
@@ -222,7 +222,7 @@ impl Spinner {
         }
     }
 
-    /// Shows the time of a work whose runs are not counted here.
+    /// Shows only the elapsed time, for work whose runs are not counted.
     pub fn waited(&self, elapsed: Duration) {
         if let Some(bar) = &self.bar {
             bar.set_message(spent(elapsed));

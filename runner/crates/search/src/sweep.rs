@@ -31,49 +31,50 @@ pub struct Plan<'a> {
     pub seeds: Range<u64>,
     /// The number of threads.
     pub jobs: usize,
-    /// Whether to end with the first failing seed.
+    /// Whether to stop at the first failing seed.
     pub fail_fast: bool,
     /// The number of failing seeds to remember for each property.
     pub remembered: usize,
-    /// Further data to record of each run.
+    /// Additional data to record for each run.
     pub notes: Notes,
-    /// Set from outside to stop the sweep.
+    /// Set by the caller to stop the sweep.
     pub stop: &'a AtomicBool,
 }
 
-/// How much the summary of a sweep says about simulated time.
+/// Whether a sweep's summary is broken down by simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub enum Detail {
-    /// It has only the totals of whole runs.
+    /// Only totals over whole runs.
     Totals,
-    /// It also has the requests and faults of each interval, which costs a second pass over each history.
+    /// Also the requests and faults in each time interval, which costs a second pass over each history.
     OverTime,
 }
 
-/// The number of seeds that a thread takes at a time: few enough that threads end together, and enough that handing
-/// them over costs nothing.
+/// The number of seeds that a thread claims at a time: small enough that threads finish together, and large enough that
+/// the synchronisation cost is negligible.
 const BLOCK: u64 = 8;
 
-/// The number of blocks for each thread that may be running, or waiting for an earlier one.
+/// The maximum number of blocks per thread that may be running or waiting to be counted.
 const AHEAD: usize = 32;
 
-/// How long a thread keeps outcomes to itself, and how often the caller is called while nothing new is counted.
+/// The longest time for which a thread buffers outcomes, and the interval between progress events when no seed
+/// finishes.
 const TICK: Duration = Duration::from_millis(100);
 
-/// A seed that runs this long is reported.
+/// A seed that runs for this long is reported as slow.
 const LONG: Duration = Duration::from_secs(1);
 
-/// Runs every seed and adds up the outcomes; `seen` gets them in the order of the seeds.
+/// Runs every seed and summarises the outcomes. `seen` is called with each outcome in seed order.
 ///
-/// Ends early when `plan.stop` is set or `seen` breaks off. The summary then covers the seeds before the first that did
-/// not run.
+/// The sweep ends early if `plan.stop` is set or `seen` returns `Break`. The summary then covers all seeds before the
+/// first one that did not run.
 pub fn sweep(
     scenario: &dyn Prepared,
     plan: &Plan<'_>,
     mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
 ) -> Summary {
-    watched(scenario, plan, Detail::Totals, |summary, news| match news {
+    watched(scenario, plan, Detail::Totals, |summary, event| match event {
         SweepEvent::Counted(outcome) => seen(summary, outcome),
         SweepEvent::Waits(_) | SweepEvent::Overdue(_) => ControlFlow::Continue(()),
     })
@@ -82,9 +83,9 @@ pub fn sweep(
 /// An event of a sweep.
 #[doc(hidden)]
 pub enum SweepEvent<'a> {
-    /// A seed was counted.
+    /// A seed's outcome was added to the summary.
     Counted(&'a Outcome),
-    /// No seed was counted for a while; these are running.
+    /// No seed has been counted for a while, and these seeds are still running.
     Waits(&'a [UnderWay]),
     /// The sweep was interrupted some seconds ago, and these seeds are still running. If the caller returns, the sweep
     /// waits for them.
@@ -96,14 +97,14 @@ pub enum SweepEvent<'a> {
 #[doc(hidden)]
 pub struct UnderWay {
     pub(crate) seed: u64,
-    /// Its real time so far.
+    /// The wall-clock time since the run started.
     pub(crate) elapsed: Duration,
-    /// The simulated time that it has reached, and its number of events.
+    /// The simulated time that the run has reached.
     pub(crate) at: Time,
     pub(crate) events: u64,
 }
 
-/// The seeds that have been running for long, in words: `seed 3, 24s elapsed (1.2s simulated, 3,120,000 events)`. Empty if
+/// Describes the slow seeds, as in `seed 3, 24s elapsed (1.2s simulated, 3,120,000 events)`. Returns an empty string if
 /// there are none.
 #[doc(hidden)]
 pub fn taking_long(under_way: &[UnderWay]) -> String {
@@ -128,7 +129,7 @@ pub fn taking_long(under_way: &[UnderWay]) -> String {
     }
 }
 
-/// Runs a [`sweep`] for a caller that also wants to know which seeds it waits for.
+/// Like [`sweep`], but also reports which seeds are still running.
 #[doc(hidden)]
 pub fn watched(
     scenario: &dyn Prepared,
@@ -136,11 +137,11 @@ pub fn watched(
     detail: Detail,
     on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
-    add_up(scenario, &Work::new(plan, detail, false), on_event)
+    collect_outcomes(scenario, &SharedState::new(plan, detail, false), on_event)
 }
 
-/// Runs a sweep until its budget is over, and then stops the seeds that are still running. The first seed has
-/// [`Budget::GRACE`] longer. The summary is that of a sweep of the seeds before the first that did not finish.
+/// Runs a sweep until its budget runs out, and then stops the seeds that are still running. The first seed gets an
+/// extra [`Budget::GRACE`]. The summary covers all seeds before the first one that did not finish.
 #[doc(hidden)]
 pub fn within(
     budget: Budget,
@@ -149,11 +150,11 @@ pub fn within(
     detail: Detail,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
 ) -> (Summary, Unfinished) {
-    let work = Work::new(plan, detail, budget.left().is_some());
-    let mut summary = add_up(scenario, &work, |summary, news| {
-        on_event(summary, news);
+    let work = SharedState::new(plan, detail, budget.left().is_some());
+    let mut summary = collect_outcomes(scenario, &work, |summary, event| {
+        on_event(summary, event);
         if budget.ends_after(summary.ran) {
-            // The threads end, and the seeds that they have finished are still counted.
+            // Stop the threads, but keep counting the seeds that they have already finished.
             work.is_out_of_time.store(true, Ordering::Relaxed);
         }
         ControlFlow::Continue(())
@@ -167,10 +168,10 @@ pub fn within(
     (summary, unfinished)
 }
 
-/// Starts the threads, and adds up their outcomes in the order of the seeds.
-fn add_up(
+/// Starts the threads, and adds their outcomes to the summary in seed order.
+fn collect_outcomes(
     scenario: &dyn Prepared,
-    work: &Work<'_>,
+    work: &SharedState<'_>,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
     let plan = work.plan;
@@ -239,19 +240,19 @@ fn add_up(
 }
 
 /// The data that the threads of a sweep share.
-struct Work<'a> {
+struct SharedState<'a> {
     plan: &'a Plan<'a>,
     detail: Detail,
     clock: Stopwatch,
     /// The seed that each thread runs.
-    running: Vec<Running>,
+    running: Vec<ThreadStatus>,
     /// The next block that no thread has taken.
     next: AtomicU64,
     /// The number of blocks.
     blocks: u64,
     /// Whether the threads must end.
     over: AtomicBool,
-    /// Whether the sweep has a budget, and whether that is over, so that running seeds must stop too.
+    /// Whether the sweep has a budget. If it does, `is_out_of_time` also stops the seeds that are running.
     has_budget: bool,
     is_out_of_time: Arc<AtomicBool>,
     unfinished: Mutex<Unfinished>,
@@ -260,46 +261,46 @@ struct Work<'a> {
     moved: Condvar,
 }
 
-/// The seed that a thread runs, and its start, in nanoseconds of the sweep's clock.
-struct Running {
-    /// [`NONE`](Self::NONE) between two seeds.
+/// The seed that a thread is running, and when it started, in nanoseconds since the start of the sweep.
+struct ThreadStatus {
+    /// The current seed, or [`NONE`](Self::NONE) between runs.
     seed: AtomicU64,
     since: AtomicU64,
-    position: Arc<Reached>,
+    position: Arc<AtomicPosition>,
 }
 
-/// The position of a run, as its thread last saw it.
+/// The latest simulated time and event count that a thread has reported for its run.
 #[derive(Default)]
-struct Reached {
+struct AtomicPosition {
     nanos: AtomicU64,
     events: AtomicU64,
 }
 
-impl Reached {
+impl AtomicPosition {
     fn store(&self, Position { now, events, .. }: Position) {
         self.nanos.store(now.as_nanos(), Ordering::Relaxed);
         self.events.store(events, Ordering::Relaxed);
     }
 }
 
-impl Running {
-    /// No seed has this number: a half-open range cannot contain it.
+impl ThreadStatus {
+    /// Marks an idle thread. No seed has this value, because a half-open range cannot contain it.
     const NONE: u64 = u64::MAX;
 }
 
 /// The outcomes of a block, or of a part of it.
-struct Done {
-    /// The position of its first seed in the sweep.
+struct OutcomeBatch {
+    /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
     outcomes: Vec<(Outcome, Option<RunOverTime>)>,
-    /// Whether all its seeds ran.
+    /// False if the sweep was stopped during this batch.
     complete: bool,
 }
 
-impl<'a> Work<'a> {
+impl<'a> SharedState<'a> {
     fn new(plan: &'a Plan<'a>, detail: Detail, has_budget: bool) -> Self {
-        let idle = |_| Running {
-            seed: AtomicU64::new(Running::NONE),
+        let idle = |_| ThreadStatus {
+            seed: AtomicU64::new(ThreadStatus::NONE),
             since: AtomicU64::new(0),
             position: Arc::default(),
         };
@@ -319,9 +320,14 @@ impl<'a> Work<'a> {
         }
     }
 
-    /// The work of a thread: runs blocks until none is left.
-    fn run_blocks(&self, scenario: &dyn Prepared, running: &Running, send: &mpsc::Sender<Done>) {
-        // If this thread panics, the sweep never gets its blocks: the flag then ends the other threads.
+    /// The main loop of a thread, which runs blocks of seeds until none are left.
+    fn run_blocks(
+        &self,
+        scenario: &dyn Prepared,
+        running: &ThreadStatus,
+        send: &mpsc::Sender<OutcomeBatch>,
+    ) {
+        // If this thread panics, its blocks never arrive, so the guard stops the other threads.
         let stops_others = SetOnDrop(&self.over);
         let mut worker = scenario.worker_noting(self.plan.notes);
         let mut pace = Pace::SLOWEST;
@@ -340,9 +346,9 @@ impl<'a> Work<'a> {
                 running.since.store(now.as_nanos(), Ordering::Relaxed);
                 running.seed.store(seed, Ordering::Relaxed);
                 let outcome = self.run_seed(&mut *worker, seed, &mut pace);
-                running.seed.store(Running::NONE, Ordering::Relaxed);
+                running.seed.store(ThreadStatus::NONE, Ordering::Relaxed);
                 let Some(outcome) = outcome else {
-                    let _ = send.send(Done { first, outcomes, complete: false });
+                    let _ = send.send(OutcomeBatch { first, outcomes, complete: false });
                     break 'blocks;
                 };
                 let over_time = match self.detail {
@@ -350,12 +356,12 @@ impl<'a> Work<'a> {
                     Detail::OverTime => worker.over_time(),
                 };
                 outcomes.push((outcome, over_time));
-                // Outcomes of long runs do not wait for the rest of the block.
+                // Send the outcomes of slow runs without waiting for the rest of the block.
                 now = self.clock.elapsed();
                 if seed + 1 == end || now >= sent.saturating_add(TICK) {
                     let count = outcomes.len() as u64;
                     let outcomes = std::mem::take(&mut outcomes);
-                    if send.send(Done { first, outcomes, complete: true }).is_err() {
+                    if send.send(OutcomeBatch { first, outcomes, complete: true }).is_err() {
                         break 'blocks;
                     }
                     (first, sent) = (first + count, now);
@@ -367,7 +373,7 @@ impl<'a> Work<'a> {
 
     /// Runs a seed; `None` if the sweep has ended, or the budget stops the seed.
     fn run_seed(&self, worker: &mut dyn Worker, seed: u64, pace: &mut Pace) -> Option<Outcome> {
-        if !self.goes_on() {
+        if !self.should_continue() {
             return None;
         }
         if !self.has_budget {
@@ -388,21 +394,21 @@ impl<'a> Work<'a> {
         outcome
     }
 
-    fn goes_on(&self) -> bool {
+    fn should_continue(&self) -> bool {
         let ends = [self.plan.stop, &self.over, &self.is_out_of_time];
         !ends.iter().any(|flag| flag.load(Ordering::Relaxed))
     }
 
-    /// The running seeds, the longest first.
+    /// Returns the seeds that are running, longest-running first.
     fn under_way(&self) -> Vec<UnderWay> {
         let now = self.clock.elapsed().as_nanos();
-        let under_way = |running: &Running| {
+        let under_way = |running: &ThreadStatus| {
             let since = running.since.load(Ordering::Relaxed);
             let seed = running.seed.load(Ordering::Relaxed);
             let elapsed = Duration::from_nanos(now.saturating_sub(since));
             let at = Time::from_nanos(running.position.nanos.load(Ordering::Relaxed));
             let events = running.position.events.load(Ordering::Relaxed);
-            (seed != Running::NONE).then_some(UnderWay { seed, elapsed, at, events })
+            (seed != ThreadStatus::NONE).then_some(UnderWay { seed, elapsed, at, events })
         };
         let mut seeds: Vec<UnderWay> = self.running.iter().filter_map(under_way).collect();
         seeds.sort_by_key(|it| (std::cmp::Reverse(it.elapsed), it.seed));
@@ -414,11 +420,11 @@ impl<'a> Work<'a> {
         from..from.saturating_add(BLOCK).min(self.plan.seeds.end)
     }
 
-    /// Makes a thread wait that is far ahead, because outcomes that wait for an earlier one take memory.
+    /// Blocks a thread that is far ahead of the slowest one, to limit the memory used by out-of-order outcomes.
     fn wait_for_the_slowest(&self, block: u64) {
         let ahead = (self.plan.jobs * AHEAD) as u64;
         let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
-        while block >= *counted / BLOCK + ahead && self.goes_on() {
+        while block >= *counted / BLOCK + ahead && self.should_continue() {
             // Setting a flag does not wake this thread, so it checks the flags regularly.
             let woken = self.moved.wait_timeout(counted, real(Duration::from_millis(50)));
             counted = woken.unwrap_or_else(PoisonError::into_inner).0;
@@ -435,7 +441,7 @@ impl<'a> Work<'a> {
     }
 }
 
-/// Sets a flag when it is dropped, also by a panic.
+/// Sets a flag when dropped, including during a panic.
 struct SetOnDrop<'a>(&'a AtomicBool);
 
 impl Drop for SetOnDrop<'_> {

@@ -1,14 +1,14 @@
-//! Numbered tasks on several threads, with results that do not depend on which thread ends first.
+//! Runs numbered tasks in parallel, with results that do not depend on thread scheduling.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-/// Does the tasks `0..count` on at most `jobs` threads, and returns their results in this order, up to the first one that
-/// `is_enough`.
+/// Runs the tasks `0..count` on at most `jobs` threads, and returns their results in order, up to the first one that
+/// satisfies `is_enough`.
 ///
-/// `worker` is called once on each thread, and returns the function that does a task there. If that returns `None`, its
-/// thread takes no further task; a task that was not done has `None` as its result.
+/// `worker` is called once per thread to create the function that runs a task. If that function returns `None`, its
+/// thread stops. The result of a task that did not run is `None`.
 pub(super) fn in_parallel<R: Send, W: FnMut(usize) -> Option<R>>(
     jobs: usize,
     count: usize,

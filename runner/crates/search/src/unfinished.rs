@@ -1,4 +1,4 @@
-//! What a sweep left out because its budget was over.
+//! Tracks the seeds that a sweep could not count because its budget ran out.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,7 @@ impl Unfinished {
         self
     }
 
-    /// The seeds that were stopped, in words: `seeds 3 and 8`.
+    /// Describes the seeds that were stopped, as in `seeds 3 and 8`.
     pub fn stopped(&self) -> Option<String> {
         const NAMED: usize = 8;
         let mut seeds: Vec<String> = self.stopped.iter().take(NAMED).map(u64::to_string).collect();

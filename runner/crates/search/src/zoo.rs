@@ -1,5 +1,5 @@
-//! The zoo searches for each known flaw several times, from different seeds, and runs the correct version on the same
-//! seeds. So it measures how much a passing sweep is worth.
+//! `sim zoo` searches for each known flaw several times from different seeds, and runs the correct protocol on the same
+//! seeds. This measures how reliably a sweep finds bugs.
 //!
 //! A search runs on one thread and does not depend on any other, so the results do not depend on the number of threads.
 
@@ -28,19 +28,19 @@ pub use strategy::Strategy;
 
 /// The number of searches, and their limits.
 pub struct ZooOptions<'a> {
-    /// The searches for each flaw with its own scenario.
+    /// The number of searches per flaw that use the flaw's own scenario.
     pub searches: u64,
-    /// The searches for each flaw with a swarm, by each strategy.
+    /// The number of swarm searches per flaw and strategy.
     pub swarm_searches: u64,
-    /// The most seeds of a search with the flaw's own scenario.
+    /// The maximum number of seeds per search with the flaw's own scenario.
     pub most: u64,
-    /// The most seeds of a search with a swarm.
+    /// The maximum number of seeds per swarm search.
     pub swarm_most: u64,
     /// The number of threads.
     pub jobs: usize,
-    /// Set from outside to stop early.
+    /// Set by the caller to stop early.
     pub stop: &'a AtomicBool,
-    /// Whether to show no progress.
+    /// Whether to hide progress.
     pub is_quiet: bool,
 }
 
@@ -49,7 +49,7 @@ pub struct Target {
     pub(crate) flaw: &'static Flaw,
     flawed: Box<dyn Prepared>,
     correct: Box<dyn Prepared>,
-    /// Its swarm, for each strategy; empty if no swarm has what the flaw needs.
+    /// The flaw's swarm scenario for each strategy. Empty if no swarm can trigger the flaw.
     swarms: Vec<(Strategy, Box<dyn Prepared>)>,
 }
 
@@ -57,13 +57,13 @@ pub struct Target {
 pub struct FlawResult {
     /// The flaw that was searched for.
     pub flaw: &'static Flaw,
-    /// The searches with its own scenario.
+    /// The searches that used the flaw's own scenario.
     pub hunts: Vec<Search>,
-    /// The searches with its swarm, if it has one and they were requested.
+    /// The searches that used the flaw's swarm, if it has one and they were requested.
     pub swarms: Vec<(Strategy, Search)>,
 }
 
-/// The flaws of these names or of these protocols, or all flaws, each with its scenarios.
+/// Selects flaws by flaw name or protocol name, and compiles their scenarios. An empty `names` selects all flaws.
 pub fn targets(
     catalogue: &Catalogue,
     names: &[String],
@@ -118,11 +118,11 @@ impl Target {
             correct: prepare(&hunted_in, &[]).with_context(about)?,
             swarms: swarms.collect::<anyhow::Result<_>>()?,
         };
-        let judged = target.flawed.expectations();
-        let is_judged = judged.always.contains(&flaw.breaks)
-            || judged.eventually.iter().any(|(goal, _)| *goal == flaw.breaks)
+        let expectations = target.flawed.expectations();
+        let is_checked = expectations.always.contains(&flaw.breaks)
+            || expectations.eventually.iter().any(|(goal, _)| *goal == flaw.breaks)
             || sim_core::check::builtin::NO_PANIC == flaw.breaks;
-        if !is_judged {
+        if !is_checked {
             bail!(
                 "the flaw {} violates {}, which {} does not check",
                 flaw.name,
@@ -179,7 +179,7 @@ impl<'a> Hunt<'a> {
         in_parallel(self.options.jobs, self.tasks.len(), || search, |()| false);
     }
 
-    /// The results so far, in the order of the flaws; without those for which no search has ended.
+    /// Returns the results so far in flaw order, omitting flaws for which no search has finished.
     pub fn results(&self) -> Vec<FlawResult> {
         locked(&self.progress).over();
         let mut done = locked(&self.done).clone();
@@ -202,7 +202,7 @@ fn locked<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Target {
-    /// One search, on seeds of its own. `None` if it was stopped.
+    /// Runs the `nth` search, which has its own range of seeds. Returns `None` if it was interrupted.
     fn search(
         &self,
         strategy: Option<Strategy>,
@@ -214,40 +214,40 @@ impl Target {
             Some((_, swarm)) => (swarm, None, options.swarm_most),
             None => (&self.flawed, Some(&*self.correct), options.most),
         };
-        let from = nth * APART;
+        let from = nth * SEED_STRIDE;
         search::search(&**flawed, correct, self.flaw.trigger, from..from + most, options.stop)
     }
 }
 
 /// The distance between the first seeds of two searches.
-const APART: u64 = 1_000_000;
+const SEED_STRIDE: u64 = 1_000_000;
 
 impl FlawResult {
     fn nothing(target: &Target) -> Self {
         Self { flaw: target.flaw, hunts: Vec::new(), swarms: Vec::new() }
     }
 
-    /// The violations that its own scenario found.
+    /// The violations found with the flaw's own scenario.
     pub fn finds(&self) -> impl Iterator<Item = &Found> {
         self.hunts.iter().filter_map(|search| search.found.as_ref())
     }
 
     /// The number of searches whose first violation is the property that the flaw names.
     pub fn as_named(&self) -> usize {
-        // An early warning ends a run before the flaw can do its harm.
+        // An early warning counts too, because it ends the run before the named property can be violated.
         let is_named =
             |property| property == self.flaw.breaks || EARLY_WARNINGS.contains(&property);
         self.finds().filter(|found| is_named(found.property)).count()
     }
 
-    /// The number of seeds on which the correct version reached the line that the flaw breaks, and the number of all
+    /// Returns the number of seeds on which the correct protocol reached the flaw's trigger, and the total number of
     /// seeds.
     pub fn triggered(&self) -> (u64, u64) {
         let sum = |of: fn(&Search) -> u64| self.hunts.iter().map(of).sum();
         (sum(|search| search.triggered), sum(|search| search.seeds))
     }
 
-    /// Every result that is not as expected.
+    /// Describes every unexpected result.
     pub fn wrong(&self) -> Vec<String> {
         let Flaw { name, breaks, or_breaks, trigger, scenario, .. } = self.flaw;
         let mut wrong = Vec::new();
@@ -317,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_is_not_as_it_should_be_is_said() {
+    fn every_unexpected_result_is_reported() {
         assert_eq!(wrong(vec![found("named", 1), found("also", 1)]), "");
         let none = "f never violated named first (searches that found it: 1)";
         assert_eq!(wrong(vec![found("also", 1)]), none);

@@ -7,11 +7,12 @@ use std::collections::BTreeSet;
 
 use sim_record::chronicle::{Chronicle, Effect, Event, EventId, Part, What};
 
-use super::evidence::handled;
+use super::evidence::step_start;
 
 /// The first step of `run` whose effects or state differ from those of `control`.
 pub(super) fn first_difference(run: &Chronicle, control: &Chronicle) -> Option<EventId> {
-    // The parts of the state that differ from the start hold the configuration, and so the switch itself.
+    // State fields that already differ at startup hold the configuration, including the bug's switch, so they are
+    // ignored.
     let mut configuration = BTreeSet::new();
     let violation = run.violation?;
     for id in (0..violation.0).map(EventId) {
@@ -21,8 +22,8 @@ pub(super) fn first_difference(run: &Chronicle, control: &Chronicle) -> Option<E
                 && control.headline(id) == run.headline(id)
         };
         let Some(other) = other.filter(is_same_input) else {
-            // No earlier step showed the difference that led to this one.
-            return Some(handled(run, id));
+            // The inputs differ although no earlier step differed visibly, so this is the best candidate.
+            return Some(step_start(run, id));
         };
         let mut differing = differing_parts(&event.changed, &other.changed);
         if matches!(event.what, What::Start { found: None }) {
@@ -31,13 +32,13 @@ pub(super) fn first_difference(run: &Chronicle, control: &Chronicle) -> Option<E
         if differing.any(|path| !configuration.contains(path))
             || effects(run, id) != effects(control, id)
         {
-            return Some(handled(run, id));
+            return Some(step_start(run, id));
         }
     }
     // The state was wrong from the start, and only an invariant shows it.
     let violated = run.event(violation);
     let step = violated.cause.or(violated.before).filter(|_| control.violation.is_none())?;
-    Some(handled(run, step))
+    Some(step_start(run, step))
 }
 
 /// The paths of the changes that only one of two steps makes.
@@ -46,7 +47,7 @@ fn differing_parts<'a>(one: &'a [Part], other: &'a [Part]) -> impl Iterator<Item
         parts.iter().map(|part| (&*part.path, part.is.as_deref())).collect()
     };
     let differing: Vec<_> = set(one).symmetric_difference(&set(other)).copied().collect();
-    // State that is created later may have a copy of the switch.
+    // State that is created after startup may also hold a copy of the `flaw` setting.
     let is_switch = |text: &str| text.contains("flaw");
     let others = move |(path, value): &(&str, Option<&str>)| {
         !is_switch(path) && !value.is_some_and(is_switch)
@@ -54,7 +55,7 @@ fn differing_parts<'a>(one: &'a [Part], other: &'a [Part]) -> impl Iterator<Item
     differing.into_iter().filter(others).map(|(path, _)| path)
 }
 
-/// The effects of an event, without the fates of its messages, which depend on later events.
+/// Formats the effects of an event. Whether its messages arrive is left out, because that depends on later events.
 fn effects(run: &Chronicle, id: EventId) -> Vec<String> {
     let in_words = |effect: &Effect| match effect {
         Effect::Sent(message) => {

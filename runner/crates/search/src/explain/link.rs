@@ -5,21 +5,21 @@ use sim_core::{Duration, Time};
 
 use sim_record::chronicle::{Chronicle, EventId, What};
 
-/// An event of the run.
+/// A summary of one event, for display in an explanation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Link {
-    /// Its index in the chronicle.
+    /// The index of the event in the recorded run.
     pub(crate) event: usize,
     pub(crate) time_ns: u64,
     /// The node or client at which the event happened.
     pub who: String,
     /// A one-line description of the event.
     pub what: String,
-    /// The role that its node took in it.
+    /// The node's new role, if the event changed it.
     pub becomes: Option<&'static str>,
-    /// How long the message took that arrived in it.
+    /// The latency of the message that arrived in this event.
     pub travelled_ns: Option<u64>,
-    /// Its messages that did not arrive, where a missing answer is explained.
+    /// The messages sent in this event that never arrived. Only filled in when explaining a missing reply.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<String>,
 }
@@ -38,7 +38,7 @@ impl Link {
         }
     }
 
-    /// The same with the messages that did not arrive.
+    /// Summarises an event, including the messages that it sent but that never arrived.
     pub(super) fn with_undelivered(run: &Chronicle, id: EventId) -> Self {
         Self { undelivered: run.undelivered(id), ..Self::of(run, id) }
     }
@@ -49,7 +49,7 @@ impl Link {
     }
 }
 
-/// How long the message took that arrived in an event.
+/// Returns the latency of the message that arrived in an event.
 fn travelled(run: &Chronicle, id: EventId) -> Option<Duration> {
     let What::Received(message) = run.event(id).what else { return None };
     let sent = run.event(run.message(message).sent);

@@ -1,35 +1,35 @@
-//! What the runs that pass have in common with the failing one. Whatever they lack is suspect.
+//! Collects the behaviour of passing runs. Behaviour that occurs only in the failing run is suspect.
 
 use std::collections::BTreeSet;
 
 use super::evidence::shapes;
-use super::workers::Workers;
+use super::workers::VariationRunner;
 use sim_record::chronicle::lines::{self, Line};
 use sim_record::outcome::Verdict;
 use sim_record::variation::Variation;
 
-/// The number of other seeds that are tried, and the most of them whose runs are recorded.
+/// The number of other seeds to try, and the maximum number of passing ones to record.
 const SEEDS: u64 = 16;
-const MOST_RECORDED: usize = 4;
+const MAX_RECORDED: usize = 4;
 
-/// What is known about runs that pass.
+/// The source lines and step shapes seen in passing runs.
 #[derive(Default)]
-pub(super) struct Passing {
-    /// The lines of code of the most similar one.
+pub(super) struct PassingRuns {
+    /// The source lines executed by the most similar passing run.
     pub(super) lines: Option<BTreeSet<Line>>,
     /// The shapes of the steps in the runs of other seeds.
     shapes: BTreeSet<String>,
 }
 
-impl Passing {
+impl PassingRuns {
     /// Records other seeds of the scenario that pass, if there are any. A shape includes the changes of the state, so
     /// the failing run must have been recorded with its states too.
-    pub(super) fn add_other_seeds(&mut self, workers: &Workers<'_>) {
+    pub(super) fn add_other_seeds(&mut self, workers: &VariationRunner<'_>) {
         let mut worker = workers.scenario.worker();
         let seeds = (1..=SEEDS).map(|offset| workers.seed.wrapping_add(offset));
         let seeds = seeds.take_while(|_| !workers.deadline.is_over());
         let passing = seeds.filter(|seed| matches!(worker.run(*seed).verdict, Verdict::Passed));
-        for seed in passing.take(MOST_RECORDED) {
+        for seed in passing.take(MAX_RECORDED) {
             let (run, _) = workers.scenario.chronicle_with_lines(seed, &Variation::default(), true);
             self.shapes.extend(shapes(&run).into_values());
         }

@@ -4,25 +4,26 @@ use std::ops::ControlFlow;
 
 use sim_core::Duration;
 
-use super::workers::Workers;
+use super::workers::VariationRunner;
 use sim_record::chronicle::{Chronicle, Lines};
 use sim_record::outcome::Outcome;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, Position};
 use sim_record::variation::Variation;
 
-/// The failing run, and the lines of code that it took.
-pub(super) struct Recorded {
+/// The events of the failing run, and the source lines that it executed.
+pub(super) struct RecordedRun {
     pub(super) run: Chronicle,
     pub(super) lines: Lines,
     /// Whether there was time to record the states of processes.
     pub(super) has_states: bool,
 }
 
-impl Recorded {
-    /// The states may take a hundred times as long as the rest, so they get half of the time at most. The run without
-    /// them is recorded in any case: no explanation can do with less.
-    pub(super) fn of(workers: &Workers<'_>, outcome: &Outcome) -> Self {
+impl RecordedRun {
+    /// Records the run with node states if that takes at most half of the remaining time, and otherwise without them.
+    /// States can make recording a hundred times slower. The events are recorded regardless of the budget, because
+    /// every explanation needs them.
+    pub(super) fn of(workers: &VariationRunner<'_>, outcome: &Outcome) -> Self {
         workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
             let as_it_is = Variation::default();
@@ -41,8 +42,9 @@ impl Recorded {
     }
 }
 
-/// Whether all events would take longer than allowed, at the pace of the first ones. States grow, so the pace does not
-/// improve. It is judged only after a tenth of the allowed time, which a short stall of the machine does not fill.
+/// Whether recording all events would take longer than `allowed` at the rate seen so far. States only grow, so the rate
+/// will not improve. No estimate is made in the first tenth of the time, so that a brief stall of the machine does not
+/// distort it.
 fn is_too_slow(spent: Duration, allowed: Duration, events: u64, all: u64) -> bool {
     let (spent, allowed) = (u128::from(spent.as_nanos()), u128::from(allowed.as_nanos()));
     spent >= allowed / 10 && spent * u128::from(all) >= allowed * u128::from(events)
@@ -53,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn states_are_given_up_as_soon_as_their_pace_shows() {
+    fn recording_states_stops_once_it_is_clearly_too_slow() {
         let after = |seconds, events| {
             is_too_slow(Duration::from_secs(seconds), Duration::from_secs(30), events, 100_000)
         };

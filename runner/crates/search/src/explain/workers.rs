@@ -12,8 +12,8 @@ use sim_record::outcome::Verdict;
 use sim_record::run::prepared::{Prepared, Worker};
 use sim_record::variation::Variation;
 
-/// Runs the seed again and again.
-pub(super) struct Workers<'a> {
+/// Reruns the failing seed with variations.
+pub(super) struct VariationRunner<'a> {
     pub(super) scenario: &'a dyn Prepared,
     pub(super) seed: u64,
     /// The property that the seed violates.
@@ -28,15 +28,15 @@ pub(super) struct Workers<'a> {
 /// The result of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum RunResult {
-    /// It passed.
+    /// The run passed.
     Passed,
-    /// It violated the same property, at this time.
-    Broke(Time),
-    /// It violated another property, or was inconclusive.
+    /// The run violated the same property, at this time.
+    Violated(Time),
+    /// The run violated another property, or was inconclusive.
     Other,
 }
 
-impl<'a> Workers<'a> {
+impl<'a> VariationRunner<'a> {
     pub(super) fn new(options: &ExplainOptions<'a>) -> Self {
         let ExplainOptions { scenario, seed, property, jobs, progress, .. } = *options;
         let deadline = Deadline::new(options.time, options.stop);
@@ -48,8 +48,8 @@ impl<'a> Workers<'a> {
         (!self.deadline.is_over()).then(|| self.run(&mut *self.scenario.worker(), variation))
     }
 
-    /// Runs variations in parallel, and returns the results in order, up to the first that is enough. If the time runs
-    /// out, it returns the results before the first variation that did not run.
+    /// Runs variations in parallel and returns their results in order, up to the first that satisfies `is_enough`. If
+    /// the time runs out, the results end before the first variation that did not run.
     pub(super) fn attempt_all(
         &self,
         variations: &[Variation],
@@ -61,8 +61,8 @@ impl<'a> Workers<'a> {
                 (!self.deadline.is_over()).then(|| self.run(&mut *worker, &variations[number]))
             }
         };
-        let results = in_parallel(self.jobs, variations.len(), worker, |how| is_enough(*how));
-        results.into_iter().map_while(|how| how).collect()
+        let results = in_parallel(self.jobs, variations.len(), worker, |result| is_enough(*result));
+        results.into_iter().map_while(|result| result).collect()
     }
 
     fn run(&self, worker: &mut dyn Worker, variation: &Variation) -> RunResult {
@@ -71,7 +71,7 @@ impl<'a> Workers<'a> {
         self.progress.tried(runs, self.deadline.elapsed());
         match &outcome.verdict {
             Verdict::Passed => RunResult::Passed,
-            Verdict::Violated(it) if it.property == self.property => RunResult::Broke(it.time),
+            Verdict::Violated(it) if it.property == self.property => RunResult::Violated(it.time),
             Verdict::Violated(_) | Verdict::Inconclusive { .. } => RunResult::Other,
         }
     }

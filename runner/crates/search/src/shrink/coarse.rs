@@ -21,8 +21,8 @@ type Grouping = fn(&Node) -> Option<&str>;
 pub(super) fn remove_most(search: &mut Search<'_>) -> bool {
     const FEW_REQUESTS: u64 = 6;
     /// Where the large cuts work at all, they take fewer runs than this.
-    const MOST_RUNS: u64 = 100;
-    search.budget.limit_pass(Some(MOST_RUNS));
+    const MAX_RUNS: u64 = 100;
+    search.budget.limit_pass(Some(MAX_RUNS));
     cut(search);
     search.budget.limit_pass(None);
     search.outcome.operations.count() <= FEW_REQUESTS
@@ -33,14 +33,14 @@ fn cut(search: &mut Search<'_>) {
     requests::drop_workload(search);
     let without_faults = search.best.without_faults();
     if without_faults.text() != search.best.text() {
-        search.takes(without_faults);
+        search.try_candidate(without_faults);
     }
     drop_request_groups(search);
     loop {
         let mut changed = lists::drop_ranges(search, "script");
         changed |= times::trim_end(search);
         changed |= lists::drop_ranges(search, "faults");
-        changed |= nodes::drop_nodes(search, nodes::Removal::Singly);
+        changed |= nodes::drop_nodes(search, nodes::RemovalMode::Singly);
         if !changed || search.is_over() {
             return;
         }
@@ -52,7 +52,7 @@ pub(super) fn drop_request_groups(search: &mut Search<'_>) {
     if requests::spell_out(search) {
         let mut script = search.best.list("script").to_vec();
         script.sort_by_key(|line| length(line.get("at")));
-        search.takes(search.best.with_list("script", script));
+        search.try_candidate(search.best.with_list("script", script));
     }
     let groupings: [Grouping; 3] = [key, operation, client];
     for grouping in groupings {
@@ -77,11 +77,11 @@ fn client(line: &Node) -> Option<&str> {
 /// Keeps only one group of requests or, if none is enough, removes the groups that are not needed.
 fn drop_groups(search: &mut Search<'_>, grouping: Grouping) {
     /// With more groups, halving the script takes fewer runs.
-    const MOST_GROUPS: usize = 8;
+    const MAX_GROUPS: usize = 8;
     let script = search.best.list("script").to_vec();
     let groups: BTreeSet<&str> = script.iter().filter_map(grouping).collect();
     let groups: Vec<&str> = groups.into_iter().collect();
-    if groups.len() < 2 || groups.len() > MOST_GROUPS || script.len() < 2 * groups.len() {
+    if groups.len() < 2 || groups.len() > MAX_GROUPS || script.len() < 2 * groups.len() {
         return;
     }
     let keeping = |draft: &Draft, keep: &dyn Fn(&str) -> bool| {
@@ -94,6 +94,6 @@ fn drop_groups(search: &mut Search<'_>, grouping: Grouping) {
         return;
     }
     for dropped in groups {
-        search.takes(keeping(&search.best, &|group| group != dropped));
+        search.try_candidate(keeping(&search.best, &|group| group != dropped));
     }
 }

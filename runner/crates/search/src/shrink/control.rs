@@ -5,14 +5,14 @@ use sim_scenario::Source;
 
 use super::draft::{Draft, path};
 
-/// The keys of `config` that name a program and set up its machine.
+/// The `config` keys that select a program and configure its runtime.
 const KEYS_OF_A_PROGRAM: [&str; 7] =
     ["program", "args", "runtime", "env", "fsync", "image", "strace"];
 
 /// A correct implementation with which the failing one is compared.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Control {
-    /// There is none, or the user has switched it off.
+    /// No control is available, or the user has disabled it.
     None,
     /// The same protocol without its flaw.
     WithoutFlaw,
@@ -23,7 +23,7 @@ pub enum Control {
 }
 
 impl Control {
-    /// The control that a scenario has without the user naming one.
+    /// Returns the default control for a scenario.
     pub fn of_scenario(text: &str) -> Self {
         let draft = Draft::new(text, 0);
         let has = |key: &str| draft.at(&path(&["config", key])).is_some();
@@ -36,7 +36,7 @@ impl Control {
         }
     }
 
-    /// Whether it is the same code as the failing implementation, apart from the bug.
+    /// Whether the control is the same code as the failing implementation, apart from the bug.
     ///
     /// Only such a control shows that any scenario it passes is fair. Another implementation may be faster than the
     /// user's will be once it is fixed, so the shrinker must still keep the original's preconditions.
@@ -72,17 +72,17 @@ impl Control {
     }
 }
 
-/// How the control did on the shrunk scenario.
+/// The result of running the control on the shrunk scenario.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ControlResult {
     /// There is no control.
     Absent,
     /// The built-in solution does not pass the original run, so it was not used.
     Unsuitable,
-    /// It passed on this many seeds, which are all that there was time for.
+    /// The control passed on this many seeds, which may be fewer than planned if the time ran out.
     Passed(u64),
-    /// It violates nothing on the scenario's own seed, but that run is inconclusive, for this reason.
+    /// The control's run of the scenario's own seed was inconclusive, for this reason.
     Inconclusive(String),
-    /// It did not pass on this seed.
+    /// The control did not pass on this seed.
     Failed(u64),
 }

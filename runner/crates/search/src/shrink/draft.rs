@@ -7,7 +7,7 @@ use sim_yaml::{Node, Value, document, list, scalar};
 
 use sim_scenario::{place, tree_of};
 
-/// A scenario while it is being shrunk: the tree of its text, and a seed.
+/// A scenario that is being shrunk: its YAML tree and a seed.
 #[derive(Clone, Debug)]
 pub(super) struct Draft {
     tree: Node,
@@ -15,33 +15,34 @@ pub(super) struct Draft {
     pub(super) seed: u64,
 }
 
-/// The key under which a line of the script notes the pause that it needs. It is not written to the scenario's text.
+/// An internal key that records how long a pause must precede a scripted request. It is omitted from the scenario's
+/// text.
 pub(super) const PAUSE: &str = "needs_pause";
 
 /// The path to a value: keys, and indices of lists.
-pub(super) type Path = Vec<Step>;
+pub(super) type Path = Vec<Segment>;
 
-/// A step of a path.
+/// One segment of a path: a map key or a list index.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Step {
+pub(super) enum Segment {
     Key(String),
     Entry(usize),
 }
 
 impl Draft {
-    /// The scenario of a text that was read before.
+    /// Parses scenario text that is already known to be valid.
     pub(super) fn new(text: &str, seed: u64) -> Self {
         let mut tree = tree_of(text);
         each_node(&mut tree, &mut resolve_alias);
         Self { tree, seed }
     }
 
-    /// The same with another seed.
+    /// Returns a copy with a different seed.
     pub(super) fn with_seed(&self, seed: u64) -> Self {
         Self { seed, ..self.clone() }
     }
 
-    /// The text, for the loader.
+    /// Serialises the scenario as YAML.
     pub(super) fn text(&self) -> String {
         let mut tree = self.tree.clone();
         let seeds = match self.seed.checked_add(1) {
@@ -57,60 +58,60 @@ impl Draft {
         document(tree.entries())
     }
 
-    /// The value under a key of the scenario.
+    /// Returns the value of a top-level key.
     pub(super) fn get(&self, key: &str) -> Option<&Node> {
         self.tree.get(key)
     }
 
-    /// Whether there is such a key.
+    /// Whether the scenario has this top-level key.
     pub(super) fn has(&self, key: &str) -> bool {
         self.get(key).is_some()
     }
 
-    /// The same with another value under a key, or without the key.
+    /// Returns a copy with a top-level key set to `value`, or removed if that is `None`.
     pub(super) fn with(&self, key: &str, value: Option<Node>) -> Self {
         let mut draft = self.clone();
         draft.tree.set(key, value);
         draft
     }
 
-    /// The entries of a list.
+    /// Returns the entries of a top-level list, which are empty if the key is missing.
     pub(super) fn list(&self, key: &str) -> &[Node] {
         self.get(key).map_or(&[], Node::items)
     }
 
-    /// The same with another list; an empty list is removed.
+    /// Returns a copy with a top-level list replaced. An empty list is removed.
     pub(super) fn with_list(&self, key: &str, items: Vec<Node>) -> Self {
         self.with(key, (!items.is_empty()).then(|| list(items)))
     }
 
     /// The value at a path.
-    pub(super) fn at(&self, path: &[Step]) -> Option<&Node> {
+    pub(super) fn at(&self, path: &[Segment]) -> Option<&Node> {
         path.iter().try_fold(&self.tree, |node, step| match step {
-            Step::Key(key) => node.get(key),
-            Step::Entry(entry) => node.items().get(*entry),
+            Segment::Key(key) => node.get(key),
+            Segment::Entry(entry) => node.items().get(*entry),
         })
     }
 
     /// The text at a path.
-    pub(super) fn text_at(&self, path: &[Step]) -> Option<&str> {
+    pub(super) fn text_at(&self, path: &[Segment]) -> Option<&str> {
         self.at(path).and_then(Node::text)
     }
 
-    /// The same with another value at a path, or without it. A map that becomes empty is removed too.
-    pub(super) fn with_at(&self, path: &[Step], value: Option<Node>) -> Self {
+    /// Returns a copy with the value at `path` replaced or removed. A map that becomes empty is removed too.
+    pub(super) fn with_at(&self, path: &[Segment], value: Option<Node>) -> Self {
         let mut draft = self.clone();
         put(&mut draft.tree, path, value);
         draft
     }
 
-    /// The same with another scalar at a path.
-    pub(super) fn with_text(&self, path: &[Step], text: impl Into<String>) -> Self {
+    /// Returns a copy with the scalar at `path` replaced.
+    pub(super) fn with_text(&self, path: &[Segment], text: impl Into<String>) -> Self {
         self.with_at(path, Some(scalar(text)))
     }
 
     /// Replaces the scalar at a path. Unlike [`with_text`](Self::with_text), it does not copy the scenario.
-    pub(super) fn set_text(&mut self, path: &[Step], text: impl Into<String>) {
+    pub(super) fn set_text(&mut self, path: &[Segment], text: impl Into<String>) {
         put(&mut self.tree, path, Some(scalar(text)));
     }
 
@@ -124,20 +125,20 @@ impl Draft {
         found
     }
 
-    /// Visits the value under a key, and those below it. `visit` decides whether to go deeper.
+    /// Visits the value of a top-level key and its descendants. `visit` returns whether to descend further.
     pub(super) fn walk(&self, key: &str, visit: &mut impl FnMut(&Path, &Node) -> bool) {
         if let Some(node) = self.get(key) {
-            walk(node, &mut vec![Step::Key(key.into())], visit);
+            walk(node, &mut vec![Segment::Key(key.into())], visit);
         }
     }
 
-    /// The length of a run.
-    pub(super) fn lasting(&self) -> Duration {
+    /// The simulated duration of a run (`run.for`).
+    pub(super) fn duration(&self) -> Duration {
         length(self.at(&path(&["run", "for"]))).unwrap_or(Duration::ZERO)
     }
 
-    /// The same with runs of this length.
-    pub(super) fn lasting_for(&self, length: Duration) -> Self {
+    /// Returns a copy with a different run duration.
+    pub(super) fn with_duration(&self, length: Duration) -> Self {
         self.with_text(&path(&["run", "for"]), length.to_string())
     }
 
@@ -151,8 +152,8 @@ impl Draft {
         self.with("faults", None).with("schedule", None)
     }
 
-    /// Whether the property is a goal of the scenario.
-    pub(super) fn has_goal(&self, property: &str) -> bool {
+    /// Whether the scenario lists `property` as a liveness property.
+    pub(super) fn has_liveness_property(&self, property: &str) -> bool {
         let goals = self.get("expect").and_then(|expect| expect.get("eventually"));
         goals.is_some_and(|goals| goals.get(property).is_some())
     }
@@ -162,7 +163,7 @@ impl Draft {
         self.text_at(&path(&["config", "flaw"])).filter(|flaw| *flaw != "none")
     }
 
-    /// The same in the usual form: keys in their usual order, and lists in order of time.
+    /// Normalises the scenario: keys in their conventional order, and requests and faults in chronological order.
     pub(super) fn tidied(self) -> Self {
         let mut tidy = self;
         for list in ["script", "faults"] {
@@ -191,7 +192,7 @@ impl Draft {
         self.list("nodes").iter().map(name).collect()
     }
 
-    /// The same with nodes and clients renamed everywhere.
+    /// Returns a copy with nodes and clients renamed everywhere.
     pub(super) fn renamed(&self, names: &BTreeMap<String, String>) -> Self {
         fn words(text: &str, names: &BTreeMap<String, String>) -> String {
             let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
@@ -234,7 +235,7 @@ pub(super) fn is_generated(request: &str) -> bool {
     request.contains(" [drawn ")
 }
 
-/// Changes a value, and all keys and values below it.
+/// Applies `change` to a YAML node and, recursively, to all its keys and values.
 fn each_node(node: &mut Node, change: &mut impl FnMut(&mut Node)) {
     change(node);
     match &mut node.value {
@@ -247,7 +248,7 @@ fn each_node(node: &mut Node, change: &mut impl FnMut(&mut Node)) {
     }
 }
 
-/// Makes an alias a value of its own, so that a change at one place changes no other.
+/// Turns a YAML alias into an independent value, so that editing one occurrence does not affect the others.
 fn resolve_alias(node: &mut Node) {
     (node.borrowed, node.span) = (false, 0..0);
     if let Value::Scalar { text, quoted } = &mut node.value {
@@ -256,22 +257,22 @@ fn resolve_alias(node: &mut Node) {
     }
 }
 
-/// The length or the time that a value gives.
+/// Parses a value as a duration.
 pub(super) fn length(node: Option<&Node>) -> Option<Duration> {
     node?.text()?.parse().ok()
 }
 
-/// A path of keys.
+/// Builds a path from map keys.
 pub(super) fn path(keys: &[&str]) -> Path {
-    keys.iter().map(|key| Step::Key((*key).into())).collect()
+    keys.iter().map(|key| Segment::Key((*key).into())).collect()
 }
 
-/// The path to a key of a list's entry.
+/// Builds the path `list[number].key`.
 pub(super) fn entry(list: &str, number: usize, key: &str) -> Path {
-    vec![Step::Key(list.into()), Step::Entry(number), Step::Key(key.into())]
+    vec![Segment::Key(list.into()), Segment::Entry(number), Segment::Key(key.into())]
 }
 
-/// Whether every YAML parser reads the unquoted text as text.
+/// Whether every YAML parser reads this text as a string even without quotes.
 fn is_a_word(text: &str) -> bool {
     let others = ["true", "false", "null", "yes", "no", "on", "off", "y", "n"];
     text.starts_with(|c: char| c.is_alphabetic())
@@ -282,20 +283,20 @@ fn walk(node: &Node, path: &mut Path, visit: &mut impl FnMut(&Path, &Node) -> bo
     if !visit(path, node) {
         return;
     }
-    let mut below = |step: Step, node: &Node| {
+    let mut below = |step: Segment, node: &Node| {
         path.push(step);
         walk(node, path, visit);
         path.pop();
     };
     for (number, item) in node.items().iter().enumerate() {
-        below(Step::Entry(number), item);
+        below(Segment::Entry(number), item);
     }
     for (key, value) in node.entries() {
-        below(Step::Key(key.text().unwrap_or_default().into()), value);
+        below(Segment::Key(key.text().unwrap_or_default().into()), value);
     }
 }
 
-fn put(node: &mut Node, path: &[Step], value: Option<Node>) {
+fn put(node: &mut Node, path: &[Segment], value: Option<Node>) {
     let [step, rest @ ..] = path else {
         if let Some(value) = value {
             *node = value;
@@ -303,15 +304,15 @@ fn put(node: &mut Node, path: &[Step], value: Option<Node>) {
         return;
     };
     match (step, &mut node.value) {
-        (Step::Key(key), Value::Map(_)) if rest.is_empty() => node.set(key, value),
-        (Step::Key(key), Value::Map(_)) => {
+        (Segment::Key(key), Value::Map(_)) if rest.is_empty() => node.set(key, value),
+        (Segment::Key(key), Value::Map(_)) => {
             let Some(below) = node.get_mut(key) else { return };
             put(below, rest, value);
             if below.entries().is_empty() && matches!(below.value, Value::Map(_)) {
                 node.set(key, None);
             }
         }
-        (Step::Entry(entry), Value::List(items)) if *entry < items.len() => match value {
+        (Segment::Entry(entry), Value::List(items)) if *entry < items.len() => match value {
             None if rest.is_empty() => drop(items.remove(*entry)),
             value => put(&mut items[*entry], rest, value),
         },
@@ -324,16 +325,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_empty_map_goes_with_what_was_in_it() {
+    fn removing_the_last_key_removes_the_map() {
         let draft = Draft::new("a: { b: { c: 1 } }\nd: [{ e: 1, f: 2 }]\n", 0);
         assert!(!draft.with_at(&path(&["a", "b", "c"]), None).has("a"));
         let without = draft.with_at(&entry("d", 0, "e"), None);
         assert_eq!(without.text(), "a: { b: { c: 1 } }\nd:\n  - f: 2\n");
-        assert_eq!(draft.with_at(&path(&["x", "y"]), None).text(), draft.text(), "there is none");
+        assert_eq!(
+            draft.with_at(&path(&["x", "y"]), None).text(),
+            draft.text(),
+            "a missing path is ignored"
+        );
     }
 
     #[test]
-    fn names_are_words_and_an_arrow_is_no_part_of_them() {
+    fn renaming_matches_whole_names_next_to_arrows() {
         let text = "nodes: [A, C]\nschedule:\n  - { message: A->C CAB#1, drop: true }\n";
         let names = [("A", "B"), ("C", "A"), ("c1", "c2")];
         let names = names.map(|(was, is)| (was.to_owned(), is.to_owned())).into();
@@ -343,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_stay_where_they_must() {
+    fn only_necessary_quotes_are_kept() {
         let draft = Draft::new("a: 'B | C'\nb: 'true'\nc: '7'\nd: 'x: y'\n", 0);
         assert_eq!(draft.text(), "a: B | C\nb: 'true'\nc: '7'\nd: 'x: y'\n");
     }

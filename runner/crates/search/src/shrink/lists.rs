@@ -1,7 +1,7 @@
 //! Removes entries of a list: faults, requests or decisions. It tries halves, quarters, eighths, down to single entries
 //! (the greedy form of delta debugging: Zeller and Hildebrandt, 2002, `ddmin`).
 
-use super::recount::Crashes;
+use super::recount::MidStepCrashes;
 use super::search::Search;
 
 /// Removes entries from a list of the scenario; returns whether any could be removed.
@@ -37,8 +37,8 @@ fn drop_chunks(search: &mut Search<'_>, key: &str, size: usize) -> bool {
         }
         let best = search.best.clone();
         let chunks = (items.len() - from).div_ceil(size);
-        let judge = search.judge;
-        let crashes = Crashes::of(judge, &best);
+        let oracle = search.oracle;
+        let crashes = MidStepCrashes::of(oracle, &best);
         let ways = 1 + usize::from(crashes.is_some());
         let dropped = search.first(chunks * ways, |number| {
             let start = from + number / ways * size;
@@ -47,7 +47,7 @@ fn drop_chunks(search: &mut Search<'_>, key: &str, size: usize) -> bool {
             left.drain(start..end);
             let fewer = best.with_list(key, left);
             match &crashes {
-                Some(crashes) if number % ways > 0 => crashes.recounted(judge, &fewer),
+                Some(crashes) if number % ways > 0 => crashes.recounted(oracle, &fewer),
                 _ => Some(fewer),
             }
         });
@@ -60,11 +60,11 @@ fn drop_chunks(search: &mut Search<'_>, key: &str, size: usize) -> bool {
 /// Removes two entries at once, because some only make sense together: a crash and its restart.
 fn drop_pairs(search: &mut Search<'_>, key: &str) -> bool {
     /// A longer list has too many pairs.
-    const MOST: usize = 12;
+    const MAX_ENTRIES: usize = 12;
     let mut changed = false;
     loop {
         let items = search.best.list(key).to_vec();
-        if items.len() > MOST || search.is_over() {
+        if items.len() > MAX_ENTRIES || search.is_over() {
             return changed;
         }
         let places = 0..items.len();

@@ -12,14 +12,14 @@ use sim_scenario::schedule_entry::as_node;
 use super::draft::Draft;
 use super::search::Search;
 
-/// Fewer losses are as easy to read as a fault.
-const FEWEST: usize = 3;
+/// The minimum number of lost messages worth replacing with a fault.
+const MIN_LOSSES: usize = 3;
 /// A larger cluster has too many partitions to try.
-const MOST_NODES: usize = 7;
+const MAX_NODES: usize = 7;
 
 /// A message between two nodes that the schedule drops.
-struct Loss {
-    /// The index of its entry in the schedule.
+struct LostMessage {
+    /// The index of the schedule entry that drops the message.
     entry: usize,
     from: String,
     to: String,
@@ -31,9 +31,8 @@ pub(super) fn replace_by_fault(search: &mut Search<'_>) -> bool {
     let best = search.best.clone();
     let (losses, nodes) = (losses(search, &best), best.nodes());
     let mut candidates = Vec::new();
-    // Each set of nodes without the last one is one side of a partition.
-    let sides =
-        if nodes.len() <= MOST_NODES { 1_usize << nodes.len().saturating_sub(1) } else { 0 };
+    // Enumerate the partitions as bit masks. The last node is always outside, which avoids mirror images.
+    let sides = if nodes.len() <= MAX_NODES { 1_usize << nodes.len().saturating_sub(1) } else { 0 };
     for side in 1..sides {
         let is_inside = |name: &str| {
             nodes.iter().position(|node| node == name).is_some_and(|place| side >> place & 1 == 1)
@@ -41,7 +40,7 @@ pub(super) fn replace_by_fault(search: &mut Search<'_>) -> bool {
         let (inside, outside): (Vec<&str>, Vec<&str>) =
             nodes.iter().map(String::as_str).partition(|node| is_inside(node));
         let fault = ("partition", format!("{} | {}", inside.join(","), outside.join(",")));
-        let crosses = |loss: &Loss| is_inside(&loss.from) != is_inside(&loss.to);
+        let crosses = |loss: &LostMessage| is_inside(&loss.from) != is_inside(&loss.to);
         candidates.extend(replaced(&best, &losses, fault, crosses));
     }
     for (from, to) in nodes.iter().flat_map(|from| nodes.iter().map(move |to| (from, to))) {
@@ -52,13 +51,13 @@ pub(super) fn replace_by_fault(search: &mut Search<'_>) -> bool {
     search.first_of(search.seeds, &candidates).is_some()
 }
 
-/// The losses of the schedule, in order of time.
-fn losses(search: &Search<'_>, draft: &Draft) -> Vec<Loss> {
+/// Returns the messages that the schedule drops, in chronological order.
+fn losses(search: &Search<'_>, draft: &Draft) -> Vec<LostMessage> {
     let schedule = draft.list("schedule");
-    if schedule.iter().filter(|entry| entry.get("drop").is_some()).count() < FEWEST {
+    if schedule.iter().filter(|entry| entry.get("drop").is_some()).count() < MIN_LOSSES {
         return Vec::new();
     }
-    let Some(scenario) = search.judge.load(draft) else { return Vec::new() };
+    let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let nodes = draft.nodes();
     let name = |place: Endpoint| match place {
         Endpoint::Seat(seat) => nodes.get(seat.index()).cloned(),
@@ -75,7 +74,7 @@ fn losses(search: &Search<'_>, draft: &Draft) -> Vec<Loss> {
         let entry = schedule.iter().position(|entry| {
             entry.get(key).and_then(|it| it.text()).is_some_and(|it| it == message)
         })?;
-        Some(Loss { entry, from: name(from)?, to: name(to)?, at: decision.time })
+        Some(LostMessage { entry, from: name(from)?, to: name(to)?, at: decision.time })
     });
     losses.collect()
 }
@@ -83,12 +82,12 @@ fn losses(search: &Search<'_>, draft: &Draft) -> Vec<Loss> {
 /// The scenario with a fault in place of the losses that it causes, if there are enough of them.
 fn replaced(
     draft: &Draft,
-    losses: &[Loss],
+    losses: &[LostMessage],
     fault: (&'static str, String),
-    is_caused: impl Fn(&Loss) -> bool,
+    is_caused: impl Fn(&LostMessage) -> bool,
 ) -> Option<Draft> {
-    let caused: Vec<&Loss> = losses.iter().filter(|loss| is_caused(loss)).collect();
-    let (first, last) = (caused.first()?, caused.get(FEWEST - 1..)?.last()?);
+    let caused: Vec<&LostMessage> = losses.iter().filter(|loss| is_caused(loss)).collect();
+    let (first, last) = (caused.first()?, caused.get(MIN_LOSSES - 1..)?.last()?);
     let time = |at: Time| at.since(Time::ZERO).to_string();
     let until = last.at.saturating_add(Duration::from_micros(1));
     let mut faults = draft.list("faults").to_vec();

@@ -10,51 +10,52 @@ use sim_scenario::{Kind, Operand};
 use sim_text::names::Names;
 
 use super::draft::Draft;
+use super::oracle::Oracle;
 use super::search::Search;
 use super::times::ending_at;
-use super::trial::Judge;
 
 /// How many nodes are removed at a time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Removal {
+pub(super) enum RemovalMode {
     Singly,
-    /// Two at a time where one is not enough, because a majority of four is as large as one of five.
+    /// Also try two nodes at once, because going from five nodes to four does not shrink the majority.
     AlsoInPairs,
 }
 
 /// Removes nodes; returns whether any could be removed.
-pub(super) fn drop_nodes(search: &mut Search<'_>, removal: Removal) -> bool {
+pub(super) fn drop_nodes(search: &mut Search<'_>, removal: RemovalMode) -> bool {
     // A smaller cluster may lack a role, or the spare nodes that it needs to make progress despite the faults.
-    if search.judge.preconditions.needs_progress() {
+    if search.oracle.preconditions.needs_progress() {
         return false;
     }
-    if search.judge.preconditions.are_enforced && has_special_request(search) {
+    if search.oracle.preconditions.are_enforced && has_special_request(search) {
         return false;
     }
     let mut changed = false;
     loop {
         let names = search.best.nodes();
-        if names.len() < 2 || names.len() > MOST || search.is_over() {
+        if names.len() < 2 || names.len() > MAX_NODES || search.is_over() {
             return changed;
         }
         let ones = names.iter().map(|one| vec![one.clone()]);
         let pairs = names.iter().enumerate().flat_map(|(place, one)| {
             names[..place].iter().map(move |other| vec![other.clone(), one.clone()])
         });
-        let pairs = pairs.filter(|_| removal == Removal::AlsoInPairs);
-        // The last node first: without it the others keep their numbers.
+        let pairs = pairs.filter(|_| removal == RemovalMode::AlsoInPairs);
+        // Try the last node first, because removing it does not renumber the others.
         let groups: Vec<Vec<String>> = pairs.rev().chain(ones.rev()).collect();
-        let (best, judge) = (search.best.clone(), search.judge);
-        let roles = first_roles(&judge, &best);
-        let has_posts = roles.values().any(|role| Some(role) != roles.values().next());
+        let (best, oracle) = (search.best.clone(), search.oracle);
+        let roles = first_roles(&oracle, &best);
+        let has_distinct_roles = roles.values().any(|role| Some(role) != roles.values().next());
         let without = |group: usize| {
             let less = groups[group].iter().try_fold(best.clone(), |it, name| drop_node(&it, name));
-            // Some protocols give roles by position. A store called `Manager` would explain nothing.
-            let keeps_posts = |less: &Draft| {
-                let left = first_roles(&judge, less);
+            // Some protocols assign roles by position. Reject removals that shift them, because a store named `Manager`
+            // would confuse the reader.
+            let keeps_roles = |less: &Draft| {
+                let left = first_roles(&oracle, less);
                 left.iter().all(|(name, role)| roles.get(name) == Some(role))
             };
-            less.filter(|less| !has_posts || keeps_posts(less))
+            less.filter(|less| !has_distinct_roles || keeps_roles(less))
         };
         if search.first(groups.len(), without).is_none() {
             return changed;
@@ -66,7 +67,7 @@ pub(super) fn drop_nodes(search: &mut Search<'_>, removal: Removal) -> bool {
 /// Whether the script has a request outside the default workload. It may need other nodes, for example to take over
 /// from one that leaves.
 fn has_special_request(search: &Search<'_>) -> bool {
-    let Some(scenario) = search.judge.load(&search.best) else { return false };
+    let Some(scenario) = search.oracle.load(&search.best) else { return false };
     let words = scenario.expectations().words;
     let special = &words.operations[words.usual_operations..];
     let mut requests = search.best.list("script").iter().filter_map(|line| line.get("do")?.text());
@@ -74,11 +75,11 @@ fn has_special_request(search: &Search<'_>) -> bool {
 }
 
 /// The role in which each node starts.
-fn first_roles(judge: &Judge<'_>, draft: &Draft) -> BTreeMap<String, &'static str> {
+fn first_roles(oracle: &Oracle<'_>, draft: &Draft) -> BTreeMap<String, &'static str> {
     let start = ending_at(&draft.without_faults(), Duration::from_nanos(1))
         .with("clients", None)
         .with("expect", Some(map([("always", scalar("all"))])));
-    let Some(scenario) = judge.load(&start) else { return BTreeMap::new() };
+    let Some(scenario) = oracle.load(&start) else { return BTreeMap::new() };
     let run = scenario.chronicle_without_states(draft.seed, None);
     let names = draft.nodes();
     let started = run.events.iter().filter_map(|event| match event.place {
@@ -97,13 +98,13 @@ pub(super) fn rename_nodes(search: &mut Search<'_>) -> bool {
     if names == letters || !names.iter().all(is_letter) {
         return false;
     }
-    search.takes(search.best.renamed(&names.into_iter().zip(letters).collect()))
+    search.try_candidate(search.best.renamed(&names.into_iter().zip(letters).collect()))
 }
 
-/// A larger cluster has too many pairs.
-const MOST: usize = 20;
+/// The largest cluster from which nodes are removed. Larger ones have too many pairs to try.
+const MAX_NODES: usize = 20;
 
-/// The same without a node, and without everything that refers to it alone.
+/// Returns a copy of the scenario without the named node, and without the entries that concern only that node.
 fn drop_node(draft: &Draft, name: &str) -> Option<Draft> {
     let place = draft.nodes().iter().position(|known| known == name)?;
     let mut nodes = draft.list("nodes").to_vec();
@@ -142,7 +143,7 @@ fn drop_node(draft: &Draft, name: &str) -> Option<Draft> {
     Some(draft)
 }
 
-/// A fault or decision without a node; `None` if it is about that node alone.
+/// Removes a node from a fault or decision. Returns `None` if the entry makes no sense without that node.
 fn without(entry: &Node, name: &str, is_fault: bool) -> Option<Node> {
     let mut left = entry.clone();
     let Value::Map(entries) = &mut left.value else { return Some(left) };
@@ -189,7 +190,7 @@ mod tests {
     use crate::budget::Deadline;
     use crate::shrink::control::Control;
     use crate::shrink::preconditions::Preconditions;
-    use crate::shrink::reason::Reason;
+    use crate::shrink::signature::FailureSignature;
     use sim_record::run::catalogue::Catalogue;
 
     const TEXT: &str = "\
@@ -228,9 +229,9 @@ schedule:
 ";
 
     #[test]
-    fn what_is_said_of_a_node_goes_with_it() {
+    fn removing_a_node_removes_references_to_it() {
         let draft = Draft::new(TEXT, 0);
-        assert_eq!(drop_node(&draft, "B").expect("it is there").text(), LEFT);
+        assert_eq!(drop_node(&draft, "B").expect("the node exists").text(), LEFT);
         assert!(drop_node(&draft, "E").is_none());
     }
 
@@ -238,23 +239,23 @@ schedule:
     fn without_its_first_node_a_cluster_has_other_roles() {
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let stop = AtomicBool::new(false);
-        let judge = Judge {
+        let oracle = Oracle {
             catalogue: &catalogue,
             property: "no_circle",
-            reason: Reason::NONE,
+            signature: FailureSignature::NONE,
             control: &Control::None,
             preconditions: Preconditions::waived("no_circle"),
             control_seeds: 0,
             needs_faults: false,
             needs_a_reply: false,
             original_length: Duration::ZERO,
-            most_events: 1_000,
+            max_events: 1_000,
             deadline: Deadline::new(Duration::MAX, &stop),
         };
         let text = "{ protocol: lock_manager, nodes: [M, S, W], run: { for: 1s, seeds: 1 } }";
         let whole = Draft::new(text, 0);
-        let roles = |draft: &Draft| first_roles(&judge, draft).into_values().collect::<Vec<_>>();
+        let roles = |draft: &Draft| first_roles(&oracle, draft).into_values().collect::<Vec<_>>();
         assert_eq!(roles(&whole), ["manager", "store", "worker"]);
-        assert_eq!(roles(&drop_node(&whole, "M").expect("it is there")), ["manager", "store"]);
+        assert_eq!(roles(&drop_node(&whole, "M").expect("the node exists")), ["manager", "store"]);
     }
 }

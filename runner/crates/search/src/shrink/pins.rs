@@ -1,5 +1,5 @@
-//! Moves random choices into a schedule of decisions, so that they stay while other parts change. Most of these
-//! decisions can be removed afterwards.
+//! Pins random choices as scheduled decisions, so that they stay the same while other parts of the scenario change.
+//! Most of these decisions can be removed afterwards.
 
 use std::collections::BTreeMap;
 
@@ -10,21 +10,21 @@ use sim_record::spelt_out::Cut;
 use sim_scenario::schedule_entry::{as_node, mid_step_crash};
 
 use super::draft::{Draft, length};
+use super::oracle::SeedPolicy;
 use super::search::Search;
-use super::settings::{usable_lengths, without_chance};
-use super::trial::Seeds;
+use super::settings::{usable_lengths, without_randomness};
 
 /// The number of seeds on which a run without random choices must fail.
-pub(super) const EVERY: Seeds = Seeds::Every(32);
+pub(super) const EVERY: SeedPolicy = SeedPolicy::Every(32);
 
-/// Replaces triggered faults by their effects: faults with times, and decisions.
+/// Replaces event-triggered faults with the timed faults and decisions that they produced in this run.
 pub(super) fn resolve_traps(search: &mut Search<'_>) -> bool {
     let best = search.best.clone();
     let waits = |fault: &Node| fault.get("when").is_some();
     if !best.list("faults").iter().any(waits) {
         return false;
     }
-    let Some(scenario) = search.judge.load(&best) else { return false };
+    let Some(scenario) = search.oracle.load(&best) else { return false };
     let spelt = scenario.spell_out(best.seed);
     let mut faults = best.list("faults").to_vec();
     faults.retain(|fault| !waits(fault));
@@ -33,17 +33,17 @@ pub(super) fn resolve_traps(search: &mut Search<'_>) -> bool {
     schedule.extend(spelt.tampered.iter().map(|entry| as_node(entry)));
     schedule.extend(spelt.trapped.iter().map(|(cut, lasting)| crash(cut, *lasting)));
     let spelt = best.with_list("faults", faults).with_list("schedule", schedule);
-    search.first_of(Seeds::Own, &[spelt]).is_some()
+    search.first_of(SeedPolicy::Own, &[spelt]).is_some()
 }
 
-/// Lets processes crash in the middle of the same steps as before, instead of steps that are drawn.
+/// Replaces random mid-step crashes with scheduled crashes at the same steps.
 pub(super) fn pin_crashes(search: &mut Search<'_>) -> bool {
     let best = search.best.clone();
     let mid_step = |fault: &Node| fault.get("mid_step").is_some();
     if !best.list("faults").iter().any(mid_step) {
         return false;
     }
-    let Some(scenario) = search.judge.load(&best) else { return false };
+    let Some(scenario) = search.oracle.load(&best) else { return false };
     let cuts = scenario.spell_out(best.seed).cuts;
     let mut faults = best.list("faults").to_vec();
     let mut schedule = best.list("schedule").to_vec();
@@ -56,7 +56,7 @@ pub(super) fn pin_crashes(search: &mut Search<'_>) -> bool {
         }
     }
     let pinned = best.with_list("faults", faults).with_list("schedule", schedule);
-    search.first_of(Seeds::Own, &[pinned]).is_some()
+    search.first_of(SeedPolicy::Own, &[pinned]).is_some()
 }
 
 /// Moves all random choices into the schedule, unless the run fails on every seed without that. From here on a
@@ -72,16 +72,18 @@ pub(super) fn pin_decisions(search: &mut Search<'_>) -> bool {
     is_pinned
 }
 
-/// The same run without random choices: every range becomes one of its lengths, and decisions undo what that changes.
+/// Returns candidates that reproduce the run without randomness. Each range becomes a constant, and scheduled decisions
+/// restore the original values.
 fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
-    let Some(scenario) = search.judge.load(draft) else { return Vec::new() };
+    let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let (_, recording) = scenario.record(&draft.text(), draft.seed);
     let fixed_to = |which: usize| {
-        let fixed = without_chance(draft, which, &search.judge.preconditions);
-        let scenario = search.judge.load(&fixed)?;
-        // Other seeds show which choices are random. A coin has the same result on half of them.
+        let fixed = without_randomness(draft, which, &search.oracle.preconditions);
+        let scenario = search.oracle.load(&fixed)?;
+        // Replay with other seeds to find which choices are random. One seed is not enough, because it repeats a coin
+        // flip half the time.
         let mut drawn: BTreeMap<(&str, String), Vec<(&str, String)>> = BTreeMap::new();
-        for other in (0..COINS).filter(|other| *other != draft.seed) {
+        for other in (0..COMPARED_SEEDS).filter(|other| *other != draft.seed) {
             if search.is_over() {
                 return None;
             }
@@ -93,11 +95,11 @@ fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
         schedule.extend(drawn.values().map(|entry| as_node(entry)));
         Some(fixed.with_list("schedule", schedule))
     };
-    (0..usable_lengths(&search.judge.preconditions)).filter_map(fixed_to).collect()
+    (0..usable_lengths(&search.oracle.preconditions)).filter_map(fixed_to).collect()
 }
 
-/// The number of seeds that are compared: all of them rarely throw the same coin alike.
-const COINS: u64 = 8;
+/// The number of seeds to compare, which is enough to make it unlikely that all of them repeat a coin flip.
+const COMPARED_SEEDS: u64 = 8;
 
 /// Whether a fault caused this crash.
 fn is_cause(fault: &Node, cut: &Cut) -> bool {

@@ -11,7 +11,7 @@ use sim_core::hash::content;
 use sim_core::{Duration, Time};
 use sim_yaml::{Node, scalar};
 
-use super::draft::{Draft, PAUSE, Path, Step, length, path};
+use super::draft::{Draft, PAUSE, Path, Segment, length, path};
 use super::recovery::with_timeout;
 use super::times::instants;
 
@@ -19,20 +19,20 @@ use super::times::instants;
 #[derive(Clone, Copy)]
 pub(super) struct Preconditions<'a> {
     property: &'a str,
-    /// Whether they are enforced, which is the case unless the control is the same code.
+    /// Whether the preconditions are enforced, which they are unless the control is the same code.
     pub(super) are_enforced: bool,
     /// Whether the property has a deadline, and so depends on how fast the system can work.
     has_deadline: bool,
-    /// Whether it is a liveness property of a run with requests. It may be waiting for the result of one.
+    /// Whether at least one request must remain, because the liveness property may be waiting for its result.
     needs_a_request: bool,
     /// The hash of the script's last request, if it follows the workload and the history is checked after it. The
     /// checker may be unable to pass a run without such a final read.
     final_read: Option<u64>,
     /// The number of scripted requests that must stay, because they set up what the property waits for.
     scripted: usize,
-    /// The hash of those requests.
+    /// The hash of the scripted requests that must stay.
     script: u64,
-    /// The number of faults that must stay, for the same reason.
+    /// The number of faults that must stay, because the expected results depend on them.
     faults: usize,
     time_limit: Option<TimeLimit>,
 }
@@ -41,16 +41,17 @@ pub(super) struct Preconditions<'a> {
 #[derive(Clone, Copy)]
 struct TimeLimit {
     whole: Duration,
-    /// How many nanoseconds of it were left at the last of the `requests`.
+    /// The nanoseconds of the limit that remained after the last of the `requests`.
     left: u64,
-    requests: Requests,
+    requests: RequestScope,
 }
 
-/// The requests after which a liveness property needs time.
+/// Which requests must be followed by enough time for a liveness property to hold.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Requests {
+enum RequestScope {
     All,
-    /// Only those of the original script. The property is meant to hold while the clients generate others.
+    /// Only the requests of the original script. The property is meant to hold while the clients keep generating
+    /// others.
     Scripted,
 }
 
@@ -70,7 +71,8 @@ impl<'a> Preconditions<'a> {
         }
     }
 
-    /// The preconditions that the original scenario meets. Notes the pause before each of its scripted requests.
+    /// Derives the preconditions from the original scenario, and annotates each scripted request with the pause before
+    /// it.
     pub(super) fn of(
         original: &mut Draft,
         property: &'a str,
@@ -82,13 +84,13 @@ impl<'a> Preconditions<'a> {
         let has_deadline = limit.is_some() || is_about_the_script(property);
         // The time limit of a reply counts from its own request.
         let time_limit = limit.filter(|_| property != builtin::REPLY).and_then(|whole| {
-            [Requests::All, Requests::Scripted].into_iter().find_map(|requests| {
+            [RequestScope::All, RequestScope::Scripted].into_iter().find_map(|requests| {
                 let left = whole.as_nanos().saturating_sub(after_faults(original, requests));
                 (left > 0).then_some(TimeLimit { whole, left, requests })
             })
         });
         let needs_a_request = limit.is_some() && has_requests(original);
-        let is_checked_at_the_end = violated.since(Time::ZERO) >= original.lasting();
+        let is_checked_at_the_end = violated.since(Time::ZERO) >= original.duration();
         let has_workload = !end_of_workload(original).is_zero();
         let final_read =
             paused_requests(original).last().filter(|_| has_workload && is_checked_at_the_end);
@@ -130,14 +132,16 @@ impl<'a> Preconditions<'a> {
 
     /// Whether a setting must stay as it is: it configures the system or its clients, or ends a fault.
     pub(super) fn protects(&self, setting: &Path) -> bool {
-        let is_protected = |step: &Step| match step {
-            Step::Key(key) => ["config", "clients", "region", "start", "until"].contains(&&**key),
-            Step::Entry(_) => false,
+        let is_protected = |step: &Segment| match step {
+            Segment::Key(key) => {
+                ["config", "clients", "region", "start", "until"].contains(&&**key)
+            }
+            Segment::Entry(_) => false,
         };
         self.are_enforced && setting.iter().any(is_protected)
     }
 
-    /// The candidate, if it meets the preconditions.
+    /// Returns the candidate if it meets the preconditions.
     ///
     /// The time limit of a liveness property counts from the last fault. If removing faults brings the deadline closer
     /// to the last request, the limit is extended.
@@ -172,12 +176,13 @@ impl<'a> Preconditions<'a> {
 /// An extended time limit is a multiple of this many nanoseconds.
 const LIMIT_GRAIN: u64 = 1_000_000;
 
-/// Whether a property says what becomes of each request, which the user can only know for the scenario as a whole.
+/// Whether a property specifies the outcome of individual requests. Such expectations only hold for the scenario as the
+/// user wrote it.
 fn is_about_the_script(property: &str) -> bool {
     [builtin::ANSWERED_WITHIN, builtin::SCRIPT].contains(&property)
 }
 
-/// The hash of the earliest requests that are left of the original script, at most this many.
+/// Hashes the first `most` requests that remain from the original script.
 fn hash_of_script(draft: &Draft, most: usize) -> u64 {
     let mut lines: Vec<&Node> =
         draft.list("script").iter().filter(|line| line.get(PAUSE).is_some()).collect();
@@ -186,7 +191,7 @@ fn hash_of_script(draft: &Draft, most: usize) -> u64 {
     content(&requests.collect::<Vec<_>>())
 }
 
-/// The number of entries of a list that have begun by a time.
+/// Counts the entries of a list that start at or before `time`.
 fn count_before(draft: &Draft, list: &str, time: Time) -> usize {
     let is_before = |entry: &&Node| length(entry.get("at")) <= Some(time.since(Time::ZERO));
     draft.list(list).iter().filter(is_before).count()
@@ -196,7 +201,7 @@ fn limit_of(property: &str) -> Path {
     path(&["expect", "eventually", property])
 }
 
-/// The user chose when each scripted request is sent, and may have waited for the system to settle.
+/// Records the pause before each scripted request, because the user may have left it for the system to settle.
 fn note_pauses(draft: &mut Draft) {
     let (times, workload_ends) = (instants(draft), end_of_workload(draft));
     let mut script = draft.list("script").to_vec();
@@ -232,14 +237,14 @@ fn has_requests(draft: &Draft) -> bool {
 fn end_of_workload(draft: &Draft) -> Duration {
     let setting = |key: &str| draft.at(&path(&["clients", key]));
     match setting("rate").or_else(|| setting("think")) {
-        Some(_) => length(setting("until")).unwrap_or_else(|| draft.lasting()),
+        Some(_) => length(setting("until")).unwrap_or_else(|| draft.duration()),
         None => Duration::ZERO,
     }
 }
 
-/// For how many nanoseconds these requests go on after the last planned fault.
-fn after_faults(draft: &Draft, requests: Requests) -> u64 {
-    let is_all = requests == Requests::All;
+/// Returns the time from the last planned fault to the last of these requests, in nanoseconds.
+fn after_faults(draft: &Draft, requests: RequestScope) -> u64 {
+    let is_all = requests == RequestScope::All;
     let lines = draft.list("script").iter().filter(|line| is_all || line.get(PAUSE).is_some());
     let sent = lines.filter_map(|line| length(line.get("at")));
     let last_request = sent.chain(is_all.then(|| end_of_workload(draft))).max().unwrap_or_default();
@@ -248,8 +253,8 @@ fn after_faults(draft: &Draft, requests: Requests) -> u64 {
     last_request.as_nanos().saturating_sub(last_fault.as_nanos())
 }
 
-/// The same scenario with clients that wait for a reply until it is due, if they give up sooner. Removing requests can
-/// leave more work for the next one, such as finding a new leader.
+/// Raises the client timeout to the deadline of the `reply` property, if it is shorter. Removing requests can leave
+/// more work for the next one, such as finding a new leader.
 pub(super) fn with_patient_clients(draft: &Draft) -> Option<Draft> {
     with_timeout(draft, length(draft.at(&limit_of(builtin::REPLY)))?)
 }

@@ -1,32 +1,32 @@
-//! Keeps crashes in the middle of a step at the same time. A schedule counts the steps of a node, so removing something
-//! earlier gives the step another number.
+//! Keeps mid-step crashes at their original times. A schedule identifies a step by its number, which changes when
+//! earlier events are removed.
 
 use sim_core::Time;
 use sim_yaml::{Node, scalar};
 
 use super::draft::Draft;
-use super::trial::Judge;
+use super::oracle::Oracle;
 
-/// The crashes of a schedule, in order of time.
-pub(super) struct Crashes(Vec<Crash>);
+/// The mid-step crashes of a schedule, in chronological order.
+pub(super) struct MidStepCrashes(Vec<Crash>);
 
 struct Crash {
     node: String,
-    /// The step, as the schedule counts.
+    /// The step as the schedule names it, such as `Vote#2`.
     step: String,
     /// The time of the step, and the number of earlier steps of the node at that time.
     at: Time,
     rank: usize,
 }
 
-impl Crashes {
+impl MidStepCrashes {
     /// The crashes of a scenario; `None` if there are none.
-    pub(super) fn of(judge: Judge<'_>, draft: &Draft) -> Option<Self> {
+    pub(super) fn of(oracle: Oracle<'_>, draft: &Draft) -> Option<Self> {
         let crashes: Vec<(&str, &str)> = draft.list("schedule").iter().filter_map(crash).collect();
         if crashes.is_empty() {
             return None;
         }
-        let steps = judge.load(draft)?.spell_out(draft.seed).steps;
+        let steps = oracle.load(draft)?.spell_out(draft.seed).steps;
         let mut found: Vec<Crash> = Vec::new();
         for (node, step) in crashes {
             let place = steps.iter().position(|it| (&*it.node, &*it.step) == (node, step))?;
@@ -38,23 +38,23 @@ impl Crashes {
         Some(Self(found))
     }
 
-    /// A scenario derived from theirs, with each crash in the step that its node takes at the same time. `None` if no
-    /// crash moves, or there is no such step.
-    pub(super) fn recounted(&self, judge: Judge<'_>, draft: &Draft) -> Option<Draft> {
+    /// Renumbers the crashes in a smaller scenario, so that each still hits the step at its original time. Returns
+    /// `None` if no number changes, or if such a step no longer exists.
+    pub(super) fn recounted(&self, oracle: Oracle<'_>, draft: &Draft) -> Option<Draft> {
         let (mut crashes, others): (Vec<Node>, Vec<Node>) =
             draft.list("schedule").iter().cloned().partition(|entry| crash(entry).is_some());
         let mut recounted = draft.with_list("schedule", others.clone());
         let mut schedule = others;
         let mut is_other = false;
         for Crash { node, step, at, rank } in &self.0 {
-            if judge.deadline.is_over() {
+            if oracle.deadline.is_over() {
                 return None;
             }
             let is_same = |entry: &Node| crash(entry) == Some((node.as_str(), step.as_str()));
             let Some(place) = crashes.iter().position(is_same) else { continue };
             let mut entry = crashes.remove(place);
             // A crash changes later steps, so the steps are counted with the earlier crashes in place.
-            let steps = judge.load(&recounted)?.spell_out(draft.seed).steps;
+            let steps = oracle.load(&recounted)?.spell_out(draft.seed).steps;
             let now = steps.iter().filter(|it| it.node == *node && it.at == *at).nth(*rank)?;
             is_other |= now.step != *step;
             entry.get_mut("when")?.set("step", Some(scalar(now.step.as_str())));
@@ -65,7 +65,7 @@ impl Crashes {
     }
 }
 
-/// The node and the step of a crash, if an entry of a schedule is one.
+/// Returns the node and the step of a schedule entry, if the entry is a crash.
 fn crash(entry: &Node) -> Option<(&str, &str)> {
     Some((entry.get("crash")?.text()?, entry.get("when")?.get("step")?.text()?))
 }

@@ -1,5 +1,5 @@
-//! Removes requests. They are written line by line into a script, and removed there; the rest is moved to clients
-//! beside a node, whose messages use no link.
+//! Removes and simplifies requests. The workload is first written out as a script, whose lines can be removed one by
+//! one. The remaining requests are moved to clients co-located with a node, which do not use the network.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,17 +9,17 @@ use sim_scenario::schedule_entry::as_node;
 
 use super::draft::{Draft, PAUSE, entry, is_generated, path};
 use super::lists::drop_entries;
+use super::oracle::SeedPolicy;
 use super::search::Search;
-use super::trial::Seeds;
 
-/// Removes all requests, or those of the script, or those of the workload.
+/// Tries to remove all requests, then only the generated ones, then only the scripted ones.
 pub(super) fn drop_workload(search: &mut Search<'_>) -> bool {
     let best = search.best.clone();
     let without = |keys: &[&str]| {
         let has_any = keys.iter().any(|key| best.has(key));
         has_any.then(|| keys.iter().fold(best.clone(), |draft, key| draft.with(key, None)))
     };
-    let script_only = match search.judge.preconditions.are_enforced {
+    let script_only = match search.oracle.preconditions.are_enforced {
         true => without_workload(&best),
         false => without(&["clients"]),
     };
@@ -28,10 +28,11 @@ pub(super) fn drop_workload(search: &mut Search<'_>) -> bool {
     search.first_of(search.seeds, &candidates).is_some()
 }
 
-/// The keys of `clients` that describe the requests which they generate.
+/// The keys of `clients` that configure the generated workload.
 const WORKLOAD: [&str; 6] = ["rate", "think", "mix", "from", "until", "keys"];
 
-/// The same scenario with only its script, whose clients keep their timeouts; `None` if there is no workload to remove.
+/// Removes the generated workload, but keeps the script and the client timeouts. Returns `None` if there is no
+/// workload.
 fn without_workload(draft: &Draft) -> Option<Draft> {
     let has = |key: &str| draft.at(&path(&["clients", key])).is_some();
     let keys = WORKLOAD.into_iter().chain(["queue"]);
@@ -46,7 +47,7 @@ pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
     let Some(clients) = best.get("clients").filter(|_| !has_client_requests(&best)) else {
         return false;
     };
-    let Some(scenario) = search.judge.load(&best) else { return false };
+    let Some(scenario) = search.oracle.load(&best) else { return false };
     let Some(asked) = scenario.spell_out(best.seed).asked else {
         search.cannot_write_requests = true;
         return false;
@@ -64,21 +65,21 @@ pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
         quiet.set("queue", Some(scalar("false")));
     }
     let spelt = best.with("clients", Some(quiet)).with_list("script", script);
-    search.first_of(Seeds::Own, &[spelt]).is_some()
+    search.first_of(SeedPolicy::Own, &[spelt]).is_some()
 }
 
 /// Removes requests, and clients that send none.
 pub(super) fn drop_requests(search: &mut Search<'_>) -> bool {
     let dropped = drop_entries(search, "script");
-    let keeps_clients = search.judge.preconditions.are_enforced && search.best.has("script");
+    let keeps_clients = search.oracle.preconditions.are_enforced && search.best.has("script");
     let renumbered = renumbered(&search.best).filter(|it| it.has("clients") || !keeps_clients);
-    dropped | renumbered.is_some_and(|draft| search.takes(draft))
+    dropped | renumbered.is_some_and(|draft| search.try_candidate(draft))
 }
 
-/// Moves requests to clients beside nodes: all beside one node, or one after another.
+/// Moves requests to clients co-located with a node: first all requests at once, then one at a time.
 pub(super) fn move_beside_nodes(search: &mut Search<'_>) -> bool {
-    // Such a client cannot turn to another node, so it may get no reply where the original one would.
-    if search.judge.preconditions.are_enforced {
+    // A co-located client cannot fail over to another node, so it may get no reply where the original client would.
+    if search.oracle.preconditions.are_enforced {
         return false;
     }
     let mut changed = move_lines(search, None);
@@ -90,7 +91,7 @@ pub(super) fn move_beside_nodes(search: &mut Search<'_>) -> bool {
     changed
 }
 
-/// Moves one line of the script, or all lines, from clients of the workload to a client beside a node.
+/// Moves one line of the script, or all lines if `number` is `None`, to a client co-located with a node.
 fn move_lines(search: &mut Search<'_>, number: Option<usize>) -> bool {
     let best = search.best.clone();
     let lines = best.list("script").iter().enumerate();
@@ -100,7 +101,7 @@ fn move_lines(search: &mut Search<'_>, number: Option<usize>) -> bool {
         return false;
     }
     let nodes = best.nodes();
-    // Decisions about the messages of clients may prevent that.
+    // Scheduled decisions about client messages may prevent the move, so also try each node without them.
     search
         .first(2 * nodes.len(), |candidate| {
             let draft = match candidate < nodes.len() {
@@ -112,7 +113,7 @@ fn move_lines(search: &mut Search<'_>, number: Option<usize>) -> bool {
         .is_some()
 }
 
-/// The same without decisions about requests and replies; `None` if there are none.
+/// Removes the scheduled decisions about requests and replies. Returns `None` if there are none.
 fn without_decisions_about_clients(draft: &Draft) -> Option<Draft> {
     let schedule = draft.list("schedule");
     let is_about_one = |entry: &&Node| {
@@ -123,10 +124,10 @@ fn without_decisions_about_clients(draft: &Draft) -> Option<Draft> {
     (left.len() < schedule.len()).then(|| draft.with_list("schedule", left))
 }
 
-/// Shortens operations: numbers their values, and uses a single key.
+/// Simplifies operations by renumbering their values from 1, or by using a single key.
 pub(super) fn shorten_operations(search: &mut Search<'_>) -> bool {
     // The expected results of a script refer to its keys and values.
-    if search.judge.preconditions.needs_progress() {
+    if search.oracle.preconditions.needs_progress() {
         return false;
     }
     let best = search.best.clone();
@@ -168,8 +169,8 @@ pub(super) fn unify_operations(search: &mut Search<'_>) -> bool {
         tasks.dedup();
         tasks
     };
-    // Checkers may rely on each write having a value of its own.
-    if search.judge.preconditions.are_enforced {
+    // Checkers may rely on written values being unique.
+    if search.oracle.preconditions.are_enforced {
         return false;
     }
     let mut changed = false;
@@ -204,7 +205,7 @@ fn has_client_requests(draft: &Draft) -> bool {
     draft.list("script").iter().any(|line| line.get("by").is_some())
 }
 
-/// The same with one request, or all, sent by a client beside a node.
+/// Returns a copy in which one request, or all of them, is sent through `node` by a co-located client.
 fn beside(draft: &Draft, number: Option<usize>, node: &str) -> Draft {
     let mut script = draft.list("script").to_vec();
     for (line, asked) in script.iter_mut().enumerate() {
@@ -215,7 +216,7 @@ fn beside(draft: &Draft, number: Option<usize>, node: &str) -> Draft {
     without_idle_clients(&draft.with_list("script", script))
 }
 
-/// A line with its keys in the usual order.
+/// Rewrites a script line to be sent through `node`, with its keys in the conventional order.
 fn in_order(line: &Node, node: &str) -> Node {
     let text = |key: &str| line.get(key).and_then(Node::text).unwrap_or_default().to_owned();
     let mut moved = as_node(&[("at", text("at")), ("through", node.into()), ("do", text("do"))]);
@@ -223,7 +224,7 @@ fn in_order(line: &Node, node: &str) -> Node {
     moved
 }
 
-/// The same without `clients`, if none of them sends a request.
+/// Removes the `clients` section if none of those clients sends a request.
 fn without_idle_clients(draft: &Draft) -> Draft {
     if has_client_requests(draft) {
         return draft.clone();
@@ -231,8 +232,8 @@ fn without_idle_clients(draft: &Draft) -> Draft {
     renumbered(draft).unwrap_or_else(|| draft.with("clients", None))
 }
 
-/// The same with only those clients that send requests; `None` if there are no others. Clients beside a node are
-/// numbered after them, and so get other numbers.
+/// Removes the clients that send no request, and renumbers the rest, including the co-located clients that follow them.
+/// Returns `None` if no client is idle.
 fn renumbered(draft: &Draft) -> Option<Draft> {
     let script = draft.list("script");
     let count = path(&["clients", "count"]);

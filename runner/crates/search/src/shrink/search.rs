@@ -1,5 +1,5 @@
-//! The best scenario so far, and the search for a better one. All cores try candidates, and the first failing one in
-//! order is taken, whichever thread ends first.
+//! Tracks the best scenario so far, and tries candidates in parallel. The first failing candidate in list order is
+//! accepted, regardless of which thread finishes first.
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
@@ -8,34 +8,34 @@ use sim_record::outcome::Outcome;
 
 use super::budget::Budget;
 use super::draft::{Draft, Path};
+use super::oracle::{Oracle, SeedPolicy, TrialResult};
 use super::size::Size;
-use super::trial::{Judge, Seeds, Trial};
-use super::{Found, Known};
+use super::{Counterexample, Known};
 
-/// The best scenario so far, and the means to find a better one.
+/// The state of a shrinking search.
 pub(super) struct Search<'a> {
-    pub(super) judge: Judge<'a>,
+    pub(super) oracle: Oracle<'a>,
     pub(super) budget: Budget<'a>,
-    /// The end of everything, including what follows the search.
+    /// The overall deadline, which includes the rounding and the final checks.
     pub(super) deadline: Deadline<'a>,
     pub(super) progress: &'a Spinner,
     pub(super) known: &'a Known,
     /// The size of the original run.
     pub(super) before: Size,
     /// The smallest result of the strategies so far.
-    pub(super) smallest: Option<Found>,
+    pub(super) smallest: Option<Counterexample>,
     /// The latest scenario that has no more requests and faults than the original.
-    pub(super) no_larger: Found,
+    pub(super) no_larger: Counterexample,
     /// The number of threads.
     pub(super) jobs: usize,
     /// The seeds on which candidates must fail.
-    pub(super) seeds: Seeds,
-    /// The settings that were ranges at first. They may get a fixed length, but are not removed.
+    pub(super) seeds: SeedPolicy,
+    /// The settings that were originally random ranges. They may become constants, but are not removed.
     pub(super) drawn: Vec<Path>,
     pub(super) best: Draft,
-    /// The result of its run.
+    /// The outcome of running `best`.
     pub(super) outcome: Outcome,
-    /// Whether a script cannot express the requests that clients draw.
+    /// Whether the generated requests cannot be written as a script.
     pub(super) cannot_write_requests: bool,
     /// Whether the control was set aside because it does not pass the original run.
     pub(super) is_control_unsuitable: bool,
@@ -47,7 +47,7 @@ impl Search<'_> {
         self.budget.is_over()
     }
 
-    /// Takes the first candidate that fails as it must; returns its number.
+    /// Accepts the first candidate that reproduces the failure, and returns its index.
     pub(super) fn first(
         &mut self,
         count: usize,
@@ -56,23 +56,23 @@ impl Search<'_> {
         self.first_on(self.seeds, count, candidate)
     }
 
-    /// Takes a single candidate, if it fails as it must.
-    pub(super) fn takes(&mut self, candidate: Draft) -> bool {
+    /// Accepts the candidate if it reproduces the failure, and returns whether it did.
+    pub(super) fn try_candidate(&mut self, candidate: Draft) -> bool {
         self.first_of(self.seeds, &[candidate]).is_some()
     }
 
-    /// Takes the first of these candidates that fails as it must, on these seeds.
-    pub(super) fn first_of(&mut self, seeds: Seeds, candidates: &[Draft]) -> Option<usize> {
+    /// Accepts the first candidate that reproduces the failure on `seeds`, and returns its index.
+    pub(super) fn first_of(&mut self, seeds: SeedPolicy, candidates: &[Draft]) -> Option<usize> {
         self.first_on(seeds, candidates.len(), |number| Some(candidates[number].clone()))
     }
 
     fn first_on(
         &mut self,
-        seeds: Seeds,
+        seeds: SeedPolicy,
         count: usize,
         candidate: impl Fn(usize) -> Option<Draft> + Sync,
     ) -> Option<usize> {
-        let preconditions = self.judge.preconditions;
+        let preconditions = self.oracle.preconditions;
         let candidate = |number| preconditions.apply(candidate(number)?);
         let trials = self.attempt(seeds, count, &candidate, true);
         for (number, trial) in trials.into_iter().enumerate() {
@@ -87,12 +87,12 @@ impl Search<'_> {
         None
     }
 
-    /// Takes the seed of the same scenario whose run has the fewest events.
+    /// Tries other seeds of the current scenario, and switches to the failing one with the fewest events.
     pub(super) fn shortest_of(&mut self, others: u64) -> bool {
         let best = self.best.clone();
         let candidate = |number: usize| Some(best.with_seed(number as u64));
         let count = usize::try_from(others).unwrap_or(usize::MAX);
-        let trials = self.attempt(Seeds::Own, count, &candidate, false);
+        let trials = self.attempt(SeedPolicy::Own, count, &candidate, false);
         let mut shortest: Option<Outcome> = None;
         for trial in trials {
             if !self.budget.take(trial.runs) {
@@ -112,29 +112,29 @@ impl Search<'_> {
         self.outcome = outcome;
         let size = Size::of(&self.best, &self.outcome);
         if size.is_within(&self.before) {
-            self.no_larger = Found::of(self);
+            self.no_larger = Counterexample::of(self);
         }
         self.progress.is_at(|| size.in_a_line());
     }
 
-    /// Tries candidates in parallel. No candidate is skipped before one that was tried.
+    /// Tries candidates in parallel, and returns the results for a prefix of them, without gaps.
     fn attempt(
         &self,
-        seeds: Seeds,
+        seeds: SeedPolicy,
         count: usize,
         candidate: &(impl Fn(usize) -> Option<Draft> + Sync),
         first_only: bool,
-    ) -> Vec<Trial> {
+    ) -> Vec<TrialResult> {
         self.progress.tried(self.budget.spent(), self.deadline.elapsed());
-        self.note();
-        let (judge, budget) = (&self.judge, &self.budget);
+        self.publish();
+        let (oracle, budget) = (&self.oracle, &self.budget);
         let attempt = |number| {
             (!budget.is_over()).then(|| match candidate(number) {
-                Some(draft) => judge.attempt(&draft, seeds),
-                None => Trial { runs: 0, failed: None },
+                Some(draft) => oracle.attempt(&draft, seeds),
+                None => TrialResult { runs: 0, failed: None },
             })
         };
-        let is_enough = |trial: &Trial| first_only && trial.failed.is_some();
+        let is_enough = |trial: &TrialResult| first_only && trial.failed.is_some();
         let trials = in_parallel(self.jobs, count, || attempt, is_enough);
         trials.into_iter().map_while(|trial| trial).collect()
     }

@@ -32,8 +32,9 @@ pub(super) fn shrink(search: &mut Search<'_>) {
         }
     }
     recovery::leave_time(search);
-    search.takes(times::with_whole_milliseconds(&search.best));
-    search.takes(settings::with_short_quantities(&search.best, &search.judge.preconditions));
+    search.try_candidate(times::with_whole_milliseconds(&search.best));
+    search
+        .try_candidate(settings::with_short_quantities(&search.best, &search.oracle.preconditions));
 }
 
 fn drop_faults(search: &mut Search<'_>) -> bool {
@@ -50,18 +51,18 @@ fn drop_kinds(search: &mut Search<'_>, list: &str) {
     let original = search.best.list(list).to_vec();
     for dropped in original.iter().map(kind).collect::<BTreeSet<_>>() {
         let others = search.best.list(list).iter().filter(|entry| kind(entry) != dropped);
-        search.takes(search.best.with_list(list, others.cloned().collect()));
+        search.try_candidate(search.best.with_list(list, others.cloned().collect()));
     }
 }
 
-/// Ends the run soon after its history has become invalid. That changes nothing before the new end.
+/// Bisects for the earliest end time at which the run still fails. Truncating a run does not change its earlier events.
 fn bisect_end(search: &mut Search<'_>) {
     const GRAIN: u64 = 500_000_000;
     let mut too_early = times::earliest_end(search) / GRAIN;
-    let mut late_enough = search.best.lasting().as_nanos().div_ceil(GRAIN);
+    let mut late_enough = search.best.duration().as_nanos().div_ceil(GRAIN);
     while too_early + 1 < late_enough {
         let end = too_early.midpoint(late_enough);
-        if search.takes(times::ending_at(&search.best, Duration::from_nanos(end * GRAIN))) {
+        if search.try_candidate(times::ending_at(&search.best, Duration::from_nanos(end * GRAIN))) {
             late_enough = end;
         } else {
             too_early = end;

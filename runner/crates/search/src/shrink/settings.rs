@@ -1,10 +1,10 @@
-//! Removes settings, and random choices from those that remain: a range becomes one of its lengths.
+//! Removes settings, and replaces the random ranges in the remaining ones with constants.
 
 use sim_core::Duration;
 use sim_core::chance::Delay;
 use sim_yaml::{Node, scalar};
 
-use super::draft::{Draft, Path, Step, entry, length};
+use super::draft::{Draft, Path, Segment, entry, length};
 use super::preconditions::Preconditions;
 use super::search::Search;
 use super::times::{round_down, rounder};
@@ -12,9 +12,9 @@ use super::times::{round_down, rounder};
 /// Removes settings that the scenario does not need in order to fail.
 pub(super) fn drop_settings(search: &mut Search<'_>) -> bool {
     let drawn = search.drawn.clone();
-    let (stays, preconditions) = (search.judge.must_recover(), search.judge.preconditions);
-    let ends = |path: &Path| path.last() == Some(&Step::Key("until".into()));
-    each(search, |draft| {
+    let (stays, preconditions) = (search.oracle.must_recover(), search.oracle.preconditions);
+    let ends = |path: &Path| path.last() == Some(&Segment::Key("until".into()));
+    apply_edits(search, |draft| {
         let settings = settings(draft).into_iter().filter(|path| !drawn.contains(path));
         let settings =
             settings.filter(|path| !(stays && ends(path) || preconditions.protects(path)));
@@ -22,14 +22,14 @@ pub(super) fn drop_settings(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// Replaces ranges by a single length.
+/// Replaces random ranges with constant durations.
 pub(super) fn fix_ranges(search: &mut Search<'_>) -> bool {
     // Equal timeouts, or the longest delay for every message, can keep a correct system from making progress.
-    if search.judge.preconditions.needs_progress() {
+    if search.oracle.preconditions.needs_progress() {
         return false;
     }
-    let preconditions = search.judge.preconditions;
-    each(search, |draft| {
+    let preconditions = search.oracle.preconditions;
+    apply_edits(search, |draft| {
         let ranges = ranges(draft).into_iter().filter(|(path, _)| !preconditions.protects(path));
         ranges
             .flat_map(|(path, delay)| {
@@ -40,12 +40,12 @@ pub(super) fn fix_ranges(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// Lowers plain numbers, so that counters reach them sooner.
+/// Lowers integer settings, so that thresholds are reached sooner.
 pub(super) fn lower_numbers(search: &mut Search<'_>) -> bool {
-    if search.judge.preconditions.are_enforced {
+    if search.oracle.preconditions.are_enforced {
         return false;
     }
-    each(search, |draft| {
+    apply_edits(search, |draft| {
         let numbers = ["config", "nodes"].into_iter().flat_map(|key| draft.scalars(key));
         let less = numbers.flat_map(|(path, text)| {
             let number = text.replace('_', "").parse::<u64>().unwrap_or(0);
@@ -57,10 +57,10 @@ pub(super) fn lower_numbers(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// Rounds the lengths of decisions and settings.
+/// Rounds the durations in decisions and settings.
 pub(super) fn round_lengths(search: &mut Search<'_>) -> bool {
-    let preconditions = search.judge.preconditions;
-    each(search, |draft| {
+    let preconditions = search.oracle.preconditions;
+    apply_edits(search, |draft| {
         let mut candidates = Vec::new();
         for (path, text) in quantities(draft, &preconditions) {
             let better = rounder_text(&text, preconditions.are_enforced);
@@ -70,7 +70,7 @@ pub(super) fn round_lengths(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// The same scenario with all lengths and probabilities that may change cut to their first two digits.
+/// Returns a copy with all unprotected durations and probabilities rounded down to two significant digits.
 pub(super) fn with_short_quantities(draft: &Draft, preconditions: &Preconditions<'_>) -> Draft {
     let shortened = |text: &str| {
         let (sign, size) = split_sign(text);
@@ -92,7 +92,7 @@ pub(super) fn with_short_quantities(draft: &Draft, preconditions: &Preconditions
     changed
 }
 
-/// The scalars that may be rounded, apart from the times of the run.
+/// Returns the scalars that may be rounded, excluding points in time.
 fn quantities(draft: &Draft, preconditions: &Preconditions<'_>) -> Vec<(Path, String)> {
     let sections = ["network", "disk", "config", "nodes", "clients", "schedule", "faults"];
     let scalars = sections.into_iter().flat_map(|key| draft.scalars(key));
@@ -107,7 +107,7 @@ fn ppm(text: &str) -> Option<u64> {
     text.strip_suffix("ppm")?.parse().ok()
 }
 
-/// Parts per million as text. A probability, which has no sign, is a percentage if that is exact.
+/// Formats parts per million. An unsigned value is a probability, and is written as a percentage if that is exact.
 fn share(sign: &str, ppm: u64) -> String {
     const PERCENT: u64 = 10_000;
     match sign.is_empty() && ppm.is_multiple_of(PERCENT) {
@@ -116,8 +116,8 @@ fn share(sign: &str, ppm: u64) -> String {
     }
 }
 
-/// Rounder quantities near this one: lengths, clock errors, and the upper ends of ranges. A larger delay or clock error
-/// may exceed what the system tolerates, which `only_down` rules out.
+/// Returns rounder alternatives for a duration, a clock error or the upper end of a range. `only_down` excludes larger
+/// values, which may exceed what the system tolerates.
 fn rounder_text(text: &str, only_down: bool) -> Vec<String> {
     if let Some((from, to)) = text.split_once("..") {
         return rounder_text(to, only_down).iter().map(|to| format!("{from}..{to}")).collect();
@@ -138,12 +138,12 @@ fn rounder_text(text: &str, only_down: bool) -> Vec<String> {
 /// A setting with its new value, or `None` to remove it.
 type Edit = (Path, Option<String>);
 
-/// Makes one edit after another, as long as there is one that can be made.
-fn each(search: &mut Search<'_>, edits: impl Fn(&Draft) -> Vec<Edit>) -> bool {
+/// Tries the edits in order, and keeps each one that preserves the failure.
+fn apply_edits(search: &mut Search<'_>, edits: impl Fn(&Draft) -> Vec<Edit>) -> bool {
     let (mut changed, mut refused) = (false, 0);
     loop {
         let (all, best) = (edits(&search.best), search.best.clone());
-        // A rejected candidate is tried again in the next round, and not after each one that is taken.
+        // Skip the edits that were already rejected. The next pass tries them again.
         let left = all.get(refused..).unwrap_or_default();
         if left.is_empty() || search.is_over() {
             return changed;
@@ -158,13 +158,13 @@ fn each(search: &mut Search<'_>, edits: impl Fn(&Draft) -> Vec<Edit>) -> bool {
     }
 }
 
-/// All settings that the scenario language does not require.
+/// Returns the paths of all optional settings.
 fn settings(draft: &Draft) -> Vec<Path> {
-    let key = |key: &str| Step::Key(key.into());
+    let key = |key: &str| Segment::Key(key.into());
     let mut found: Vec<Path> =
         ["ties", "limits", "groups", "clock"].map(|name| vec![key(name)]).into();
     found.retain(|path| draft.at(path).is_some());
-    // A setting comes after its parts.
+    // List a setting's nested keys before the setting itself.
     let mut add = |path: Path, value: &Node| {
         let parts = value.entries().iter().map(|(part, _)| key(part.text().unwrap_or_default()));
         found.extend(parts.map(|part| [&path[..], &[part]].concat()));
@@ -173,7 +173,7 @@ fn settings(draft: &Draft) -> Vec<Path> {
     for section in ["network", "disk", "config", "clients"] {
         for (name, value) in draft.get(section).map_or(&[][..], Node::entries) {
             let name = name.text().unwrap_or_default();
-            // Without them messages take no time, or the clients and the flaw are undefined.
+            // These keys define the network latency, the flaw and the workload, so they must stay.
             if !["latency", "flaw", "count", "rate", "think"].contains(&name) {
                 add(vec![key(section), key(name)], value);
             }
@@ -194,7 +194,7 @@ fn settings(draft: &Draft) -> Vec<Path> {
     found
 }
 
-/// Every range of lengths, with its path.
+/// Returns every randomly distributed duration, with its path.
 pub(super) fn ranges(draft: &Draft) -> Vec<(Path, Delay)> {
     let mut found = Vec::new();
     for key in ["network", "disk", "config", "nodes", "faults"] {
@@ -203,14 +203,14 @@ pub(super) fn ranges(draft: &Draft) -> Vec<(Path, Delay)> {
             if let Some(delay) = delay.filter(|delay| !matches!(delay, Delay::Fixed(_))) {
                 found.push((path.clone(), delay));
             }
-            // The values below a delay are its parts.
+            // Do not descend into the parameters of a distribution.
             delay.is_none()
         });
     }
     found
 }
 
-/// The delay that a value describes.
+/// Parses a value as a delay distribution.
 fn delay(node: &Node) -> Option<Delay> {
     if let Some(text) = node.text() {
         return text.parse().ok();
@@ -224,13 +224,13 @@ fn delay(node: &Node) -> Option<Delay> {
     }
 }
 
-/// How many of the [lengths] of a range may replace it. If every message took the longest, a correct system might time
-/// out forever.
+/// How many of a range's candidate [lengths] may replace it. If every message took the longest time, a correct system
+/// might time out forever.
 pub(super) const fn usable_lengths(preconditions: &Preconditions<'_>) -> usize {
     if preconditions.are_enforced { 1 } else { 3 }
 }
 
-/// The lengths that may replace a range, the shortest first.
+/// Returns the constants that may replace a distribution, starting with the shortest.
 pub(super) fn lengths(delay: Delay) -> Vec<Duration> {
     match delay {
         Delay::Fixed(length) => vec![length],
@@ -243,16 +243,15 @@ pub(super) fn lengths(delay: Delay) -> Vec<Duration> {
     }
 }
 
-/// Whether a value is a time of the run, and not a length.
+/// Whether a path refers to a point in time rather than a duration.
 fn is_a_time(path: &Path) -> bool {
-    let Some(Step::Key(last)) = path.last() else { return false };
+    let Some(Segment::Key(last)) = path.last() else { return false };
     ["at", "until", "from"].contains(&last.as_str())
 }
 
-/// The same scenario without random choices. Every range that may change becomes its first, second or third
-/// length; no message is lost,
-/// duplicated or reordered by chance; and a crash loses all unsynced writes.
-pub(super) fn without_chance(
+/// Returns a copy of the scenario without randomness. Every unprotected range becomes the constant at index `which` of
+/// its [lengths], no message is randomly lost, duplicated or reordered, and a crash loses all unsynced writes.
+pub(super) fn without_randomness(
     draft: &Draft,
     which: usize,
     preconditions: &Preconditions<'_>,
@@ -266,11 +265,11 @@ pub(super) fn without_chance(
     let by_chance = ["loss", "duplicate", "reorder", "lose_unsynced", "torn_write"];
     for section in ["network", "disk", "faults"] {
         for (path, _) in draft.scalars(section) {
-            let Some(Step::Key(last)) = path.last() else { continue };
+            let Some(Segment::Key(last)) = path.last() else { continue };
             if by_chance.contains(&last.as_str()) {
                 fixed = match &path[..] {
-                    [Step::Key(section), _] if section != "faults" => fixed.with_at(&path, None),
-                    // For a link or a fault this may be the only setting, so it stays.
+                    [Segment::Key(section), _] if section != "faults" => fixed.with_at(&path, None),
+                    // This may be the only setting of a link or fault, so set it to zero instead of removing it.
                     _ => fixed.with_text(&path, "0%"),
                 };
             }
@@ -301,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn a_world_without_chance_has_neither_ranges_nor_losses() {
+    fn removing_randomness_fixes_ranges_and_disables_losses() {
         let text = "\
 network: { latency: { median: 4ms, p99: 60ms }, loss: 8%, links: { A -> B: { loss: 2% } } }
 disk: { fsync: 2ms, lose_unsynced: 50% }
@@ -309,7 +308,7 @@ config: { election_timeout: 150ms..300ms }
 faults:
   - { link: all, latency: 1ms..3ms, loss: 5%, at: 1s }
 ";
-        let fixed = without_chance(&Draft::new(text, 0), 1, &Preconditions::waived("any"));
+        let fixed = without_randomness(&Draft::new(text, 0), 1, &Preconditions::waived("any"));
         let expected = "\
 network: { latency: 60ms, links: { A -> B: { loss: 0% } } }
 disk: { fsync: 2ms }
@@ -324,7 +323,7 @@ faults:
     }
 
     #[test]
-    fn what_a_scenario_cannot_do_without_is_no_setting() {
+    fn required_settings_are_not_removable() {
         let text = "\
 nodes: [{ name: A, clock: { skew: +1s } }]
 config: { flaw: x, heartbeat: 5ms }
@@ -335,7 +334,7 @@ faults:
 ";
         let keys =
             settings(&Draft::new(text, 0)).into_iter().filter_map(|path| match path.last() {
-                Some(Step::Key(key)) => Some(key.clone()),
+                Some(Segment::Key(key)) => Some(key.clone()),
                 _ => None,
             });
         let keys: Vec<String> = keys.collect();

@@ -11,16 +11,16 @@ use super::draft::Draft;
 /// The size of a failing run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Size {
-    /// Planned faults, and crashes in the schedule.
+    /// The number of planned faults and scheduled crashes.
     pub faults: u64,
-    /// Requests until the failure.
+    /// The number of requests before the failure.
     pub(crate) requests: u64,
     pub(crate) nodes: u64,
-    /// Decisions in the schedule that are not crashes.
+    /// The number of scheduled decisions, excluding crashes.
     pub(crate) decisions: u64,
     /// The simulated time until the failure.
     pub(crate) time: Duration,
-    /// Events until the failure.
+    /// The number of events before the failure.
     pub(crate) events: u64,
 }
 
@@ -38,27 +38,27 @@ impl Size {
         }
     }
 
-    /// Whether a person can act the run out at a whiteboard.
+    /// Whether the run is small enough to walk through on a whiteboard.
     pub(super) const fn is_small(&self) -> bool {
         self.faults <= 2 && self.requests <= 3 && self.decisions <= 3 && self.nodes <= 5
     }
 
-    /// Whether it has no more faults and no more requests than another run, and few additional decisions.
+    /// Whether this run has no more faults or requests than `other`, and not many more decisions.
     pub(super) const fn is_within(&self, other: &Self) -> bool {
         /// A longer schedule is of no use to a reader, and no longer applies once the bug is fixed.
-        const MOST_DECISIONS: u64 = 50;
+        const MAX_DECISIONS: u64 = 50;
         self.faults <= other.faults
             && self.requests <= other.requests
-            && self.decisions <= other.decisions + MOST_DECISIONS
+            && self.decisions <= other.decisions + MAX_DECISIONS
     }
 
-    /// The effort to act it out. The scenario with the smallest weight wins.
+    /// Estimates how hard the run is to follow. The scenario with the lowest weight wins.
     pub(super) const fn weight(&self) -> u64 {
-        let (told, drawn) = (self.faults + self.requests, self.decisions);
-        1_000 * (4 * told + 2 * drawn + self.nodes) + self.events
+        let (actions, drawn) = (self.faults + self.requests, self.decisions);
+        1_000 * (4 * actions + 2 * drawn + self.nodes) + self.events
     }
 
-    /// The name of each part, with its value before and after.
+    /// Returns the rows of a comparison table: each measure's name, and its value before and after shrinking.
     pub fn rows(&self, after: &Self) -> Vec<(&'static str, String, String)> {
         let mut rows = vec![
             ("faults", grouped(self.faults), grouped(after.faults)),
@@ -72,7 +72,7 @@ impl Size {
         rows
     }
 
-    /// `2 faults, 1 request, 3 nodes, 1.20s, 97 events`.
+    /// Formats the size on one line, such as `2 faults, 1 request, 3 nodes, 1.20s, 97 events`.
     pub fn in_a_line(&self) -> String {
         let mut parts = vec![
             many(self.faults, "fault"),

@@ -10,12 +10,12 @@ use super::search::Search;
 pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
     let mut changed = false;
     while !search.is_over() {
-        let end = search.best.lasting().as_nanos();
-        let broken = search.outcome.ended.since(Time::ZERO).as_nanos();
-        // For an invariant, a run may end just after the violation. Other properties are judged at the end of a run,
-        // which may be anywhere.
+        let end = search.best.duration().as_nanos();
+        let violated = search.outcome.ended.since(Time::ZERO).as_nanos();
+        // For an invariant, the run can end just after the violation. Other properties are checked at the end of the
+        // run, so also try evenly spaced end times.
         let mut ends: Vec<u64> = (1..16).map(|part| end / 16 * part).collect();
-        ends.extend([broken + 1, round_up(broken + 1)]);
+        ends.extend([violated + 1, round_up(violated + 1)]);
         ends.sort_unstable();
         let best = search.best.clone();
         let over = earliest_end(search);
@@ -25,7 +25,7 @@ pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
             break;
         }
         changed = true;
-        // In a short run a sixteenth is nothing.
+        // Shortening a run below a millisecond gains nothing.
         if end < MILLI {
             break;
         }
@@ -39,22 +39,24 @@ pub(super) fn trim_end(search: &mut Search<'_>) -> bool {
     let violated = search.outcome.ended.since(Time::ZERO).as_nanos();
     let last = instants(&best).last().map(|last| last.saturating_add(1_000 * MILLI));
     let mut ends: Vec<u64> = last.into_iter().chain([violated + 1]).map(round_up).collect();
-    ends.retain(|end| *end > earliest_end(search) && *end < best.lasting().as_nanos());
+    ends.retain(|end| *end > earliest_end(search) && *end < best.duration().as_nanos());
     ends.sort_unstable();
     let sooner = |number: usize| Some(ending_at(&best, Duration::from_nanos(ends[number])));
     search.first(ends.len(), sooner).is_some()
 }
 
-/// The time after which a run may end. For a liveness property, a fault that is cut off would count as permanent.
+/// Returns the earliest time at which the run may end. For a liveness property, all faults must end first, because a
+/// fault that is cut off would count as permanent.
 pub(super) fn earliest_end(search: &Search<'_>) -> u64 {
-    let Search { judge, best, .. } = search;
-    let must_recover =
-        judge.must_recover() || (judge.preconditions.are_enforced && best.has_goal(judge.property));
+    let Search { oracle, best, .. } = search;
+    let must_recover = oracle.must_recover()
+        || (oracle.preconditions.are_enforced && best.has_liveness_property(oracle.property));
     let ends = best.list("faults").iter().filter_map(|fault| length(fault.get("until")));
     ends.max().filter(|_| must_recover).map_or(0, Duration::as_nanos)
 }
 
-/// The same scenario up to a time: later faults and requests are removed, and faults that end later have no end.
+/// Truncates the scenario at `end`. Later faults and requests are removed, and faults still active at `end` become
+/// permanent.
 pub(super) fn ending_at(draft: &Draft, end: Duration) -> Draft {
     let is_later = |node: Option<&Node>| length(node).is_some_and(|at| at >= end);
     let mut faults = draft.list("faults").to_vec();
@@ -73,10 +75,10 @@ pub(super) fn ending_at(draft: &Draft, end: Duration) -> Draft {
             draft = draft.with_at(&path, None);
         }
     }
-    draft.lasting_for(end)
+    draft.with_duration(end)
 }
 
-/// Tries to move each time of the scenario, in order. `attempt` gets the previous time, and the one to move.
+/// Calls `attempt` for each point in time in the scenario, in order, with the previous time and the time to move.
 fn each_instant(
     search: &mut Search<'_>,
     attempt: impl Fn(&mut Search<'_>, u64, u64) -> Option<usize>,
@@ -94,7 +96,7 @@ fn each_instant(
 /// Shortens the time between two faults or requests.
 pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
     // The system may need the time, for example to elect its first leader.
-    if search.judge.preconditions.needs_progress() {
+    if search.oracle.preconditions.needs_progress() {
         return false;
     }
     each_instant(search, |search, before, at| {
@@ -105,7 +107,7 @@ pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
         let then =
             script.filter(|line| length(line.get("at")).is_some_and(|it| it.as_nanos() == at));
         gaps.extend(then.filter_map(|line| length(line.get(PAUSE))).map(Duration::as_nanos));
-        let shortest = search.judge.preconditions.shortest_gap().as_nanos();
+        let shortest = search.oracle.preconditions.shortest_gap().as_nanos();
         gaps.retain(|shorter| (shortest..gap).contains(shorter));
         gaps.sort_unstable();
         gaps.dedup();
@@ -117,17 +119,17 @@ pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
     })
 }
 
-/// Round gaps, in milliseconds.
+/// The gaps to try, in milliseconds.
 const GAPS: [u64; 12] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000];
 
 /// Rounds the times of faults and requests.
 pub(super) fn round(search: &mut Search<'_>) -> bool {
-    if search.judge.preconditions.keeps_times() {
+    if search.oracle.preconditions.keeps_times() {
         return false;
     }
     each_instant(search, |search, _, at| {
         let (mut better, best) = (rounder(at), search.best.clone());
-        if search.judge.preconditions.are_enforced {
+        if search.oracle.preconditions.are_enforced {
             // The order of requests and faults may be a precondition.
             let times = instants(&best);
             let passes = |to: u64| {
@@ -143,10 +145,10 @@ pub(super) fn round(search: &mut Search<'_>) -> bool {
 
 /// The same scenario with all times rounded down to whole milliseconds.
 pub(super) fn with_whole_milliseconds(draft: &Draft) -> Draft {
-    moved(draft, |time| time / MILLI * MILLI).lasting_for(draft.lasting())
+    moved(draft, |time| time / MILLI * MILLI).with_duration(draft.duration())
 }
 
-/// Rounder lengths near this one, the roundest first.
+/// Returns rounder durations near `nanos`, roundest first.
 pub(super) fn rounder(nanos: u64) -> Vec<u64> {
     let mut better = Vec::new();
     for grain in GRAINS.map(|micros| micros * 1_000) {
@@ -167,19 +169,19 @@ pub(super) fn rounder(nanos: u64) -> Vec<u64> {
     better
 }
 
-/// The units of round numbers, in microseconds, the roundest first.
+/// The granularities to round to, in microseconds, coarsest first.
 const GRAINS: [u64; 13] = [
     1_000_000, 500_000, 200_000, 100_000, 50_000, 20_000, 10_000, 5_000, 2_000, 1_000, 500, 100, 1,
 ];
 
-/// The next length with two significant digits.
+/// Rounds up to two significant digits.
 pub(super) fn round_up(nanos: u64) -> u64 {
     let digits = nanos.checked_ilog10().unwrap_or(0);
     let grain = 10_u64.pow(digits.saturating_sub(1));
     nanos.div_ceil(grain) * grain
 }
 
-/// The previous number with two significant digits.
+/// Rounds down to two significant digits.
 pub(super) fn round_down(number: u64) -> u64 {
     let grain = 10_u64.pow(number.checked_ilog10().unwrap_or(0).saturating_sub(1));
     number / grain * grain
@@ -203,10 +205,10 @@ fn places(draft: &Draft) -> Vec<Path> {
     places
 }
 
-/// The same with all times changed.
+/// Returns a copy with every point in time mapped through `to`.
 fn moved(draft: &Draft, to: impl Fn(u64) -> u64) -> Draft {
-    let end = Duration::from_nanos(to(draft.lasting().as_nanos()));
-    let mut changed = draft.lasting_for(end);
+    let end = Duration::from_nanos(to(draft.duration().as_nanos()));
+    let mut changed = draft.with_duration(end);
     for place in places(draft) {
         if let Some(nanos) = nanos_at(draft, &place) {
             changed.set_text(&place, Duration::from_nanos(to(nanos)).to_string());
@@ -233,13 +235,13 @@ mod tests {
             better[..4].iter().copied().map(millis).collect::<Vec<_>>(),
             [1_000, 2_000, 1_000, 1_500]
         );
-        assert!(rounder(2_000 * MILLI).is_empty(), "it is round");
+        assert!(rounder(2_000 * MILLI).is_empty(), "2s is already round");
         assert!(rounder(3 * MILLI).iter().all(|near| (2 * MILLI..=4 * MILLI).contains(near)));
         assert_eq!([17, 123, 99_500, 7].map(round_up), [17, 130, 100_000, 7]);
     }
 
     #[test]
-    fn what_comes_after_the_end_goes() {
+    fn truncation_removes_later_faults_and_requests() {
         let text = "\
 run: { for: 9s, seeds: 0..1 }
 clients: { count: 1, until: 8s }
@@ -252,7 +254,7 @@ faults:
   - { crash: C, at: 5s }
 ";
         let draft = ending_at(&Draft::new(text, 0), Duration::from_secs(5));
-        assert_eq!(draft.lasting(), Duration::from_secs(5));
+        assert_eq!(draft.duration(), Duration::from_secs(5));
         assert_eq!((draft.list("script").len(), draft.list("faults").len()), (1, 2));
         let until = |number| draft.text_at(&entry("faults", number, "until"));
         assert_eq!((until(0), until(1)), (Some("4s"), None));

@@ -1,6 +1,6 @@
-//! The replies that properties judge. In each run one reply is swapped for another one that the same kind of request got
-//! earlier, and a property has to notice. Not every swap is a mistake, since two replies may both be right: so a kind of
-//! request counts as judged if one swap is noticed.
+//! Tests that properties really check replies. In each run, one reply is swapped for an earlier reply to the same kind
+//! of request, and a property should detect that. A swapped reply may happen to be valid, so a kind of request counts
+//! as checked if at least one swap is detected.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,35 +17,35 @@ use sim_record::run::catalogue::{Catalogue, Entry};
 use sim_record::run::prepared::Prepared;
 use sim_scenario::Source;
 
-/// The runs of a protocol in which a reply is swapped.
+/// A protocol and the scenario in which its replies are swapped.
 pub struct Swaps {
     protocol: &'static str,
-    /// The kinds of requests whose replies cannot be judged, each with the reason.
+    /// The kinds of requests whose replies cannot be checked, each with the reason.
     unjudged: &'static [Point],
     scenario: Box<dyn Prepared>,
 }
 
-/// The swapped replies to one kind of request.
+/// The result of swapping the replies to one kind of request.
 #[derive(Clone, Debug)]
 pub struct Swapped {
     /// The protocol's name.
     pub protocol: &'static str,
-    /// The words of the request.
+    /// The kind of request, such as `Get`.
     pub kind: String,
-    /// The number of runs in which a reply to it was swapped.
+    /// The number of runs in which such a reply was swapped.
     pub runs: u64,
-    /// The number of these that violated a property.
+    /// The number of runs in which a property detected the swap.
     pub noticed: u64,
-    /// The property that noticed most of them.
+    /// The property that detected the most swaps.
     pub by: Option<&'static str>,
-    /// Why it cannot be judged, if the protocol says so.
+    /// The protocol's stated reason why these replies cannot be checked, if any.
     pub excuse: Option<&'static str>,
 }
 
-/// Fewer swaps than this say nothing.
-const ENOUGH: u64 = 5;
+/// The minimum number of undetected swaps needed to conclude that replies are unchecked.
+const MIN_SWAPS: u64 = 5;
 
-/// The protocols of these names that have a swarm, or all of them.
+/// Prepares the named protocols, or all protocols if `names` is empty. Protocols without a swarm are skipped.
 pub fn swaps(catalogue: &Catalogue, names: &[String], folder: &Path) -> anyhow::Result<Vec<Swaps>> {
     let is_wanted =
         |entry: &&dyn Entry| names.is_empty() || names.iter().any(|it| it == entry.name());
@@ -62,7 +62,7 @@ pub fn swaps(catalogue: &Catalogue, names: &[String], folder: &Path) -> anyhow::
     Ok(swaps)
 }
 
-/// Swaps replies in so many runs of each protocol. Protocols whose runs were stopped have no results.
+/// Swaps a reply in each of `runs` runs per protocol. A protocol whose runs were interrupted has no results.
 pub fn swap(swaps: &[Swaps], runs: u64, options: &ZooOptions<'_>) -> Vec<Swapped> {
     let swap = |place: usize| swaps[place].run(runs, options);
     let swapped = in_parallel(options.jobs, swaps.len(), || swap, |_| false);
@@ -98,14 +98,14 @@ impl Swaps {
 }
 
 impl Swapped {
-    /// Why the result is not as expected.
+    /// Describes the problem, if the result is unexpected.
     pub fn wrong(&self) -> Option<String> {
         let Self { protocol, kind, runs, noticed, excuse, .. } = self;
         match (excuse, noticed) {
-            (None, 0) if *runs >= ENOUGH => Some(format!(
+            (None, 0) if *runs >= MIN_SWAPS => Some(format!(
                 "no property of {protocol} checks the replies to `{kind}`: {runs} were replaced with wrong ones, and none was detected"
             )),
-            // A client that panics at a wrong reply does not check it.
+            // A client that merely panics on a wrong reply does not count as a check.
             (Some(_), 1..) if self.by != Some(NO_PANIC) => Some(format!(
                 "{protocol} declares that the replies to `{kind}` cannot be checked, but a property does check them"
             )),
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kind_of_reply_that_nothing_judges_is_reported() {
+    fn an_unchecked_kind_of_reply_is_reported() {
         let wrong = |runs, noticed, excuse| {
             let (protocol, kind, by) = ("raft", String::from("Get"), None);
             Swapped { protocol, kind, runs, noticed, by, excuse }.wrong()
@@ -129,6 +129,6 @@ mod tests {
             [None, None, None]
         );
         assert!(wrong(9, 0, None).is_some_and(|why| why.starts_with("no property of raft checks")));
-        assert!(wrong(9, 1, Some("why")).is_some(), "an excuse that no longer holds");
+        assert!(wrong(9, 1, Some("why")).is_some(), "an outdated exemption is reported");
     }
 }

@@ -11,17 +11,17 @@ use sim_record::run::prepared::Prepared;
 /// The result of one search.
 #[derive(Clone, Debug)]
 pub struct Search {
-    /// Its first seed.
+    /// The first seed of the search.
     pub from: u64,
     /// The number of seeds that ran, including the one that failed.
     pub seeds: u64,
     /// The simulated time of all runs, in nanoseconds.
     pub simulated_ns: u128,
-    /// The events of all runs.
+    /// The total number of events in all runs.
     pub events: u64,
     /// The violation, if there was one.
     pub found: Option<Found>,
-    /// The number of these seeds on which the correct version reached the line that the flaw breaks.
+    /// The number of seeds on which the correct protocol reached the flaw's trigger.
     pub triggered: u64,
     /// The first of these seeds that fails without the flaw, and the property that it violates.
     pub innocent_failed: Option<(u64, &'static str)>,
@@ -32,11 +32,11 @@ pub struct Search {
 pub struct Found {
     /// The seed that failed.
     pub seed: u64,
-    /// The property that it violated first.
+    /// The first property that the run violated.
     pub property: &'static str,
 }
 
-/// Runs a search, and the correct version on the same seeds, if it is given.
+/// Runs seeds until one fails. If `correct` is given, it is run on the same seeds.
 pub(super) fn search(
     flawed: &dyn Prepared,
     correct: Option<&dyn Prepared>,
@@ -72,7 +72,7 @@ pub(super) fn search(
         if let Some(correct) = &mut correct {
             let outcome = correct.run(seed);
             search.triggered += u64::from(is_triggered(&outcome));
-            let failed = broken(&outcome).map(|property| (seed, property));
+            let failed = failure(&outcome).map(|property| (seed, property));
             search.innocent_failed = search.innocent_failed.or(failed);
         }
         if let Verdict::Violated(violation) = &outcome.verdict {
@@ -84,7 +84,7 @@ pub(super) fn search(
 }
 
 /// The property that a run violates or leaves undecided.
-const fn broken(outcome: &Outcome) -> Option<&'static str> {
+const fn failure(outcome: &Outcome) -> Option<&'static str> {
     match &outcome.verdict {
         Verdict::Passed => None,
         Verdict::Violated(violation) => Some(violation.property),

@@ -1,11 +1,11 @@
-//! Ways to search for a flaw without knowing it: with random faults.
+//! Strategies that search for a flaw with random faults, without using any knowledge of the flaw.
 
-/// A way to search for any flaw.
+/// A generic strategy for finding flaws.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Strategy {
-    /// The swarm as it is.
+    /// The unmodified swarm scenario.
     Swarm,
-    /// The swarm, in which a seed may also draw priorities of messages.
+    /// The swarm scenario with random message priorities added.
     Priorities,
 }
 
@@ -21,7 +21,7 @@ impl Strategy {
         }
     }
 
-    /// The change of the swarm's scenario.
+    /// The override that this strategy applies to the swarm scenario.
     pub(super) const fn overrides(self) -> Option<&'static str> {
         match self {
             Self::Swarm => None,

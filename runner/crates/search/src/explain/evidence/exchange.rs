@@ -1,14 +1,14 @@
-//! The last exchange with the node that a missed liveness property names.
+//! Finds the last messages exchanged with the lagging node after a liveness violation.
 //!
-//! A cluster that is stuck takes no wrong step at that time. It shows in what two nodes keep telling each other, and in
-//! what each believes about the other.
+//! A stuck cluster takes no wrong step at its deadline. The problem is visible in the messages that two nodes keep
+//! sending each other, and in what each believes about the other.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim_core::world::Endpoint;
 
-use super::{Evidence, Row};
+use super::{Evidence, EvidenceRow};
 use sim_record::chronicle::{Chronicle, Effect, EventId, Message, Part, What};
 
 /// The parts of a node's final state that mention another node.
@@ -23,9 +23,9 @@ pub struct View {
 impl Evidence<'_> {
     /// The last message in each direction between the node that lags and the last one to send it a message, each with
     /// the sender's view of the receiver.
-    pub(super) fn last_exchange(&self, violation: &str) -> Vec<Row> {
+    pub(super) fn last_exchange(&self, violation: &str) -> Vec<EvidenceRow> {
         let run = self.run;
-        let Some(node) = lagging(run, violation).filter(|_| self.focus.is_of_a_goal) else {
+        let Some(node) = lagging(run, violation).filter(|_| self.focus.is_liveness) else {
             return Vec::new();
         };
         let is_incoming = |it: &&Message| it.to == node && it.from != node && it.request.is_none();
@@ -35,11 +35,11 @@ impl Evidence<'_> {
         [(peer, node), (node, peer)].into_iter().filter_map(|way| self.last_sent(way)).collect()
     }
 
-    fn last_sent(&self, (from, to): (Endpoint, Endpoint)) -> Option<Row> {
+    fn last_sent(&self, (from, to): (Endpoint, Endpoint)) -> Option<EvidenceRow> {
         let run = self.run;
         let message = run.messages.iter().rfind(|it| (it.from, it.to) == (from, to))?;
-        // A row stands for all receivers of a message that have the same fate.
-        let is_it = |row: &&Row| match row.effect(run) {
+        // One row covers all copies of a broadcast that have the same delivery outcome.
+        let is_it = |row: &&EvidenceRow| match row.effect(run) {
             Some(Effect::Sent(id)) if row.event == message.sent => {
                 let other = run.message(*id);
                 other.text == message.text && other.end.trouble() == message.end.trouble()
@@ -49,7 +49,7 @@ impl Evidence<'_> {
         let of = run.name(to);
         let parts = parts_about(run, from, to);
         let view = (!parts.is_empty()).then_some(View { of, parts });
-        Some(Row { view, ..self.rows.iter().find(is_it)?.clone() })
+        Some(EvidenceRow { view, ..self.rows.iter().find(is_it)?.clone() })
     }
 }
 
@@ -70,16 +70,17 @@ fn lagging(run: &Chronicle, violation: &str) -> Option<Endpoint> {
     described.iter().min_by_key(|(_, text)| alike(text)).map(|(node, _)| *node)
 }
 
-/// The nodes that a text names, in its order.
+/// Returns the nodes that a text mentions, in order of appearance.
 fn nodes_in<'a>(run: &Chronicle, text: &'a str) -> impl Iterator<Item = Endpoint> + 'a {
     let nodes = run.places.iter().copied().filter(|it| matches!(it, Endpoint::Seat(_)));
     let nodes: BTreeMap<String, Endpoint> = nodes.map(|node| (run.name(node), node)).collect();
     words(text).filter_map(move |word| nodes.get(word).copied())
 }
 
-/// The parts of a node's final state that are stored under the name or the index of another node, and then those that contain it.
+/// Returns the fields of `node`'s final state that concern `other`: first those keyed by its name or index, then those
+/// whose value mentions it.
 fn parts_about(run: &Chronicle, node: Endpoint, other: Endpoint) -> Vec<String> {
-    const MOST_PARTS: usize = 8;
+    const MAX_PARTS: usize = 8;
     let mut state: BTreeMap<&str, &str> = BTreeMap::new();
     for event in (0..run.events.len()).map(|id| run.event(EventId(id))) {
         if event.place != Some(node) {
@@ -125,5 +126,5 @@ fn parts_about(run: &Chronicle, node: Endpoint, other: Endpoint) -> Vec<String> 
         }
     }
     parts.sort_by_key(|(is_in_value, nodes, part)| (*is_in_value, *nodes, part.len()));
-    parts.into_iter().take(MOST_PARTS).map(|(.., part)| part).collect()
+    parts.into_iter().take(MAX_PARTS).map(|(.., part)| part).collect()
 }

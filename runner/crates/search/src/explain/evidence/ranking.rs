@@ -1,48 +1,53 @@
-//! Chooses the rows of the evidence, the best first.
+//! Selects the rows of the evidence and orders them by relevance.
 
 use std::collections::BTreeMap;
 
-use super::{BEST, Evidence, Passing, Row, handled};
+use super::{Evidence, EvidenceRow, PassingRuns, TOP_ROWS, step_start};
 use sim_record::chronicle::{Effect, EventId};
 
-/// The most rows.
-const MOST_ROWS: usize = 24;
+/// The maximum number of rows in the evidence.
+const MAX_ROWS: usize = 24;
 /// Only this many of the best steps are considered.
-const MOST_STEPS: usize = 200;
-/// A step loses this much of its score for each row of it that is shown, so that more steps get a row.
+const MAX_STEPS: usize = 200;
+/// The score penalty for each row of a step that is already shown, which spreads the rows over more steps.
 const PER_ROW_SHOWN: f64 = 3.0;
-/// A step loses this much of its score for each other step of the same shape that is shown.
+/// The score penalty for each other step of the same shape that is already shown.
 const PER_SIMILAR_STEP: f64 = 0.5;
 
 impl Evidence<'_> {
-    /// The rows to show, the most important first: those that an explanation needs in any case, and then those of the
-    /// steps with the highest [scores](super::signals).
-    pub(super) fn ranked(&self, passing: &Passing, first_difference: Option<EventId>) -> Vec<&Row> {
+    /// Returns the rows to show, most important first: the rows that every explanation needs, then rows of the steps
+    /// with the highest [scores](super::signals).
+    pub(super) fn ranked(
+        &self,
+        passing: &PassingRuns,
+        first_difference: Option<EventId>,
+    ) -> Vec<&EvidenceRow> {
         let scored = self.scored(passing);
         let mut steps: Vec<_> =
             scored.iter().filter(|(id, _)| !self.focus.is_too_late(**id)).collect();
         steps.sort_by(|(_, one), (_, other)| other.score.total_cmp(&one.score));
-        steps.truncate(MOST_STEPS);
+        steps.truncate(MAX_STEPS);
 
-        let mut required: Vec<&Row> = self.rows.iter().filter(|row| self.is_an_end(row)).collect();
+        let mut required: Vec<&EvidenceRow> =
+            self.rows.iter().filter(|row| self.is_an_end(row)).collect();
         required.extend(first_difference.and_then(|step| scored.get(&step)).map(|it| it.rows[0]));
         required.extend(&self.stuck);
-        let best = steps.iter().take(BEST).map(|(_, step)| step.rows[0]);
+        let best = steps.iter().take(TOP_ROWS).map(|(_, step)| step.rows[0]);
         required.extend(self.restarts(&required.iter().copied().chain(best).collect::<Vec<_>>()));
-        let mut chosen: Vec<&Row> = Vec::new();
+        let mut chosen: Vec<&EvidenceRow> = Vec::new();
         for row in required {
             match chosen.iter_mut().find(|other| other.is_same(row)) {
-                // The later one may have a remark that the plain row lacks.
+                // Keep the later duplicate, which may carry an annotation that the plain row lacks.
                 Some(other) => *other = row,
                 None => chosen.push(row),
             }
         }
 
-        while chosen.len() < MOST_ROWS {
+        while chosen.len() < MAX_ROWS {
             let mut shown: BTreeMap<EventId, u32> = BTreeMap::new();
             chosen
                 .iter()
-                .for_each(|it| *shown.entry(handled(self.run, it.event)).or_default() += 1);
+                .for_each(|it| *shown.entry(step_start(self.run, it.event)).or_default() += 1);
             let next = steps.iter().rev().filter_map(|&(id, step)| {
                 let row = step.rows.iter().find(|row| chosen.iter().all(|it| !it.is_same(row)))?;
                 let is_similar = |other: &&EventId| {
@@ -60,7 +65,7 @@ impl Evidence<'_> {
 
     /// Whether a row is the input of the step that violated the property, or the reply to a request that the violation
     /// names. If that request got no reply, it is the request itself.
-    fn is_an_end(&self, row: &Row) -> bool {
+    fn is_an_end(&self, row: &EvidenceRow) -> bool {
         let run = self.run;
         match row.effect(run) {
             None => self.focus.violating_step(run) == Some(row.event),

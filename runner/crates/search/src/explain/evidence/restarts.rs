@@ -1,36 +1,37 @@
-//! The restarts among the evidence, and the writes that their crashes lost.
+//! Selects the restarts that belong in the evidence, and the writes lost in the preceding crashes.
 
-use super::{Evidence, Row};
+use super::{Evidence, EvidenceRow};
 use sim_record::chronicle::{Effect, What};
 
 impl Evidence<'_> {
-    /// The restarts between the best steps that may have made a node forget something, the most telling one first.
+    /// Returns the restarts between the best steps that may have made a node lose data, most relevant first.
     ///
-    /// One loss of writes is shown, at whichever node: the node that replies need not be the one that stores, and the
-    /// bytes of a file have no term in common with a verdict.
-    pub(super) fn restarts(&self, best: &[&Row]) -> Vec<&Row> {
-        let place = |it: &Row| self.run.event(it.event).place;
+    /// One loss of writes is included even if it happened at an unrelated node: the node that replies need not be the
+    /// one that stores the data, and raw file contents share no terms with a violation message.
+    pub(super) fn restarts(&self, best: &[&EvidenceRow]) -> Vec<&EvidenceRow> {
+        let place = |it: &EvidenceRow| self.run.event(it.event).place;
         let blamed = self.run.operations.iter().filter(|it| it.is_blamed);
         let first = best.iter().map(|it| it.event).chain(blamed.map(|it| it.invoked)).min();
         let last = best.iter().map(|it| it.event).max();
-        let is_between = |it: &&Row| {
+        let is_between = |it: &&EvidenceRow| {
             matches!(self.run.event(it.event).what, What::Start { found: Some(_) })
                 && it.place.is_none()
                 && self.focus.is_cause(it.event)
                 && first < Some(it.event)
                 && Some(it.event) <= last
         };
-        let restarts: Vec<&Row> = self.rows.iter().filter(is_between).collect();
-        let is_followed = |restart: &Row| {
+        let restarts: Vec<&EvidenceRow> = self.rows.iter().filter(is_between).collect();
+        let is_followed = |restart: &EvidenceRow| {
             best.iter().any(|it| place(it) == place(restart) && it.event >= restart.event)
         };
-        let is_preceded = |restart: &Row| {
+        let is_preceded = |restart: &EvidenceRow| {
             best.iter().any(|it| place(it) == place(restart) && it.event < restart.event)
         };
         let lossy = restarts.iter().filter_map(|it| Some((*it, self.loss_before(it)?)));
-        // Any step may keep something from happening, so there the causal past does not narrow the losses down.
-        let lossy = lossy.filter(|(restart, _)| is_followed(restart) || !self.focus.is_missing);
-        let weight = |loss: &Row| self.relevance(&loss.terms);
+        // For a lack of progress, every step counts as a possible cause, so only consider nodes that appear in later
+        // evidence.
+        let lossy = lossy.filter(|(restart, _)| is_followed(restart) || !self.focus.lacks_progress);
+        let weight = |loss: &EvidenceRow| self.relevance(&loss.terms);
         let lossy = lossy.max_by(|one, other| {
             let order = is_followed(one.0).cmp(&is_followed(other.0));
             order.then(weight(one.1).total_cmp(&weight(other.1)))
@@ -43,7 +44,7 @@ impl Evidence<'_> {
     }
 
     /// The last writes that the previous process of this node lost.
-    fn loss_before(&self, restart: &Row) -> Option<&Row> {
+    fn loss_before(&self, restart: &EvidenceRow) -> Option<&EvidenceRow> {
         let place = self.run.event(restart.event).place;
         let earlier = &self.rows[..self.rows.partition_point(|it| it.event < restart.event)];
         let here = earlier.iter().rev().filter(|it| self.run.event(it.event).place == place);
@@ -61,7 +62,7 @@ mod tests {
     use sim_record::variation::Variation;
     use sim_scenario::Source;
 
-    /// So it is with a service, whose replies come from the node of its client.
+    /// This happens with a tokio service, whose replies come from the node that runs its client.
     #[test]
     fn lost_writes_are_shown_though_all_other_evidence_is_at_another_node() {
         let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");

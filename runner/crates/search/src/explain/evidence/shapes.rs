@@ -5,16 +5,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::handled;
+use super::step_start;
 use sim_record::chronicle::{Chronicle, Effect, EventId, What};
 
 /// The shape of each step of a run, by the event in which the step began.
 pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
     let mut parts: BTreeMap<EventId, BTreeSet<&str>> = BTreeMap::new();
     for (id, event) in (0..).map(EventId).zip(&run.events) {
-        let parts = parts.entry(handled(run, id)).or_default();
+        let parts = parts.entry(step_start(run, id)).or_default();
         parts.extend(event.effects.iter().filter_map(|effect| kind(run, effect)));
-        // A start has the whole state, and no changes.
+        // A start event lists the node's whole state rather than changes.
         if !matches!(event.what, What::Start { .. }) {
             parts.extend(event.changed.iter().map(|part| first_word(&part.path)));
         }
@@ -46,7 +46,7 @@ fn kind<'a>(run: &Chronicle, effect: &'a Effect) -> Option<&'a str> {
     }
 }
 
-/// The name with which a message, a record, a timer or a path in the state begins.
+/// Returns the leading identifier of a formatted message, record, timer or state path.
 fn first_word(text: &str) -> &str {
     text.split(['(', ' ', '{', '.', '[']).next().unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Scores each step of a run by the signals that it is the faulty one.
+//! Scores each step of a run by how likely it is to contain the bug.
 //!
 //! The score is a weighted sum. The weights were fitted to one half of the catalogue's flaws and then rounded;
 //! `.ci/run nightly diagnosis` measures them on the other half.
@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
 
-use super::{Evidence, Passing, Row, handled, shapes};
+use super::{Evidence, EvidenceRow, PassingRuns, shapes, step_start};
 use sim_record::chronicle::{Effect, EventId, What};
 
 /// No earlier step has the same [shape](super::shapes). A faulty branch behaves in a way that the run has not shown
@@ -23,7 +23,7 @@ const IGNORES_INPUT: f64 = 1.0;
 const REACHES_POINT: f64 = 1.5;
 /// The step executes a line of code that the most similar passing run never does.
 const EXECUTES_SUSPECT_LINE: f64 = 1.5;
-/// The step mentions the rare terms of the violation, in proportion to the step that mentions most.
+/// The step mentions rare terms from the violation message. The weight is scaled relative to the best-matching step.
 const MENTIONS_VIOLATION: f64 = 1.5;
 /// The step writes one of two different records under a name that the violation mentions.
 const WRITES_CONFLICT: f64 = 1.0;
@@ -31,40 +31,40 @@ const WRITES_CONFLICT: f64 = 1.0;
 const IS_CLOSE: f64 = 1.5;
 /// The step is in the causal history of the violation.
 const IS_CAUSE: f64 = 1.0;
-/// The step is on the chain of messages that leads directly to the violation; less with each link.
+/// The step is on the chain of messages that leads directly to the violation. The weight decays with each link.
 const IS_DIRECT_CAUSE: f64 = 1.0;
 /// The step sends a reply to a client.
 const REPLIES: f64 = 0.5;
 /// The step is the first start of a node, which every run has.
 const IS_FIRST_START: f64 = -1.0;
-/// The step is a client's. The violation already lists what clients sent and received.
+/// The step runs on a client. The violation message already lists what clients sent and received.
 const IS_AT_CLIENT: f64 = -1.5;
 
 /// A step of the run, with its score.
-pub(super) struct Scored<'a> {
+pub(super) struct ScoredStep<'a> {
     pub(super) score: f64,
     pub(super) shape: String,
-    /// Its rows, beginning with the one that says most about it.
-    pub(super) rows: Vec<&'a Row>,
+    /// The step's rows, most informative first.
+    pub(super) rows: Vec<&'a EvidenceRow>,
 }
 
 impl Evidence<'_> {
-    /// Every step, by the event in which it began.
-    pub(super) fn scored<'e>(&'e self, passing: &Passing) -> BTreeMap<EventId, Scored<'e>> {
+    /// Scores every step. The result is keyed by the event in which the step began.
+    pub(super) fn scored<'e>(&'e self, passing: &PassingRuns) -> BTreeMap<EventId, ScoredStep<'e>> {
         let run = self.run;
-        let mut steps: BTreeMap<EventId, Vec<&Row>> = BTreeMap::new();
+        let mut steps: BTreeMap<EventId, Vec<&EvidenceRow>> = BTreeMap::new();
         for row in &self.rows {
-            steps.entry(handled(run, row.event)).or_default().push(row);
+            steps.entry(step_start(run, row.event)).or_default().push(row);
         }
-        let relevance = |row: &Row| self.relevance(&row.terms);
+        let relevance = |row: &EvidenceRow| self.relevance(&row.terms);
         let most_relevant = self.rows.iter().map(relevance).fold(f64::MIN_POSITIVE, f64::max);
         let conflicts = self.conflicts();
         let (mut shapes, mut seen) = (shapes(run), BTreeSet::new());
-        let score = |(step, mut rows): (EventId, Vec<&'e Row>)| {
+        let score = |(step, mut rows): (EventId, Vec<&'e EvidenceRow>)| {
             let (event, shape) = (run.event(step), shapes.remove(&step).unwrap_or_default());
             let effects = || rows.iter().filter_map(|row| row.effect(run));
             let is_reply = |effect: &Effect| matches!(effect, Effect::Sent(id) if matches!(run.message(*id).to, Endpoint::Client(_)));
-            let changes_state = self.teller.changes(step).next().is_some();
+            let changes_state = self.describer.changes(step).next().is_some();
             let mut own_lines =
                 rows.iter().filter(|row| row.place.is_some()).filter_map(|row| row.line);
             let facts = [
@@ -85,9 +85,9 @@ impl Evidence<'_> {
                 + MENTIONS_VIOLATION * mentions.sqrt()
                 + IS_CLOSE * self.focus.closeness(step)
                 + IS_DIRECT_CAUSE * self.focus.directness(step);
-            let says = |row: &Row| row.importance * (1.0 + relevance(row));
+            let says = |row: &EvidenceRow| row.importance * (1.0 + relevance(row));
             rows.sort_by(|one, other| says(other).total_cmp(&says(one)));
-            (step, Scored { score, shape, rows })
+            (step, ScoredStep { score, shape, rows })
         };
         steps.into_iter().map(score).collect()
     }
@@ -95,8 +95,9 @@ impl Evidence<'_> {
     /// The rows in which a node wrote two different records under a name that the violation mentions: two values of one
     /// version, or two outcomes of one request.
     fn conflicts(&self) -> BTreeSet<(EventId, Option<usize>)> {
-        let mut written: BTreeMap<_, BTreeMap<&str, &Row>> = BTreeMap::new();
-        let is_write = |row: &&Row| matches!(row.effect(self.run), Some(Effect::Write { .. }));
+        let mut written: BTreeMap<_, BTreeMap<&str, &EvidenceRow>> = BTreeMap::new();
+        let is_write =
+            |row: &&EvidenceRow| matches!(row.effect(self.run), Some(Effect::Write { .. }));
         for row in self.rows.iter().filter(is_write) {
             let terms = row.terms.iter().filter(|it| self.terms.weight(**it) > 0.0);
             for name in terms.filter(|it| self.terms.is_identifier(**it)) {

@@ -1,12 +1,12 @@
-//! The terms that a verdict is about, each with a weight: the fewer steps mention a term, the more it counts (Spärck
-//! Jones 1972).
+//! Weights the terms of a violation message by inverse document frequency: the fewer steps mention a term, the more it
+//! counts (Spärck Jones 1972).
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_record::chronicle::{Chronicle, Operation};
 
-/// Words that say nothing about a step.
-const EMPTY_WORDS: [&str; 44] = [
+/// Common words that are ignored when steps are matched against the violation message.
+const STOP_WORDS: [&str; 44] = [
     "a",
     "after",
     "an",
@@ -57,13 +57,14 @@ const EMPTY_WORDS: [&str; 44] = [
 fn words(text: &str) -> impl Iterator<Item = String> + '_ {
     let is_word = |letter: char| letter.is_alphanumeric() || "#/.@".contains(letter);
     let words = text.split(move |letter| !is_word(letter)).map(|word| word.trim_matches('.'));
-    words.filter(|word| !word.is_empty() && !EMPTY_WORDS.contains(word)).flat_map(stems)
+    words.filter(|word| !word.is_empty() && !STOP_WORDS.contains(word)).flat_map(stems)
 }
 
-/// The number of letters by which words are compared.
+/// Words are compared by a prefix of this many letters.
 const STEM: usize = 4;
 
-/// The stems of a word, so that `voted` in a verdict finds `RequestVote`, and `drops` finds `Dropped`.
+/// Splits a word into stems, so that `voted` in a violation message matches `RequestVote`, and `drops` matches
+/// `Dropped`.
 fn stems(word: &str) -> Vec<String> {
     if !word.bytes().all(|letter| letter.is_ascii_alphabetic()) {
         return vec![word.to_lowercase()];
@@ -87,34 +88,34 @@ fn terms(text: &str) -> BTreeSet<String> {
     words.into_iter().chain(pairs).collect()
 }
 
-/// The number of a term.
+/// The index of an interned term.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Term(usize);
 
 /// The terms of a run.
 #[derive(Default)]
-pub(super) struct Terms {
+pub(super) struct TermIndex {
     numbers: BTreeMap<String, Term>,
-    entries: Vec<Entry>,
+    entries: Vec<TermStats>,
     /// The number of steps.
     steps: u32,
 }
 
 #[derive(Clone)]
-struct Entry {
+struct TermStats {
     text: String,
-    /// The number of steps that mention it.
+    /// The number of steps that mention the term.
     steps: u32,
-    /// Zero unless the verdict is about it.
+    /// The term's relevance, which is zero unless the term is related to the violation.
     weight: f64,
 }
 
-impl Terms {
-    /// The terms of a text of the run.
+impl TermIndex {
+    /// Splits a text into terms and interns them.
     pub(super) fn read(&mut self, text: &str) -> Vec<Term> {
         let number = |text: String| {
             *self.numbers.entry(text).or_insert_with_key(|text| {
-                self.entries.push(Entry { text: text.clone(), steps: 0, weight: 0.0 });
+                self.entries.push(TermStats { text: text.clone(), steps: 0, weight: 0.0 });
                 Term(self.entries.len() - 1)
             })
         };
@@ -127,17 +128,17 @@ impl Terms {
         mentioned.into_iter().for_each(|term| self.entries[term.0].steps += 1);
     }
 
-    /// The weight of a thing that so many steps have.
+    /// The inverse document frequency of a term that occurs in this many steps.
     pub(super) fn rarity(&self, steps: u32) -> f64 {
         (f64::from(self.steps + 1) / f64::from(steps.max(1))).ln().max(0.0)
     }
 
-    /// Gives weight to the terms of a verdict, and of the operations that it names.
-    pub(super) fn ask(&mut self, run: &Chronicle, verdict: &str) {
-        // The engine puts the deadline of a missed goal first: `not satisfied within 5s of the last fault: `.
+    /// Assigns weights to the terms of a violation message, and of the operations that it names.
+    pub(super) fn weigh_violation(&mut self, run: &Chronicle, verdict: &str) {
+        // Skip the deadline that prefixes a liveness violation: `not satisfied within 5s of the last fault: `.
         let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
         let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);
-        // The lines between have operations, and compare with others.
+        // Use only the first line and the reasons. The lines in between list operations for comparison.
         let reasons = verdict.lines().skip_while(|line| *line != "because");
         for line in verdict.lines().take(1).chain(reasons) {
             terms(line).iter().for_each(|term| self.add(term, 1.0));
@@ -151,7 +152,7 @@ impl Terms {
                 *operations.entry(term).or_default() += 1;
             }
         }
-        // Two results contradict each other by what they do not have in common.
+        // Conflicting operations are best identified by the terms in which they differ.
         for (term, times) in operations {
             let is_common = times == blamed.len() && times > 1;
             self.add(&term, if is_common { 0.1 } else { 0.6 });
@@ -184,13 +185,13 @@ impl Terms {
         text.contains(['/', '@', '#']) && !text.contains(' ')
     }
 
-    /// Whether a term is a value that some step brought into the run.
+    /// Whether a term looks like a data value: it contains a digit, and is not just a small number.
     pub(super) fn is_value(&self, term: Term) -> bool {
         let text = &self.entries[term.0].text;
         text.contains(|letter: char| letter.is_ascii_digit()) && !is_small_number(text)
     }
 
-    /// The values that the verdict is about, the weightiest first.
+    /// Returns up to `most` values related to the violation, rarest first.
     pub(super) fn rarest_values(&self, most: usize) -> Vec<Term> {
         let all = (0..self.entries.len()).map(Term);
         let mut values: Vec<Term> =
@@ -204,7 +205,7 @@ impl Terms {
         self.entries[term.0].weight
     }
 
-    /// The weight of each part of a text between its spaces.
+    /// Returns the weight of each space-separated word of a text.
     pub(super) fn of_parts(&self, text: &str) -> Vec<f64> {
         let weight = |text: &String| self.numbers.get(text).map_or(0.0, |term| self.weight(*term));
         let parts: Vec<&str> = text.split(' ').collect();

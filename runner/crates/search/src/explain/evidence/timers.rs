@@ -1,33 +1,33 @@
-//! The timers that stopped. Retries and repairs run on timers, so a goal is often missed because a handler did not set
-//! its timer again, or a restart did not.
+//! Finds timers that stopped. Retries and repairs run on timers, so a liveness violation often means that a handler or
+//! a restarted node did not set a timer again.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use sim_core::world::Endpoint;
 
-use super::teller::Told;
-use super::{Evidence, Row};
+use super::describer::Description;
+use super::{Evidence, EvidenceRow};
 use sim_record::chronicle::lines::Line;
 use sim_record::chronicle::{Chronicle, Effect, EventId, Lines, What};
 
-/// The most timers that are shown.
-const MOST_TIMERS: usize = 2;
+/// The maximum number of timers to show.
+const MAX_TIMERS: usize = 2;
 
-/// The last setting of a timer at a node.
-struct Setting {
+/// The state of a node's timer since it was last set.
+struct TimerState {
     line: Option<Line>,
-    /// The role of the node then.
+    /// The node's role when it set the timer.
     role: &'static str,
     /// The event in which the timer fired, or its process crashed.
     ended: Option<EventId>,
 }
 
-/// The timers of a run, but for cancelled ones.
+/// The timers of a run, except cancelled ones.
 #[derive(Default)]
 struct Timers<'a> {
-    settings: BTreeMap<(Endpoint, &'a str), Setting>,
-    /// By name: how often it fired, and how often it was set again after that.
+    settings: BTreeMap<(Endpoint, &'a str), TimerState>,
+    /// For each timer name: how often the timer fired, and how often it was immediately set again.
     firings: BTreeMap<&'a str, (u32, u32)>,
     /// The last role of each node.
     roles: BTreeMap<Endpoint, &'static str>,
@@ -54,7 +54,7 @@ impl<'a> Timers<'a> {
                 match effect {
                     Effect::SetTimer { timer, .. } => {
                         let new =
-                            Setting { line: lines.of(id, place), role: event.role, ended: None };
+                            TimerState { line: lines.of(id, place), role: event.role, ended: None };
                         let ended =
                             timers.settings.insert((node, timer), new).and_then(|it| it.ended);
                         if ended.is_some_and(|ended| run.event(ended).time == event.time) {
@@ -69,7 +69,8 @@ impl<'a> Timers<'a> {
         timers
     }
 
-    /// Whether a timer is mostly set again when it fires. One with an argument belongs to a task, and ends with it.
+    /// Whether a timer is usually set again when it fires. A timer with an argument belongs to a single task, so it
+    /// does not count as periodic.
     fn is_periodic(&self, name: &str) -> bool {
         let (fired, again) = self.firings.get(name).copied().unwrap_or_default();
         !name.contains('(') && again > fired / 2
@@ -77,16 +78,16 @@ impl<'a> Timers<'a> {
 }
 
 impl Evidence<'_> {
-    /// If something failed to happen: the timers that ended for good at a node that is up in the same role. A timer counts
-    /// if it is periodic, or has a value of the verdict in its name.
-    pub(super) fn stopped_timers(&mut self, lines: &Lines) -> Vec<Row> {
-        if !self.focus.is_missing {
+    /// For a lack of progress, returns the timers that were never set again although their node is still up in the same
+    /// role. A timer counts if it is periodic, or if its name contains a value from the violation message.
+    pub(super) fn stopped_timers(&mut self, lines: &Lines) -> Vec<EvidenceRow> {
+        if !self.focus.lacks_progress {
             return Vec::new();
         }
         let (run, terms) = (self.run, &mut self.terms);
         let timers = Timers::of(run, lines);
-        // Of the nodes at which a timer stopped, the one that the verdict names, or else the last.
-        let mut stopped: BTreeMap<&str, (f64, Row)> = BTreeMap::new();
+        // If a timer stopped at several nodes, prefer the node that the violation names, and otherwise the latest stop.
+        let mut stopped: BTreeMap<&str, (f64, EvidenceRow)> = BTreeMap::new();
         for (&(node, name), setting) in &timers.settings {
             let Some(ended) = setting.ended else { continue };
             let is_named =
@@ -98,8 +99,8 @@ impl Evidence<'_> {
                 What::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
                 _ => format!("timer {name} fires (never set again)"),
             };
-            let told = Told { gist: what.clone(), what, importance: 1.0 };
-            let mut row = Row::new(ended, None, told, setting.line);
+            let description = Description { gist: what.clone(), what, importance: 1.0 };
+            let mut row = EvidenceRow::new(ended, None, description, setting.line);
             row.terms = terms.read(&format!("{name} at {}", run.name(node)));
             let weight = row.terms.iter().map(|term| terms.weight(*term)).sum();
             let found = (weight, row);
@@ -107,13 +108,13 @@ impl Evidence<'_> {
                 stopped.insert(name, found);
             }
         }
-        let mut stopped: Vec<(f64, Row)> = stopped.into_values().collect();
+        let mut stopped: Vec<(f64, EvidenceRow)> = stopped.into_values().collect();
         stopped.sort_by(order);
-        stopped.into_iter().take(MOST_TIMERS).map(|(_, row)| row).collect()
+        stopped.into_iter().take(MAX_TIMERS).map(|(_, row)| row).collect()
     }
 }
 
-/// The row with the greater weight comes first, and then the later one.
-fn order(one: &(f64, Row), other: &(f64, Row)) -> Ordering {
+/// Orders rows by descending weight, then by descending time.
+fn order(one: &(f64, EvidenceRow), other: &(f64, EvidenceRow)) -> Ordering {
     other.0.total_cmp(&one.0).then(other.1.event.cmp(&one.1.event))
 }

@@ -1,5 +1,5 @@
-//! How a run broke its script or violated its history. Any request can fail, and a history can have the anomalies of
-//! several bugs, so a smaller scenario counts only if it fails in the same way.
+//! Identifies how a run failed. A scripted request can fail for many reasons, and a history can contain anomalies from
+//! several bugs, so a smaller scenario is only accepted if it fails in the same way.
 
 use sim_core::check::builtin;
 use sim_core::hash::content;
@@ -7,34 +7,35 @@ use sim_core::hash::content;
 use sim_record::anomaly;
 use sim_record::outcome::{Outcome, Verdict};
 
-/// How a run broke its script, as far as a smaller scenario must do the same; or the anomaly of its history. All
-/// violations of an invariant have the same reason.
+/// A hash of how a run failed, such as the result of a scripted request or the anomaly in its history. All violations
+/// of an invariant have the same signature.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Reason {
-    pub(super) detail: Detail,
+pub(super) struct FailureSignature {
+    pub(super) strictness: Strictness,
     hash: u64,
 }
 
-/// How much of it must be the same.
+/// How closely a candidate's failure must match the original.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Detail {
-    /// Whether the request was answered, refused, or neither, or the run ended first. This is enough if the request
+pub(super) enum Strictness {
+    /// Match only whether the request was answered, refused, timed out or still pending. This is enough if the request
     /// succeeds without the faults.
     Kind,
-    /// The expectation and the result. Without the faults, the request fails with another result.
+    /// Match the expected and the actual result. Used if the request fails differently without the faults.
     Result,
-    /// The time and the roles at the end too. The request fails with and without the faults.
+    /// Also match the time of the failure and the nodes' final roles. Used if the request fails in the same way without
+    /// the faults.
     Moment,
-    /// For a liveness property: the wording of what is missing, without its names and numbers.
+    /// For a liveness property, match the wording of the violation message, ignoring names and numbers.
     Wording,
 }
 
-impl Reason {
-    /// That of a run that passes.
+impl FailureSignature {
+    /// The signature of a passing run.
     #[cfg(test)]
-    pub(super) const NONE: Self = Self { detail: Detail::Kind, hash: 0 };
+    pub(super) const NONE: Self = Self { strictness: Strictness::Kind, hash: 0 };
 
-    pub(super) fn of(outcome: &Outcome, detail: Detail) -> Self {
+    pub(super) fn of(outcome: &Outcome, strictness: Strictness) -> Self {
         let hash = match &outcome.verdict {
             Verdict::Violated(violation) if violation.property == builtin::SCRIPT => {
                 let (_, result) = violation.message.rsplit_once(": expected ").unwrap_or_default();
@@ -43,27 +44,27 @@ impl Reason {
                     Some((_, got @ ("unknown" | "refused"))) => got,
                     Some(_) => "answered",
                 };
-                match detail {
-                    Detail::Kind | Detail::Wording => content(kind),
-                    Detail::Result => content(result),
-                    Detail::Moment => {
+                match strictness {
+                    Strictness::Kind | Strictness::Wording => content(kind),
+                    Strictness::Result => content(result),
+                    Strictness::Moment => {
                         let roles = outcome.signature.as_ref().map(ToString::to_string);
                         content(&(result, roles, violation.time))
                     }
                 }
             }
-            Verdict::Violated(violation) if detail == Detail::Wording => {
+            Verdict::Violated(violation) if strictness == Strictness::Wording => {
                 content(&wording(&violation.message))
             }
             Verdict::Violated(violation) => content(&anomaly::of(violation).unwrap_or_default()),
             Verdict::Passed | Verdict::Inconclusive { .. } => 0,
         };
-        Self { detail, hash }
+        Self { strictness, hash }
     }
 
-    /// Whether a run violated its property for this reason.
-    pub(super) fn is_that_of(self, outcome: &Outcome) -> bool {
-        Self::of(outcome, self.detail) == self
+    /// Whether `outcome` has this signature.
+    pub(super) fn matches(self, outcome: &Outcome) -> bool {
+        Self::of(outcome, self.strictness) == self
     }
 }
 

@@ -1,4 +1,4 @@
-//! The trial of a candidate: it counts if it violates the same property, and its control passes.
+//! Tests whether a candidate reproduces the failure: it must violate the same property, and the control must pass it.
 
 use std::cell::OnceCell;
 
@@ -15,95 +15,97 @@ use sim_scenario::Source;
 use super::control::{Control, ControlResult};
 use super::draft::Draft;
 use super::preconditions::Preconditions;
-use super::reason::{Detail, Reason};
 use super::recovery;
+use super::signature::{FailureSignature, Strictness};
 
 /// The seeds on which a candidate must fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Seeds {
-    /// Its own seed.
+pub(super) enum SeedPolicy {
+    /// The candidate must fail on its own seed.
     Own,
-    /// Its own seed, or one of several others: removing something may change the remaining random choices.
+    /// The candidate may fail on its own seed or on an alternative one, because removing something can shift the
+    /// remaining random choices.
     Any {
-        /// The first of the others.
+        /// The first alternative seed.
         from: u64,
-        /// Their number.
+        /// The number of alternative seeds.
         others: u64,
     },
-    /// Each of this many seeds: the failure then depends on no random choice.
+    /// The candidate must fail on each of this many seeds, which shows that the failure does not depend on random
+    /// choices.
     Every(u64),
 }
 
-/// The longest series of seeds on which a run may miss a goal by chance.
-const UNLUCKY: u64 = 8;
+/// The maximum number of seeds to try without faults, because a run can also miss a deadline by chance.
+const MAX_FAULT_FREE_SEEDS: u64 = 8;
 
-/// Tries candidates.
+/// Decides whether a candidate scenario reproduces the original failure.
 #[derive(Clone, Copy)]
-pub(super) struct Judge<'a> {
+pub(super) struct Oracle<'a> {
     pub(super) catalogue: &'a Catalogue,
-    /// The property that they must violate.
+    /// The property that a candidate must violate.
     pub(super) property: &'a str,
-    /// The reason of the violation, which must be the same.
-    pub(super) reason: Reason,
-    /// The correct implementation that must pass them.
+    /// The signature that a candidate's failure must match.
+    pub(super) signature: FailureSignature,
+    /// The correct implementation that must pass each candidate.
     pub(super) control: &'a Control,
     pub(super) preconditions: Preconditions<'a>,
-    /// Unless the control is the same code: the number of seeds on which the same scenario without faults may be tried.
-    /// It must pass on one of them. 0 if the original fails without its faults too.
+    /// A candidate with its faults removed must pass on one of this many seeds. Zero disables the check, for example if
+    /// the control is the same code or the original also fails without faults.
     pub(super) control_seeds: u64,
-    /// Whether they must pass without their faults: then the faults are a part of the bug.
+    /// Whether a candidate must pass when its faults are removed, which shows that the bug depends on them.
     pub(super) needs_faults: bool,
-    /// Whether one of their requests must be answered, if they have any. Otherwise a correct system could not pass
-    /// them: a sweep without a single reply is inconclusive.
+    /// Whether a candidate with requests must get at least one reply. Otherwise a correct system could not pass it,
+    /// because a sweep without any reply is inconclusive.
     pub(super) needs_a_reply: bool,
-    /// The length that the original scenario gives its runs.
+    /// The run duration of the original scenario.
     pub(super) original_length: Duration,
-    /// The most events of a candidate: one that runs much longer than the original is not smaller.
-    pub(super) most_events: u64,
-    /// From then on no run begins, and a trial that is not complete does not count.
+    /// The event limit for a candidate. A run that is much longer than the original is no improvement.
+    pub(super) max_events: u64,
+    /// No run starts after this deadline, and a partly tested candidate is rejected.
     pub(super) deadline: Deadline<'a>,
 }
 
-/// The result of a trial.
-pub(super) struct Trial {
-    /// The number of runs that it took.
+/// The result of testing one candidate.
+pub(super) struct TrialResult {
+    /// The number of runs that the test took.
     pub(super) runs: u64,
-    /// The run that failed as it must, if there is one.
+    /// The run that reproduced the failure, if any.
     pub(super) failed: Option<Outcome>,
 }
 
 /// A variant of a candidate that must pass.
-struct Comparison {
+struct ControlScenario {
     draft: Draft,
-    /// The number of seeds on which it may be tried.
+    /// The number of seeds to try, of which one must pass.
     tries: u64,
     /// Loaded on first use, because most candidates do not fail and need no comparison.
     scenario: OnceCell<Option<Box<dyn Prepared>>>,
 }
 
-impl Comparison {
-    fn passes(&self, judge: &Judge<'_>, seed: u64, runs: &mut u64) -> bool {
-        let scenario = self.scenario.get_or_init(|| judge.load(&self.draft));
+impl ControlScenario {
+    fn passes(&self, oracle: &Oracle<'_>, seed: u64, runs: &mut u64) -> bool {
+        let scenario = self.scenario.get_or_init(|| oracle.load(&self.draft));
         let Some(scenario) = scenario else { return false };
         let mut worker = scenario.worker();
-        (0..self.tries).take_while(|_| !judge.deadline.is_over()).any(|further| {
+        (0..self.tries).take_while(|_| !oracle.deadline.is_over()).any(|further| {
             *runs += 1;
-            judge.passes_as_control(&self.draft, &worker.run(seed.wrapping_add(further)))
+            oracle.passes_as_control(&self.draft, &worker.run(seed.wrapping_add(further)))
         })
     }
 }
 
-impl Judge<'_> {
+impl Oracle<'_> {
     /// Tries a candidate.
-    pub(super) fn attempt(&self, draft: &Draft, seeds: Seeds) -> Trial {
-        let mut trial = Trial { runs: 1, failed: None };
+    pub(super) fn attempt(&self, draft: &Draft, seeds: SeedPolicy) -> TrialResult {
+        let mut trial = TrialResult { runs: 1, failed: None };
         let Some(scenario) = self.load(draft) else { return trial };
         if self.must_recover() && !scenario.quorum_remains() {
             return trial;
         }
         let comparisons = self.comparisons(draft);
         let mut worker = self.worker(&*scenario);
-        let mut fails = |seed: u64, trial: &mut Trial| {
+        let mut fails = |seed: u64, trial: &mut TrialResult| {
             let outcome = worker.run(seed);
             if !self.has_failed(&outcome) {
                 return None;
@@ -114,8 +116,8 @@ impl Judge<'_> {
             counts.then_some(outcome)
         };
         match seeds {
-            Seeds::Own => trial.failed = fails(draft.seed, &mut trial),
-            Seeds::Any { from, others } => {
+            SeedPolicy::Own => trial.failed = fails(draft.seed, &mut trial),
+            SeedPolicy::Any { from, others } => {
                 let others = (from..from + others).filter(|seed| *seed != draft.seed);
                 for (tried, seed) in [draft.seed].into_iter().chain(others).enumerate() {
                     if self.deadline.is_over() {
@@ -128,7 +130,7 @@ impl Judge<'_> {
                     }
                 }
             }
-            Seeds::Every(number) => {
+            SeedPolicy::Every(number) => {
                 for seed in (0..number).rev() {
                     trial.runs += u64::from(seed > 0);
                     trial.failed = None;
@@ -144,7 +146,7 @@ impl Judge<'_> {
         trial
     }
 
-    /// The number of seeds, from 0 on, on which a scenario fails; `None` if there is no time for all of them.
+    /// Counts the seeds in `0..of` on which a scenario fails. Returns `None` if the time runs out.
     pub(super) fn failing_seeds(
         &self,
         draft: &Draft,
@@ -160,12 +162,14 @@ impl Judge<'_> {
         (0..of).map(|seed| (!deadline.is_over()).then(|| fails(seed))).sum()
     }
 
-    /// The number of seeds on which the control must be tried until it passes, if the run misses a goal or an expected
-    /// result of its script: without faults it may miss that by chance too. 0 if faults are not the cause.
+    /// For a liveness violation or an unexpected script result, returns how many seeds it takes until the scenario
+    /// passes without its faults. More than one may be needed, because such a run can also fail by chance. Returns 0 if
+    /// the faults are not the cause.
     pub(super) fn control_seeds(&self, draft: &Draft) -> u64 {
         let control = draft.without_faults();
         let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
-        let is_missed = self.is_scripted() || (draft.has_goal(self.property) && recovers());
+        let is_missed =
+            self.is_scripted() || (draft.has_liveness_property(self.property) && recovers());
         if self.control.is_same_code() || !is_missed {
             return 0;
         }
@@ -174,12 +178,12 @@ impl Judge<'_> {
         let mut reaches = |tries: &u64| {
             self.passes_as_control(&control, &worker.run(draft.seed.wrapping_add(tries - 1)))
         };
-        let mut tries = (1..=UNLUCKY).take_while(|_| !self.deadline.is_over());
+        let mut tries = (1..=MAX_FAULT_FREE_SEEDS).take_while(|_| !self.deadline.is_over());
         tries.find(|tries| reaches(tries)).unwrap_or(0)
     }
 
-    /// Whether a failing run has no requests, or answers one of them: before the violation, or else in the
-    /// [time that the result is given afterwards](recovery::with_time_to_recover).
+    /// Whether a failing run has no requests or answers at least one, either before the violation or in the [recovery
+    /// period added afterwards](recovery::with_time_to_recover).
     pub(super) fn gets_a_reply(&self, draft: &Draft, failed: &Outcome, runs: &mut u64) -> bool {
         let is_answered = |outcome: &Outcome| !outcome.operations.latencies.is_empty();
         if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
@@ -192,34 +196,34 @@ impl Judge<'_> {
         continued.is_some_and(|scenario| is_answered(&scenario.worker().run(failed.seed)))
     }
 
-    /// Whether a scenario that fails passes without its faults.
+    /// Whether a failing scenario passes when its faults are removed.
     pub(super) fn needs_faults(&self, draft: &Draft) -> bool {
         let control = draft.without_faults();
         let run = |scenario: Box<dyn Prepared>| scenario.worker().run(control.seed);
         self.load(&control).is_some_and(|it| self.passes_as_control(&control, &run(it)))
     }
 
-    /// Whether faults must end and leave a quorum: a goal that is missed while faults last shows nothing.
+    /// Whether faults must end and leave a quorum. A lack of progress while faults are active does not indicate a bug.
     pub(super) fn must_recover(&self) -> bool {
         self.control_seeds > 0 && !self.is_scripted()
     }
 
-    /// Whether a line of the script has another result than expected. Without a control, a run that ends before that
-    /// result would count too.
+    /// Whether the failure is an unexpected result of a scripted request. These need extra checks, because a run that
+    /// simply ends before the reply fails too.
     fn is_scripted(&self) -> bool {
         self.property == builtin::SCRIPT
     }
 
     /// The variants of a candidate that must pass: with the control, and without faults if these are the cause.
-    fn comparisons(&self, draft: &Draft) -> Vec<Comparison> {
-        let comparison = |draft, tries| Comparison { draft, tries, scenario: OnceCell::new() };
+    fn comparisons(&self, draft: &Draft) -> Vec<ControlScenario> {
+        let comparison = |draft, tries| ControlScenario { draft, tries, scenario: OnceCell::new() };
         let with_control = self.control.replacing(draft).map(|control| comparison(control, 1));
         let without_faults = (self.needs_faults || self.control_seeds > 0)
             .then(|| comparison(draft.without_faults(), self.control_seeds.max(1)));
         with_control.into_iter().chain(without_faults).collect()
     }
 
-    /// Runs the control on the scenario's own seed and on others, this many in all, as far as there is time.
+    /// Runs the control on up to `seeds` seeds, starting with the scenario's own, until the deadline.
     pub(super) fn try_control(
         &self,
         draft: &Draft,
@@ -250,48 +254,48 @@ impl Judge<'_> {
         ControlResult::Passed(passed)
     }
 
-    /// A candidate that is ready to run; `None` if the loader rejects it.
+    /// Compiles a candidate. Returns `None` if the loader rejects it.
     pub(super) fn load(&self, draft: &Draft) -> Option<Box<dyn Prepared>> {
         let text = if self.bounds(draft) { self.bounded(draft).text() } else { draft.text() };
         self.catalogue.prepare(&Source::new("shrunk.yaml", text)).ok()
     }
 
-    /// Whether a candidate gets a limit of events, because its scenario has none.
+    /// Whether to add an event limit to a candidate that has none of its own.
     fn bounds(&self, draft: &Draft) -> bool {
         !draft.has("limits") && self.property != builtin::NO_RUNAWAY
     }
 
     fn bounded(&self, draft: &Draft) -> Draft {
-        let most = || scalar(self.most_events.to_string());
+        let most = || scalar(self.max_events.to_string());
         let limits = map([("events", most()), ("events_at_one_instant", most())]);
         draft.with("limits", Some(limits))
     }
 
-    /// Runs the seeds of a scenario, and records what the reason needs.
+    /// Creates a worker that records whatever the failure signature needs.
     fn worker<'s>(&self, scenario: &'s dyn Prepared) -> Box<dyn Worker + 's> {
-        let signatures = self.reason.detail == Detail::Moment;
+        let signatures = self.signature.strictness == Strictness::Moment;
         scenario.worker_noting(Notes { signatures, ..Notes::default() })
     }
 
-    /// The same judge for a run that breaks its script with and without faults. A smaller scenario must have more in
-    /// common with it: otherwise any cluster that is not ready yet would do.
+    /// Returns a stricter oracle if the script fails both with and without faults. Candidates must then match the
+    /// original more closely, or any cluster that is still starting up would be accepted.
     pub(super) fn without_control(self, draft: &Draft, outcome: &Outcome) -> Self {
         if !self.is_scripted() || self.control_seeds > 0 || self.control.is_same_code() {
             return self;
         }
-        let strict = Self { reason: Reason::of(outcome, Detail::Result), ..self };
+        let strict = Self { signature: FailureSignature::of(outcome, Strictness::Result), ..self };
         let control_seeds = strict.control_seeds(draft);
         if control_seeds > 0 {
             return Self { control_seeds, ..strict };
         }
-        let noting = Self { reason: Reason::of(outcome, Detail::Moment), ..self };
+        let noting = Self { signature: FailureSignature::of(outcome, Strictness::Moment), ..self };
         let Some(scenario) = self.load(draft) else { return strict };
         let outcome = noting.worker(&*scenario).run(draft.seed);
-        Self { reason: Reason::of(&outcome, Detail::Moment), ..self }
+        Self { signature: FailureSignature::of(&outcome, Strictness::Moment), ..self }
     }
 
-    /// The same scenario without its flaw, with its outcome, if its script fails in the same way without it.
-    pub(super) fn without_idle_flaw(&self, draft: &Draft) -> Option<(Draft, Outcome)> {
+    /// If the script fails in the same way without the flaw, returns the scenario without it and that run's outcome.
+    pub(super) fn without_irrelevant_flaw(&self, draft: &Draft) -> Option<(Draft, Outcome)> {
         let correct =
             draft.without_flaw().filter(|_| self.is_scripted() && self.control.is_same_code())?;
         let outcome = self.load(&correct)?.worker().run(correct.seed);
@@ -301,18 +305,18 @@ impl Judge<'_> {
     /// Whether a run violated the property for the same reason.
     pub(super) fn has_failed(&self, outcome: &Outcome) -> bool {
         let Verdict::Violated(violation) = &outcome.verdict else { return false };
-        violation.property == self.property && self.reason.is_that_of(outcome)
+        violation.property == self.property && self.signature.matches(outcome)
     }
 
-    /// Whether the run of a control passed, to its end or to its limit of events. A flaw often ends a run that would be
-    /// long without it.
+    /// Whether a control run passed. Reaching the event limit that we added counts as a pass, because a flaw often cuts
+    /// short a run that would otherwise be long.
     fn passes_as_control(&self, control: &Draft, outcome: &Outcome) -> bool {
         match &outcome.verdict {
             Verdict::Passed => true,
             Verdict::Violated(it) if it.property == builtin::NO_RUNAWAY => self.bounds(control),
             // Without its faults, the original fails too, but for another reason.
             Verdict::Violated(_) => {
-                self.reason.detail == Detail::Result && !self.reason.is_that_of(outcome)
+                self.signature.strictness == Strictness::Result && !self.signature.matches(outcome)
             }
             Verdict::Inconclusive { .. } => false,
         }

@@ -1,49 +1,49 @@
-//! The inputs, effects and changes of steps in words, with the fates of their messages.
+//! Describes the inputs, effects and state changes of steps as text, and marks lost, late or duplicated messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
-use super::focus::handled;
+use super::focus::step_start;
 use sim_record::chronicle::{Chronicle, Effect, End, EventId, Message, MessageId, Part, What};
 use sim_text::durations::rough;
 
-/// A message is late if it is so many times older than usual.
-const LATE: u64 = 5;
-/// A step that changes more parts of a state has mostly moved the entries of a list.
-const MOST_CHANGES: usize = 12;
+/// A message counts as late if it takes more than this many times the median latency.
+const LATE_FACTOR: u64 = 5;
+/// The maximum number of state changes per step. More than this usually means that the entries of a list have shifted.
+const MAX_CHANGES: usize = 12;
 
-/// Tells the steps of a run.
-pub(super) struct Teller<'a> {
+/// Describes the steps of a run as text.
+pub(super) struct StepDescriber<'a> {
     run: &'a Chronicle,
-    /// The messages that a later one on the same way overtook.
+    /// The messages that were overtaken by a later message on the same link.
     overtaken: BTreeSet<MessageId>,
-    /// The median of the times that messages travelled.
-    usual: Duration,
-    /// For each step that waited at a barrier, the event in which it ended.
+    /// The median latency of messages between nodes.
+    median_latency: Duration,
+    /// For each step that waited for a disk sync, the event in which it finished.
     ended: BTreeMap<EventId, EventId>,
 }
 
-/// An input or an effect in words.
-pub(super) struct Told {
+/// The description of an input or an effect.
+pub(super) struct Description {
     pub(super) what: String,
-    /// The same without receivers, so that it is equal wherever it happens.
+    /// The description without node names, so that it compares equal across nodes.
     pub(super) gist: String,
-    /// How much it says about its step, which decides the row by which the step is shown.
+    /// How informative the description is. A step is shown by its most informative row.
     pub(super) importance: f64,
 }
 
 /// The importance of timers, redirects and log lines, which rarely change what happens next.
 const MINOR: f64 = 0.3;
-/// The importance of an input. An effect says more, because it is what the node decided.
+/// The importance of an input. Effects rank higher, because they show what the node decided.
 const INPUT: f64 = 0.8;
 /// The importance of most effects.
 const EFFECT: f64 = 1.0;
 /// The importance of a record, a new role, and a message that is lost, late or duplicated.
 const MAJOR: f64 = 2.0;
 
-impl<'a> Teller<'a> {
+impl<'a> StepDescriber<'a> {
     pub(super) fn of(run: &'a Chronicle) -> Self {
         let mut overtaken = BTreeSet::new();
         let mut earliest: BTreeMap<(Endpoint, Endpoint), EventId> = BTreeMap::new();
@@ -59,52 +59,52 @@ impl<'a> Teller<'a> {
         let mut latencies: Vec<Duration> =
             run.messages.iter().filter(between_nodes).filter_map(|it| it.latency).collect();
         latencies.sort_unstable();
-        let usual = latencies.get(latencies.len() / 2).copied().unwrap_or(Duration::MAX);
+        let median_latency = latencies.get(latencies.len() / 2).copied().unwrap_or(Duration::MAX);
         let events = (0..run.events.len()).map(EventId);
         let continued = events.filter(|id| matches!(run.event(*id).what, What::Durable));
-        let ended = continued.map(|id| (handled(run, id), id)).collect();
-        Self { run, overtaken, usual, ended }
+        let ended = continued.map(|id| (step_start(run, id), id)).collect();
+        Self { run, overtaken, median_latency, ended }
     }
 
-    /// The input of a step. A duplicate or a late message tells more than others, if its receiver acts on it.
-    pub(super) fn input(&self, id: EventId) -> Option<Told> {
+    /// Describes the input of a step. A duplicated or late message is more important if its receiver acts on it.
+    pub(super) fn input(&self, id: EventId) -> Option<Description> {
         let (event, what) = (self.run.event(id), self.run.headline(id));
         let message = match event.what {
             What::Received(message) => message,
             What::Timer(_) | What::Start { .. } | What::Disk { .. } => {
-                return Some(Told { gist: what.clone(), what, importance: INPUT });
+                return Some(Description { gist: what.clone(), what, importance: INPUT });
             }
             _ => return None,
         };
         let gist = self.run.said(self.run.message(message));
         let Some(mark) = self.unusual(message, event.time) else {
-            return Some(Told { what, gist, importance: INPUT });
+            return Some(Description { what, gist, importance: INPUT });
         };
         let has_acted = !event.effects.is_empty() || !event.changed.is_empty();
-        Some(Told {
+        Some(Description {
             what: format!("{what} ({mark})"),
             gist,
             importance: if has_acted { MAJOR } else { INPUT },
         })
     }
 
-    /// How the arrival of a message at this time is unusual.
+    /// Returns a label if the message is a duplicate, arrives late or was overtaken.
     fn unusual(&self, id: MessageId, arrival: Time) -> Option<String> {
         let message = self.run.message(id);
         let age = arrival.since(self.run.event(message.sent).time);
         if message.is_copy {
             Some("duplicate".into())
-        } else if age.as_nanos() / LATE > self.usual.as_nanos() {
+        } else if age.as_nanos() / LATE_FACTOR > self.median_latency.as_nanos() {
             Some(format!("{} old", rough(age)))
         } else {
             self.overtaken.contains(&id).then(|| "overtaken".into())
         }
     }
 
-    /// The changes of the state in a step: `term = 3`, `votes[1] removed`. A start has the whole state, and no changes.
+    /// Describes the state changes of a step, such as `term = 3` or `votes[1] removed`. A start event has none.
     pub(super) fn changes(&self, id: EventId) -> impl Iterator<Item = String> + '_ {
         let event = self.run.event(id);
-        let most = if matches!(event.what, What::Start { .. }) { 0 } else { MOST_CHANGES };
+        let most = if matches!(event.what, What::Start { .. }) { 0 } else { MAX_CHANGES };
         let end = self.ended.get(&id).map(|end| &self.run.event(*end).changed);
         event.changed.iter().chain(end.into_iter().flatten()).take(most).map(|Part { path, is }| {
             match is {
@@ -114,14 +114,17 @@ impl<'a> Teller<'a> {
         })
     }
 
-    /// The effects of an event that a reader may want to see, each with its place.
-    pub(super) fn effects(&self, event: EventId) -> impl Iterator<Item = (usize, Told)> + '_ {
+    /// Describes the effects of an event that are worth showing, each with its index.
+    pub(super) fn effects(
+        &self,
+        event: EventId,
+    ) -> impl Iterator<Item = (usize, Description)> + '_ {
         let effects = &self.run.event(event).effects;
-        let told = move |place| Some((place, self.told(effects, place)?));
-        (0..effects.len()).filter_map(told)
+        let description = move |place| Some((place, self.description(effects, place)?));
+        (0..effects.len()).filter_map(description)
     }
 
-    fn told(&self, effects: &[Effect], place: usize) -> Option<Told> {
+    fn description(&self, effects: &[Effect], place: usize) -> Option<Description> {
         let importance = match &effects[place] {
             Effect::Sent(id) => return self.sent(effects, place, *id),
             Effect::Write { .. } | Effect::Loses { .. } | Effect::Becomes(_) => MAJOR,
@@ -131,11 +134,11 @@ impl<'a> Teller<'a> {
             Effect::Sync { .. } | Effect::Flush | Effect::Completed(_) => return None,
         };
         let what = self.run.in_words(&effects[place]);
-        Some(Told { gist: what.clone(), what, importance })
+        Some(Description { gist: what.clone(), what, importance })
     }
 
-    /// The points of a step, once for all of them.
-    fn reached(effects: &[Effect], place: usize) -> Option<Told> {
+    /// Describes all coverage points of a step in one row. Returns `None` for every point but the first.
+    fn reached(effects: &[Effect], place: usize) -> Option<Description> {
         let point = |effect: &Effect| match effect {
             Effect::Reached(point) => Some(*point),
             _ => None,
@@ -146,11 +149,11 @@ impl<'a> Teller<'a> {
         let mut points: Vec<&str> = effects.iter().filter_map(point).collect();
         points.dedup();
         let what = format!("reached {}", points.join(", "));
-        Some(Told { gist: what.clone(), what, importance: EFFECT })
+        Some(Description { gist: what.clone(), what, importance: EFFECT })
     }
 
-    /// A message, once for all its receivers with the same fate.
-    fn sent(&self, effects: &[Effect], place: usize, id: MessageId) -> Option<Told> {
+    /// Describes a message in one row for all receivers with the same delivery outcome.
+    fn sent(&self, effects: &[Effect], place: usize, id: MessageId) -> Option<Description> {
         let (run, message, fate) = (self.run, self.run.message(id), self.fate(id));
         let receiver = |effect: &Effect| {
             let Effect::Sent(other) = effect else { return None };
@@ -169,10 +172,10 @@ impl<'a> Teller<'a> {
             End::Received(_) | End::UnderWay => EFFECT,
             _ => MAJOR,
         };
-        Some(Told { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, importance })
+        Some(Description { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, importance })
     }
 
-    /// Why a message did not arrive, or not in order.
+    /// Returns a label if the message was not delivered, or was delivered out of order.
     fn fate(&self, id: MessageId) -> Option<&'static str> {
         let overtaken = || self.overtaken.contains(&id).then_some("overtaken");
         self.run.message(id).end.trouble().or_else(overtaken)

@@ -7,11 +7,11 @@ use sim_text::words::wrapped;
 use super::size::Size;
 use super::{Ending, SAMPLE, Shrunk};
 
-/// The data for this comment.
+/// The information for the header comment of a shrunk scenario.
 pub struct Opening<'a> {
     /// The violated property.
     pub property: &'a str,
-    /// The violation, in the protocol's words.
+    /// The checker's description of the violation.
     pub message: &'a str,
     /// The flaw that the scenario switches on.
     pub flaw: Option<&'a Flaw>,
@@ -21,18 +21,18 @@ pub struct Opening<'a> {
     pub overrides: &'a [String],
     /// How the failing run was found.
     pub origin: Origin,
-    /// The command that replays it.
+    /// The command that replays the shrunk scenario.
     pub replay: &'a str,
 }
 
 /// How the failing run was found.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Origin {
-    /// It was shrunk from the run of this seed.
+    /// The scenario was shrunk from the run of this seed.
     Seed(u64),
-    /// An exhaustive search found it, and no run with fewer steps fails.
+    /// An exhaustive search found the run, and no run with fewer steps fails.
     Search {
-        /// The number of its steps.
+        /// The number of steps in the run.
         steps: u32,
     },
 }
@@ -48,7 +48,7 @@ impl Opening<'_> {
             Some(Flaw { about, .. }) => {
                 format!("Reproduces a known bug: {about}. This violates the `{property}` property.")
             }
-            None => match self.said() {
+            None => match self.split_message() {
                 (message, details) if details.is_empty() => {
                     format!("Reproduces a violation of the `{property}` property: {message}")
                 }
@@ -58,7 +58,7 @@ impl Opening<'_> {
     }
 
     /// The first line of the violation, and its indented details.
-    fn said(&self) -> (String, Vec<String>) {
+    fn split_message(&self) -> (String, Vec<String>) {
         let mut lines = self.message.lines();
         let first = lines.next().unwrap_or_default().trim_end_matches('.');
         let details: Vec<String> =
@@ -71,7 +71,7 @@ impl Opening<'_> {
     pub fn comment(&self, shrunk: &Shrunk) -> String {
         let under =
             self.flaw.map(|flaw| format!(" under the flaw {}", flaw.name)).unwrap_or_default();
-        let (message, details) = self.said();
+        let (message, details) = self.split_message();
         let what = format!("{} does not hold{under}: {message}", self.property);
         let with = match self.overrides {
             [] => String::new(),

@@ -11,36 +11,36 @@ use sim_core::schedule::{Chosen, ChosenFate};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
-use super::workers::{RunResult, Workers};
-use super::{Case, Link, Parting, Sibling};
+use super::workers::{RunResult, VariationRunner};
+use super::{FailingRun, Link, Parting, Sibling};
 use crate::threads::in_parallel;
 use sim_record::chronicle::lines::Line;
 use sim_record::chronicle::{Chronicle, EventId};
 use sim_record::variation::{Decision, Variation};
 
-/// The most instants whose decisions are changed, counted back from the violation.
-const MOST_INSTANTS: usize = 200;
+/// The maximum number of instants at which decisions are changed, counting back from the violation.
+const MAX_INSTANTS: usize = 200;
 /// The number of instants that are prepared at a time.
 const BATCH: usize = 10;
 /// How often the decisions of an instant are drawn again, to find the values that they can have.
 const REDRAWS: u64 = 8;
 
-/// A decision with another outcome.
+/// A decision together with an alternative outcome to try.
 struct Candidate<'a> {
     decision: &'a Decision,
     alternative: Chosen,
 }
 
-/// The nearest run that passes or, if none does, the one that violates the property last.
-/// Also returns the lines of code that it takes.
-pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
-    let Case { ref workers, run, broken, .. } = *case;
+/// Finds the most similar run that passes or, if none does, the one that violates the property latest. Also returns the
+/// source lines that it executes.
+pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
+    let FailingRun { ref workers, run, violated_at, .. } = *case;
     workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
     let mut instants: BTreeMap<Time, Vec<&Decision>> = BTreeMap::new();
-    for decision in case.relevant_decisions().rev().filter(|it| it.time <= broken) {
+    for decision in case.relevant_decisions().rev().filter(|it| it.time <= violated_at) {
         instants.entry(decision.time).or_default().push(decision);
     }
-    let instants: Vec<Vec<&Decision>> = instants.into_values().rev().take(MOST_INSTANTS).collect();
+    let instants: Vec<Vec<&Decision>> = instants.into_values().rev().take(MAX_INSTANTS).collect();
     let (mut candidates, mut results) = (Vec::new(), Vec::new());
     for batch in instants.chunks(BATCH) {
         let redraw = |number: usize| Some(redrawn(workers, &batch[number]));
@@ -54,20 +54,22 @@ pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
             break;
         }
     }
-    let passed = results.iter().position(|how| *how == RunResult::Passed);
+    let passed = results.iter().position(|result| *result == RunResult::Passed);
     let postponed = || {
-        let later = results.iter().enumerate().filter_map(|(place, how)| match how {
-            RunResult::Broke(time) if *time > broken => Some((*time, std::cmp::Reverse(place))),
+        let later = results.iter().enumerate().filter_map(|(place, result)| match result {
+            RunResult::Violated(time) if *time > violated_at => {
+                Some((*time, std::cmp::Reverse(place)))
+            }
             _ => None,
         });
         later.max().map(|(_, place)| place.0)
     };
     let place = passed.or_else(postponed)?;
-    let how = results[place];
+    let result = results[place];
     let candidate = &candidates[place];
-    let (chosen, is_threshold) = least_change(workers, candidate, how);
-    let breaks = match how {
-        RunResult::Broke(time) => Some(time.as_nanos()),
+    let (chosen, is_threshold) = least_change(workers, candidate, result);
+    let breaks = match result {
+        RunResult::Violated(time) => Some(time.as_nanos()),
         RunResult::Passed | RunResult::Other => None,
     };
     let variation = Variation::choosing(chosen.clone());
@@ -88,11 +90,12 @@ pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
 }
 
 /// The results of the variations, up to the first that prevents the violation.
-fn attempt_until_prevented(case: &Case<'_>, variations: &[Variation]) -> Vec<RunResult> {
+fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[Variation]) -> Vec<RunResult> {
     let mut results: Vec<RunResult> = Vec::new();
     loop {
-        let tried =
-            case.workers.attempt_all(&variations[results.len()..], |how| how == RunResult::Passed);
+        let tried = case
+            .workers
+            .attempt_all(&variations[results.len()..], |result| result == RunResult::Passed);
         results.extend(tried);
         let Some(last) =
             results.len().checked_sub(1).filter(|last| results[*last] == RunResult::Passed)
@@ -106,9 +109,9 @@ fn attempt_until_prevented(case: &Case<'_>, variations: &[Variation]) -> Vec<Run
     }
 }
 
-/// Whether a run that passes gives its clients the same answers. If an operation that the violation names gets no reply
-/// at all, the violation is hidden and not prevented.
-fn prevents(case: &Case<'_>, variation: &Variation) -> bool {
+/// Whether a passing variation still answers the operations that the violation names. If one of them gets no reply, the
+/// variation only hides the violation.
+fn prevents(case: &FailingRun<'_>, variation: &Variation) -> bool {
     let mut blamed = case.run.operations.iter().filter(|it| it.is_blamed && it.is_ok).peekable();
     if blamed.peek().is_none() {
         return true;
@@ -118,8 +121,8 @@ fn prevents(case: &Case<'_>, variation: &Variation) -> bool {
     blamed.all(|one| other.operations.iter().any(|it| it.id == one.id && it.is_ok))
 }
 
-/// The other outcomes that the decisions of one instant have when they are drawn from other seeds.
-fn redrawn<'a>(workers: &Workers<'_>, decisions: &[&'a Decision]) -> Vec<Candidate<'a>> {
+/// Finds alternative outcomes for the decisions of one instant, by drawing them again from other seeds.
+fn redrawn<'a>(workers: &VariationRunner<'_>, decisions: &[&'a Decision]) -> Vec<Candidate<'a>> {
     let at = decisions[0].time;
     let mut drawn: Vec<Chosen> = Vec::new();
     for number in (0..REDRAWS).take_while(|_| !workers.deadline.is_over()) {
@@ -136,8 +139,8 @@ fn redrawn<'a>(workers: &Workers<'_>, decisions: &[&'a Decision]) -> Vec<Candida
     decisions.iter().flat_map(candidates).collect()
 }
 
-/// The outcomes of a decision among those drawn that differ most from it: the longest, the shortest, and those that
-/// have no length.
+/// Selects the drawn outcomes that differ most from the original: the longest and shortest durations, and all outcomes
+/// that are not durations.
 fn alternatives(original: &Chosen, drawn: &[Chosen]) -> Vec<Chosen> {
     let others = drawn.iter().filter(|it| *it != original && is_same_decision(it, original));
     let others: Vec<&Chosen> = others.filter(|it| !hides_the_violation(it)).collect();
@@ -179,14 +182,15 @@ const fn hides_the_violation(chosen: &Chosen) -> bool {
     )
 }
 
-/// The smallest change of a length that still prevents the violation, found by bisection; and whether there is one.
+/// Bisects for the smallest change of a duration that still prevents the violation. The flag says whether such a
+/// threshold was found.
 fn least_change(
-    workers: &Workers<'_>,
+    workers: &VariationRunner<'_>,
     candidate: &Candidate<'_>,
-    how: RunResult,
+    result: RunResult,
 ) -> (Chosen, bool) {
     let as_found = || (candidate.alternative.clone(), false);
-    if how != RunResult::Passed {
+    if result != RunResult::Passed {
         return as_found();
     }
     let (Some(mut fails), Some(mut passes)) =
@@ -204,12 +208,12 @@ fn least_change(
             None => return as_found(),
         }
     }
-    // A round length is easier to read. If it does not work, the exact one does.
+    // Prefer a round duration, which is easier to read, and fall back to the exact one.
     let rounded = match passes > fails {
         true => passes.next_multiple_of(ROUND_NS),
         false => passes - passes % ROUND_NS,
     };
-    // Beyond the value that was drawn, the rounded one may lie outside the range.
+    // Do not round past the drawn value, because that could leave the configured range.
     let rounded = rounded.clamp(drawn.min(passes), drawn.max(passes));
     let rounded = with_length(&candidate.alternative, rounded);
     match workers.attempt(&Variation::choosing(rounded.clone())) {
@@ -221,7 +225,7 @@ fn least_change(
 const PRECISION_NS: u64 = 1_000;
 const ROUND_NS: u64 = 10_000;
 
-/// The length that a decision sets, in nanoseconds.
+/// The duration that a decision sets, in nanoseconds.
 const fn length(chosen: &Chosen) -> Option<u64> {
     match chosen {
         Chosen::Message { fate: ChosenFate::Arrives { after: Some(after), .. }, .. } => {

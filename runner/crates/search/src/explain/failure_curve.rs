@@ -1,4 +1,5 @@
-//! Finds when the violation became inevitable: how many runs fail if all random choices from a time on are drawn anew.
+//! Finds when the violation became inevitable, by continuing the run from various times with fresh random choices and
+//! counting the failures.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,42 +7,42 @@ use sim_core::rng::Key;
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
-use super::workers::{RunResult, Workers};
-use super::{Case, Futures, Link, Lost, Point};
+use super::workers::{RunResult, VariationRunner};
+use super::{FailingRun, Futures, Link, Lost, Point};
 use sim_record::chronicle::EventId;
 use sim_record::variation::Variation;
 
-/// The number of runs for each time.
-const OF_EACH: u64 = 40;
-/// The number of times that are evenly spread, and of further ones where the share rises most.
-const SPREAD: u64 = 14;
-const CLOSER: usize = 12;
-/// A smaller rise may be chance.
-const A_RISE: u64 = OF_EACH / 4;
-/// The most events and decisions that are reported.
-const MOST_EVENTS: usize = 6;
+/// The number of continuations per point in time.
+const RUNS_PER_POINT: u64 = 40;
+/// The number of evenly spaced points, and the number of bisection steps within the steepest rise.
+const EVEN_POINTS: u64 = 14;
+const BISECTIONS: usize = 12;
+/// The smallest rise in the failure count that is unlikely to be noise.
+const MIN_RISE: u64 = RUNS_PER_POINT / 4;
+/// The maximum number of events, and of decisions, to report.
+const MAX_EVENTS: usize = 6;
 
-/// Measures the shares; `None` if there was no time for it.
-pub(super) fn draw(case: &Case<'_>) -> Option<Futures> {
-    let Case { ref workers, run, ref past, ref decisions, broken } = *case;
+/// Measures the failure rate over time. Returns `None` if the run has no random choices, or the budget runs out.
+pub(super) fn draw(case: &FailingRun<'_>) -> Option<Futures> {
+    let FailingRun { ref workers, run, ref past, ref decisions, violated_at } = *case;
     workers.progress.is_at(|| String::from("finding when the violation became inevitable"));
-    // A new seed between two draws takes effect at the second one, so only the times of draws differ.
+    // Reseeding only takes effect at the next random choice, so only the times of those choices need testing.
     let drawn: BTreeSet<Time> =
-        decisions.iter().map(|it| it.time).filter(|at| *at <= broken).collect();
+        decisions.iter().map(|it| it.time).filter(|at| *at <= violated_at).collect();
     let drawn: Vec<Time> = drawn.into_iter().collect();
     let last = drawn.len().checked_sub(1)?;
     // A violation that happens a little later counts too.
-    let slack = Duration::from_nanos(broken.as_nanos() / 10);
-    let until = broken.saturating_add(slack).min(run.world.end);
+    let slack = Duration::from_nanos(violated_at.as_nanos() / 10);
+    let until = violated_at.saturating_add(slack).min(run.world.end);
     let mut shares: BTreeMap<usize, u64> = BTreeMap::new();
     let mut places: BTreeSet<usize> = BTreeSet::from([0, last]);
-    for turn in 0..SPREAD {
-        let at = broken.as_nanos() / SPREAD * turn;
+    for turn in 0..EVEN_POINTS {
+        let at = violated_at.as_nanos() / EVEN_POINTS * turn;
         places.insert(drawn.partition_point(|time| time.as_nanos() < at).min(last));
     }
     let places: Vec<usize> = places.into_iter().collect();
     measure(workers, &drawn, &places, until, &mut shares)?;
-    for _ in 0..CLOSER {
+    for _ in 0..BISECTIONS {
         let Some((from, to)) = steepest(&shares).filter(|(from, to)| to - from > 1) else { break };
         if measure(workers, &drawn, &[from.midpoint(to)], until, &mut shares).is_none() {
             break;
@@ -57,38 +58,40 @@ pub(super) fn draw(case: &Case<'_>) -> Option<Futures> {
         });
         let made = case.relevant_decisions().filter(|it| since <= it.time && it.time < until);
         Lost {
-            point: point.expect("it was measured"),
-            events: happened.take(MOST_EVENTS).map(|id| Link::of(run, id)).collect(),
-            decisions: made
-                .take(MOST_EVENTS)
-                .map(|it| workers.scenario.entry(&it.chosen))
-                .collect(),
+            point: point.expect("the steepest rise ends at a measured point"),
+            events: happened.take(MAX_EVENTS).map(|id| Link::of(run, id)).collect(),
+            decisions: made.take(MAX_EVENTS).map(|it| workers.scenario.entry(&it.chosen)).collect(),
         }
     });
     let points = shares.iter();
     let points =
         points.map(|(place, failing)| Point { at_ns: drawn[*place].as_nanos(), failing: *failing });
-    Some(Futures { of_each: OF_EACH, until_ns: until.as_nanos(), points: points.collect(), lost })
+    Some(Futures {
+        of_each: RUNS_PER_POINT,
+        until_ns: until.as_nanos(),
+        points: points.collect(),
+        lost,
+    })
 }
 
-/// The neighbouring points between which the share rises most, if it rises.
+/// Returns the adjacent points between which the failure count rises most, if the rise is significant.
 fn steepest(shares: &BTreeMap<usize, u64>) -> Option<(usize, usize)> {
     let pairs = shares.iter().zip(shares.iter().skip(1));
     let rises = pairs.map(|(from, to)| (to.1.saturating_sub(*from.1), *to.0, *from.0));
     let (rise, to, from) = rises.max()?;
-    (rise >= A_RISE).then_some((from, to))
+    (rise >= MIN_RISE).then_some((from, to))
 }
 
-/// Counts the failing runs, with a new seed from each of these draws on.
+/// Reseeds the run at each of the selected times, and counts the continuations that fail.
 fn measure(
-    workers: &Workers<'_>,
+    workers: &VariationRunner<'_>,
     drawn: &[Time],
     places: &[usize],
     until: Time,
     shares: &mut BTreeMap<usize, u64>,
 ) -> Option<()> {
-    // The same seeds for each time, so that the runs differ in nothing else.
-    let seeds = (0..OF_EACH).map(|number| Key::new(workers.seed).about(number).word());
+    // Use the same seeds at every point, so that the runs differ only in when they are reseeded.
+    let seeds = (0..RUNS_PER_POINT).map(|number| Key::new(workers.seed).about(number).word());
     let seeds: Vec<u64> = seeds.collect();
     let from = |at: Time| {
         let until = Some(until);
@@ -103,7 +106,8 @@ fn measure(
         return None;
     }
     for (place, results) in places.iter().zip(results.chunks(seeds.len())) {
-        let failing = results.iter().filter(|how| matches!(how, RunResult::Broke(_))).count();
+        let failing =
+            results.iter().filter(|result| matches!(result, RunResult::Violated(_))).count();
         shares.insert(*place, failing as u64);
     }
     Some(())

@@ -1,0 +1,31 @@
+//! Finds when a violation happened, which may be earlier than when it was detected.
+
+use sim_core::Time;
+
+use super::workers::{RunResult, VariationRunner};
+use sim_record::chronicle::Chronicle;
+use sim_record::variation::Variation;
+
+/// Returns the time of the violation. An invariant violation is detected immediately, but a history is only checked at
+/// the end of the run. In that case, this bisects for the first reply after which the truncated history is already
+/// invalid.
+pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &Chronicle, seen: Time) -> Time {
+    let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.world.end);
+    if !is_at_the_end {
+        return seen;
+    }
+    workers.progress.is_at(|| String::from("finding when the violation happened"));
+    let completed = run.operations.iter().filter_map(|operation| operation.completed);
+    let mut times: Vec<Time> = completed.map(|id| run.event(id).time).collect();
+    times.sort();
+    times.dedup();
+    let violates = |until: Time| {
+        let variation = Variation { until: Some(until), ..Variation::default() };
+        matches!(workers.attempt(&variation), Some(RunResult::Violated(_)))
+    };
+    if times.last().is_none_or(|last| !violates(*last)) {
+        return seen;
+    }
+    // Once the budget is spent, `violates` always returns false, so the search may find nothing.
+    times.get(times.partition_point(|time| !violates(*time))).copied().unwrap_or(seen)
+}
