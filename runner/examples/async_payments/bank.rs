@@ -43,17 +43,17 @@ pub(crate) struct Accepted;
 /// The payments that a bank has recorded, in order.
 pub(crate) type Books = Vec<RequestId>;
 
-pub(crate) struct Teller;
+pub(crate) struct BankProgram;
 
 /// A node. A crash drops its future, and after a restart it begins again at the top of `run`.
-pub(crate) type Bank = Process<Teller>;
+pub(crate) type Bank = Process<BankProgram>;
 
 /// The payments that a bank has accepted or credited. The properties inspect this list.
 pub(crate) fn books(bank: &Bank) -> Ref<'_, Books> {
     bank.state()
 }
 
-impl Program for Teller {
+impl Program for BankProgram {
     type Config = Config;
     type Message = Message;
     type Request = u64;
@@ -70,7 +70,7 @@ impl Program for Teller {
     }
 }
 
-async fn send_payments(node: Node<Teller>) {
+async fn send_payments(node: Node<BankProgram>) {
     let deliver = |payment| node.spawn(repeat(node.clone(), payment));
     let mut outbox: BTreeMap<RequestId, Task<()>> = BTreeMap::new();
     let mut accepted = BTreeSet::new();
@@ -107,7 +107,7 @@ async fn send_payments(node: Node<Teller>) {
 }
 
 /// Resends a payment until the task is cancelled.
-async fn repeat(node: Node<Teller>, payment: Payment) {
+async fn repeat(node: Node<BankProgram>, payment: Payment) {
     loop {
         node.send(RECEIVER, Message::Pay(payment));
         node.sleep(node.config().retry).await;
@@ -115,7 +115,7 @@ async fn repeat(node: Node<Teller>, payment: Payment) {
     }
 }
 
-async fn receive_payments(node: Node<Teller>) {
+async fn receive_payments(node: Node<BankProgram>) {
     let known = Rc::new(RefCell::new(BTreeSet::new()));
     for record in node.recover().records() {
         if let Record::Entry(payment) = record {
@@ -135,7 +135,11 @@ async fn receive_payments(node: Node<Teller>) {
 }
 
 /// Credits a payment if it is new, and confirms it. Many of these tasks wait for the disk at the same time.
-async fn credit(node: Node<Teller>, known: Rc<RefCell<BTreeSet<RequestId>>>, payment: Payment) {
+async fn credit(
+    node: Node<BankProgram>,
+    known: Rc<RefCell<BTreeSet<RequestId>>>,
+    payment: Payment,
+) {
     let (id, flaw) = (payment.id, node.config().flaw);
     let is_new = !known.borrow().contains(&id);
     if flaw == Some(Flaw::AwaitAfterCheck) {

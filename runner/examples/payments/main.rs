@@ -40,7 +40,7 @@ mod tests {
         sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..200"]);
     }
 
-    /// A check that no flaw can break proves nothing.
+    /// Checks that the scenario can fail, by switching on a known bug.
     #[test]
     #[should_panic = "all_credited was broken"]
     fn a_payment_that_is_confirmed_too_early_is_lost() {

@@ -44,8 +44,8 @@ impl Subject for Payments {
 /// An invariant, checked after every step: the receiver never credits a payment twice.
 #[derive(Clone, Default, Hash)]
 struct CreditedOnce {
-    /// The process that these books belong to. After a restart, the new process reloads them from
-    /// disk.
+    /// Identifies the receiver's current process. After a restart, it reloads its payments from disk, so `seen` starts
+    /// over.
     incarnation: u32,
     seen: BTreeSet<RequestId>,
 }

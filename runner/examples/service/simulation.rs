@@ -110,7 +110,7 @@ mod tests {
         sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..50"]);
     }
 
-    /// A check that no flaw can break proves nothing.
+    /// Checks that the scenario can fail, by switching on a known bug.
     #[test]
     #[should_panic = "linearizable was broken"]
     fn a_race_is_found() {
