@@ -1,5 +1,5 @@
-//! A browser without a window, as a person would use it: keys, a mouse or a finger, and what is then on
-//! the page. Speaks the DevTools protocol.
+//! Drives headless Chromium through the DevTools protocol: sends keyboard, mouse and touch input, and inspects the
+//! page.
 
 use std::collections::VecDeque;
 use std::io::{BufRead as _, BufReader, Lines};
@@ -12,26 +12,26 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use tungstenite::{Message, WebSocket};
 
-/// One page in a browser of its own.
+/// A browser process with a single page.
 pub(super) struct Chromium {
     process: Child,
     socket: WebSocket<TcpStream>,
     session: Option<String>,
     calls: u64,
-    /// The complaints of the page: exceptions, errors, and requests for anything but files and the site.
-    complaints: VecDeque<String>,
-    /// The beginning of the addresses that the page may ask for; empty for a file.
+    /// The page's exceptions, console messages, and requests for external URLs.
+    errors: VecDeque<String>,
+    /// The URL prefix that the page may request. Empty for a local file.
     site: String,
-    /// Its other output, which is dropped as long as this is open.
-    _said: Lines<BufReader<ChildStderr>>,
+    /// The browser's standard error, which is kept open so that writes to it do not fail.
+    _stderr: Lines<BufReader<ChildStderr>>,
     _profile: tempfile::TempDir,
 }
 
-/// A browser that says nothing for so long is stuck.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// How long to wait for the browser before assuming that it is stuck.
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Chromium {
-    /// A browser with this file open, in a window of this size.
+    /// Starts a browser with a window of the given size, and opens `file`.
     pub(super) fn open(file: &Path, width: u32, height: u32) -> Self {
         let mut browser = Self::start();
         browser.size(width, height, false);
@@ -39,10 +39,10 @@ impl Chromium {
         browser
     }
 
-    /// A browser with an empty page.
+    /// Starts a browser with an empty page.
     pub(super) fn start() -> Self {
         let program = std::env::var_os("CHROMIUM").unwrap_or_else(|| "chromium".into());
-        let profile = tempfile::tempdir().expect("a folder");
+        let profile = tempfile::tempdir().expect("a temporary folder");
         let mut process = Command::new(&program)
             .args(["--headless=new", "--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"])
             .arg(format!("--user-data-dir={}", profile.path().display()))
@@ -51,24 +51,26 @@ impl Chromium {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap_or_else(|error| {
-                panic!("no browser {program:?}, CHROMIUM names another: {error}")
+                panic!("cannot start {program:?} (set CHROMIUM to use another browser): {error}")
             });
-        let mut said = BufReader::new(process.stderr.take().expect("it is piped")).lines();
-        let address = said
+        let mut output =
+            BufReader::new(process.stderr.take().expect("the stream is piped")).lines();
+        let address = output
             .find_map(|line| line.ok()?.strip_prefix("DevTools listening on ").map(String::from))
             .expect("the browser says where it listens");
         let host = address.trim_start_matches("ws://").split('/').next().expect("a host");
-        let stream = TcpStream::connect(host).expect("it listens");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a timeout");
-        let (socket, _) = tungstenite::client(&address, stream).expect("it speaks");
+        let stream = TcpStream::connect(host).expect("the server accepts connections");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout can be set");
+        let (socket, _) =
+            tungstenite::client(&address, stream).expect("the WebSocket handshake succeeds");
         let mut browser = Self {
             process,
             socket,
             session: None,
             calls: 0,
-            complaints: VecDeque::new(),
+            errors: VecDeque::new(),
             site: String::new(),
-            _said: said,
+            _stderr: output,
             _profile: profile,
         };
         let target = browser.call("Target.createTarget", &json!({ "url": "about:blank" }));
@@ -81,12 +83,12 @@ impl Chromium {
         browser
     }
 
-    /// Opens a file, and waits until it is drawn.
+    /// Opens a file and waits until it has been rendered.
     pub(super) fn go(&mut self, file: &Path) {
         self.navigate(&format!("file://{}", file.display()));
     }
 
-    /// Opens a page of a server, which may lead to others of that server.
+    /// Opens a URL, and allows the page to make further requests under it.
     pub(super) fn visit(&mut self, url: &str) {
         self.site = url.split('?').next().unwrap_or(url).into();
         self.navigate(url);
@@ -102,18 +104,18 @@ impl Chromium {
         self.settle();
     }
 
-    /// Clicks on an element that leads to another page, and waits until that is drawn.
+    /// Clicks an element that navigates to another page, and waits until that page has been rendered.
     pub(super) fn follow(&mut self, selector: &str) {
         self.leave(|browser| browser.press_on(selector));
     }
 
-    /// Goes back to the page before.
+    /// Goes back to the previous page.
     pub(super) fn back(&mut self) {
         self.leave(|browser| drop(browser.eval("history.back()")));
     }
 
     fn leave(&mut self, go: impl FnOnce(&mut Self)) {
-        // A page changes its own fragment before it leaves.
+        // Ignore the URL fragment, which the page changes before it navigates.
         let address = "location.pathname + location.search";
         let from = self.text(address);
         go(self);
@@ -122,14 +124,14 @@ impl Chromium {
     }
 
     /// Waits until an expression is true on the page.
-    #[expect(clippy::disallowed_methods, reason = "a browser lives in real time")]
+    #[expect(clippy::disallowed_methods, reason = "the browser runs in real time")]
     pub(super) fn wait_until(&mut self, expression: &str) {
         let since = Instant::now();
         let ask = json!({ "expression": expression, "returnByValue": true });
-        // While a page is replaced, there is none to ask.
+        // The call fails while the browser is between two pages.
         while self.try_call("Runtime.evaluate", &ask).is_none_or(|it| it["result"]["value"] != true)
         {
-            assert!(since.elapsed() < PATIENCE, "still false: {expression}");
+            assert!(since.elapsed() < TIMEOUT, "still false: {expression}");
             sleep(Duration::from_millis(10));
         }
     }
@@ -142,17 +144,17 @@ impl Chromium {
         );
     }
 
-    /// Waits for the next drawing.
+    /// Waits until the next frame has been rendered.
     pub(super) fn settle(&mut self) {
         self.eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
     }
 
-    /// The value of an expression on the page.
+    /// Evaluates a JavaScript expression on the page.
     pub(super) fn eval(&mut self, expression: &str) -> Value {
         let ask = json!({ "expression": expression, "awaitPromise": true, "returnByValue": true });
-        let mut said = self.call("Runtime.evaluate", &ask);
-        assert!(said.get("exceptionDetails").is_none(), "{expression}: {said}");
-        said["result"]["value"].take()
+        let mut output = self.call("Runtime.evaluate", &ask);
+        assert!(output.get("exceptionDetails").is_none(), "{expression}: {output}");
+        output["result"]["value"].take()
     }
 
     pub(super) fn number(&mut self, expression: &str) -> f64 {
@@ -181,7 +183,7 @@ impl Chromium {
         self.eval(expression) == json!(true)
     }
 
-    /// Presses a key: `ArrowDown`, `v`.
+    /// Presses a key, such as `ArrowDown` or `v`.
     pub(super) fn key(&mut self, key: &str) {
         for kind in ["keyDown", "keyUp"] {
             let mut event = json!({ "type": kind, "key": key });
@@ -218,7 +220,7 @@ impl Chromium {
         self.mouse("mouseReleased", x, y, "left");
     }
 
-    /// Clicks in the middle of an element, wherever that is in what can be scrolled.
+    /// Scrolls an element into view and clicks its centre.
     pub(super) fn click_on(&mut self, selector: &str) {
         self.press_on(selector);
         self.settle();
@@ -231,7 +233,10 @@ impl Chromium {
              return [box.x + box.width / 2, box.y + box.height / 2]; }})()"
         );
         let at = self.eval(&middle);
-        self.press(at[0].as_f64().expect("a place"), at[1].as_f64().expect("a place"));
+        self.press(
+            at[0].as_f64().expect("a coordinate is a number"),
+            at[1].as_f64().expect("a coordinate is a number"),
+        );
     }
 
     fn mouse(&mut self, kind: &str, x: f64, y: f64, button: &str) {
@@ -239,7 +244,7 @@ impl Chromium {
         self.call("Input.dispatchMouseEvent", &event);
     }
 
-    /// Turns the wheel, with the Control key or without.
+    /// Scrolls the mouse wheel, optionally with the Control key held down.
     pub(super) fn wheel(&mut self, x: f64, y: f64, by: f64, control: bool) {
         let modifiers = if control { 2 } else { 0 };
         let event = json!({ "type": "mouseWheel", "x": x, "y": y, "deltaX": 0, "deltaY": by,
@@ -262,7 +267,7 @@ impl Chromium {
         self.screen((width, height), if is_phone { 2.0 } else { 1.0 }, is_phone);
     }
 
-    /// A window of this size, on a screen with so many pixels for one of the page.
+    /// Sets the window size and the device pixel ratio.
     pub(super) fn screen(&mut self, (width, height): (u32, u32), pixels: f64, is_phone: bool) {
         let metrics = json!({ "width": width, "height": height, "mobile": is_phone,
                               "deviceScaleFactor": pixels });
@@ -280,31 +285,31 @@ impl Chromium {
         self.settle();
     }
 
-    /// The page as a printer gets it, in base64.
+    /// Prints the page to a PDF, encoded in base64.
     pub(super) fn print(&mut self) -> String {
-        let said = self.call("Page.printToPDF", &json!({ "printBackground": true }));
-        said["data"].as_str().expect("a document").into()
+        let output = self.call("Page.printToPDF", &json!({ "printBackground": true }));
+        output["data"].as_str().expect("a document").into()
     }
 
-    /// The window as a picture in the format PNG.
+    /// Takes a PNG screenshot of the window.
     pub(super) fn picture(&mut self) -> Vec<u8> {
         self.settle();
-        let said = self.call("Page.captureScreenshot", &json!({ "format": "png" }));
-        let picture = said["data"].as_str().expect("a picture");
-        data_encoding::BASE64.decode(picture.as_bytes()).expect("it is in base64")
+        let output = self.call("Page.captureScreenshot", &json!({ "format": "png" }));
+        let picture = output["data"].as_str().expect("a picture");
+        data_encoding::BASE64.decode(picture.as_bytes()).expect("the screenshot is base64")
     }
 
-    /// The complaints of the page.
-    pub(super) fn complaints(&mut self) -> Vec<String> {
+    /// Returns the errors that the page has reported since the last call.
+    pub(super) fn errors(&mut self) -> Vec<String> {
         self.settle();
-        self.complaints.drain(..).collect()
+        self.errors.drain(..).collect()
     }
 
     fn call(&mut self, method: &str, parameters: &Value) -> Value {
         self.try_call(method, parameters).unwrap_or_else(|| panic!("{method} failed: {parameters}"))
     }
 
-    /// The same; `None` if the browser refuses it.
+    /// Calls a DevTools method. Returns `None` if the browser reports an error.
     fn try_call(&mut self, method: &str, parameters: &Value) -> Option<Value> {
         self.calls += 1;
         let mut call = json!({ "id": self.calls, "method": method, "params": parameters });
@@ -313,32 +318,30 @@ impl Chromium {
         }
         self.socket.send(Message::text(call.to_string())).expect("the browser listens");
         loop {
-            let said = self.socket.read().expect("the browser answers in time");
-            let Ok(text) = said.to_text() else { continue };
-            let Ok(mut said) = serde_json::from_str::<Value>(text) else { continue };
-            if said["id"] == json!(self.calls) {
-                return said.get("error").is_none().then(|| said["result"].take());
+            let output = self.socket.read().expect("the browser answers in time");
+            let Ok(text) = output.to_text() else { continue };
+            let Ok(mut output) = serde_json::from_str::<Value>(text) else { continue };
+            if output["id"] == json!(self.calls) {
+                return output.get("error").is_none().then(|| output["result"].take());
             }
-            self.notice(&said);
+            self.notice(&output);
         }
     }
 
-    fn notice(&mut self, said: &Value) {
-        let about = &said["params"];
-        match said["method"].as_str() {
+    fn notice(&mut self, output: &Value) {
+        let about = &output["params"];
+        match output["method"].as_str() {
             Some("Runtime.exceptionThrown") => {
-                self.complaints.push_back(about["exceptionDetails"].to_string());
+                self.errors.push_back(about["exceptionDetails"].to_string());
             }
-            Some("Runtime.consoleAPICalled") => {
-                self.complaints.push_back(about["args"].to_string())
-            }
-            Some("Log.entryAdded") => self.complaints.push_back(about["entry"].to_string()),
-            Some("Page.javascriptDialogOpening") => self.complaints.push_back(about.to_string()),
+            Some("Runtime.consoleAPICalled") => self.errors.push_back(about["args"].to_string()),
+            Some("Log.entryAdded") => self.errors.push_back(about["entry"].to_string()),
+            Some("Page.javascriptDialogOpening") => self.errors.push_back(about.to_string()),
             Some("Network.requestWillBeSent") => {
                 let url = about["request"]["url"].as_str().unwrap_or_default();
                 let is_own = !self.site.is_empty() && url.starts_with(&self.site);
                 if !url.starts_with("file:") && !url.starts_with("data:") && !is_own {
-                    self.complaints.push_back(format!("it asks for {url}"));
+                    self.errors.push_back(format!("unexpected request for {url}"));
                 }
             }
             _ => {}
@@ -348,7 +351,7 @@ impl Chromium {
 
 impl Drop for Chromium {
     fn drop(&mut self) {
-        // Nothing is left to be told if it is gone already.
+        // Ignore errors, because the process may already have exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }

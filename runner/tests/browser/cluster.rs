@@ -12,7 +12,7 @@ fn at(page: &Page, millis: u64) -> Chromium {
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
     // C is cut off, and does not know that A leads a later term.
     let page = Page::stale_read();
@@ -41,11 +41,11 @@ fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
         browser.text("document.getElementById('logs').innerText").contains("They diverge at index")
     );
     assert!(browser.number("document.querySelectorAll('.entry.conflict').length") >= 2.0);
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_plays_pauses_and_steps_in_both_directions() {
     let page = Page::of(&["raft/playground", "--seed", "0"]);
     let mut browser = at(&page, 0);
@@ -73,11 +73,11 @@ fn it_plays_pauses_and_steps_in_both_directions() {
     assert_eq!(browser.number("page.now"), paused);
     browser.key("3");
     assert!(browser.is("page.view.selected === page.event"), "the views share their time");
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_protocol_without_highlights_is_shown_from_its_printed_state() {
     let page = Page::of(&["multi_paxos/partition", "--seed", "0", "--until", "1s"]);
     let mut browser = at(&page, 1_000);
@@ -86,5 +86,5 @@ fn a_protocol_without_highlights_is_shown_from_its_printed_state() {
     assert!(browser.number("document.querySelectorAll('.logs .entry').length") > 3.0);
     let items = r#"listItems('[a, (b, c), "d, \\"e", {f: [1, 2]}]')"#;
     assert_eq!(browser.eval(items), json!(["a", "(b, c)", r#""d, \"e""#, "{f: [1, 2]}"]));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }

@@ -1,11 +1,11 @@
-//! The page of a run in a real browser. `cargo test` passes these tests over; `.ci/run` installs
-//! Chromium, where it can be had, and runs them: `cargo test --test browser -- --ignored`.
+//! Tests the HTML views in a real browser. `cargo test` skips these tests. `.ci/run` installs Chromium if possible, and
+//! runs them with `cargo test --test browser -- --ignored`.
 
 mod chromium;
 mod cluster;
 mod overview;
 mod pictures;
-mod played;
+mod play;
 mod report;
 mod site;
 
@@ -14,7 +14,7 @@ use std::process::Command;
 
 use chromium::Chromium;
 
-/// The page of a run, in a folder that goes with it.
+/// A generated HTML file in a temporary folder.
 struct Page {
     file: PathBuf,
     _folder: tempfile::TempDir,
@@ -30,14 +30,14 @@ impl Page {
         Self::by("run", arguments)
     }
 
-    /// Three nodes of Raft that answer nothing while two faults overlap.
+    /// A three-node Raft cluster that is unavailable while two faults overlap.
     fn partition() -> Self {
         Self::of(&["partition", "--seed", "0"])
     }
 
-    /// The page of a run, as a command draws it.
+    /// Runs a `sim` command and returns the HTML file that it writes.
     fn by(command: &str, arguments: &[&str]) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
+        let folder = tempfile::tempdir().expect("a temporary folder");
         let file = folder.path().join("page.html");
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let (html, results) = (file.display(), folder.path().display());
@@ -51,66 +51,69 @@ impl Page {
             .args(output)
             .current_dir(root)
             .output()
-            .expect("it runs");
+            .expect("sim runs");
         assert!(file.exists(), "{}", String::from_utf8_lossy(&sim.stderr));
         Self { file, _folder: folder }
     }
 
-    /// Four nodes whose halves each elect a leader, and why.
+    /// The explanation of a run in which each half of a four-node cluster elects a leader.
     fn explained() -> Self {
         let flaw = ["--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
         let scenario = ["scenarios/raft/even_cluster.yaml", "--no-shrink"];
         Self::by("explain", &[&scenario[..], &flaw, &ONE_AT_A_TIME].concat())
     }
 
-    /// A read that went back in time: thirty events.
+    /// A run of about thirty events that ends in a stale read.
     fn stale_read() -> Self {
         Self::of(&["scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"])
     }
 }
 
-/// The place of an event in the window.
-fn place_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
+/// Returns the window coordinates of an event.
+fn position_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = page.canvas.getBoundingClientRect(), id = {event}; \
          return [box.x + page.painter.x.get(page.run.place[id]), box.y + page.view.y(id) - page.view.top]; }})()"
     ));
-    (at[0].as_f64().expect("a place"), at[1].as_f64().expect("a place"))
+    (
+        at[0].as_f64().expect("a coordinate is a number"),
+        at[1].as_f64().expect("a coordinate is a number"),
+    )
 }
 
-/// The number of the first event that is so; `id` is its number.
+/// Returns the index of the first visible event that satisfies a JavaScript condition on its index `id`.
 fn first(browser: &mut Chromium, is: &str) -> String {
     let found = browser.number(&format!(
         "[...page.run.what].findIndex((what, id) => page.view.isShown[id] && ({is}))"
     ));
-    assert!(found >= 0.0, "no event is so: {is}");
+    assert!(found >= 0.0, "no event satisfies {is}");
     found.to_string()
 }
 
-/// Each client waits for its reply, so no further ones are needed.
+/// Makes each client wait for its reply, so that no extra clients are created.
 const ONE_AT_A_TIME: [&str; 2] = ["--set", "clients.queue=true"];
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn it_opens_where_it_went_wrong_and_complains_of_nothing() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_page_opens_at_the_violation_without_errors() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.text("document.querySelector('.badge').textContent"), "violated");
     assert_eq!(browser.text("document.querySelector('.property').textContent"), "linearizable");
     let text = browser.text("page.painter.caption(page.view.selected)");
     assert_eq!(text, "c2#1 = absent");
-    let (_, y) = place_of(&mut browser, "page.view.selected");
+    let (_, y) = position_of(&mut browser, "page.view.selected");
     assert!((60.0..800.0).contains(&y), "{y}");
     assert!(
         browser
             .text("document.getElementById('body').textContent")
             .contains("2 operations conflict")
     );
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn arrow_keys_step_through_the_run_and_along_a_lane() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
@@ -133,11 +136,11 @@ fn arrow_keys_step_through_the_run_and_along_a_lane() {
     assert_eq!(browser.number("page.view.selected"), -1.0);
     browser.key("v");
     assert_eq!(browser.number("page.view.selected"), chosen);
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn kinds_nodes_and_requests_are_filtered() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
@@ -169,12 +172,12 @@ fn kinds_nodes_and_requests_are_filtered() {
     let about = "[...page.view.rows].every(id => page.run.what[id] === VIOLATION \
                  || page.words.whole(id).includes('c2#1'))";
     assert!(browser.is(about));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn a_pointer_is_told_the_message_and_the_state() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn hovering_shows_the_message_and_the_state() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert!(browser.is("page.tip.hidden"));
@@ -184,7 +187,7 @@ fn a_pointer_is_told_the_message_and_the_state() {
                         && page.run.kindOf(page.run.received(id)) === 'AppendEntries'",
     );
     browser.eval(&format!("page.view.center({append})"));
-    let (x, y) = place_of(&mut browser, &append);
+    let (x, y) = position_of(&mut browser, &append);
     browser.point(x, y);
     assert!(!browser.is("page.tip.hidden"));
     let tip = browser.text("page.tip.textContent");
@@ -196,17 +199,20 @@ fn a_pointer_is_told_the_message_and_the_state() {
          return [box.x + (arrow.x1 * 0.4 + arrow.x2 * 0.6), box.y + (arrow.y1 * 0.4 + arrow.y2 * 0.6) - page.view.top]; }})()"
     );
     let at = browser.eval(&middle);
-    browser.point(at[0].as_f64().expect("a place"), at[1].as_f64().expect("a place"));
+    browser.point(
+        at[0].as_f64().expect("a coordinate is a number"),
+        at[1].as_f64().expect("a coordinate is a number"),
+    );
     let tip = browser.text("page.tip.textContent");
     assert!(tip.contains("arrived after 1ms"), "{tip}");
     browser.point(2.0, 2.0);
     assert!(browser.is("page.tip.hidden"));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn a_click_lights_what_an_event_depends_on_and_what_depends_on_it() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_click_highlights_the_causal_past_and_future() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let vote = first(
@@ -214,10 +220,10 @@ fn a_click_lights_what_an_event_depends_on_and_what_depends_on_it() {
         "page.run.received(id) >= 0 && page.run.kindOf(page.run.received(id)) === 'Vote'",
     );
     browser.eval(&format!("page.view.center({vote})"));
-    let (x, y) = place_of(&mut browser, &vote);
+    let (x, y) = position_of(&mut browser, &vote);
     browser.click(x, y);
     assert_eq!(browser.number("page.view.selected").to_string(), vote);
-    // The same, found by walking from event to event.
+    // Compute the causal past and future independently, by walking the event graph.
     let walked = "(() => { const run = page.run, of = page.view.selected; \
         const causes = id => [run.cause[id], run.before[id]].filter(it => it >= 0); \
         const past = new Set(); const walk = id => causes(id).forEach(it => { if (!past.has(it)) { past.add(it); walk(it); } }); walk(of); \
@@ -238,11 +244,11 @@ fn a_click_lights_what_an_event_depends_on_and_what_depends_on_it() {
     browser.key("o");
     browser.key("c");
     assert!(browser.is("page.view.cone === null"));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_zooms_where_the_pointer_is_and_scrolls() {
     let page = Page::of(&["scenarios/raft/stale_leader_reads.yaml", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
@@ -260,14 +266,14 @@ fn it_zooms_where_the_pointer_is_and_scrolls() {
     assert!(browser.number("page.view.whole") < browser.number("page.view.height"));
     browser.key("t");
     assert!(browser.is("page.view.toScale"));
-    // To scale, twice as late is twice as far down.
+    // When drawn to scale, the vertical position is proportional to the time.
     assert!(browser.is("Math.abs(page.view.yOfTime(2e9) - 2 * page.view.yOfTime(1e9)) < 1e-6"));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn the_history_marks_what_fits_in_no_order() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_history_marks_conflicting_operations() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.click_on("#tab-history");
@@ -276,12 +282,12 @@ fn the_history_marks_what_fits_in_no_order() {
     assert_eq!(blamed, serde_json::json!(["c1#1", "c2#1"]));
     browser.click_on(".blamed .link");
     assert_eq!(browser.text("page.words.event(page.view.selected)"), "c1#1 put z 1");
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn an_explanation_stands_beside_the_run_and_leads_into_it() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn an_explanation_links_to_events_of_the_run() {
     let page = Page::explained();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let told = browser.text("document.getElementById('body').textContent");
@@ -293,7 +299,8 @@ fn an_explanation_stands_beside_the_run_and_leads_into_it() {
     ] {
         assert!(told.contains(part), "{part}: {told}");
     }
-    // The curve lies between the times and the first lane: so much of it is red in the two rows.
+    // The failure rate is drawn between the time axis and the first lane. Count its red pixels before and after the
+    // decisive step.
     let red = "(() => { \
         page.view.center(page.run.lostBetween()[1]); page.drawNow(); \
         const [from, until] = page.run.lostBetween().map(id => Math.round(page.view.y(id) - page.view.top)); \
@@ -302,7 +309,10 @@ fn an_explanation_stands_beside_the_run_and_leads_into_it() {
         const red = (row) => [...Array(width).keys()].map(x => 4 * (row * width + x)).filter(at => data[at] > data[at + 1] + 35); \
         return [red(0).length, red(until - from).length]; })()";
     let red = browser.eval(red);
-    let (before, after) = (red[0].as_u64().expect("a number"), red[1].as_u64().expect("a number"));
+    let (before, after) = (
+        red[0].as_u64().expect("the value is a number"),
+        red[1].as_u64().expect("the value is a number"),
+    );
     assert!(after > before + 10, "{red}");
     assert!(browser.is("page.run.texts.includes('@field term')"), "it has the highlights too");
     browser.click_on(".shares .lost .link");
@@ -310,12 +320,12 @@ fn an_explanation_stands_beside_the_run_and_leads_into_it() {
     browser.click_on("#tab-why");
     browser.click_on(".parting .link");
     assert!(browser.is("page.view.selected === page.run.explanation.sibling.parting.here.event"));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn a_lie_is_told_apart_and_says_what_the_truth_was() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_forged_message_is_marked_and_shows_the_original() {
     let page = Page::of(&["scenarios/bracha/flaws/echo_by_majority.yaml", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let lies =
@@ -324,12 +334,12 @@ fn a_lie_is_told_apart_and_says_what_the_truth_was() {
     let heard = first(&mut browser, "page.run.message.lies.has(page.run.received(id))");
     let caption = browser.text(&format!("page.painter.caption({heard})"));
     assert_eq!(caption, "Initial(D/1: 0)  ⚑ forged, instead of Initial(D/1: 1)");
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn in_the_dark_it_is_dark() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn dark_mode_is_supported() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let light = "getComputedStyle(document.body).backgroundColor.match(/\\d+/g).slice(0, 3).reduce((sum, it) => sum + +it, 0)";
@@ -339,16 +349,16 @@ fn in_the_dark_it_is_dark() {
     assert!(browser.is("page.painter.isDark"));
     // The text on the canvas is light now.
     assert!(browser.is("page.painter.colour.ink.toLowerCase() > '#c'"));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn on_a_phone_nothing_sticks_out_and_a_tap_chooses() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn on_a_phone_nothing_overflows_and_a_tap_selects() {
     for page in [
         Page::stale_read(),
         Page::explained(),
-        // Each client has a lane, and a phone has room for these.
+        // Each client has a lane, so limit the clients to what fits on a phone.
         Page::of(&[
             "scenarios/raft/seven_nodes_lossy.yaml",
             "--seed",
@@ -368,19 +378,19 @@ fn on_a_phone_nothing_sticks_out_and_a_tap_chooses() {
             assert_eq!(browser.eval(out), serde_json::json!([]), "{view}");
         }
         let cut = "[...document.querySelectorAll('.lane')].filter(it => it.scrollWidth > it.clientWidth).length";
-        assert_eq!(browser.number(cut), 0.0, "every name is whole");
+        assert_eq!(browser.number(cut), 0.0, "no name is truncated");
         let some = first(&mut browser, "page.run.place[id] >= 0 && id > page.run.opens - 6");
         browser.eval(&format!("page.view.center({some}); page.redraw()"));
         browser.settle();
-        let (x, y) = place_of(&mut browser, &some);
+        let (x, y) = position_of(&mut browser, &some);
         browser.tap(x, y);
         assert_eq!(browser.number("page.view.selected").to_string(), some);
-        assert_eq!(browser.complaints(), [""; 0]);
+        assert_eq!(browser.errors(), [""; 0]);
     }
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_hundred_thousand_events_are_not_too_many() {
     let page = Page::of(&[
         "scenarios/raft/lossy.yaml",
@@ -391,11 +401,11 @@ fn a_hundred_thousand_events_are_not_too_many() {
         ONE_AT_A_TIME[0],
         ONE_AT_A_TIME[1],
     ]);
-    let size = page.file.metadata().expect("it is there").len();
+    let size = page.file.metadata().expect("the file exists").len();
     let mut browser = Chromium::start();
     browser.size(1280, 800, false);
     browser.go(&page.file);
-    // Milliseconds since it began to load.
+    // The time since the page started loading, in milliseconds.
     let loaded = browser.number("performance.now()");
     let count = browser.number("page.run.count");
     assert!(count > 100_000.0, "{count}");
@@ -414,16 +424,16 @@ fn a_hundred_thousand_events_are_not_too_many() {
         .number(&timed("page.toggle(page.view.hiddenKinds, 'AppendEntries'); page.drawNow()"));
     let far = browser.number(&timed("page.view.fit(); page.drawNow()"));
     assert!(size < 12_000_000, "{size}");
-    // Ten times what it takes on two busy cores.
+    // The limits are ten times the durations measured on two busy cores.
     let took = format!("ms: load {loaded}, window {near}, step {step}, filter {filter}, all {far}");
     assert!(loaded < 10_000.0 && near < 200.0 && step < 1_000.0, "{took}");
     assert!(filter < 2_000.0 && far < 2_000.0, "{took}");
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn it_is_printed_with_its_picture_and_its_words() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_printout_has_the_diagram_and_the_text() {
     let page = Page::stale_read();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.eval("addEventListener('beforeprint', () => { window.seen = { \
@@ -432,22 +442,22 @@ fn it_is_printed_with_its_picture_and_its_words() {
     let document = browser.print();
     browser.settle();
     assert_eq!(browser.number("page.view.top"), top, "the window is where it was");
-    // In base64, so more than twenty kilobytes.
+    // This many base64 characters correspond to about 20 kB.
     assert!(document.len() > 27_000, "{}", document.len());
     assert!(browser.text("window.seen.text").contains("2 operations conflict"));
     assert_eq!(browser.text("document.getElementById('print').textContent"), "");
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn what_a_scenario_says_is_text() {
-    let folder = tempfile::tempdir().expect("a folder");
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn markup_in_a_scenario_is_escaped() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
     let scenario = folder.path().join("x.yaml");
     let attack = "about: '</script><script>alert(1)</script><img src=x onerror=alert(2)>'\n\
         protocol: raft\nnodes: [\"A\", \"B\", \"C\"]\nnetwork: { latency: 1ms }\nrun: { for: 1s, seeds: 0..1 }\n\
         expect: { always: [one_leader_per_term] }\n";
-    std::fs::write(&scenario, attack).expect("a file");
+    std::fs::write(&scenario, attack).expect("the file is accessible");
     let page = Page::of(&[scenario.to_str().expect("a name"), "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
     browser.key("2");
@@ -457,5 +467,5 @@ fn what_a_scenario_says_is_text() {
         assert!(browser.texts(about).to_string().contains("onerror=alert(2)"), "{about}");
     }
     assert_eq!(browser.number("document.images.length"), 0.0);
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }

@@ -5,18 +5,18 @@ use serde_json::json;
 use super::Page;
 use super::chromium::Chromium;
 
-/// The position in the window of a time on the overview's axis, for a run of 20 seconds.
+/// Returns the window coordinates of a time on the overview's axis, for a run of 20 seconds.
 fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = document.querySelector('.overlay').getBoundingClientRect(); \
          return [box.x + box.width * {seconds} / 20, box.y + 150]; }})()"
     ));
-    (at[0].as_f64().expect("a number"), at[1].as_f64().expect("a number"))
+    (at[0].as_f64().expect("the value is a number"), at[1].as_f64().expect("the value is a number"))
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn it_says_when_service_stopped_and_why_and_leads_there() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_overview_explains_outages_and_links_to_them() {
     let page = Page::partition();
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.view(), "Overview");
@@ -66,11 +66,11 @@ fn it_says_when_service_stopped_and_why_and_leads_there() {
         browser.key(key);
     }
     assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Sequence diagram", 4e8));
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     // The clients of this scenario stop after five of its twelve seconds.
     let page = Page::of(&["gossip/rumours", "--seed", "0"]);
@@ -81,5 +81,5 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     browser.key("End");
     assert_eq!(browser.number("document.querySelectorAll('#network .node').length"), 100.0);
     assert_eq!(browser.texts(".groups th"), json!(["100 nodes"]), "all have converged");
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }

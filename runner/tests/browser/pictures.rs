@@ -1,4 +1,4 @@
-//! The pictures of pages in the manual, `.github/pages`. `.ci/run pictures` draws them anew.
+//! The manual's screenshots in `.github/pages`. `.ci/run pictures` regenerates them.
 
 use std::fs;
 use std::path::Path;
@@ -6,77 +6,77 @@ use std::path::Path;
 use super::Page;
 use super::chromium::Chromium;
 
-/// The picture of a page.
-struct Picture {
+/// Describes how to take one screenshot.
+struct Screenshot {
     name: &'static str,
-    /// The arguments of `sim` that draw the page.
+    /// The arguments with which `sim` generates the page.
     page: &'static [&'static str],
     /// The height of the window.
     height: u32,
-    /// An expression that leads to the part of the page to be shown.
+    /// JavaScript that navigates to the part of the page to capture.
     then: &'static str,
-    /// The verdict that it shows.
+    /// The verdict that the page must show.
     verdict: &'static str,
 }
 
-const PICTURES: [Picture; 9] = [
-    Picture {
+const SCREENSHOTS: [Screenshot; 9] = [
+    Screenshot {
         name: "overview",
         page: &["replay", "partition", "--seed", "0"],
         height: 722,
         then: "",
         verdict: "passed",
     },
-    Picture {
+    Screenshot {
         name: "cluster",
         page: &["replay", "partition", "--seed", "4"],
         height: 570,
         then: "page.open('cluster', 3520e6)",
         verdict: "passed",
     },
-    Picture {
+    Screenshot {
         name: "report",
         page: &["run", "partition", "--seeds", "50"],
         height: 842,
         then: "",
         verdict: "passed",
     },
-    Picture {
+    Screenshot {
         name: "stale_read",
         page: &["replay", "scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"],
         height: 700,
         then: "",
         verdict: "violated",
     },
-    Picture {
+    Screenshot {
         name: "figure_8",
         page: &["replay", "scenarios/raft/flaws/commits_old_terms.yaml", "--seed", "0"],
         height: 1_000,
         then: "",
         verdict: "violated",
     },
-    Picture {
+    Screenshot {
         name: "two_liars",
         page: &["replay", "scenarios/bracha/two_liars.yaml", "--seed", "0"],
         height: 800,
         then: "",
         verdict: "violated",
     },
-    Picture {
+    Screenshot {
         name: "equivocation",
         page: &["replay", "scenarios/pbft/one_liar_too_many.yaml", "--seed", "0"],
         height: 940,
         then: "",
         verdict: "violated",
     },
-    Picture {
+    Screenshot {
         name: "double_spend",
         page: &["replay", "scenarios/double-spend.yaml", "--seed", "757"],
         height: 1_064,
         then: "",
         verdict: "violated",
     },
-    Picture {
+    Screenshot {
         name: "decisive_step",
         page: &[
             "explain",
@@ -96,15 +96,15 @@ const PICTURES: [Picture; 9] = [
 ];
 
 const WIDTH: u32 = 1_280;
-/// The pixels of a picture for one of the page, so that its text can be read on any screen.
+/// The device pixel ratio, which is high enough to keep text legible on any screen.
 const PIXELS: f64 = 1.4;
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn pictures_show_todays_pages() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn screenshots_can_be_regenerated() {
     let is_kept = std::env::var_os("BLESS").is_some();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../.github/pages");
-    for Picture { name, page, height, then, verdict } in PICTURES {
+    for Screenshot { name, page, height, then, verdict } in SCREENSHOTS {
         let page = Page::by(page[0], &page[1..]);
         let mut browser = Chromium::start();
         browser.screen((WIDTH, height), PIXELS, false);
@@ -113,7 +113,7 @@ fn pictures_show_todays_pages() {
         browser.eval(then);
         let picture = browser.picture();
         assert_eq!(browser.text("document.querySelector('.badge').textContent"), verdict, "{name}");
-        assert_eq!(browser.complaints(), [""; 0], "{name}");
+        assert_eq!(browser.errors(), [""; 0], "{name}");
         assert!(picture.len() > 50_000, "{name} is nearly empty: {} bytes", picture.len());
         if is_kept {
             fs::write(folder.join(name).with_extension("png"), picture).expect("a picture");

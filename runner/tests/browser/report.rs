@@ -6,7 +6,7 @@ use super::Page;
 use super::chromium::Chromium;
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
     let page = Page::of_sweep(&["partition", "--seeds", "5", "--coverage"]);
     let mut browser = Chromium::start();
@@ -20,11 +20,11 @@ fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
     assert_eq!(browser.texts(".columns b"), json!(["crash", "partition"]));
     assert_eq!(browser.number("document.querySelectorAll('.chart canvas').length"), 2.0);
     assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
     let attack = "about='</script><img src=x onerror=alert(1)>'";
     let flaw = ["--set", "config.flaw=vote_not_durable", "--set", attack, "--seeds", "3"];
@@ -45,5 +45,5 @@ fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
     browser.wait_until("document.querySelectorAll('.about').length === 2");
     assert!(browser.text("document.querySelector('.about').textContent").contains("onerror"));
     assert_eq!(browser.number("document.images.length"), 0.0);
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }

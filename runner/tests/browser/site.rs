@@ -1,4 +1,4 @@
-//! The page that needs no server, in a real browser. `SITE` names the folder that `runner/crates/web/build` wrote.
+//! Tests the static site in a real browser. `SITE` names the folder that `runner/crates/web/build` wrote.
 
 use std::fs;
 use std::path::PathBuf;
@@ -11,9 +11,9 @@ use sim_runner::scenario::Source;
 use tiny_http::{Header, Response, Server};
 
 use super::chromium::Chromium;
-use super::played::{LEADERS, body, button, choose_leader};
+use super::play::{LEADERS, body, button, choose_leader};
 
-/// A host of static files on this machine, and a browser.
+/// A local web server for the static site, and a browser.
 struct Site {
     host: Arc<Server>,
     browser: Chromium,
@@ -34,8 +34,8 @@ impl Site {
                     "/engine.wasm" => ("engine.wasm", "application/wasm"),
                     _ => ("index.html", "text/html"),
                 };
-                let file = fs::File::open(folder.join(file)).expect("it was built");
-                let kind = Header::from_bytes("Content-Type", kind).expect("these are letters");
+                let file = fs::File::open(folder.join(file)).expect("the site has been built");
+                let kind = Header::from_bytes("Content-Type", kind).expect("the header is ASCII");
                 // The browser may have left the page.
                 let _ = request.respond(Response::from_file(file).with_header(kind));
             }
@@ -57,7 +57,7 @@ impl Site {
             return Err(self.browser.text("document.getElementById('refused').textContent"));
         }
         let fingerprint = self.browser.text("page.run.fingerprint");
-        Ok(u64::from_str_radix(&fingerprint, 16).expect("it is hexadecimal"))
+        Ok(u64::from_str_radix(&fingerprint, 16).expect("a fingerprint is hexadecimal"))
     }
 
     fn open(&mut self, query: &str) -> Result<u64, String> {
@@ -72,7 +72,7 @@ impl Drop for Site {
     }
 }
 
-/// The fingerprint that a sweep on this machine gives a seed.
+/// Returns the fingerprint of a seed when it is run natively.
 fn native(source: &Source, seed: u64) -> u64 {
     let scenario =
         Catalogue::standard().prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
@@ -85,22 +85,22 @@ fn built_in(name: &str) -> Source {
 }
 
 #[test]
-#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+#[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
 fn every_protocol_gives_the_fingerprints_of_a_sweep() {
     let catalogue = Catalogue::standard();
     let of_protocols =
         catalogue.entries().filter_map(|entry| Some(entry.flaws().first()?.scenario));
     let mut site = Site::new();
-    // With a bandwidth, the sizes of messages decide their delays.
+    // `raft/connections` limits the bandwidth, so its delays also depend on message sizes.
     for name in of_protocols.chain(["raft/connections"]) {
         let here = native(&built_in(name), 1);
         assert_eq!(site.open(&format!("?scenario={name}&seed=1")), Ok(here), "{name}");
     }
-    assert_eq!(site.browser.complaints(), [""; 0]);
+    assert_eq!(site.browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+#[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
 fn every_link_of_the_front_page_and_its_form_open_a_run() {
     let mut site = Site::new();
     site.visit("");
@@ -117,12 +117,12 @@ fn every_link_of_the_front_page_and_its_form_open_a_run() {
             "{link}"
         );
     }
-    assert_eq!(site.browser.complaints(), [""; 0]);
+    assert_eq!(site.browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium and the built page; .ci/run site has both"]
-#[expect(clippy::disallowed_methods, reason = "a browser lives in real time")]
+#[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
+#[expect(clippy::disallowed_methods, reason = "the browser runs in real time")]
 fn a_changed_run_is_a_link_and_can_be_saved() {
     let mut site = Site::new();
     let unchanged = site.open("?scenario=raft/lossy&set=run.for=5s&seed=3").expect("a run");
@@ -135,30 +135,30 @@ fn a_changed_run_is_a_link_and_can_be_saved() {
     let link = site.browser.text("location.search");
     assert_eq!(Site::new().open(&link), Ok(changed), "another browser shows the same run");
 
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary folder");
     site.browser.download_into(folder.path());
     let save = button(&mut site.browser, "save as a scenario");
     site.browser.click_on(save);
     assert!(body(&mut site.browser).contains("sim run lossy-3.yaml --seeds 10000"));
-    // The browser gives the file its name when it is whole.
+    // The file only gets its final name once the download is complete.
     let file = folder.path().join("lossy-3.yaml");
     for _ in (0..1_000).take_while(|_| !file.exists()) {
         sleep(Duration::from_millis(10));
     }
-    assert_eq!(native(&Source::read(&file).expect("it was saved"), 3), changed);
+    assert_eq!(native(&Source::read(&file).expect("the download has finished"), 3), changed);
 
     site.browser.back();
     assert_eq!(site.run(), Ok(unchanged));
-    assert_eq!(site.browser.complaints(), [""; 0]);
+    assert_eq!(site.browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+#[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
 fn an_address_without_a_run_says_why() {
     let mut site = Site::new();
     let mut says = |query: &str, part: &str| {
-        let said = site.open(query).expect_err("there is no such run");
-        assert!(said.contains(part), "{query}: {said}");
+        let output = site.open(query).expect_err("there is no such run");
+        assert!(output.contains(part), "{query}: {output}");
     };
     says("?scenario=raft/lost_vot", "did you mean `raft/lost_vote`");
     says("?scenario=partition&yaml=x", "must specify one scenario");

@@ -1,6 +1,6 @@
 //! `sim run --budget` stops seeds that are still running.
 
-use super::place::{Place, RAFT};
+use super::sandbox::{RAFT, Sandbox};
 
 /// A run that ends only if its one request is lost: seed 25 loses it, and seed 17 does not.
 const ENDLESS: &str = "\
@@ -15,34 +15,34 @@ expect: { always: [one_leader_per_term] }
 
 #[test]
 fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
-    let place = Place::new();
-    place.write("endless.yaml", ENDLESS);
-    let said = place.sim(&["run", "endless.yaml", "--budget=1ms", "--jobs=2"]).ends_with(3);
-    let words = said.words();
-    assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{said:#?}");
-    assert!(words.contains("stopped by --budget: seeds 17 and "), "{said:#?}");
+    let sandbox = Sandbox::new();
+    sandbox.write("endless.yaml", ENDLESS);
+    let output = sandbox.sim(&["run", "endless.yaml", "--budget=1ms", "--jobs=2"]).assert_code(3);
+    let words = output.words();
+    assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{output:#?}");
+    assert!(words.contains("stopped by --budget: seeds 17 and "), "{output:#?}");
     // The second thread starts eight seeds later.
-    assert!(words.contains("seed 25 violated script, but the budget was over"), "{said:#?}");
+    assert!(words.contains("seed 25 violated script, but the budget was over"), "{output:#?}");
 }
 
 #[test]
 fn each_scenario_of_a_folder_has_time_for_one_seed() {
-    let place = Place::new();
-    place.write("some/a.yaml", ENDLESS);
-    place.write("some/b.yaml", RAFT);
-    let said = place.sim(&["run", "some", "--budget=1ns", "--jobs=1"]).ends_with(3);
-    assert!(said.words().contains("stopped by --budget: seed 17"), "{said:#?}");
-    assert_eq!(said.last_line(), "INCONCLUSIVE: 1 of 2 scenarios inconclusive", "{said:#?}");
+    let sandbox = Sandbox::new();
+    sandbox.write("some/a.yaml", ENDLESS);
+    sandbox.write("some/b.yaml", RAFT);
+    let output = sandbox.sim(&["run", "some", "--budget=1ns", "--jobs=1"]).assert_code(3);
+    assert!(output.words().contains("stopped by --budget: seed 17"), "{output:#?}");
+    assert_eq!(output.last_line(), "INCONCLUSIVE: 1 of 2 scenarios inconclusive", "{output:#?}");
 }
 
 #[test]
 fn a_grid_names_the_cell_whose_seed_was_stopped() {
-    let place = Place::new();
-    place.write(
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "grid.yaml",
         &format!("{ENDLESS}matrix: {{ run.for: [800000h, 5s] }}\nmeasure: [latency]"),
     );
-    let said = place.sim(&["run", "grid.yaml", "--seed=17", "--budget=1ms"]).ends_with(3);
+    let output = sandbox.sim(&["run", "grid.yaml", "--seed=17", "--budget=1ms"]).assert_code(3);
     let verdict = "INCONCLUSIVE: 1 of 2 cells inconclusive; stopped by --budget: seed 17 (800000h)";
-    assert!(said.words().ends_with(verdict), "{said:#?}");
+    assert!(output.words().ends_with(verdict), "{output:#?}");
 }

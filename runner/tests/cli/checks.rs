@@ -1,17 +1,17 @@
-//! `sim check`: verdicts on histories in each format, mistakes in files, and exports that are read back.
+//! Tests `sim check`: verdicts on histories in each format, malformed files, and reading exports back.
 
 use serde_json::Value;
 
-use super::place::{Place, Said};
+use super::sandbox::{CommandOutput, Sandbox};
 
 /// Checks a file with this content.
-fn check(text: &str, arguments: &[&str]) -> Said {
-    let place = Place::new();
-    place.write("history", text);
-    place.sim(&[&["check", "history"][..], arguments].concat())
+fn check(text: &str, arguments: &[&str]) -> CommandOutput {
+    let sandbox = Sandbox::new();
+    sandbox.write("history", text);
+    sandbox.sim(&[&["check", "history"][..], arguments].concat())
 }
 
-/// The text on one line.
+/// Joins wrapped text into one line.
 fn unwrapped(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -59,26 +59,26 @@ fn a_history_is_the_same_in_every_notation() {
         line(1, "read", "\"found\": 3", 5),
     ];
     for text in [STALE, &list, &json, log, &history.concat()] {
-        let said = check(text, &[]).ends_with(1);
-        assert!(said.out.contains("VIOLATED: not linearizable"), "{text}\n{}", said.out);
+        let output = check(text, &[]).assert_code(1);
+        assert!(output.out.contains("VIOLATED: not linearizable"), "{text}\n{}", output.out);
         let fine = text.replace("read, :value 3", "read, :value 4").replace(":read\t3", ":read\t4");
         let fine = fine
             .replace("\"read\", \"value\": 3", "\"read\", \"value\": 4")
             .replace("\"found\": 3", "\"found\": 4");
-        assert!(check(&fine, &[]).ends_with(0).out.contains("HOLDS: linearizable"), "{fine}");
+        assert!(check(&fine, &[]).assert_code(0).out.contains("HOLDS: linearizable"), "{fine}");
     }
-    let found = check(STALE, &["--json"]).ends_with(1);
-    let found: Value = serde_json::from_str(&found.out).expect("an object");
+    let found = check(STALE, &["--json"]).assert_code(1);
+    let found: Value = serde_json::from_str(&found.out).expect("the output is valid JSON");
     assert_eq!((&found["verdict"], &found["keeps"]), (&"violated".into(), &"sequential".into()));
     assert_eq!(found["violating"][1]["line"], 6);
-    assert!(check(STALE, &["--consistency", "sequential"]).ends_with(0).err.is_empty());
+    assert!(check(STALE, &["--consistency", "sequential"]).assert_code(0).err.is_empty());
 }
 
 #[test]
-fn a_mistake_has_its_place_and_a_reason() {
+fn an_error_has_a_position_and_a_reason() {
     let call = "{:process 0, :type :invoke, :f :write, :value 3, :time 5}\n";
     let done = "{:process 0, :type :ok, :f :write, :value 3, :time 6}\n";
-    for (text, place, reason) in [
+    for (text, position, reason) in [
         (String::new(), "history: ", "empty"),
         (format!("{call}{}", &done[..30]), "history:2:1: ", "ends in the middle"),
         (format!("[{call}{done}"), "history:3:1: ", "starts on line 1 is never closed"),
@@ -98,12 +98,12 @@ fn a_mistake_has_its_place_and_a_reason() {
         (call.replace(":write", ":txn"), "history:1:", "a list of reads and writes"),
         ("a,b\n1,2\n".to_owned(), "history: ", "not recognised"),
     ] {
-        let said = check(&text, &[]).ends_with(2);
-        let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
+        let output = check(&text, &[]).assert_code(2);
+        let words = output.err.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(
-            words.starts_with(place) && words.contains(reason) && words.contains("help: "),
+            words.starts_with(position) && words.contains(reason) && words.contains("help: "),
             "{text}\n{}",
-            said.err
+            output.err
         );
     }
 }
@@ -117,36 +117,39 @@ fn anomalies_of_transactions_have_their_names() {
 {:process 0, :type :ok, :f :txn, :value [[:r :x []] [:append :y 1]]}
 {:process 1, :type :ok, :f :txn, :value [[:r :y []] [:append :x 1]]}
 ";
-    let said = check(skew, &[]).ends_with(1);
+    let output = check(skew, &[]).assert_code(1);
     for part in [
         "write skew (G2-item)",
         "- Line 1 read :x and did not see 1, which line 2 wrote.",
         "a weaker consistency model: snapshot-isolation.",
     ] {
-        assert!(said.out.contains(part), "{}", said.out);
+        assert!(output.out.contains(part), "{}", output.out);
     }
-    check(skew, &["--consistency", "snapshot-isolation"]).ends_with(0);
-    let all = check(skew, &["--anomalies", "--json"]).ends_with(1);
-    let all: Value = serde_json::from_str(&all.out).expect("an object");
+    check(skew, &["--consistency", "snapshot-isolation"]).assert_code(0);
+    let all = check(skew, &["--anomalies", "--json"]).assert_code(1);
+    let all: Value = serde_json::from_str(&all.out).expect("the output is valid JSON");
     assert_eq!(all["anomalies"].as_array().map(Vec::len), Some(1), "{all}");
     for (list, promise) in [("ruled_out", "serializable"), ("holds", "snapshot-isolation")] {
-        assert!(all[list].as_array().expect("a list").contains(&promise.into()), "{all}");
+        assert!(
+            all[list].as_array().expect("the value is an array").contains(&promise.into()),
+            "{all}"
+        );
     }
     let lost =
         skew.replace(":r :y", ":r :x").replace(":append :y", ":w :x").replace(":append", ":w");
     let lost = lost.replace("[]", "nil");
-    let said = check(&lost, &["--consistency", "snapshot-isolation"]).ends_with(1);
-    assert!(said.out.contains("lost update"), "{}", said.out);
+    let output = check(&lost, &["--consistency", "snapshot-isolation"]).assert_code(1);
+    assert!(output.out.contains("lost update"), "{}", output.out);
     let registers = skew.replace(":append", ":w").replace("[]", "nil");
-    assert!(check(&registers, &[]).ends_with(1).out.contains("write skew"));
-    let wrong = check(skew, &["--consistency", "linearizable"]).ends_with(2);
+    assert!(check(&registers, &[]).assert_code(1).out.contains("write skew"));
+    let wrong = check(skew, &["--consistency", "linearizable"]).assert_code(2);
     assert!(wrong.err.contains("does not apply to the model list-append"), "{}", wrong.err);
 }
 
 #[test]
 fn exports_are_read_back_with_the_verdict_of_the_run() {
-    let place = Place::new();
-    place.write("stale.yaml", include_str!("../../../scenarios/raft/stale_leader_reads.yaml"));
+    let sandbox = Sandbox::new();
+    sandbox.write("stale.yaml", include_str!("../../../scenarios/raft/stale_leader_reads.yaml"));
     for (flaw, code) in [("no_read_index", 1), ("none", 0)] {
         for format in ["jepsen", "history"] {
             let file = format!("{flaw}.{format}");
@@ -155,35 +158,35 @@ fn exports_are_read_back_with_the_verdict_of_the_run() {
             if code == 1 {
                 arguments.extend(["--set", &flaw]);
             }
-            place.sim(&arguments).ends_with(code);
-            let said = place.sim(&["check", &file]).ends_with(code);
-            assert!(said.out.contains("cas-register"), "{}", said.out);
+            sandbox.sim(&arguments).assert_code(code);
+            let output = sandbox.sim(&["check", &file]).assert_code(code);
+            assert!(output.out.contains("cas-register"), "{}", output.out);
         }
     }
 }
 
 #[test]
-fn formats_without_times_are_judged_by_sessions() {
+fn formats_without_times_are_checked_by_session_order() {
     // Session 2 sees the second write of session 1, and then the first one.
     let plume = "w(1,7,1,0)\nw(1,8,1,1)\nr(1,8,2,2)\nr(1,7,2,3)\nw(1,9,1,-1)\n";
     let awdit = "w 1 7\n-----\nw 1 8\n=====\nr 1 8\n-----\nr 1 7\n";
     for (text, format) in [(plume, "plume"), (awdit, "awdit")] {
-        let said = check(text, &[]).ends_with(1);
-        assert!(said.out.contains("not strong-session-serializable"), "{}", said.out);
-        check(text, &["--consistency", "causal"]).ends_with(1);
-        check(text, &["--consistency", "serializable"]).ends_with(0);
-        let timed = check(text, &["--consistency", "strict-serializable"]).ends_with(2);
+        let output = check(text, &[]).assert_code(1);
+        assert!(output.out.contains("not strong-session-serializable"), "{}", output.out);
+        check(text, &["--consistency", "causal"]).assert_code(1);
+        check(text, &["--consistency", "serializable"]).assert_code(0);
+        let timed = check(text, &["--consistency", "strict-serializable"]).assert_code(2);
         let lack = format!("the {format} format does not record it");
         assert!(unwrapped(&timed.err).contains(&lack), "{}", timed.err);
-        let cut = check(&text[..text.len() - 3], &["--format", format]).ends_with(2);
+        let cut = check(&text[..text.len() - 3], &["--format", format]).assert_code(2);
         assert!(cut.err.contains("this is not a read or a write"), "{}", cut.err);
     }
     let failed = plume.replace("r(1,7", "r(1,9");
-    assert!(check(&failed, &[]).ends_with(1).out.contains("aborted read"));
+    assert!(check(&failed, &[]).assert_code(1).out.contains("aborted read"));
     let twice = plume.replace("2,3)", "2,0)");
     assert!(
         check(&twice, &[])
-            .ends_with(2)
+            .assert_code(2)
             .err
             .contains("transaction 0 already belongs to another session")
     );
@@ -191,7 +194,7 @@ fn formats_without_times_are_judged_by_sessions() {
 
 #[test]
 fn a_page_shows_the_operations_and_the_cycle_and_runs_no_markup() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let name = r#""<script>x</script>""#;
     let skew = format!(
         "{{:process 0, :type :invoke, :f :txn, :value [[:r {name} nil] [:append :y 1]]}}
@@ -200,31 +203,32 @@ fn a_page_shows_the_operations_and_the_cycle_and_runs_no_markup() {
 {{:process 1, :type :ok, :f :txn, :value [[:r :y []] [:append {name} 1]]}}
 "
     );
-    place.write("skew.edn", &skew);
-    place.sim(&["check", "skew.edn", "--html", "skew.html"]).ends_with(1);
-    let page = place.read("skew.html");
+    sandbox.write("skew.edn", &skew);
+    sandbox.sim(&["check", "skew.edn", "--html", "skew.html"]).assert_code(1);
+    let page = sandbox.read("skew.html");
     assert_eq!(page.matches("<b>rw</b>").count(), 2, "{page}");
     assert_eq!(page.matches("class=\"bar\"").count(), 2, "{page}");
     assert!(page.contains("&lt;script&gt;") && !page.contains("<script"), "{page}");
-    let two = place.sim(&["check", "skew.edn", "skew.edn", "--html", "skew.html"]).ends_with(2);
+    let two = sandbox.sim(&["check", "skew.edn", "skew.edn", "--html", "skew.html"]).assert_code(2);
     assert!(two.err.contains("pass only one file"), "{}", two.err);
 }
 
-/// Judges a trace of Raft.
-fn trace(text: &str) -> Said {
+/// Checks a Raft trace.
+fn trace(text: &str) -> CommandOutput {
     check(text, &["--trace", "raft"])
 }
 
 #[test]
 fn a_run_passes_as_a_trace_and_a_flawed_one_breaks_its_invariant() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let export = |scenario: &str| {
-        place.sim(&["replay", scenario, "--seed", "0", "--export", "trace=trace.jsonl"]);
-        place.sim(&["check", "--trace", "raft", "trace.jsonl", "--json"])
+        sandbox.sim(&["replay", scenario, "--seed", "0", "--export", "trace=trace.jsonl"]);
+        sandbox.sim(&["check", "--trace", "raft", "trace.jsonl", "--json"])
     };
-    let fine: Value = serde_json::from_str(&export("scenarios/small/agree.yaml").ends_with(0).out)
-        .expect("an object");
-    let properties = fine["properties"].as_array().expect("a list");
+    let fine: Value =
+        serde_json::from_str(&export("scenarios/small/agree.yaml").assert_code(0).out)
+            .expect("the output is valid JSON");
+    let properties = fine["properties"].as_array().expect("the value is an array");
     assert!(properties.iter().all(|it| it["verdict"] == "holds"), "{fine}");
     for (flaw, property) in [
         ("vote_not_durable", "one_vote_per_term"),
@@ -236,18 +240,18 @@ fn a_run_passes_as_a_trace_and_a_flawed_one_breaks_its_invariant() {
     ] {
         let scenario =
             format!("{}/../scenarios/raft/flaws/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));
-        let said = export(&scenario).ends_with(1).out;
-        let found: Value = serde_json::from_str(&said).expect("an object");
+        let output = export(&scenario).assert_code(1).out;
+        let found: Value = serde_json::from_str(&output).expect("the output is valid JSON");
         let is_it = |it: &Value| it["property"] == property && it["verdict"] == "violated";
         assert!(
-            found["properties"].as_array().expect("a list").iter().any(is_it),
-            "{flaw}: {said}"
+            found["properties"].as_array().expect("the value is an array").iter().any(is_it),
+            "{flaw}: {output}"
         );
     }
 }
 
 #[test]
-fn a_trace_of_another_implementation_is_judged_line_by_line() {
+fn a_trace_of_another_implementation_is_checked_line_by_line() {
     // Both nodes begin with a snapshot, and the second one knows more of the log.
     let begins = r#"{"node": "a", "event": "snapshot", "index": 900, "term": 4}
 {"node": "b", "event": "snapshot", "index": 800, "term": 3}
@@ -266,7 +270,7 @@ fn a_trace_of_another_implementation_is_judged_line_by_line() {
 {"node": "b", "event": "restart"}
 "#;
     let fine = [begins, &entries, goes_on].concat();
-    assert!(!trace(&fine).ends_with(0).out.contains("UNKNOWN"));
+    assert!(!trace(&fine).assert_code(0).out.contains("UNKNOWN"));
     for (event, reason) in [
         (
             r#"{"node": "a", "event": "append", "index": 901, "term": 5, "value": "x=2"}"#,
@@ -280,17 +284,17 @@ fn a_trace_of_another_implementation_is_judged_line_by_line() {
         ),
         (r#"{"node": "b", "event": "follower", "term": 4}"#, "commit_monotone"),
     ] {
-        let said = trace(&format!("{fine}{event}\n")).ends_with(1).out;
-        let words = said.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(words.contains(reason), "{event}\n{said}");
+        let output = trace(&format!("{fine}{event}\n")).assert_code(1).out;
+        let words = output.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains(reason), "{event}\n{output}");
     }
     let rewritten = r#"{"node": "a", "event": "leader", "term": 5}
 {"node": "a", "event": "append", "index": 1, "term": 5, "value": "x"}
 {"node": "a", "event": "append", "index": 1, "term": 5, "value": "y"}
 "#;
-    let said = trace(rewritten).ends_with(1).out;
-    assert!(said.contains("VIOLATED: leader_append_only"), "{said}");
-    assert!(said.contains("UNKNOWN: one_vote_per_term was not checked"), "{said}");
+    let output = trace(rewritten).assert_code(1).out;
+    assert!(output.contains("VIOLATED: leader_append_only"), "{output}");
+    assert!(output.contains("UNKNOWN: one_vote_per_term was not checked"), "{output}");
     for (event, reason) in [
         (r#"{"node": "a", "event": "leder", "term": 5}"#, "unknown event `leder`"),
         (r#"{"node": "a", "event": "leader"}"#, "missing field `term`"),
@@ -298,18 +302,18 @@ fn a_trace_of_another_implementation_is_judged_line_by_line() {
         (r#"{"node": "a", "event": "append", "index": 2, "term": 1}"#, "cannot follow entry 0"),
         ("leader a 5", "not a JSON object"),
     ] {
-        let said = trace(&format!("\n{event}\n")).ends_with(2).err;
-        assert!(said.contains(reason) && said.contains("history:2:"), "{event}\n{said}");
+        let output = trace(&format!("\n{event}\n")).assert_code(2).err;
+        assert!(output.contains(reason) && output.contains("history:2:"), "{event}\n{output}");
     }
-    assert!(trace("").ends_with(2).err.contains("the trace is empty"));
-    let other = check(&fine, &["--trace", "raftt"]).ends_with(2).err;
+    assert!(trace("").assert_code(2).err.contains("the trace is empty"));
+    let other = check(&fine, &["--trace", "raftt"]).assert_code(2).err;
     assert!(other.contains("did you mean raft?"), "{other}");
 }
 
 #[test]
-fn the_logs_of_all_nodes_are_judged_together_in_any_order() {
-    let place = Place::new();
-    // The leader of term 2 lacks what was committed in term 1.
+fn the_logs_of_all_nodes_are_checked_together_in_any_order() {
+    let sandbox = Sandbox::new();
+    // The leader of term 2 is missing an entry that was committed in term 1.
     let [early, late] = [
         r#"{"node": "n1", "event": "leader", "term": 1}
 {"node": "n1", "event": "append", "index": 1, "term": 1}
@@ -319,18 +323,18 @@ fn the_logs_of_all_nodes_are_judged_together_in_any_order() {
 {"node": "n3", "event": "leader", "term": 2}
 "#,
     ];
-    place.write("n1", early);
-    place.write("n3", late);
+    sandbox.write("n1", early);
+    sandbox.write("n3", late);
     for files in [["n1", "n3"], ["n3", "n1"]] {
-        let said =
-            place.sim(&[&["check", "--trace", "raft"][..], &files].concat()).ends_with(1).out;
-        let words = said.split_whitespace().collect::<Vec<_>>().join(" ");
+        let output =
+            sandbox.sim(&[&["check", "--trace", "raft"][..], &files].concat()).assert_code(1).out;
+        let words = output.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(
             words.contains("VIOLATED: leader_completeness line 2 of n3: n3 is leader of term 2"),
-            "{said}"
+            "{output}"
         );
     }
-    let alone = place.sim(&["check", "--trace", "raft", "n3"]).ends_with(3).out;
+    let alone = sandbox.sim(&["check", "--trace", "raft", "n3"]).assert_code(3).out;
     assert!(alone.contains("UNKNOWN: leader_completeness"), "{alone}");
 }
 
@@ -358,45 +362,47 @@ fn the_trace_of_etcd_is_read_as_it_is() {
         + &event(6, "SendRequestVoteResponse", 2, 2, 2, 2, vote)
         + &event(9, "ReceiveAppendEntriesRequest", 2, 2, 2, 2, append)
         + &event(12, "Ready", 2, 2, 3, 3, "");
-    let place = Place::new();
-    place.write("1.log", &leader);
-    place.write("2.log", &follower);
-    // The follower's log comes first, and its entries are those of the leader all the same.
-    let fine = place.sim(&["check", "--trace", "raft", "2.log", "1.log"]).ends_with(0).out;
+    let sandbox = Sandbox::new();
+    sandbox.write("1.log", &leader);
+    sandbox.write("2.log", &follower);
+    // The follower's entries match the leader's even though its log file is read first.
+    let fine = sandbox.sim(&["check", "--trace", "raft", "2.log", "1.log"]).assert_code(0).out;
     assert!(
         fine.contains("2.log, 1.log: 13 events from 2 nodes") && !fine.contains("UNKNOWN"),
         "{fine}"
     );
-    place.write("2.log", &(follower + &event(13, "BecomeLeader", 2, 2, 3, 3, "")));
-    let two = place.sim(&["check", "--trace", "raft", "1.log", "2.log"]).ends_with(1).out;
+    sandbox.write("2.log", &(follower + &event(13, "BecomeLeader", 2, 2, 3, 3, "")));
+    let two = sandbox.sim(&["check", "--trace", "raft", "1.log", "2.log"]).assert_code(1).out;
     assert!(two.contains("n1 and n2 are both") || two.contains("n2 and n1 are both"), "{two}");
 }
 
 #[test]
-fn the_folder_of_a_test_stands_for_its_history() {
-    let place = Place::new();
-    place.write(
+fn the_history_is_found_in_a_jepsen_folder() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "store/etcd/20240302T100000/jepsen.log",
         "2024-03-02 jepsen.util: 0\t:invoke\t:read\tnil\n",
     );
     let folder = "store/etcd/20240302T100000";
-    assert!(place.sim(&["check", folder]).ends_with(3).out.contains("jepsen.log: cas-register"));
-    place.write(&format!("{folder}/history.edn"), STALE);
+    assert!(
+        sandbox.sim(&["check", folder]).assert_code(3).out.contains("jepsen.log: cas-register")
+    );
+    sandbox.write(&format!("{folder}/history.edn"), STALE);
     for path in [folder, "store/etcd", "store"] {
-        let said = place.sim(&["check", path]).ends_with(1).out;
-        assert!(said.starts_with("store/etcd/20240302T100000/history.edn: "), "{said}");
+        let output = sandbox.sim(&["check", path]).assert_code(1).out;
+        assert!(output.starts_with("store/etcd/20240302T100000/history.edn: "), "{output}");
     }
-    place.write("store/etcd/20240302T110000/results.edn", "{:valid? true}");
-    let two = place.sim(&["check", "store"]).ends_with(2).err;
+    sandbox.write("store/etcd/20240302T110000/results.edn", "{:valid? true}");
+    let two = sandbox.sim(&["check", "store"]).assert_code(2).err;
     assert!(two.contains("pass one of the 2 folders"), "{two}");
     let results = "store/etcd/20240302T110000/results.edn";
-    let refused = place.sim(&["check", results, "--json"]).ends_with(2).out;
-    let refused: Value = serde_json::from_str(&refused).expect("an object");
+    let refused = sandbox.sim(&["check", results, "--json"]).assert_code(2).out;
+    let refused: Value = serde_json::from_str(&refused).expect("the output is valid JSON");
     assert_eq!((&refused["verdict"], &refused["file"]), (&"refused".into(), &results.into()));
 }
 
 #[test]
-fn a_promise_about_the_end_can_be_asked_for() {
+fn eventual_consistency_can_be_requested() {
     // The first read misses the element, and the second one finds it.
     let set = "\
 {:process 0, :type :invoke, :f :add, :value 1}
@@ -406,17 +412,17 @@ fn a_promise_about_the_end_can_be_asked_for() {
 {:process 1, :type :invoke, :f :read, :value nil}
 {:process 1, :type :ok, :f :read, :value [1]}
 ";
-    let usual = check(set, &[]).ends_with(0).out;
+    let usual = check(set, &[]).assert_code(0).out;
     assert!(usual.contains("HOLDS: every added element is eventually present"), "{usual}");
     assert!(
         unwrapped(&usual)
             .contains("stale read (once). Line 2 added 1, but it is missing from line 4"),
         "{usual}"
     );
-    check(set, &["--consistency", "linearizable"]).ends_with(1);
-    check(set, &["--model", "set"]).ends_with(1);
-    check(set, &["--model", "set", "--consistency", "eventual"]).ends_with(0);
-    let register = check(STALE, &["--consistency", "eventual"]).ends_with(2).err;
+    check(set, &["--consistency", "linearizable"]).assert_code(1);
+    check(set, &["--model", "set"]).assert_code(1);
+    check(set, &["--model", "set", "--consistency", "eventual"]).assert_code(0);
+    let register = check(STALE, &["--consistency", "eventual"]).assert_code(2).err;
     assert!(register.contains("eventual does not apply to the model cas-register"), "{register}");
 }
 
@@ -431,21 +437,21 @@ fn the_verdict_on_a_workload_is_a_plain_statement_followed_by_the_requirement() 
         (&[][..], 3, "UNKNOWN: cannot tell whether the history is valid for the bank workload"),
         (&["--total", "100"], 1, "VIOLATED: the history is not valid for the bank workload"),
     ] {
-        let said = check(bank, flags).ends_with(code).out;
-        assert!(said.contains(&format!("{verdict}{requirement}")), "{said}");
-        assert!(said.lines().all(|line| line.chars().count() <= 80), "{said}");
+        let output = check(bank, flags).assert_code(code).out;
+        assert!(output.contains(&format!("{verdict}{requirement}")), "{output}");
+        assert!(output.lines().all(|line| line.chars().count() <= 80), "{output}");
     }
-    let said = check(STALE, &["--consistency", "causal"]).ends_with(0);
-    assert_eq!(said.last_line(), "HOLDS: the history satisfies causal consistency");
+    let output = check(STALE, &["--consistency", "causal"]).assert_code(0);
+    assert_eq!(output.last_line(), "HOLDS: the history satisfies causal consistency");
 }
 
 #[test]
-fn a_value_of_thousands_of_letters_is_cut() {
+fn a_very_long_value_is_truncated() {
     let long = "7".repeat(10_000);
     let stale = STALE.replace(":value 3", &format!(":value \"{long}\""));
-    let said = check(&stale, &[]).ends_with(1).out;
-    assert!(said.len() < 3_000 && said.contains("777…"), "{said}");
-    let json = check(&stale, &["--json"]).ends_with(1).out;
+    let output = check(&stale, &[]).assert_code(1).out;
+    assert!(output.len() < 3_000 && output.contains("777…"), "{output}");
+    let json = check(&stale, &["--json"]).assert_code(1).out;
     assert!(json.contains(&long), "programs get the whole value");
 }
 
@@ -461,17 +467,17 @@ fn assumptions_are_printed_and_a_decisive_guess_names_its_flag() {
         [(&register, "initial", "8", "nil"), (&bank, "total", "70", "100")]
     {
         let option = format!("--{flag}");
-        let guessed = check(history, &[]).ends_with(3).out;
+        let guessed = check(history, &[]).assert_code(3).out;
         assert!(unwrapped(&guessed).contains(&format!("{option} {right}")), "{guessed}");
-        check(history, &[&option, wrong]).ends_with(1);
-        let given = check(history, &[&option, right]).ends_with(0).out;
+        check(history, &[&option, wrong]).assert_code(1);
+        let given = check(history, &[&option, right]).assert_code(0).out;
         assert!(given.contains("Assumption: ") && given.contains(&option), "{given}");
-        let json = check(history, &[&option, right, "--json"]).ends_with(0).out;
-        let json: Value = serde_json::from_str(&json).expect("an object");
+        let json = check(history, &[&option, right, "--json"]).assert_code(0).out;
+        let json: Value = serde_json::from_str(&json).expect("the output is valid JSON");
         assert_eq!(json["assumptions"][0]["name"], flag, "{json}");
     }
-    check(&register, &["--infer-initial"]).ends_with(0);
-    check(&register, &["--total", "8"]).ends_with(2);
+    check(&register, &["--infer-initial"]).assert_code(0);
+    check(&register, &["--total", "8"]).assert_code(2);
 }
 
 #[test]
@@ -483,15 +489,15 @@ fn an_aborted_read_satisfies_only_read_uncommitted() {
 {:process 1, :type :ok, :f :txn, :value [[:r :x [1]]]}
 ";
     assert!(
-        check(dirty, &[]).ends_with(1).out.contains("weaker consistency model: read-uncommitted")
+        check(dirty, &[]).assert_code(1).out.contains("weaker consistency model: read-uncommitted")
     );
-    check(dirty, &["--consistency", "read-uncommitted"]).ends_with(0);
+    check(dirty, &["--consistency", "read-uncommitted"]).assert_code(0);
 }
 
 #[test]
 fn a_folder_falls_back_on_the_file_that_has_all_results() {
-    let place = Place::new();
-    place.write(
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "test/history.edn",
         "{:process 0, :type :invoke, :f :send, :value [[:send :k 9]]}
 {:process 0, :type :ok, :f :send, :value [[:send :k [4 9]]]}
@@ -500,12 +506,14 @@ fn a_folder_falls_back_on_the_file_that_has_all_results() {
 ",
     );
     let send = "0\t:invoke\t:send\t[[:send :k 9]]\n0\t:ok\t:send\t[[:send :k [4 9]]]\n";
-    place.write("test/history.txt", send);
-    assert!(place.sim(&["check", "test"]).ends_with(3).out.starts_with("test/history.edn"));
+    sandbox.write("test/history.txt", send);
+    assert!(sandbox.sim(&["check", "test"]).assert_code(3).out.starts_with("test/history.edn"));
     for (polled, code) in [("{:k [[4 9]]}", 0), ("{}", 1)] {
         let poll = format!("1\t:invoke\t:poll\t[[:poll]]\n1\t:ok\t:poll\t[[:poll {polled}]]\n");
-        place.write("test/history.txt", &format!("{send}{poll}"));
-        assert!(place.sim(&["check", "test"]).ends_with(code).out.starts_with("test/history.txt"));
-        place.sim(&["check", "test/history.edn"]).ends_with(3);
+        sandbox.write("test/history.txt", &format!("{send}{poll}"));
+        assert!(
+            sandbox.sim(&["check", "test"]).assert_code(code).out.starts_with("test/history.txt")
+        );
+        sandbox.sim(&["check", "test/history.edn"]).assert_code(3);
     }
 }

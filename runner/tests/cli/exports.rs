@@ -1,4 +1,5 @@
-//! `sim replay --export`: independent parsers read each format, and an independent checker judges the exported history.
+//! Tests `sim replay --export`. Third-party parsers read each format, and a third-party checker verifies the exported
+//! history.
 
 use std::collections::BTreeMap;
 
@@ -8,28 +9,28 @@ use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
 /// Clients read from leaders that were cut off. With the flaw `no_read_index` seed 3 is not linearizable.
 const STALE: &str = include_str!("../../../scenarios/raft/stale_leader_reads.yaml");
 const FLAW: [&str; 2] = ["--set", "config.flaw=no_read_index"];
 const REPLAY: [&str; 4] = ["replay", "stale.yaml", "--seed", "3"];
 
-fn place() -> Place {
-    let place = Place::new();
-    place.write("stale.yaml", STALE);
-    place
+fn sandbox() -> Sandbox {
+    let sandbox = Sandbox::new();
+    sandbox.write("stale.yaml", STALE);
+    sandbox
 }
 
-/// The run in an export format.
-fn exported(place: &Place, notation: &str, more: &[&str], code: i32) -> String {
-    place.sim(&[&REPLAY[..], &["--export", notation], more].concat()).ends_with(code).out
+/// Exports the run in the given format.
+fn exported(sandbox: &Sandbox, notation: &str, more: &[&str], code: i32) -> String {
+    sandbox.sim(&[&REPLAY[..], &["--export", notation], more].concat()).assert_code(code).out
 }
 
-/// A register as Knossos has it (`knossos.model`): a read of nil is one whose result is unknown.
+/// The register model of Knossos (`knossos.model`), in which reading nil means that the result is unknown.
 struct Register;
 
-/// An operation as it returned; as it was invoked, if its outcome is unknown.
+/// An operation with its result, or with only its arguments if the outcome is unknown.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Operation {
     Read(Edn<'static>),
@@ -55,11 +56,11 @@ impl Specification for Register {
     }
 }
 
-/// The lines of a history, each checked against the grammar.
+/// Parses each line of a history as an EDN map.
 fn maps(text: &str) -> Vec<BTreeMap<Edn<'static>, Edn<'static>>> {
     let read = |line: &str| match edn::read(line).map(|(form, rest)| (form.into_owned(), rest)) {
         Ok((Edn::Map(ref map), "")) => map.clone(),
-        other => panic!("{line} is no map: {other:?}"),
+        other => panic!("{line} is not a map: {other:?}"),
     };
     text.lines().map(read).collect()
 }
@@ -71,14 +72,14 @@ fn field(map: &BTreeMap<Edn<'static>, Edn<'static>>, key: &str) -> Edn<'static> 
 fn word(map: &BTreeMap<Edn<'static>, Edn<'static>>, key: &str) -> String {
     match &field(map, key) {
         Edn::Key(word) => word.clone().into_owned(),
-        other => panic!("{other:?} is no keyword"),
+        other => panic!("{other:?} is not a keyword"),
     }
 }
 
 fn items(value: &Edn<'static>) -> Vec<Edn<'static>> {
     match value {
         Edn::Vector(items) => items.clone(),
-        other => panic!("{other:?} is no vector"),
+        other => panic!("{other:?} is not a vector"),
     }
 }
 
@@ -105,7 +106,7 @@ fn not_linearizable(text: &str) -> Vec<String> {
                 }
                 other => panic!("{other:?}"),
             },
-            other => panic!("{other} is no function of a register"),
+            other => panic!("{other} is not a register operation"),
         };
         let object = format!("{object:?}");
         let actions = objects.entry(object.clone()).or_default();
@@ -116,18 +117,18 @@ fn not_linearizable(text: &str) -> Vec<String> {
                 actions.push((process, Action::Call(operation(true))));
             }
             "ok" => {
-                open.remove(&process).expect("it was invoked");
+                open.remove(&process).expect("a completion follows its invocation");
                 actions.push((process, Action::Response(operation(false))));
             }
-            // It had no effect, so its call is removed.
+            // A failed operation had no effect, so remove its invocation.
             "fail" => {
-                open.remove(&process).expect("it was invoked");
+                open.remove(&process).expect("a completion follows its invocation");
                 let call = actions.iter().rposition(|(of, _)| *of == process);
-                actions.remove(call.expect("it was invoked"));
+                actions.remove(call.expect("a completion follows its invocation"));
             }
-            // It may take effect at any later time.
+            // An operation with an unknown outcome may take effect at any later time.
             "info" => {}
-            other => panic!("{other} is no type"),
+            other => panic!("{other} is not an event type"),
         }
     }
     for (process, (object, operation)) in open {
@@ -135,7 +136,7 @@ fn not_linearizable(text: &str) -> Vec<String> {
         match operation {
             Operation::Read(_) => {
                 let call = actions.iter().rposition(|(of, _)| *of == process);
-                actions.remove(call.expect("it was invoked"));
+                actions.remove(call.expect("a completion follows its invocation"));
             }
             _ => actions.push((process, Action::Response(operation))),
         }
@@ -148,22 +149,22 @@ fn not_linearizable(text: &str) -> Vec<String> {
 
 #[test]
 fn another_checker_finds_in_a_jepsen_history_what_ours_finds() {
-    let place = place();
-    let correct = exported(&place, "jepsen", &[], 0);
+    let sandbox = sandbox();
+    let correct = exported(&sandbox, "jepsen", &[], 0);
     assert!(correct.lines().count() > 1_000, "{correct}");
     assert_eq!(not_linearizable(&correct), [""; 0]);
-    let flawed = exported(&place, "jepsen", &FLAW, 1);
+    let flawed = exported(&sandbox, "jepsen", &FLAW, 1);
     assert_eq!(not_linearizable(&flawed), [r#"Key("y")"#], "as our own checker says");
 }
 
 #[test]
 fn operations_without_effect_fail_and_unknown_outcomes_end_their_process() {
-    let place = place();
+    let sandbox = sandbox();
     // These clients time out before the partition ends.
     let hasty = STALE.replace("timeout: 1s, keys: 2", "timeout: 100ms, keys: 20");
-    place.write("stale.yaml", &hasty.replace("reply: 2s, ", ""));
+    sandbox.write("stale.yaml", &hasty.replace("reply: 2s, ", ""));
     let mix = ["--set", "clients.mix={ put: 1, get: 1, cas: 2 }"];
-    let text = exported(&place, "jepsen", &mix, 0);
+    let text = exported(&sandbox, "jepsen", &mix, 0);
     assert!(text.contains(":type :fail, :f :cas"), "{text}");
     assert!(text.contains(":type :ok, :f :cas, :key :x, :value ["), "{text}");
     assert!(text.contains(":type :info"), "a client gave up");
@@ -174,27 +175,27 @@ fn operations_without_effect_fail_and_unknown_outcomes_end_their_process() {
 /// Knossos has no deletion, and accepts a read of nil at any time. So a deleted value is exported as `:absent`.
 #[test]
 fn knossos_would_see_that_a_value_is_gone() {
-    let place = place();
+    let sandbox = sandbox();
     let mix = ["--set", "clients.mix={ put: 2, get: 2, delete: 1 }"];
-    let text = exported(&place, "jepsen", &mix, 0);
+    let text = exported(&sandbox, "jepsen", &mix, 0);
     assert!(text.contains(":f :write, :key :x, :value :absent"), "{text}");
     assert!(!text.contains("delete"), "{text}");
     assert_eq!(not_linearizable(&text), [""; 0]);
-    let text = exported(&place, "jepsen", &["--set", "clients.mix={ put: 1, get: 1 }"], 0);
+    let text = exported(&sandbox, "jepsen", &["--set", "clients.mix={ put: 1, get: 1 }"], 0);
     let mut lines: Vec<String> = text.lines().map(String::from).collect();
     let is_read = |line: &String| line.contains(":type :ok, :f :read, :key :x, ");
     let last = lines.iter_mut().rfind(|line| is_read(line)).expect("x was read");
-    let value = last.find(":value ").expect("it has a value");
+    let value = last.find(":value ").expect("a read has a value");
     last.replace_range(value.., ":value :absent}");
     assert_eq!(not_linearizable(&lines.join("\n")), [r#"Key("x")"#]);
 }
 
 #[test]
 fn an_operation_without_an_end_is_of_unknown_outcome() {
-    let place = place();
+    let sandbox = sandbox();
     let cut = ["--set", "run.for=11100ms", "--set", "expect={ always: [linearizable] }"];
     for notation in ["jepsen", "elle"] {
-        let text = exported(&place, notation, &cut, 0);
+        let text = exported(&sandbox, notation, &cut, 0);
         let mut open = BTreeMap::new();
         for map in maps(&text) {
             let (process, kind) = (field(&map, "process"), word(&map, "type"));
@@ -204,45 +205,46 @@ fn an_operation_without_an_end_is_of_unknown_outcome() {
                 assert_eq!(open.remove(&process), Some(()), "{map:?}");
             }
         }
-        assert_eq!(open.len(), 0, "each has an end");
-        let last = maps(&text).pop().expect("it has lines");
+        assert_eq!(open.len(), 0, "every invocation has a completion");
+        let last = maps(&text).pop().expect("the export is not empty");
         assert_eq!(word(&last, "type"), "info", "an operation was pending: {last:?}");
     }
 }
 
 #[test]
-fn a_history_that_a_checker_cannot_judge_is_rejected() {
-    let place = Place::new();
+fn a_history_that_a_checker_cannot_handle_is_rejected() {
+    let sandbox = Sandbox::new();
     let refused = |scenario: &str, notation: &str| {
-        let said = place.sim(&["replay", scenario, "--seed", "0", "--export", notation]);
-        let said = said.ends_with(2);
-        assert_eq!(said.out, "");
-        said.err.split_whitespace().collect::<Vec<_>>().join(" ")
+        let output = sandbox.sim(&["replay", scenario, "--seed", "0", "--export", notation]);
+        let output = output.assert_code(2);
+        assert_eq!(output.out, "");
+        output.err.split_whitespace().collect::<Vec<_>>().join(" ")
     };
-    let said = refused("paxos/duel", "elle");
-    assert!(said.contains("cannot export this run as elle: there is no model"), "{said}");
-    assert!(said.contains("such as `propose "), "{said}");
-    place.write("silent.yaml", "protocol: raft\nnodes: 3\nrun: { for: 1s, seeds: 0..1 }\nexpect: { always: [log_matching] }\n");
+    let output = refused("paxos/duel", "elle");
+    assert!(output.contains("cannot export this run as elle: there is no model"), "{output}");
+    assert!(output.contains("such as `propose "), "{output}");
+    sandbox.write("silent.yaml", "protocol: raft\nnodes: 3\nrun: { for: 1s, seeds: 0..1 }\nexpect: { always: [log_matching] }\n");
     for notation in ["jepsen", "elle"] {
-        let said = refused("silent.yaml", notation);
-        assert!(said.contains("no client sent a request in this run"), "{said}");
+        let output = refused("silent.yaml", notation);
+        assert!(output.contains("no client sent a request in this run"), "{output}");
     }
 }
 
-/// A slice in a lane of a trace: a step, or a mark.
+/// A slice on a Perfetto track, which represents a step or an instant event.
 struct Slice {
     begins: u64,
     ends: u64,
     step: Option<u64>,
 }
 
-/// Perfetto's importer, as far as it decides what is drawn: `SliceTracker::MaybeCloseStack` closes slices and rejects
-/// one that reaches beyond the one around it, and `FlowTracker` attaches an arrow to the last open slice. Returns for
-/// each message the steps at which its arrow begins and ends.
-#[expect(clippy::float_arithmetic, reason = "Perfetto reads microseconds as it does")]
+/// Models the parts of Perfetto's importer that decide what is drawn. `SliceTracker::MaybeCloseStack` closes slices and
+/// rejects any that outlasts its parent, and `FlowTracker` attaches an arrow to the last open slice. Returns the steps
+/// at which each message's arrow begins and ends.
+#[expect(clippy::float_arithmetic, reason = "Perfetto reads microseconds as floats")]
 fn arrows(trace: &Value) -> BTreeMap<u64, Vec<Option<u64>>> {
     let nanos = |event: &Value, key: &str| (event[key].as_f64().unwrap_or(0.0) * 1_000.0) as u64;
-    let mut events: Vec<&Value> = trace["traceEvents"].as_array().expect("a list").iter().collect();
+    let mut events: Vec<&Value> =
+        trace["traceEvents"].as_array().expect("the value is an array").iter().collect();
     events.sort_by_key(|event| nanos(event, "ts"));
     let mut lanes: BTreeMap<(u64, u64), Vec<Slice>> = BTreeMap::new();
     let mut arrows: BTreeMap<u64, Vec<Option<u64>>> = BTreeMap::new();
@@ -275,45 +277,45 @@ fn arrows(trace: &Value) -> BTreeMap<u64, Vec<Option<u64>>> {
 
 #[test]
 fn perfetto_draws_each_arrow_from_step_to_step() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     for scenario in ["raft/slow_disk", "raft/leader_crashes"] {
         let replay = ["replay", scenario, "--seed", "0"];
         let files = ["--export", "perfetto=trace.json", "--export", "events=events.jsonl"];
-        let _ = place.sim(&[&replay[..], &files].concat()).ends_with(0);
+        let _ = sandbox.sim(&[&replay[..], &files].concat()).assert_code(0);
         let (mut expected, mut in_vain) = (BTreeMap::<u64, Vec<Option<u64>>>::new(), 0);
-        let events = place.read("events.jsonl");
-        let lines = events.lines().map(|line| serde_json::from_str(line).expect("JSON"));
+        let events = sandbox.read("events.jsonl");
+        let lines = events.lines().map(|line| serde_json::from_str(line).expect("valid JSON"));
         let lines: Vec<Value> = lines.collect();
         for message in lines.iter().filter(|line| line["type"] == "message") {
             if message["end"] == "received" {
-                let id = message["id"].as_u64().expect("a number");
+                let id = message["id"].as_u64().expect("the value is a number");
                 expected.entry(id).or_default().push(message["sent"].as_u64());
             } else {
                 in_vain += 1;
             }
         }
         for event in lines.iter().filter(|line| line["message"].is_u64()) {
-            let id = event["message"].as_u64().expect("a number");
+            let id = event["message"].as_u64().expect("the value is a number");
             expected.entry(id).or_default().push(event["id"].as_u64());
         }
         assert!(expected.len() > 100 && in_vain > 0, "{} {in_vain}", expected.len());
-        assert_eq!(arrows(&place.json("trace.json")), expected);
+        assert_eq!(arrows(&sandbox.json("trace.json")), expected);
     }
 }
 
 #[test]
-fn times_that_many_readers_would_round_are_texts() {
-    let place = Place::new();
-    place.write(
+fn times_too_large_for_a_float_are_strings() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "late.yaml",
         "protocol: bracha\nnodes: 4\nnetwork: { latency: 5ms }\n\
          script: [{ at: 3000h, through: A, do: broadcast 10 }]\n\
          run: { for: 3001h, seeds: 0..1 }\nexpect: { always: [no_panic] }\n",
     );
     let lines = |notation: &str| {
-        let said = place.sim(&["replay", "late.yaml", "--seed", "0", "--export", notation]);
-        let said = said.ends_with(0).out;
-        let lines = said.lines().map(|line| serde_json::from_str(line).expect("JSON"));
+        let output = sandbox.sim(&["replay", "late.yaml", "--seed", "0", "--export", notation]);
+        let output = output.assert_code(0).out;
+        let lines = output.lines().map(|line| serde_json::from_str(line).expect("valid JSON"));
         lines.collect::<Vec<Value>>()
     };
     let asked = &lines("history")[0];
@@ -324,9 +326,9 @@ fn times_that_many_readers_would_round_are_texts() {
 }
 
 #[test]
-fn transactions_are_accesses_of_elles() {
-    let place = place();
-    let text = exported(&place, "elle", &[], 0);
+fn transactions_use_the_format_of_elle() {
+    let sandbox = sandbox();
+    let text = exported(&sandbox, "elle", &[], 0);
     let mut reads = 0;
     for map in maps(&text) {
         assert_eq!(word(&map, "f"), "txn", "{map:?}");
@@ -336,23 +338,23 @@ fn transactions_are_accesses_of_elles() {
                     reads += usize::from(*value != Edn::Nil);
                 }
                 [Edn::Key(function), Edn::Key(_), Edn::Int(_)] if function == "w" => {}
-                other => panic!("{other:?} is no access"),
+                other => panic!("{other:?} is not a read or a write"),
             }
         }
     }
     assert!(reads > 100, "{reads}");
     let deletes = ["--export", "elle", "--set", "clients.mix={ delete: 1, get: 1 }"];
-    let said = place.sim(&[&REPLAY[..], &deletes].concat()).ends_with(2);
-    let error = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
+    let output = sandbox.sim(&[&REPLAY[..], &deletes].concat()).assert_code(2);
+    let error = output.err.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(error.contains("but not `delete "), "{error}");
-    assert_eq!(said.out, "");
+    assert_eq!(output.out, "");
 }
 
 #[test]
-fn a_history_in_lines_has_the_operations_of_the_story() {
-    let place = place();
-    let text = exported(&place, "history", &[], 0);
-    let lines = text.lines().map(|line| serde_json::from_str(line).expect("JSON"));
+fn a_json_history_has_the_operations_of_the_run() {
+    let sandbox = sandbox();
+    let text = exported(&sandbox, "history", &[], 0);
+    let lines = text.lines().map(|line| serde_json::from_str(line).expect("valid JSON"));
     let lines: Vec<Value> = lines.collect();
     let first = &lines[0];
     assert_eq!((&first["id"], &first["asked"]), (&"c1#1".into(), &"get x".into()));
@@ -366,15 +368,15 @@ fn a_history_in_lines_has_the_operations_of_the_story() {
 }
 
 #[test]
-fn exports_go_into_files_beside_the_story_or_alone_to_standard_output() {
-    let place = place();
+fn exports_go_to_files_or_replace_standard_output() {
+    let sandbox = sandbox();
     let files = ["--export", "jepsen=a/h.edn", "--export", "history=h.jsonl"];
-    let said = place.sim(&[&REPLAY[..], &files, &FLAW].concat()).ends_with(1);
-    assert!(said.out.contains("VIOLATED: linearizable"), "{}", said.out);
-    assert_eq!(place.read("a/h.edn"), exported(&place, "jepsen", &FLAW, 1));
+    let output = sandbox.sim(&[&REPLAY[..], &files, &FLAW].concat()).assert_code(1);
+    assert!(output.out.contains("VIOLATED: linearizable"), "{}", output.out);
+    assert_eq!(sandbox.read("a/h.edn"), exported(&sandbox, "jepsen", &FLAW, 1));
     let mixed = ["--export", "history=h.jsonl", "--export", "elle"];
-    let said = place.sim(&[&REPLAY[..], &mixed, &FLAW].concat()).ends_with(1);
-    assert!(said.out.starts_with("{:index 0"), "{}", said.out);
+    let output = sandbox.sim(&[&REPLAY[..], &mixed, &FLAW].concat()).assert_code(1);
+    assert!(output.out.starts_with("{:index 0"), "{}", output.out);
     for (wrong, why) in [
         (&["--export", "jepsen", "--export", "elle"][..], "only one format can go to standard"),
         (
@@ -386,17 +388,17 @@ fn exports_go_into_files_beside_the_story_or_alone_to_standard_output() {
         (&["--export", "elle=scenarios"], "scenarios is a folder"),
         (&["--export", "elle", "--as-scenario"], "cannot be used with"),
     ] {
-        let said = place.sim(&[&REPLAY[..], wrong].concat()).ends_with(2);
-        assert!(said.err.contains(why), "{}", said.err);
+        let output = sandbox.sim(&[&REPLAY[..], wrong].concat()).assert_code(2);
+        assert!(output.err.contains(why), "{}", output.err);
     }
 }
 
 #[test]
-fn a_kept_run_is_exported_as_it_was() {
-    let place = place();
+fn a_saved_run_is_exported_as_it_was() {
+    let sandbox = sandbox();
     let run = ["run", "stale.yaml", "--seeds", "3..4", "--quiet"];
-    let _ = place.sim(&[&run[..], &FLAW].concat()).ends_with(1);
+    let _ = sandbox.sim(&[&run[..], &FLAW].concat()).assert_code(1);
     let kept = "results/stale/failures/linearizable-3.json";
-    let said = place.sim(&["replay", kept, "--export", "jepsen"]).ends_with(1);
-    assert_eq!(said.out, exported(&place, "jepsen", &FLAW, 1));
+    let output = sandbox.sim(&["replay", kept, "--export", "jepsen"]).assert_code(1);
+    assert_eq!(output.out, exported(&sandbox, "jepsen", &FLAW, 1));
 }

@@ -1,21 +1,22 @@
-//! A kind of fault that is only a row of the table: every command knows it.
+//! Tests that every command supports `isolate`, a kind of fault that is defined only by its row in the table of fault
+//! kinds.
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
-/// A request through A, which is not answered while A is cut off.
-fn place(nodes: &str, fault: &str) -> Place {
-    let place = Place::new();
+/// Writes a scenario with one request through A, which gets no reply while A is cut off.
+fn sandbox(nodes: &str, fault: &str) -> Sandbox {
+    let sandbox = Sandbox::new();
     let text = format!(
         "protocol: raft\nnodes: [{nodes}]\nnetwork: {{ latency: 1ms }}\n\
          script: [{{ at: 2s, through: A, do: put x 1 }}]\nfaults: [{{ {fault} }}]\n\
          run: {{ for: 5s, seeds: 0..1 }}\nexpect: {{ always: [one_leader_per_term] }}\n"
     );
-    place.write("x.yaml", &text);
-    place
+    sandbox.write("x.yaml", &text);
+    sandbox
 }
 
-fn story(place: &Place, file: &str) -> String {
-    place.sim(&["replay", file, "--seed", "0", "--all"]).ends_with(0).out
+fn trace(sandbox: &Sandbox, file: &str) -> String {
+    sandbox.sim(&["replay", file, "--seed", "0", "--all"]).assert_code(0).out
 }
 
 #[test]
@@ -29,7 +30,8 @@ fn isolate_is_the_partition_of_each_node_from_all_others() {
         ("another", "another | it,rest", trigger),
         ("B", "B | A,C,D", trigger),
     ] {
-        let told = |fault: &str| story(&place("A, B, C, D", &format!("{fault}, {time}")), "x.yaml");
+        let told =
+            |fault: &str| trace(&sandbox("A, B, C, D", &format!("{fault}, {time}")), "x.yaml");
         let isolated = told(&format!("isolate: {nodes}"));
         assert!(isolated.contains("partition "), "{isolated}");
         assert_eq!(isolated, told(&format!("partition: '{sides}'")));
@@ -38,29 +40,31 @@ fn isolate_is_the_partition_of_each_node_from_all_others() {
 
 #[test]
 fn isolate_is_written_in_the_scenario_of_a_run() {
-    let place = place("A, B, C", "isolate: it, when: { role: leader, times: 1 }, lasting: 1s");
-    let before = story(&place, "x.yaml");
-    let text = place.sim(&["replay", "x.yaml", "--seed", "0", "--as-scenario"]).ends_with(0).out;
+    let sandbox = sandbox("A, B, C", "isolate: it, when: { role: leader, times: 1 }, lasting: 1s");
+    let before = trace(&sandbox, "x.yaml");
+    let text =
+        sandbox.sim(&["replay", "x.yaml", "--seed", "0", "--as-scenario"]).assert_code(0).out;
     assert!(text.contains("isolate: it"), "{text}");
-    place.write("x.yaml", &text);
-    assert_eq!(story(&place, "x.yaml"), before);
+    sandbox.write("x.yaml", &text);
+    assert_eq!(trace(&sandbox, "x.yaml"), before);
 }
 
 #[test]
 fn isolate_is_shrunk_to_the_node_that_matters() {
-    let place = place("A, B, C, D, E", "isolate: 'A,E', at: 1s, until: 4500ms");
-    place.write("x.yaml", &place.read("x.yaml").replace("put x 1", "put x 1, expect: ok"));
+    let sandbox = sandbox("A, B, C, D, E", "isolate: 'A,E', at: 1s, until: 4500ms");
+    sandbox.write("x.yaml", &sandbox.read("x.yaml").replace("put x 1", "put x 1, expect: ok"));
     // Without a control, a scenario that expects a result keeps all its nodes.
     let control = "--control-set=faults=[]";
-    let _ = place.sim(&["shrink", "x.yaml", "--seed=0", control, "--out=small.yaml"]).ends_with(0);
-    let text = place.read("small.yaml");
+    let _ =
+        sandbox.sim(&["shrink", "x.yaml", "--seed=0", control, "--out=small.yaml"]).assert_code(0);
+    let text = sandbox.read("small.yaml");
     assert!(text.contains("isolate: A") && !text.contains("isolate: A,"), "{text}");
     assert!(text.contains("nodes: [A, B"), "{text}");
     assert!(!text.contains("D, E]"), "{text}");
 }
 
 #[test]
-fn isolate_refuses_nodes_whose_others_it_cannot_tell() {
+fn isolate_is_rejected_if_the_other_nodes_are_unknown() {
     let drawn = ["--set", "swarm={ keep_each: 50%, node_count: [3, 5] }"];
     for (nodes, fault, more, error) in [
         (
@@ -73,8 +77,8 @@ fn isolate_refuses_nodes_whose_others_it_cannot_tell() {
         ("A, B, C", "isolate: A, at: 1s", &drawn, "when `node_count` randomises the cluster size"),
         ("A", "isolate: A, at: 1s", &[], "the cluster contains no other nodes"),
     ] {
-        let said = place(nodes, fault).sim(&[&["run", "x.yaml"], more].concat()).ends_with(2);
-        let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(words.contains(error), "{}", said.err);
+        let output = sandbox(nodes, fault).sim(&[&["run", "x.yaml"], more].concat()).assert_code(2);
+        let words = output.err.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains(error), "{}", output.err);
     }
 }

@@ -8,14 +8,14 @@ use std::time::Duration;
 
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 
-use super::place::{Place, SIM};
+use super::sandbox::{SIM, Sandbox};
 
-/// Two of four are a majority with the flaw `half_quorum_of_even`: each half elects a leader.
+/// With the flaw `half_quorum_of_even`, two of four nodes count as a majority, so each half elects a leader.
 const EVEN: &str = include_str!("../../../scenarios/raft/even_cluster.yaml");
 const REPLAY: [&str; 6] =
     ["replay", "even.yaml", "--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
 
-/// The program in a terminal.
+/// `sim` running in a pseudo-terminal.
 struct Terminal {
     pty: Box<dyn MasterPty + Send>,
     keyboard: Box<dyn std::io::Write + Send>,
@@ -31,23 +31,23 @@ const DOWN: &str = "\x1b[B";
 const LEFT: &str = "\x1b[D";
 const CTRL_C: &str = "\x03";
 
-/// An expected output arrives within this time, or never.
+/// How long to wait for expected output before failing.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Terminal {
     #[expect(clippy::disallowed_methods, reason = "a terminal is read while keys are pressed")]
-    fn new(place: &Place, (rows, cols): (u16, u16), more: &[&str]) -> Self {
+    fn new(sandbox: &Sandbox, (rows, cols): (u16, u16), more: &[&str]) -> Self {
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
         let pair = native_pty_system().openpty(size).expect("a terminal");
         let mut command = CommandBuilder::new(SIM);
         command.args(REPLAY);
         command.arg("--interactive");
         command.args(more);
-        command.cwd(place.folder.path());
+        command.cwd(sandbox.folder.path());
         command.env("TERM", "xterm-256color");
-        let child = pair.slave.spawn_command(command).expect("it starts");
-        let mut reader = pair.master.try_clone_reader().expect("its output");
-        let keyboard = pair.master.take_writer().expect("its input");
+        let child = pair.slave.spawn_command(command).expect("the process starts");
+        let mut reader = pair.master.try_clone_reader().expect("the terminal is readable");
+        let keyboard = pair.master.take_writer().expect("the terminal is writable");
         let (sender, output) = channel();
         thread::spawn(move || {
             let mut bytes = [0; 4_096];
@@ -57,16 +57,16 @@ impl Terminal {
                 }
             }
         });
-        let screen = vt100::Parser::new(some(rows), some(cols), 0);
+        let screen = vt100::Parser::new(non_zero(rows), non_zero(cols), 0);
         Self { pty: pair.master, keyboard, output, screen, child }
     }
 
     fn press(&mut self, keys: &str) {
-        self.keyboard.write_all(keys.as_bytes()).expect("it reads");
-        self.keyboard.flush().expect("it reads");
+        self.keyboard.write_all(keys.as_bytes()).expect("the input can be written");
+        self.keyboard.flush().expect("the input can be written");
     }
 
-    /// Waits until the screen shows something.
+    /// Waits until the screen contains `text`, and returns the screen's contents.
     #[track_caller]
     fn shows(&mut self, text: &str) -> String {
         loop {
@@ -83,35 +83,35 @@ impl Terminal {
 
     fn resize(&mut self, rows: u16, cols: u16) {
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
-        self.pty.resize(size).expect("a size");
-        self.screen.screen_mut().set_size(some(rows), some(cols));
+        self.pty.resize(size).expect("the terminal can be resized");
+        self.screen.screen_mut().set_size(non_zero(rows), non_zero(cols));
     }
 
-    /// Waits for its end; returns its exit code.
+    /// Waits for the process to exit, and returns its exit code.
     fn ends(&mut self) -> u32 {
-        let code = self.child.wait().expect("it ends").exit_code();
+        let code = self.child.wait().expect("the process exits").exit_code();
         while let Ok(bytes) = self.output.recv_timeout(Duration::from_millis(200)) {
             self.screen.process(&bytes);
         }
-        assert!(!self.screen.screen().alternate_screen(), "the screen is given back");
+        assert!(!self.screen.screen().alternate_screen(), "the terminal is restored");
         code
     }
 }
 
-fn some(number: u16) -> NonZeroU16 {
+fn non_zero(number: u16) -> NonZeroU16 {
     NonZeroU16::new(number).expect("a terminal has rows and columns")
 }
 
-fn place() -> Place {
-    let place = Place::new();
-    place.write("even.yaml", EVEN);
-    place
+fn sandbox() -> Sandbox {
+    let sandbox = Sandbox::new();
+    sandbox.write("even.yaml", EVEN);
+    sandbox
 }
 
 #[test]
 fn a_run_is_stepped_through_forward_and_backward() {
-    let place = place();
-    let mut terminal = Terminal::new(&place, (24, 80), &[]);
+    let sandbox = sandbox();
+    let mut terminal = Terminal::new(&sandbox, (24, 80), &[]);
     let shown = terminal.shows("position 1 of ");
     assert!(shown.contains("VIOLATED: one_leader_per_term"), "{shown}");
     assert!(shown.contains("pending"), "{shown}");
@@ -122,11 +122,11 @@ fn a_run_is_stepped_through_forward_and_backward() {
     terminal.shows("position 3 of ");
     terminal.press(LEFT);
     terminal.shows("position 2 of ");
-    // To the violation, and the state of the node that saw it.
+    // Jump to the violation, which shows the state of the node that detected it.
     terminal.press("v");
     let shown = terminal.shows("188.194ms D    VIOLATED");
     assert!(shown.contains("D      leader") && shown.contains("B      leader"), "{shown}");
-    // To a kind of event, backward from there.
+    // Search for a message type: first forwards, then backwards.
     terminal.press("/Vote");
     terminal.shows("find (message type, property or any text): Vote");
     terminal.press(ENTER);
@@ -140,9 +140,9 @@ fn a_run_is_stepped_through_forward_and_backward() {
 }
 
 #[test]
-fn a_branch_is_taken_taken_back_and_kept_as_a_scenario() {
-    let place = place();
-    let mut terminal = Terminal::new(&place, (30, 110), &[]);
+fn a_decision_can_be_changed_saved_and_undone() {
+    let sandbox = sandbox();
+    let mut terminal = Terminal::new(&sandbox, (30, 110), &[]);
     terminal.shows("position 1 of ");
     terminal.press("/becomes candidate");
     terminal.press(ENTER);
@@ -152,7 +152,7 @@ fn a_branch_is_taken_taken_back_and_kept_as_a_scenario() {
     terminal.shows("-> A RequestVote(term 1, last 0/0)");
     terminal.press("b");
     terminal.shows("message: B -> A RequestVote#1");
-    // Past the timer that is reset.
+    // Skip the entry for the timer reset.
     terminal.press(DOWN);
     terminal.press(ENTER);
     terminal.shows("new value (drop, or a delay such as 5ms):");
@@ -172,16 +172,16 @@ fn a_branch_is_taken_taken_back_and_kept_as_a_scenario() {
     terminal.shows("undone: message: B -> A RequestVote#1");
     terminal.press(CTRL_C);
     assert_eq!(terminal.ends(), 130);
-    let kept = place.read("branch.yaml");
+    let kept = sandbox.read("branch.yaml");
     assert!(kept.contains("- message: B -> A RequestVote#1\n    drop: true"), "{kept}");
-    let said = place.sim(&["replay", "branch.yaml", "--seed", "0", "--all"]);
-    assert!(said.out.contains("RequestVote"), "{}", said.out);
+    let output = sandbox.sim(&["replay", "branch.yaml", "--seed", "0", "--all"]);
+    assert!(output.out.contains("RequestVote"), "{}", output.out);
 }
 
 #[test]
 fn a_node_is_crashed_and_a_request_is_sent() {
-    let place = place();
-    let mut terminal = Terminal::new(&place, (30, 110), &[]);
+    let sandbox = sandbox();
+    let mut terminal = Terminal::new(&sandbox, (30, 110), &[]);
     terminal.shows("position 1 of ");
     terminal.press("f");
     terminal.shows("fault (for example `cut: A -> B`): crash: A");
@@ -204,14 +204,14 @@ fn a_node_is_crashed_and_a_request_is_sent() {
     terminal.shows("saved to crashed.yaml");
     terminal.press("q");
     assert_eq!(terminal.ends(), 0);
-    let kept = place.read("crashed.yaml");
+    let kept = sandbox.read("crashed.yaml");
     assert!(kept.contains("crash: A") && !kept.contains("get x"), "{kept}");
 }
 
 #[test]
 fn a_screen_that_is_too_small_says_so_and_one_that_grows_is_used() {
-    let place = place();
-    let mut terminal = Terminal::new(&place, (8, 40), &[]);
+    let sandbox = sandbox();
+    let mut terminal = Terminal::new(&sandbox, (8, 40), &[]);
     terminal.shows("too small");
     terminal.resize(24, 100);
     terminal.shows("pending");
@@ -221,10 +221,10 @@ fn a_screen_that_is_too_small_says_so_and_one_that_grows_is_used() {
 
 #[test]
 fn without_a_terminal_it_is_refused() {
-    let place = place();
-    let said = place.sim(&[&REPLAY[..], &["--interactive"]].concat()).ends_with(2);
-    assert!(said.err.contains("--interactive needs a terminal"), "{}", said.err);
+    let sandbox = sandbox();
+    let output = sandbox.sim(&[&REPLAY[..], &["--interactive"]].concat()).assert_code(2);
+    assert!(output.err.contains("--interactive needs a terminal"), "{}", output.err);
     let both = ["--interactive", "--export", "jepsen"];
-    let said = place.sim(&[&REPLAY[..], &both].concat()).ends_with(2);
-    assert!(said.err.contains("cannot be used with"), "{}", said.err);
+    let output = sandbox.sim(&[&REPLAY[..], &both].concat()).assert_code(2);
+    assert!(output.err.contains("cannot be used with"), "{}", output.err);
 }

@@ -7,7 +7,7 @@ use std::process::Stdio;
 
 use serde_json::{Value, json};
 
-use super::place::{Place, SIM, Said};
+use super::sandbox::{CommandOutput, SIM, Sandbox};
 
 fn shipped(path: &str) -> String {
     let exercises = Path::new(env!("CARGO_MANIFEST_DIR")).join("learn/exercises");
@@ -15,25 +15,27 @@ fn shipped(path: &str) -> String {
 }
 
 /// Runs `sim` on a machine without compilers.
-fn without_tools(place: &Place, arguments: &[&str]) -> Said {
-    Said::by(place.command(Path::new(SIM), arguments).env("PATH", place.at("scenarios")))
+fn without_tools(sandbox: &Sandbox, arguments: &[&str]) -> CommandOutput {
+    CommandOutput::run(
+        sandbox.command(Path::new(SIM), arguments).env("PATH", sandbox.at("scenarios")),
+    )
 }
 
 /// A course of one exercise, `mine`, which is a copy of `same-id` with a change in its `exercise.yaml`.
-fn own_course(place: &Place, old: &str, new: &str) {
+fn own_course(sandbox: &Sandbox, old: &str, new: &str) {
     for file in ["README.md", "reference.rs", "scenarios/1-no-crash.yaml", "scenarios/2-crash.yaml"]
     {
-        place.write(&format!("course/mine/{file}"), &shipped(&format!("same-id/{file}")));
+        sandbox.write(&format!("course/mine/{file}"), &shipped(&format!("same-id/{file}")));
     }
     let facts = shipped("same-id/exercise.yaml");
     assert!(facts.contains(old), "{old}");
-    place.write("course/mine/exercise.yaml", &facts.replacen(old, new, 1));
+    sandbox.write("course/mine/exercise.yaml", &facts.replacen(old, new, 1));
 }
 
 #[test]
 fn each_exercise_has_a_skeleton_in_each_language_without_the_answer() {
-    let place = Place::new();
-    let listed = place.sim(&["learn"]).ends_with(0);
+    let sandbox = Sandbox::new();
+    let listed = sandbox.sim(&["learn"]).assert_code(0);
     let rows = listed.out.lines().take_while(|line| !line.is_empty());
     let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
     assert!(
@@ -45,42 +47,42 @@ fn each_exercise_has_a_skeleton_in_each_language_without_the_answer() {
         for (language, ending, tool) in
             [("rust", "rs", "cargo"), ("go", "go", "go"), ("python", "py", "python")]
         {
-            let said = without_tools(&place, &["learn", name, "--in", language]).ends_with(2);
-            assert!(said.err.contains(&format!("cannot start `{tool}")), "{said:#?}");
-            let skeleton = place.read(&format!("{name}/solution.{ending}"));
+            let output = without_tools(&sandbox, &["learn", name, "--in", language]).assert_code(2);
+            assert!(output.err.contains(&format!("cannot start `{tool}")), "{output:#?}");
+            let skeleton = sandbox.read(&format!("{name}/solution.{ending}"));
             assert_ne!(skeleton, shipped(&format!("{name}/reference.{ending}")));
             assert!(!skeleton.contains("SOLUTION"), "{skeleton}");
         }
-        assert!(!place.at(&format!("{name}/exercise.yaml")).exists(), "it names the mistakes");
+        assert!(!sandbox.at(&format!("{name}/exercise.yaml")).exists(), "it names the mistakes");
     }
-    assert!(place.sim(&["learn"]).words().contains("A lock with leases 0 of 8"));
+    assert!(sandbox.sim(&["learn"]).words().contains("A lock with leases 0 of 8"));
 }
 
 #[test]
 fn no_file_of_a_learner_is_replaced() {
-    let place = Place::new();
-    place.write("paxos/notes.txt", "mine");
-    let said = without_tools(&place, &["learn", "paxos"]).ends_with(2);
-    assert!(said.err.contains("nothing was written"), "{said:#?}");
-    assert_eq!(fs::read_dir(place.at("paxos")).unwrap().count(), 1);
+    let sandbox = Sandbox::new();
+    sandbox.write("paxos/notes.txt", "mine");
+    let output = without_tools(&sandbox, &["learn", "paxos"]).assert_code(2);
+    assert!(output.err.contains("nothing was written"), "{output:#?}");
+    assert_eq!(fs::read_dir(sandbox.at("paxos")).unwrap().count(), 1);
 
-    place.write("lock/solution.go", "package main");
-    place.write("lock/node.go", "// changed");
-    let said = without_tools(&place, &["learn", "lock/"]).ends_with(2);
-    assert!(said.err.contains("cannot start `go`; the solution needs Go"), "{said:#?}");
+    sandbox.write("lock/solution.go", "package main");
+    sandbox.write("lock/node.go", "// changed");
+    let output = without_tools(&sandbox, &["learn", "lock/"]).assert_code(2);
+    assert!(output.err.contains("cannot start `go`; the solution needs Go"), "{output:#?}");
     assert_eq!(
-        [place.read("lock/solution.go"), place.read("lock/node.go")],
+        [sandbox.read("lock/solution.go"), sandbox.read("lock/node.go")],
         ["package main", "// changed"]
     );
-    assert!(place.at("lock/README.md").is_file());
+    assert!(sandbox.at("lock/README.md").is_file());
 }
 
 #[test]
 fn a_wrong_name_or_course_is_explained() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let error = |arguments: &[&str]| {
-        let said = without_tools(&place, &[&["learn"], arguments].concat()).ends_with(2);
-        said.err.split_whitespace().collect::<Vec<_>>().join(" ")
+        let output = without_tools(&sandbox, &[&["learn"], arguments].concat()).assert_code(2);
+        output.err.split_whitespace().collect::<Vec<_>>().join(" ")
     };
     assert!(error(&["praxos"]).contains("did you mean `paxos`?"));
     assert!(error(&["--hint"]).contains("no exercise given"));
@@ -91,35 +93,35 @@ fn a_wrong_name_or_course_is_explained() {
         ("begins_with: saves", "begins_with: safes", "`begins_with` must name one of the mistakes"),
         ("cx.save(&self.limit)", "cx.safe", "which appears in reference.rs 0 times"),
     ] {
-        own_course(&place, old, new);
+        own_course(&sandbox, old, new);
         let error = error(&["mine", "--course", "course"]);
         assert!(error.contains(expected), "{error}");
     }
-    own_course(&place, "order", "order");
+    own_course(&sandbox, "order", "order");
     assert!(error(&["mine", "--course", "course", "--in", "go"]).contains("choose rust"));
 }
 
 #[test]
-fn a_folder_that_cannot_be_judged_has_a_mark_too() {
-    let place = Place::new();
-    place.write("=1+1/notes.txt", "");
-    place.write("huge/solution.rs", &" ".repeat((1 << 20) + 1));
-    let said =
-        without_tools(&place, &["learn", "lock", "--format", "csv", "--mark", "=1+1", "huge"]);
-    let mut table = csv::Reader::from_reader(said.out.as_bytes());
+fn a_folder_that_cannot_be_tested_is_still_graded() {
+    let sandbox = Sandbox::new();
+    sandbox.write("=1+1/notes.txt", "");
+    sandbox.write("huge/solution.rs", &" ".repeat((1 << 20) + 1));
+    let output =
+        without_tools(&sandbox, &["learn", "lock", "--format", "csv", "--mark", "=1+1", "huge"]);
+    let mut table = csv::Reader::from_reader(output.out.as_bytes());
     let rows: Vec<Vec<String>> = table.deserialize().map(Result::unwrap).collect();
-    assert_eq!(rows[0][..5], ["./=1+1", "lock", "", "0", "8"], "{said:#?}");
-    assert!(rows[1][6].ends_with("solution.rs is larger than one megabyte"), "{said:#?}");
+    assert_eq!(rows[0][..5], ["./=1+1", "lock", "", "0", "8"], "{output:#?}");
+    assert!(rows[1][6].ends_with("solution.rs is larger than one megabyte"), "{output:#?}");
 
-    // A missing compiler is no fault of a learner.
-    place.write("good/solution.rs", &shipped("lock/reference.rs"));
-    let said = without_tools(&place, &["learn", "lock", "--mark", "good"]).ends_with(2);
-    assert_eq!(said.out, "");
+    // A missing compiler is not the learner's fault, so no grade is given.
+    sandbox.write("good/solution.rs", &shipped("lock/reference.rs"));
+    let output = without_tools(&sandbox, &["learn", "lock", "--mark", "good"]).assert_code(2);
+    assert_eq!(output.out, "");
 }
 
 #[test]
 fn an_option_that_would_have_no_effect_is_refused() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     for (arguments, expected) in [
         ("lock --once --format csv", "--format has no effect without --mark"),
         ("--verify --format csv", "--format has no effect without --mark"),
@@ -129,83 +131,87 @@ fn an_option_that_would_have_no_effect_is_refused() {
         ("--jobs 2", "no effect on the list of exercises"),
     ] {
         let arguments: Vec<&str> = ["learn"].into_iter().chain(arguments.split(' ')).collect();
-        let said = without_tools(&place, &arguments).ends_with(2);
-        assert!(said.err.contains(expected), "{said:#?}");
+        let output = without_tools(&sandbox, &arguments).assert_code(2);
+        assert!(output.err.contains(expected), "{output:#?}");
     }
-    assert!(!place.at("lock").exists());
+    assert!(!sandbox.at("lock").exists());
 }
 
 #[test]
 fn only_the_passes_of_the_present_solution_count() {
-    let place = Place::new();
-    // As the release f659712 wrote it, without the hash of the solution.
+    let sandbox = Sandbox::new();
+    // A progress file in the format of release f659712, which has no hash of the solution.
     let mut progress = json!({
         "schema": 1, "exercise": "same-id", "program": "new", "failure": null, "hints": 0,
         "passed": { "1-no-crash": "old", "2-crash": "new" },
     });
     let listed = |progress: &Value| {
-        place.write("same-id/.sim-learn.json", &progress.to_string());
-        place.sim(&["learn"]).ends_with(0).words()
+        sandbox.write("same-id/.sim-learn.json", &progress.to_string());
+        sandbox.sim(&["learn"]).assert_code(0).words()
     };
     assert!(listed(&progress).contains("The duplicate ID 1 of 3"));
-    place.write("same-id/solution.rs", "changed since it was tested");
+    sandbox.write("same-id/solution.rs", "changed since it was tested");
     progress["solution"] = json!(["rust", "0000000000000000"]);
     assert!(listed(&progress).contains("The duplicate ID edited"));
 }
 
 #[test]
 #[ignore = "needs Rust for WASI"]
-fn a_solution_that_misbehaves_costs_no_other_its_mark() {
-    let place = Place::new();
+fn a_misbehaving_solution_does_not_affect_other_grades() {
+    let sandbox = Sandbox::new();
     let reference = shipped("same-id/reference.rs");
     let starting_with =
         |code: &str| reference.replace("let limit =", &format!("{code} let limit ="));
-    place.write("right/solution.rs", &reference);
-    place.write("hoards/solution.rs", &starting_with("std::hint::black_box(vec![0_u8; 1 << 29]);"));
+    sandbox.write("right/solution.rs", &reference);
+    sandbox
+        .write("hoards/solution.rs", &starting_with("std::hint::black_box(vec![0_u8; 1 << 29]);"));
     let import =
         r#"#[link(wasm_import_module = "x")] unsafe extern "C" { fn y(); } unsafe { y() };"#;
-    place.write("imports/solution.rs", &starting_with(import));
+    sandbox.write("imports/solution.rs", &starting_with(import));
     let line = ["learn", "same-id", "--seeds", "2", "--mark", "hoards", "imports", "right"];
-    let said = place.sim(&line).ends_with(0);
+    let output = sandbox.sim(&line).assert_code(0);
     let marks: Vec<Value> =
-        said.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        output.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    assert!(text(&marks[0]["failed"]["message"]).contains("256 MiB of memory"), "{said:#?}");
-    assert!(text(&marks[1]["error"]).contains("it imports x.y"), "{said:#?}");
-    assert_eq!([&marks[2]["passed"], &marks[2]["seeds"]], [3, 2], "{said:#?}");
+    assert!(text(&marks[0]["failed"]["message"]).contains("256 MiB of memory"), "{output:#?}");
+    assert!(text(&marks[1]["error"]).contains("it imports x.y"), "{output:#?}");
+    assert_eq!([&marks[2]["passed"], &marks[2]["seeds"]], [3, 2], "{output:#?}");
 }
 
 #[test]
 #[ignore = "needs Rust for WASI"]
 fn a_mark_says_that_its_seeds_or_time_were_limited() {
-    let place = Place::new();
-    own_course(&place, "order", "order");
+    let sandbox = Sandbox::new();
+    own_course(&sandbox, "order", "order");
     let endless = shipped("same-id/scenarios/1-no-crash.yaml").replace("0..20", "0..1000000000");
-    place.write("course/mine/scenarios/1-no-crash.yaml", &endless);
-    place.write("mine/solution.rs", &shipped("same-id/reference.rs"));
+    sandbox.write("course/mine/scenarios/1-no-crash.yaml", &endless);
+    sandbox.write("mine/solution.rs", &shipped("same-id/reference.rs"));
     let learn =
-        |more: &[&str]| place.sim(&[&["learn", "mine", "--course", "course"], more].concat());
+        |more: &[&str]| sandbox.sim(&[&["learn", "mine", "--course", "course"], more].concat());
 
-    let said = learn(&["--seeds", "2", "--format", "csv", "--mark", "mine"]).ends_with(0);
-    assert!(said.out.ends_with("error,seeds\nmine,mine,rust,2,2,,,2\n"), "{said:#?}");
-    let said = learn(&["--budget", "1ms", "--mark", "mine"]).ends_with(0);
-    assert!(said.out.contains(r#""passed":0"#) && said.out.contains("raise --budget"), "{said:#?}");
+    let output = learn(&["--seeds", "2", "--format", "csv", "--mark", "mine"]).assert_code(0);
+    assert!(output.out.ends_with("error,seeds\nmine,mine,rust,2,2,,,2\n"), "{output:#?}");
+    let output = learn(&["--budget", "1ms", "--mark", "mine"]).assert_code(0);
+    assert!(
+        output.out.contains(r#""passed":0"#) && output.out.contains("raise --budget"),
+        "{output:#?}"
+    );
 
-    let said = learn(&["--once", "--seeds", "2"]).ends_with(3);
-    assert!(said.words().contains("--seeds left some out"), "{said:#?}");
-    assert!(place.sim(&["learn", "--course", "course"]).words().contains("0 of 2"));
+    let output = learn(&["--once", "--seeds", "2"]).assert_code(3);
+    assert!(output.words().contains("--seeds left some out"), "{output:#?}");
+    assert!(sandbox.sim(&["learn", "--course", "course"]).words().contains("0 of 2"));
 }
 
 #[test]
 #[ignore = "needs Rust for WASI"]
 fn a_learner_is_led_from_a_failure_to_the_end() {
-    let place = Place::new();
-    let failed = place.sim(&["learn", "same-id", "--once"]).ends_with(1);
+    let sandbox = Sandbox::new();
+    let failed = sandbox.sim(&["learn", "same-id", "--once"]).assert_code(1);
     assert!(failed.words().contains("passed 1-no-crash 20 runs"), "{failed:#?}");
     assert!(failed.words().contains("violates unique_ids"), "{failed:#?}");
-    assert!(place.read("same-id/results/smallest.html").contains("<html"));
+    assert!(sandbox.read("same-id/results/smallest.html").contains("<html"));
     assert!(!failed.out.contains("block"), "it gives the answer away: {failed:#?}");
-    assert!(place.sim(&["learn"]).words().contains("The duplicate ID 1 of 3"));
+    assert!(sandbox.sim(&["learn"]).words().contains("The duplicate ID 1 of 3"));
 
     for expected in [
         "Where does it resume counting",
@@ -213,22 +219,22 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
         "n0 restarts, finds on disk",
         "the start of its new block",
     ] {
-        let mut command = place.command(Path::new(SIM), &["learn", "--hint"]);
-        let hint = Said::by(command.current_dir(place.at("same-id"))).ends_with(1);
+        let mut command = sandbox.command(Path::new(SIM), &["learn", "--hint"]);
+        let hint = CommandOutput::run(command.current_dir(sandbox.at("same-id"))).assert_code(1);
         let (judged, given) = hint.out.split_once("Hint").unwrap();
         assert!(!judged.contains("passed"), "progress survives: {hint:#?}");
         let given = given.split_once('\n').unwrap().1.split_whitespace().collect::<Vec<_>>();
         assert!(given.join(" ").contains(expected), "{hint:#?}");
     }
 
-    let mut command = place.command(Path::new(SIM), &["learn", "same-id"]);
+    let mut command = sandbox.command(Path::new(SIM), &["learn", "same-id"]);
     let mut watcher = command.stdout(Stdio::piped()).spawn().unwrap();
     let mut saves = ["not Rust".into(), shipped("same-id/reference.rs")].into_iter();
     let mut verdicts = Vec::new();
     for line in BufReader::new(watcher.stdout.take().unwrap()).lines().map(Result::unwrap) {
         if line.starts_with("Checking same-id/solution.rs every time you save it") {
             match saves.next() {
-                Some(text) => place.write("same-id/solution.rs", &text),
+                Some(text) => sandbox.write("same-id/solution.rs", &text),
                 None => watcher.kill().unwrap(),
             }
         } else if ["passed", "FAILED", "DONE"].iter().any(|word| line.starts_with(word)) {
@@ -245,25 +251,25 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
     ];
     assert_eq!(verdicts, expected, "the open scenarios first, and then all by one program");
     assert!(watcher.wait().unwrap().success());
-    assert!(place.sim(&["learn"]).words().contains("The duplicate ID done"));
+    assert!(sandbox.sim(&["learn"]).words().contains("The duplicate ID done"));
 }
 
 #[test]
 #[ignore = "needs Rust for WASI"]
 fn a_mark_depends_on_the_solution_and_the_salt_alone() {
-    let place = Place::new();
-    without_tools(&place, &["learn", "same-id"]).ends_with(2);
-    place.write("right/solution.rs", &shipped("same-id/reference.rs"));
-    place.write("right/node.rs", "compile_error!(\"only the solution counts\");");
-    place.write("broken/solution.rs", "not Rust");
-    fs::remove_dir_all(place.at("same-id/scenarios")).unwrap();
+    let sandbox = Sandbox::new();
+    without_tools(&sandbox, &["learn", "same-id"]).assert_code(2);
+    sandbox.write("right/solution.rs", &shipped("same-id/reference.rs"));
+    sandbox.write("right/node.rs", "compile_error!(\"only the solution counts\");");
+    sandbox.write("broken/solution.rs", "not Rust");
+    fs::remove_dir_all(sandbox.at("same-id/scenarios")).unwrap();
     let folders = ["right", "same-id", "broken", "same-id"];
-    let said =
-        place.sim(&[&["learn", "same-id", "--salt", "exam", "--mark"], &folders[..]].concat());
+    let output =
+        sandbox.sim(&[&["learn", "same-id", "--salt", "exam", "--mark"], &folders[..]].concat());
     let marks: Vec<Value> =
-        said.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        output.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let passed: Vec<&Value> = marks.iter().map(|mark| &mark["passed"]).collect();
-    assert_eq!(passed, [3, 1, 0, 1], "{said:#?}");
+    assert_eq!(passed, [3, 1, 0, 1], "{output:#?}");
     assert_eq!(marks[1], marks[3]);
     assert_eq!(marks[1]["failed"]["scenario"], json!("2-crash"));
     assert!(marks[1]["failed"]["seed"].as_u64() > Some(1_000));
@@ -273,11 +279,11 @@ fn a_mark_depends_on_the_solution_and_the_salt_alone() {
 #[test]
 #[ignore = "needs Rust for WASI"]
 fn a_mistake_that_no_scenario_rejects_fails_the_verification() {
-    let place = Place::new();
-    own_course(&place, "cx.save(&self.next)", "cx.save(&(self.limit + 1))");
-    let said = place.sim(&["learn", "--verify", "--course", "course"]).ends_with(1);
+    let sandbox = Sandbox::new();
+    own_course(&sandbox, "cx.save(&self.next)", "cx.save(&(self.limit + 1))");
+    let output = sandbox.sim(&["learn", "--verify", "--course", "course"]).assert_code(1);
     assert!(
-        said.words().contains("passes WRONG: it should fail 2-crash by violating unique_ids"),
-        "{said:#?}"
+        output.words().contains("passes WRONG: it should fail 2-crash by violating unique_ids"),
+        "{output:#?}"
     );
 }

@@ -1,18 +1,18 @@
-//! `sim list`.
+//! Tests `sim list`.
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Entry;
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
 #[test]
-fn lists_have_a_line_for_each() {
-    let place = Place::new();
-    place.write(
+fn lists_include_every_item() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "scenarios/small/bad.yaml",
         "protocol: raft\nnodes: [A, A]\nrun: { for: 5s }\nexpect: { always: [linearizable] }\n",
     );
-    let list = |topic: &str| place.ring(&["list", topic]).ends_with(0).out;
+    let list = |topic: &str| sandbox.ring(&["list", topic]).assert_code(0).out;
     let standard = Catalogue::standard();
     let names: Vec<_> = standard.entries().map(Entry::name).chain(["token_ring"]).collect();
     let protocols = list("protocols");
@@ -46,25 +46,25 @@ fn lists_have_a_line_for_each() {
 
 #[test]
 fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
-    let place = Place::new();
-    let screen = place.ring(&["list"]).ends_with(0).out;
+    let sandbox = Sandbox::new();
+    let screen = sandbox.ring(&["list"]).assert_code(0).out;
     assert!(screen.lines().count() <= 24, "{screen}");
     assert!(screen.lines().all(|line| line.chars().count() <= 80), "{screen}");
     for part in ["token_ring", "  small/", "sim list flaws  "] {
         assert!(screen.contains(part), "{part}: {screen}");
     }
-    // The small build of the program lacks most protocols.
-    let scenarios = place.ring(&["list", "scenarios"]).ends_with(0).out;
+    // A minimal build lacks most protocols, and must not list their scenarios as invalid.
+    let scenarios = sandbox.ring(&["list", "scenarios"]).assert_code(0).out;
     assert!(!scenarios.contains("invalid: "), "{scenarios}");
-    let of_one = place.ring(&["list", "token_ring"]).ends_with(0).out;
+    let of_one = sandbox.ring(&["list", "token_ring"]).assert_code(0).out;
     for part in ["Protocols", "Properties", "Coverage points", "Flaws"] {
         assert!(of_one.contains(&format!("{part} (")), "{part}: {of_one}");
     }
     assert_eq!(
-        place.ring(&["list", "token_ring", "flaws"]).ends_with(0).out,
-        place.ring(&["list", "flaws", "token_ring"]).ends_with(0).out,
+        sandbox.ring(&["list", "token_ring", "flaws"]).assert_code(0).out,
+        sandbox.ring(&["list", "flaws", "token_ring"]).assert_code(0).out,
         "in either order"
     );
-    let unknown = place.ring(&["list", "token_rong"]).ends_with(2).err;
+    let unknown = sandbox.ring(&["list", "token_rong"]).assert_code(2).err;
     assert!(unknown.contains("did you mean `token_ring`?"), "{unknown}");
 }

@@ -1,6 +1,6 @@
-//! The program as people and scripts use it: its output, its files, and its exit code.
+//! End-to-end tests of the command line: its output, the files that it writes, and its exit codes.
 
-mod place;
+mod sandbox;
 
 mod anywhere;
 mod budgets;

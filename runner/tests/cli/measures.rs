@@ -1,6 +1,6 @@
-//! Measured quantities: in a summary, in the cells of a grid, and as drawings.
+//! Tests measured quantities in summaries, grids and charts.
 
-use super::place::{Place, files};
+use super::sandbox::{Sandbox, files};
 
 /// Two miners, and blocks that take as long to spread as to find: a quarter of them become stale.
 const FORKS: &str = "\
@@ -26,34 +26,35 @@ expect: { always: [linearizable] }
 ";
 
 fn number(value: &serde_json::Value) -> f64 {
-    value.as_f64().unwrap_or_else(|| panic!("{value} is no number"))
+    value.as_f64().unwrap_or_else(|| panic!("{value} is not a number"))
 }
 
 #[test]
 fn a_sweep_prints_measurements_and_their_laws() {
-    let place = Place::new();
-    place.write("forks.yaml", FORKS);
-    let said = place.sim(&["run", "forks.yaml"]).ends_with(0);
+    let sandbox = Sandbox::new();
+    sandbox.write("forks.yaml", FORKS);
+    let output = sandbox.sim(&["run", "forks.yaml"]).assert_code(0);
     for part in ["measured    stale_blocks", "Sompolinsky and Zohar 2015  25", "reorganised"] {
-        assert!(said.out.contains(part), "{part}: {}", said.out);
+        assert!(output.out.contains(part), "{part}: {}", output.out);
     }
-    assert!(said.out.lines().all(|line| line.chars().count() <= 80), "{}", said.out);
-    let measured = &place.json("results/forks/summary.json")["measured"];
+    assert!(output.out.lines().all(|line| line.chars().count() <= 80), "{}", output.out);
+    let measured = &sandbox.json("results/forks/summary.json")["measured"];
     let stale = &measured[0];
     assert_eq!(number(&stale["law"]["value"]), 0.25);
     assert!(number(&stale["law"]["sigmas"]).abs() < 4.0, "{stale}");
     assert!(number(&stale["low"]) < 0.25 && number(&stale["high"]) > 0.24, "{stale}");
-    // The chain grows by three quarters of the blocks.
+    // Only three quarters of the blocks extend the chain, so its block interval is 800 s rather than 600 s.
     assert!((number(&measured[1]["value"]) - 800.0).abs() < 20.0, "{measured}");
 }
 
 #[test]
 fn a_request_waits_for_two_round_trips() {
-    let place = Place::new();
-    place.write("answers.yaml", ANSWERS);
-    place.sim(&["run", "answers.yaml"]).ends_with(0);
-    let measured = &place.json("results/answers/summary.json")["measured"];
-    // One between client and leader, and one between leader and followers. A request to a follower takes longer.
+    let sandbox = Sandbox::new();
+    sandbox.write("answers.yaml", ANSWERS);
+    sandbox.sim(&["run", "answers.yaml"]).assert_code(0);
+    let measured = &sandbox.json("results/answers/summary.json")["measured"];
+    // One round trip is between client and leader, and one between leader and followers. A request sent to a follower
+    // takes longer.
     let [latency, trips] = [0, 1].map(|which| number(&measured[which]["value"]));
     assert!((2.0..2.2).contains(&trips), "{measured}");
     assert!((latency / 0.010 - trips).abs() < 0.1, "nothing else takes time: {measured}");
@@ -61,24 +62,24 @@ fn a_request_waits_for_two_round_trips() {
 
 #[test]
 fn a_grid_is_drawn_and_the_number_of_threads_changes_nothing() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let grid = "matrix: { network.latency: [1min, 10min], config.ties: [first_seen, random] }\n";
-    place.write("forks.yaml", &format!("{FORKS}{grid}"));
+    sandbox.write("forks.yaml", &format!("{FORKS}{grid}"));
     let run = |jobs: &str, out: &str| {
         let arguments = ["run", "forks.yaml", "--seeds=16", "--jobs", jobs, "--out", out];
-        place.sim(&arguments).ends_with(0).out
+        sandbox.sim(&arguments).assert_code(0).out
     };
-    let said = run("1", "one");
-    assert!(said.contains("network.latency  config.ties  stale_blocks  95% CI"), "{said}");
+    let output = run("1", "one");
+    assert!(output.contains("network.latency  config.ties  stale_blocks  95% CI"), "{output}");
     run("3", "three");
-    let files = ["one", "three"].map(|out| files(&place.at(out)));
+    let files = ["one", "three"].map(|out| files(&sandbox.at(out)));
     assert_eq!(files[0], files[1]);
     let drawn = files[0].iter().filter(|(name, _)| name.extension().is_some_and(|it| it == "svg"));
     let names: Vec<_> = drawn.clone().map(|(name, _)| name.display().to_string()).collect();
     assert!(names.iter().any(|name| name.ends_with("stale_blocks.svg")), "{names:?}");
     assert!(names.iter().any(|name| name.ends_with("block_interval_within.svg")), "{names:?}");
     assert!(drawn.into_iter().all(|(_, text)| text.contains("config.ties")));
-    let table = place.read("one/forks/matrix.csv");
+    let table = sandbox.read("one/forks/matrix.csv");
     assert!(table.starts_with("network.latency,config.ties,seeds,stale_blocks,"), "{table}");
     assert_eq!(table.lines().count(), 5);
 }

@@ -4,20 +4,20 @@
 use std::fs;
 use std::path::Path;
 
-use super::place::{Place, Said};
+use super::sandbox::{CommandOutput, Sandbox};
 
 /// Replays a saved failure as if it had this schema.
-fn replay(name: &str, schema: u32) -> Said {
+fn replay(name: &str, schema: u32) -> CommandOutput {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/schema_3").join(name);
     let saved = fs::read_to_string(file).expect("the saved failure exists");
-    let place = Place::new();
-    place.write(name, &saved.replace("\"schema\": 3", &format!("\"schema\": {schema}")));
-    place.sim(&["replay", name])
+    let sandbox = Sandbox::new();
+    sandbox.write(name, &saved.replace("\"schema\": 3", &format!("\"schema\": {schema}")));
+    sandbox.sim(&["replay", name])
 }
 
 #[test]
 fn echo_still_sends_numbers() {
-    let old = replay("echoes_the_last.json", 3).ends_with(1).words();
+    let old = replay("echoes_the_last.json", 3).assert_code(1).words();
     assert!(old.contains("in reply to 1000001"), "{old}");
     let new = replay("echoes_the_last.json", 4).words();
     assert!(new.contains("in reply to \"Please echo 1000001\""), "{new}");
@@ -25,8 +25,8 @@ fn echo_still_sends_numbers() {
 
 #[test]
 fn a_read_of_a_missing_key_is_still_refused() {
-    let old = replay("reads_its_own_copy.json", 3).ends_with(1).words();
+    let old = replay("reads_its_own_copy.json", 3).assert_code(1).words();
     assert!(old.contains("VIOLATED: linearizable"), "{old}");
-    let new = replay("reads_its_own_copy.json", 4).ends_with(3).words();
+    let new = replay("reads_its_own_copy.json", 4).assert_code(3).words();
     assert!(new.contains("NOT THE SAME RUN"), "{new}");
 }

@@ -1,8 +1,8 @@
 //! The output uses the scenario's names of nodes, whatever they look like.
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
-/// Protocols print nodes as `n0`, `n1`, …: here each of these names belongs to another node.
+/// Protocols print node IDs as `n0`, `n1` and so on. Here the scenario uses the same names, shifted by one.
 const AS_JEPSEN: &str = "\
 protocol: raft
 nodes: [n1, n2, n3, n4]
@@ -14,21 +14,21 @@ expect: { always: [one_leader_per_term] }
 ";
 
 #[test]
-fn names_that_look_like_identities_are_those_of_the_scenario() {
-    let place = Place::new();
+fn names_that_look_like_node_ids_are_preserved() {
+    let sandbox = Sandbox::new();
     let letters =
         AS_JEPSEN.replace("n1", "A").replace("n2", "B").replace("n3", "C").replace("n4", "D");
-    place.write("numbers.yaml", AS_JEPSEN);
-    place.write("letters.yaml", &letters);
+    sandbox.write("numbers.yaml", AS_JEPSEN);
+    sandbox.write("letters.yaml", &letters);
     for view in [&["--all"][..], &["--export", "events"], &["--node", "n2"]] {
         let replay = |file, letters: bool| {
             let view = view.iter().map(|word| if letters && *word == "n2" { "B" } else { word });
             let arguments: Vec<&str> =
                 ["replay", file, "--seed", "0"].into_iter().chain(view).collect();
-            place.sim(&arguments).ends_with(1).out
+            sandbox.sim(&arguments).assert_code(1).out
         };
         let (numbers, letters) = (replay("numbers.yaml", false), replay("letters.yaml", true));
-        // Columns are as wide as the names.
+        // Compare words only, because column widths depend on the names.
         let words = |text: &str| -> Vec<String> {
             let renamed = [("A", "n1"), ("B", "n2"), ("C", "n3"), ("D", "n4")];
             let is_part = |letter: char| !letter.is_alphanumeric();
@@ -41,11 +41,7 @@ fn names_that_look_like_identities_are_those_of_the_scenario() {
         let (numbers, letters) = (words(&numbers), words(&letters));
         let other =
             numbers.iter().zip(&letters).position(|(one, other)| one != other && one != "numbers");
-        assert_eq!(
-            other.map(|place| (&numbers[place..place + 8], &letters[place..place + 8])),
-            None,
-            "{view:?}"
-        );
+        assert_eq!(other.map(|at| (&numbers[at..at + 8], &letters[at..at + 8])), None, "{view:?}");
         assert!(numbers.len() > 100 && numbers.len() == letters.len(), "{view:?}");
     }
 }

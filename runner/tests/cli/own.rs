@@ -1,5 +1,5 @@
-//! Protocols of your own, with their scenarios and their flaws: `examples/lock.rs`, as the README describes it, and the
-//! payments that `sim new` writes.
+//! Tests user-defined protocols: `examples/lock.rs`, which the README describes, and the crates that `sim new`
+//! generates.
 
 use std::fs;
 use std::panic::catch_unwind;
@@ -8,50 +8,53 @@ use std::process::Command;
 
 use sim_runner::{Catalogue, assert_passes};
 
-use super::place::{Place, Said, example};
+use super::sandbox::{CommandOutput, Sandbox, example};
 
 const SCENARIO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/lock.yaml");
 const FLAWED: &str = "--set=config.flaw=lease";
 
 #[test]
 fn the_lock_is_held_by_one_at_a_time_and_with_the_flaw_by_two() {
-    let place = Place::new();
-    let run = |more: &[&str]| place.lock(&[&["run", SCENARIO, "--seeds=200"], more].concat());
-    let correct = run(&[]).ends_with(0).out;
+    let sandbox = Sandbox::new();
+    let run = |more: &[&str]| sandbox.lock(&[&["run", SCENARIO, "--seeds=200"], more].concat());
+    let correct = run(&[]).assert_code(0).out;
     assert!(correct.contains("one_holder  held in 200 runs"), "{correct}");
-    let flawed = run(&[FLAWED]).ends_with(1).out;
+    let flawed = run(&[FLAWED]).assert_code(1).out;
     assert!(flawed.contains("one_holder  VIOLATED in "), "{flawed}");
-    let told = place.lock(&["replay", SCENARIO, FLAWED, "--seed=0"]).ends_with(1).out;
+    let told = sandbox.lock(&["replay", SCENARIO, FLAWED, "--seed=0"]).assert_code(1).out;
     assert!(told.contains(" both hold the lock"), "{told}");
 }
 
-/// The programs of the two crates are examples here, and so are built already.
+/// The generated crates have the same code as two of our examples, so this runs those instead of building the crates.
 #[test]
 fn a_new_crate_is_swept_and_its_flaws_are_found() {
     for (style, program, flaw) in [
         (&[][..], "payments", "credits_copies"),
         (&["--async"], "async_payments", "await_after_check"),
     ] {
-        let place = Place::new();
-        let said = place.sim(&[&["new", "ledger"], style].concat()).ends_with(0);
-        assert!(said.out.contains("\n  cd ledger\n"), "{}", said.out);
+        let sandbox = Sandbox::new();
+        let output = sandbox.sim(&[&["new", "ledger"], style].concat()).assert_code(0);
+        assert!(output.out.contains("\n  cd ledger\n"), "{}", output.out);
         let sim = |arguments: &[&str]| {
-            Said::by(place.command(&example(program), arguments).current_dir(place.at("ledger")))
+            CommandOutput::run(
+                sandbox.command(&example(program), arguments).current_dir(sandbox.at("ledger")),
+            )
         };
         for scenario in ["lossy", "swarm"] {
-            let said = sim(&["run", scenario, "--seeds=30", "--verify-determinism"]).ends_with(0);
-            assert!(!said.err.contains("warning"), "{}", said.err);
+            let output =
+                sim(&["run", scenario, "--seeds=30", "--verify-determinism"]).assert_code(0);
+            assert!(!output.err.contains("warning"), "{}", output.err);
         }
         for (flaw, property) in [(flaw, "credited_once"), ("early_ack", "all_credited")] {
             let set = format!("--set=config.flaw={flaw}");
-            let flawed = sim(&["run", "lossy", "--seeds=30", &set]).ends_with(1);
+            let flawed = sim(&["run", "lossy", "--seeds=30", &set]).assert_code(1);
             assert!(flawed.words().contains(&format!("FAILED: {property}")), "{}", flawed.out);
         }
-        let said = sim(&["zoo", "--fast", "--searches=2"]).ends_with(0);
+        let output = sim(&["zoo", "--fast", "--searches=2"]).assert_code(0);
         assert!(
-            said.last_line().starts_with("PASSED: every search found its flaw (2 flaws)"),
+            output.last_line().starts_with("PASSED: every search found its flaw (2 flaws)"),
             "{}",
-            said.out
+            output.out
         );
     }
 }
@@ -59,62 +62,71 @@ fn a_new_crate_is_swept_and_its_flaws_are_found() {
 #[test]
 #[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn a_new_crate_builds_and_passes_its_tests() {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("a folder above");
+    let workspace =
+        Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is inside the workspace");
     for style in [&[][..], &["--async"]] {
-        let place = Place::new();
+        let sandbox = Sandbox::new();
         let checkout = workspace.display().to_string();
-        place.sim(&[&["new", "ledger", "--path", &checkout], style].concat()).ends_with(0);
-        fs::copy(workspace.join("Cargo.lock"), place.at("ledger/Cargo.lock")).expect("versions");
+        sandbox.sim(&[&["new", "ledger", "--path", &checkout], style].concat()).assert_code(0);
+        fs::copy(workspace.join("Cargo.lock"), sandbox.at("ledger/Cargo.lock"))
+            .expect("the lock file can be copied");
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["test", "--target-dir"]);
-        cargo.arg(workspace.join("target/starters")).current_dir(place.at("ledger"));
-        let said = Said::by(&mut cargo).ends_with(0);
-        assert!(said.out.contains("3 passed"), "{said:#?}");
+        cargo.arg(workspace.join("target/starters")).current_dir(sandbox.at("ledger"));
+        let output = CommandOutput::run(&mut cargo).assert_code(0);
+        assert!(output.out.contains("3 passed"), "{output:#?}");
     }
 }
 
 #[test]
 fn a_new_crate_depends_on_the_source_of_this_build_unless_another_is_named() {
-    let place = Place::new();
-    place.sim(&["new", "here", "--workload", "set"]).ends_with(0);
-    let manifest = place.read("here/Cargo.toml");
+    let sandbox = Sandbox::new();
+    sandbox.sim(&["new", "here", "--workload", "set"]).assert_code(0);
+    let manifest = sandbox.read("here/Cargo.toml");
     assert!(manifest.contains("/protocols/workloads\" }") && !manifest.contains("git ="));
-    assert!(place.read("here/src/main.rs").contains("workload = set, guarantees = [fresh_reads]"));
-    place.sim(&["new", "there", "--git", "https://example.com/sim", "--rev", "1a"]).ends_with(0);
+    assert!(
+        sandbox.read("here/src/main.rs").contains("workload = set, guarantees = [fresh_reads]")
+    );
+    sandbox
+        .sim(&["new", "there", "--git", "https://example.com/sim", "--rev", "1a"])
+        .assert_code(0);
     let source = "git = \"https://example.com/sim\", rev = \"1a\"";
-    assert_eq!(place.read("there/Cargo.toml").matches(source).count(), 3);
+    assert_eq!(sandbox.read("there/Cargo.toml").matches(source).count(), 3);
 }
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn the_crate_of_every_workload_builds_and_passes_its_test() {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("a folder above");
-    let place = Place::new();
+    let workspace =
+        Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is inside the workspace");
+    let sandbox = Sandbox::new();
     for workload in ["register", "kv", "counter", "set", "log", "transactions"] {
-        place.sim(&["new", workload, "--workload", workload]).ends_with(0);
-        let folder = place.at(workload);
-        fs::copy(workspace.join("Cargo.lock"), folder.join("Cargo.lock")).expect("versions");
+        sandbox.sim(&["new", workload, "--workload", workload]).assert_code(0);
+        let folder = sandbox.at(workload);
+        fs::copy(workspace.join("Cargo.lock"), folder.join("Cargo.lock"))
+            .expect("the lock file can be copied");
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["test", "--target-dir"]).arg(workspace.join("target/starters"));
-        let said = Said::by(cargo.current_dir(folder)).ends_with(0);
-        assert!(said.out.contains("1 passed") && !said.err.contains("warning"), "{said:#?}");
+        let output = CommandOutput::run(cargo.current_dir(folder)).assert_code(0);
+        assert!(output.out.contains("1 passed") && !output.err.contains("warning"), "{output:#?}");
     }
 }
 
-/// A service without the simulator in mind.
-fn service(place: &Place) {
-    place.write("shop/Cargo.toml", "[package]\nname = \"web-shop\"\nedition = \"2021\"\n");
-    place.write("shop/src/main.rs", "fn main() {}\n");
+/// Writes a minimal service crate that does not depend on the simulator.
+fn service(sandbox: &Sandbox) {
+    sandbox.write("shop/Cargo.toml", "[package]\nname = \"web-shop\"\nedition = \"2021\"\n");
+    sandbox.write("shop/src/main.rs", "fn main() {}\n");
 }
 
 #[test]
 fn a_simulation_is_written_beside_a_service() {
-    let place = Place::new();
-    service(&place);
-    let said = place.sim(&["new", "shop", "--tokio"]).ends_with(0);
-    assert!(said.out.contains("which simulates a placeholder for web-shop"), "{}", said.out);
-    assert!(said.out.contains("Your service needs a library target"), "{}", said.out);
-    let manifest = fs::read_to_string(place.at("shop/simulation/Cargo.toml")).expect("it is there");
+    let sandbox = Sandbox::new();
+    service(&sandbox);
+    let output = sandbox.sim(&["new", "shop", "--tokio"]).assert_code(0);
+    assert!(output.out.contains("which simulates a placeholder for web-shop"), "{}", output.out);
+    assert!(output.out.contains("Your service needs a library target"), "{}", output.out);
+    let manifest =
+        fs::read_to_string(sandbox.at("shop/simulation/Cargo.toml")).expect("the file exists");
     assert!(manifest.contains("web-shop = { path = \"..\" }"), "{manifest}");
     for (arguments, why) in [
         (&["new", "shop", "--tokio"][..], "simulation is not empty"),
@@ -124,30 +136,32 @@ fn a_simulation_is_written_beside_a_service() {
         ),
         (&["new", "shop", "--tokio", "--async"], "cannot be used with"),
     ] {
-        let said = place.sim(arguments).ends_with(2);
-        assert!(said.err.contains(why), "{}", said.err);
+        let output = sandbox.sim(arguments).assert_code(2);
+        assert!(output.err.contains(why), "{}", output.err);
     }
 }
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn the_simulation_of_a_service_builds_and_passes_its_tests() {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("a folder above");
-    let place = Place::new();
-    service(&place);
+    let workspace =
+        Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is inside the workspace");
+    let sandbox = Sandbox::new();
+    service(&sandbox);
     let checkout = workspace.display().to_string();
-    place.sim(&["new", "shop", "--tokio", "--path", &checkout]).ends_with(0);
+    sandbox.sim(&["new", "shop", "--tokio", "--path", &checkout]).assert_code(0);
     let lock = workspace.join("runner/tokio/Cargo.lock");
-    fs::copy(lock, place.at("shop/simulation/Cargo.lock")).expect("versions");
+    fs::copy(lock, sandbox.at("shop/simulation/Cargo.lock")).expect("the lock file can be copied");
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["test", "--target-dir"]).arg(workspace.join("target/starters"));
-    let said = Said::by(cargo.current_dir(place.at("shop/simulation"))).ends_with(0);
-    assert!(said.out.contains("3 passed"), "{said:#?}");
+    let output =
+        CommandOutput::run(cargo.current_dir(sandbox.at("shop/simulation"))).assert_code(0);
+    assert!(output.out.contains("3 passed"), "{output:#?}");
 }
 
 #[test]
-fn a_crate_is_written_only_to_an_empty_folder_whose_name_it_can_have() {
-    let place = Place::new();
+fn a_new_crate_needs_an_empty_folder_and_a_valid_name() {
+    let sandbox = Sandbox::new();
     for (arguments, why) in [
         (&["new", "scenarios"][..], "scenarios is not empty"),
         (&["new", "7th"], "the folder name `7th` is not a valid crate name"),
@@ -156,14 +170,14 @@ fn a_crate_is_written_only_to_an_empty_folder_whose_name_it_can_have() {
         (&["new", "mine", "--git", "sim"], "cannot use `sim` as a git URL"),
         (&["new", "mine", "--workload", "stack"], "register, kv, counter, set, log"),
     ] {
-        let said = place.sim(arguments).ends_with(2);
-        assert!(said.err.contains(why), "{}", said.err);
+        let output = sandbox.sim(arguments).assert_code(2);
+        assert!(output.err.contains(why), "{}", output.err);
     }
-    assert!(!place.at("mine").exists());
+    assert!(!sandbox.at("mine").exists());
 }
 
 #[test]
-fn a_test_sweeps_a_scenario_in_one_call_and_fails_with_the_story() {
+fn assert_passes_panics_with_the_trace() {
     let sweep = |set: &[&str]| {
         assert_passes(&Catalogue::standard(), "../scenarios/raft/lost_vote.yaml", set);
     };
@@ -176,8 +190,8 @@ fn a_test_sweeps_a_scenario_in_one_call_and_fails_with_the_story() {
 }
 
 #[test]
-fn a_model_of_your_own_judges_histories_that_call_its_functions() {
-    let place = Place::new();
+fn a_custom_model_checks_histories_that_call_its_functions() {
+    let sandbox = Sandbox::new();
     for (read, code) in [(3, 0), (2, 1)] {
         let history = format!(
             "{{:process 0, :type :invoke, :f :add, :value [:x 3]}}
@@ -186,14 +200,14 @@ fn a_model_of_your_own_judges_histories_that_call_its_functions() {
 {{:process 1, :type :ok, :f :read, :value [:x {read}]}}
 "
         );
-        place.write("history.edn", &history);
+        sandbox.write("history.edn", &history);
         for arguments in
             [&["check", "history.edn"][..], &["check", "history.edn", "--model=counter"]]
         {
-            let said = place.counter(arguments).ends_with(code);
-            assert!(said.out.contains("history.edn: counter, 2 operations"), "{}", said.out);
+            let output = sandbox.counter(arguments).assert_code(code);
+            assert!(output.out.contains("history.edn: counter, 2 operations"), "{}", output.out);
         }
     }
-    let unknown = place.sim(&["check", "history.edn", "--model=stack"]).ends_with(2).err;
+    let unknown = sandbox.sim(&["check", "history.edn", "--model=stack"]).assert_code(2).err;
     assert!(unknown.contains("unknown model `stack`"), "{unknown}");
 }

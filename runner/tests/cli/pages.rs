@@ -1,20 +1,20 @@
-//! `sim replay --html`: writes the page of one run. `tests/browser` checks it in a browser.
+//! Tests the HTML timeline that `sim replay --html` writes. `tests/browser` checks it in a browser.
 
 use std::fs;
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
 const FLAW: [&str; 2] = ["--set", "config.flaw=keeps_a_copy"];
 
 #[test]
 fn a_page_holds_everything_and_is_the_same_every_time() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let page = |file: &str| {
         let arguments =
             [&["replay", "scenarios/ring.yaml", "--seed", "0", "--html", file], &FLAW[..]];
-        let said = place.ring(&arguments.concat()).ends_with(1);
-        assert!(said.out.starts_with(&format!("{file}: ")), "{}", said.out);
-        place.read(file)
+        let output = sandbox.ring(&arguments.concat()).assert_code(1);
+        assert!(output.out.starts_with(&format!("{file}: ")), "{}", output.out);
+        sandbox.read(file)
     };
     let one = page("one.html");
     assert_eq!(one, page("other.html"));
@@ -27,69 +27,74 @@ fn a_page_holds_everything_and_is_the_same_every_time() {
 }
 
 #[test]
-fn texts_of_a_run_stay_text() {
-    let place = Place::new();
-    let ring = place.read("scenarios/ring.yaml");
+fn markup_in_a_run_is_escaped() {
+    let sandbox = Sandbox::new();
+    let ring = sandbox.read("scenarios/ring.yaml");
     let attack = "about: '</script><script>alert(1)</script><!-- script -->'";
     let ring = ring.lines().skip(1).fold(attack.to_owned(), |text, line| text + "\n" + line);
-    place.write("scenarios/ring.yaml", &ring);
-    place
+    sandbox.write("scenarios/ring.yaml", &ring);
+    sandbox
         .ring(&["replay", "scenarios/ring.yaml", "--seed", "0", "--html", "page.html"])
-        .ends_with(0);
-    let page = place.read("page.html");
+        .assert_code(0);
+    let page = sandbox.read("page.html");
     assert!(!page.contains("</script><script>"));
     assert!(page.contains("\\u003c/script>\\u003cscript>alert(1)"));
     assert_eq!(page.matches("<script").count(), 2);
 }
 
 #[test]
-fn a_kept_failure_has_a_page_too() {
-    let place = Place::new();
+fn a_saved_failure_has_a_page_too() {
+    let sandbox = Sandbox::new();
     let run = [&["run", "scenarios/ring.yaml", "--seeds", "0..3"], &FLAW[..]].concat();
-    place.ring(&run).ends_with(1);
+    sandbox.ring(&run).assert_code(1);
     let kept = "results/ring/failures/one_holder-0.json";
-    let said = place.ring(&["replay", kept, "--html", "page.html"]).ends_with(1);
-    assert!(said.out.starts_with("page.html: "), "{}", said.out);
-    assert!(place.read("page.html").contains("\"verdict\":\"violated\""));
+    let output = sandbox.ring(&["replay", kept, "--html", "page.html"]).assert_code(1);
+    assert!(output.out.starts_with("page.html: "), "{}", output.out);
+    assert!(sandbox.read("page.html").contains("\"verdict\":\"violated\""));
 }
 
 #[test]
 fn a_page_that_cannot_be_written_is_an_error() {
-    let place = Place::new();
-    let page = |file| place.ring(&["replay", "scenarios/ring.yaml", "--seed", "0", "--html", file]);
-    let said = page("scenarios/ring.yaml/page.html").ends_with(2);
-    assert!(said.err.contains("scenarios/ring.yaml is not a folder"), "{}", said.err);
-    let _ = page("new/page.html").ends_with(0);
+    let sandbox = Sandbox::new();
+    let page =
+        |file| sandbox.ring(&["replay", "scenarios/ring.yaml", "--seed", "0", "--html", file]);
+    let output = page("scenarios/ring.yaml/page.html").assert_code(2);
+    assert!(output.err.contains("scenarios/ring.yaml is not a folder"), "{}", output.err);
+    let _ = page("new/page.html").assert_code(0);
 }
 
-/// A limit on the size of files acts like a full disk.
+/// A file size limit simulates a full disk.
 #[test]
 #[cfg(unix)]
-fn a_page_that_finds_no_room_leaves_the_one_that_was_there() {
-    let place = Place::new();
-    place.write("page.html", "the old page");
+fn a_full_disk_leaves_the_previous_file_intact() {
+    let sandbox = Sandbox::new();
+    sandbox.write("page.html", "the old page");
     let page = "\"$SIM\" replay scenarios/small/agree.yaml --seed 0 --html page.html";
-    let said = place.shell(&format!("ulimit -f 1; exec {page}")).ends_with(2);
-    assert!(said.err.contains("cannot write page.html"), "{}", said.err);
-    assert_eq!(place.read("page.html"), "the old page");
-    assert_eq!(fs::read_dir(place.folder.path()).expect("a folder").count(), 2, "nothing is left");
+    let output = sandbox.shell(&format!("ulimit -f 1; exec {page}")).assert_code(2);
+    assert!(output.err.contains("cannot write page.html"), "{}", output.err);
+    assert_eq!(sandbox.read("page.html"), "the old page");
+    assert_eq!(
+        fs::read_dir(sandbox.folder.path()).expect("the folder is accessible").count(),
+        2,
+        "nothing is left"
+    );
 }
 
 #[test]
 fn a_part_of_a_run_has_a_page_of_its_own() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let page = |file, part: &[&str]| {
         let whole = ["replay", "scenarios/small/agree.yaml", "--seed", "0", "--html", file];
-        place.sim(&[&whole[..], part].concat()).ends_with(0).out
+        sandbox.sim(&[&whole[..], part].concat()).assert_code(0).out
     };
-    let events = |said: String| {
-        let count = said.split(' ').nth(1).expect("a number").replace(',', "");
-        count.parse::<u64>().expect("a number")
+    let events = |output: String| {
+        let count = output.split(' ').nth(1).expect("the value is a number").replace(',', "");
+        count.parse::<u64>().expect("the value is a number")
     };
     let whole = events(page("whole.html", &[]));
     let part = events(page("part.html", &["--from", "3s", "--until", "4s"]));
     assert!(part * 3 < whole && part > 10, "{part} of {whole} events");
-    let text = place.read("part.html");
+    let text = sandbox.read("part.html");
     assert!(text.contains("\"began\":3000000000,\"ended\":4000000000"));
     assert!(text.contains("crash A"), "the fault at 1s is there too");
 }

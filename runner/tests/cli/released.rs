@@ -8,7 +8,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::place::{SIM, Said};
+use super::sandbox::{CommandOutput, SIM};
 
 fn workspace() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is in the workspace")
@@ -25,10 +25,11 @@ fn assert_replays(program: &Path, failure: &str) {
     let saved: Value = serde_json::from_str(&saved).expect("a saved failure is JSON");
     let mut replay = Command::new(program);
     replay.args(["replay", failure, "--color=never"]).current_dir(folder);
-    let output = Said::by(&mut replay).ends_with(1).words();
+    let output = CommandOutput::run(&mut replay).assert_code(1).words();
     let property = saved["property"].as_str().expect("a saved failure names its property");
     assert!(output.contains(&format!("VIOLATED: {property}")), "{failure}: {output}");
-    // A check of the finished run names no event. Exit code 1 shows that all events were the saved ones.
+    // A violation detected at the end of the run names no event. Exit code 1 still shows that all events matched the
+    // saved ones.
     let violation = &saved["violation"];
     let at_end = violation["node"].is_null() && output.contains("Detected at the end of the run.");
     assert!(at_end || output.contains(&format!("event {}", violation["event"])), "{output}");
@@ -54,8 +55,8 @@ fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
     let target = workspace().join("target/starters");
     let cargo = |command: &str| {
         let mut cargo = Command::new(env!("CARGO"));
-        Said::by(cargo.args([command, "--target-dir"]).arg(&target).current_dir(&folder))
-            .ends_with(0)
+        CommandOutput::run(cargo.args([command, "--target-dir"]).arg(&target).current_dir(&folder))
+            .assert_code(0)
     };
     let tested = cargo("test");
     assert!(tested.out.contains("3 passed"), "{}", tested.out);
@@ -66,7 +67,7 @@ fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
     let results = tempfile::tempdir().expect("a temporary folder");
     let mut sweep = Command::new(&program);
     sweep.args(["run", scenario, "--seeds=30", "--out"]).arg(results.path()).current_dir(folder);
-    let swept = Said::by(&mut sweep).ends_with(0);
+    let swept = CommandOutput::run(&mut sweep).assert_code(0);
     assert!(swept.last_line().starts_with("PASSED"), "{}", swept.out);
     program
 }

@@ -1,34 +1,34 @@
-//! What `sim replay --export` writes, `sim check` reads back with the verdict of the run. Otherwise the export is refused,
-//! or it says that `sim check` gives no verdict.
+//! `sim check` must give an exported history the same verdict as the original run. If it cannot, the export must either
+//! be refused or carry a warning.
 
 use serde_json::Value;
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
-/// What becomes of an export.
+/// The expected result of exporting a run and checking the export.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Fate {
-    /// `sim check` gives it the verdict of the run.
+enum ExportResult {
+    /// `sim check` reaches the same verdict as the run.
     Same,
-    /// It is written with a note, and `sim check` gives no verdict.
+    /// The export is written with a warning, and `sim check` gives no verdict.
     Unchecked,
-    /// It is not written.
+    /// The export is refused.
     Refused,
 }
 
-use Fate::{Refused, Same, Unchecked};
+use ExportResult::{Refused, Same, Unchecked};
 
 const FORMATS: [&str; 3] = ["jepsen", "history", "elle"];
 
-/// A shipped scenario, and the fate of each format.
-type Case = (&'static str, [Fate; 3]);
+/// A built-in scenario, and the expected result for each of the `FORMATS`.
+type ExportCase = (&'static str, [ExportResult; 3]);
 
-const ALL: [Fate; 3] = [Same; 3];
-const NOT_ELLE: [Fate; 3] = [Same, Same, Refused];
-const ONLY_DATA: [Fate; 3] = [Refused, Unchecked, Refused];
+const ALL: [ExportResult; 3] = [Same; 3];
+const NOT_ELLE: [ExportResult; 3] = [Same, Same, Refused];
+const ONLY_DATA: [ExportResult; 3] = [Refused, Unchecked, Refused];
 
 /// Runs that pass: at least one for each protocol and each Maelstrom workload.
-const CORRECT: &[Case] = &[
+const CORRECT: &[ExportCase] = &[
     ("ben_or/deaf_node", ONLY_DATA),
     ("bracha/late", ONLY_DATA),
     ("byzantine_generals/costs", ONLY_DATA),
@@ -82,7 +82,7 @@ const CORRECT: &[Case] = &[
 ];
 
 /// Runs that violate a property of their history.
-const FLAWED: &[Case] = &[
+const FLAWED: &[ExportCase] = &[
     ("cache/flaws/forgets_to_invalidate", ALL),
     ("lock_manager/flaws/no_fencing", ALL),
     ("maelstrom/flaws/counts_again", NOT_ELLE),
@@ -108,42 +108,42 @@ fn unwrapped(text: &str) -> String {
 }
 
 /// Exports seed 0 of a scenario in every format, and checks each file that is written.
-fn round_trip((scenario, fates): Case, verdict: &str) {
-    let place = Place::new();
+fn round_trip((scenario, results): ExportCase, verdict: &str) {
+    let sandbox = Sandbox::new();
     let path = format!("{}/../scenarios/{scenario}.yaml", env!("CARGO_MANIFEST_DIR"));
     let export = |formats: &[&str]| {
         let exports: Vec<String> = formats.iter().map(|it| format!("--export={it}={it}")).collect();
         let mut arguments = vec!["replay", &path, "--seed", "0"];
         arguments.extend(exports.iter().map(String::as_str));
-        place.sim(&arguments)
+        sandbox.sim(&arguments)
     };
     let mut written = Vec::new();
-    for (format, fate) in FORMATS.into_iter().zip(fates) {
-        if fate != Refused {
-            written.push((format, fate));
+    for (format, expected) in FORMATS.into_iter().zip(results) {
+        if expected != Refused {
+            written.push((format, expected));
             continue;
         }
-        let error = export(&[format]).ends_with(2).err;
+        let error = export(&[format]).assert_code(2).err;
         assert!(error.lines().all(|line| line.chars().count() <= 80), "{error}");
         let error = unwrapped(&error);
         let has_reason = error.contains(&format!("cannot export this run as {format}: "));
         assert!(has_reason && error.contains("se --export "), "{scenario}: {error}");
-        assert!(!place.at(format).exists(), "{scenario} as {format}");
+        assert!(!sandbox.at(format).exists(), "{scenario} as {format}");
     }
     let formats: Vec<&str> = written.iter().map(|(format, _)| *format).collect();
-    // A flaw's scenario expects its violation, so it too ends with 0.
-    let replayed = export(&formats).ends_with(0);
+    // A flaw's scenario expects its violation, so it also exits with 0.
+    let replayed = export(&formats).assert_code(0);
     assert_eq!(replayed.out.contains("VIOLATED"), verdict == "violated", "{replayed:#?}");
     let notes = unwrapped(&replayed.err);
-    let checked = place.sim(&[&["check", "--json"][..], &formats].concat()).out;
+    let checked = sandbox.sim(&[&["check", "--json"][..], &formats].concat()).out;
     assert_eq!(checked.lines().count(), written.len(), "{scenario}: {checked}");
-    for ((format, fate), line) in written.into_iter().zip(checked.lines()) {
-        let found: Value = serde_json::from_str(line).expect("an object");
+    for ((format, expected), line) in written.into_iter().zip(checked.lines()) {
+        let found: Value = serde_json::from_str(line).expect("the output is valid JSON");
         let is_noted = ["cannot check", "may reach no verdict on"]
             .iter()
             .any(|note| notes.contains(&format!("`sim check` {note} the {format} export")));
-        assert_eq!(is_noted, fate == Unchecked, "{scenario} as {format}: {notes}");
-        let allowed = if fate == Same { &[verdict][..] } else { &["refused", "unknown"] };
+        assert_eq!(is_noted, expected == Unchecked, "{scenario} as {format}: {notes}");
+        let allowed = if expected == Same { &[verdict][..] } else { &["refused", "unknown"] };
         assert!(allowed.iter().any(|it| found["verdict"] == *it), "{scenario}: {line}");
     }
 }
@@ -165,20 +165,21 @@ fn the_export_of_a_flawed_run_fails_or_gets_no_verdict() {
 }
 
 /// Writes a scenario with this script, and returns its export with the notes.
-fn scripted(place: &Place, header: &str, script: &[&str], format: &str) -> (String, String) {
+fn scripted(sandbox: &Sandbox, header: &str, script: &[&str], format: &str) -> (String, String) {
     let line =
         |(second, step): (u32, &&str)| format!("  - {{ at: {second}s, through: A, do: {step} }}\n");
     let script: String = (1..).zip(script).map(line).collect();
     let rest = "network: { latency: 1ms }\nrun: { for: 6s, seeds: 0..1 }";
-    place.write("run.yaml", &format!("{header}\n{rest}\nscript:\n{script}"));
-    let said = place.sim(&["replay", "run.yaml", "--seed", "0", "--export", format]).ends_with(0);
-    place.write("export", &said.out);
-    (said.out, unwrapped(&said.err))
+    sandbox.write("run.yaml", &format!("{header}\n{rest}\nscript:\n{script}"));
+    let output =
+        sandbox.sim(&["replay", "run.yaml", "--seed", "0", "--export", format]).assert_code(0);
+    sandbox.write("export", &output.out);
+    (output.out, unwrapped(&output.err))
 }
 
 #[test]
 fn maelstrom_workloads_have_maelstroms_form() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     for (workload, script, expected) in [
         ("lin-kv", &["write 0 7", "read 0"][..], ":type :ok, :f :read, :value [0 7]}"),
         ("lin-kv", &["write 0 7", "cas 0 7 8"], ":type :ok, :f :cas, :value [0 [7 8]]}"),
@@ -190,67 +191,71 @@ fn maelstrom_workloads_have_maelstroms_form() {
             "protocol: maelstrom\nnodes: [A]\nconfig: {{ workload: {workload} }}\n\
              expect: {{ always: [well_formed] }}"
         );
-        let (text, notes) = scripted(&place, &header, script, "jepsen");
+        let (text, notes) = scripted(&sandbox, &header, script, "jepsen");
         assert!(text.contains(expected) && notes.is_empty(), "{text}{notes}");
-        place.sim(&["check", "export"]).ends_with(0);
+        sandbox.sim(&["check", "export"]).assert_code(0);
     }
 }
 
 #[test]
 fn an_operation_that_is_not_a_read_or_a_write_is_left_out_with_a_note() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let header = "protocol: raft\nnodes: [A, B, C]\nexpect: { always: all }";
     for format in FORMATS {
-        let (text, notes) = scripted(&place, header, &["put x 1", "transfer B", "get x"], format);
+        let (text, notes) = scripted(&sandbox, header, &["put x 1", "transfer B", "get x"], format);
         assert!(notes.contains("1 operation") && notes.ends_with("`transfer B` (c1#2)"), "{notes}");
-        let checked = place.sim(&["check", "export"]).ends_with(0).words();
+        let checked = sandbox.sim(&["check", "export"]).assert_code(0).words();
         let is_kept = format == "history";
         assert_eq!(text.contains("transfer"), is_kept, "{text}");
         assert_eq!(checked.contains("marked `sim_skip` (1 in total)"), is_kept, "{checked}");
     }
-    // Without the mark, a missing reading is a mistake in the file.
-    let (text, _) = scripted(&place, header, &["put x 1", "transfer B"], "history");
-    place.write("export", &text.replace(r#","sim_skip":true"#, ""));
-    assert!(place.sim(&["check", "export"]).ends_with(2).err.contains("has no `reading`"));
+    // Without `sim_skip`, a missing `reading` field is an error.
+    let (text, _) = scripted(&sandbox, header, &["put x 1", "transfer B"], "history");
+    sandbox.write("export", &text.replace(r#","sim_skip":true"#, ""));
+    assert!(sandbox.sim(&["check", "export"]).assert_code(2).err.contains("has no `reading`"));
 }
 
 #[test]
 fn options_and_own_models_override_the_check_that_a_file_asks_for() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let export = |scenario: &str| {
-        place.sim(&["replay", scenario, "--seed", "0", "--export", "jepsen=export"]).ends_with(0)
+        sandbox
+            .sim(&["replay", scenario, "--seed", "0", "--export", "jepsen=export"])
+            .assert_code(0)
     };
     let strict = ["check", "export", "--consistency", "linearizable"];
     export("causal_memory/deaf_replica");
-    let said = place.sim(&["check", "export"]).ends_with(0).words();
-    assert!(said.contains("Assumption: the right check is causal"), "{said}");
-    place.sim(&strict).ends_with(1);
+    let output = sandbox.sim(&["check", "export"]).assert_code(0).words();
+    assert!(output.contains("Assumption: the right check is causal"), "{output}");
+    sandbox.sim(&strict).assert_code(1);
     export("quorum_store/weak");
-    let error = unwrapped(&place.sim(&["check", "export"]).ends_with(2).err);
+    let error = unwrapped(&sandbox.sim(&["check", "export"]).assert_code(2).err);
     assert!(error.contains("choose a check with --consistency or --model"), "{error}");
-    place.sim(&strict).ends_with(1);
+    sandbox.sim(&strict).assert_code(1);
 
     let counter = "{:process 0, :type :invoke, :f :read, :value nil, :sim-check \"NAME\"}\n\
                    {:process 0, :type :ok, :f :read, :value 0}\n";
-    place.write("export", &counter.replace("NAME", "none"));
-    place.sim(&["check", "export"]).ends_with(2);
-    place.counter(&["check", "export"]).ends_with(0);
-    place.write("export", &counter.replace("NAME", "strong"));
-    assert!(place.sim(&["check", "export"]).ends_with(2).err.contains("unknown check `strong`"));
+    sandbox.write("export", &counter.replace("NAME", "none"));
+    sandbox.sim(&["check", "export"]).assert_code(2);
+    sandbox.counter(&["check", "export"]).assert_code(0);
+    sandbox.write("export", &counter.replace("NAME", "strong"));
+    assert!(
+        sandbox.sim(&["check", "export"]).assert_code(2).err.contains("unknown check `strong`")
+    );
 }
 
 #[test]
 fn a_violation_of_another_property_never_becomes_a_pass() {
-    let place = Place::new();
-    place.write(
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "run.yaml",
         "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\nscript:\n\
          - { at: 1s, through: A, do: put x 1 }\n- { at: 2s, through: A, do: get x, expect: value 2 }\n\
          run: { for: 3s, seeds: 0..1 }\nexpect: { always: all }\n",
     );
-    let said = place.sim(&["replay", "run.yaml", "--seed", "0", "--export", "jepsen=export"]);
-    let notes = unwrapped(&said.ends_with(1).err);
+    let output = sandbox.sim(&["replay", "run.yaml", "--seed", "0", "--export", "jepsen=export"]);
+    let notes = unwrapped(&output.assert_code(1).err);
     assert!(notes.ends_with("which `sim check` does not check"), "{notes}");
-    place.sim(&["check", "export"]).ends_with(2);
-    place.sim(&["check", "export", "--consistency", "linearizable"]).ends_with(0);
+    sandbox.sim(&["check", "export"]).assert_code(2);
+    sandbox.sim(&["check", "export", "--consistency", "linearizable"]).assert_code(0);
 }

@@ -1,51 +1,52 @@
-//! Paths that lead to no scenario, and scenarios that cannot be read.
+//! Tests the errors and warnings for missing, unreadable and questionable scenarios.
 
-use super::place::{Place, RAFT};
+use super::sandbox::{RAFT, Sandbox};
 
 /// Checks the error of every command that reads a scenario.
 #[track_caller]
-fn refused(place: &Place, path: &str, part: &str) {
+fn refused(sandbox: &Sandbox, path: &str, part: &str) {
     for arguments in [&["run", path][..], &["replay", path, "--seed", "0"]] {
-        let said = place.sim(arguments).ends_with(2);
-        assert!(said.err.starts_with(&format!("{path}: ")), "{}", said.err);
-        assert!(said.err.contains(part), "{path}: {}", said.err);
-        assert!(said.err.contains("help: "), "{path}: {}", said.err);
-        assert_eq!(said.out, "");
+        let output = sandbox.sim(arguments).assert_code(2);
+        assert!(output.err.starts_with(&format!("{path}: ")), "{}", output.err);
+        assert!(output.err.contains(part), "{path}: {}", output.err);
+        assert!(output.err.contains("help: "), "{path}: {}", output.err);
+        assert_eq!(output.out, "");
     }
-    assert!(!place.at("results").exists(), "nothing ran");
+    assert!(!sandbox.at("results").exists(), "nothing ran");
 }
 
 #[test]
-fn a_scenario_that_is_no_file_says_what_it_is() {
-    let place = Place::new();
-    let folder = place.sim(&["replay", "scenarios", "--seed", "0"]).ends_with(2);
+fn a_path_that_is_not_a_scenario_is_explained() {
+    let sandbox = Sandbox::new();
+    let folder = sandbox.sim(&["replay", "scenarios", "--seed", "0"]).assert_code(2);
     assert!(folder.err.starts_with("scenarios: expected a scenario file, found a folder"));
-    refused(&place, "scenarios/agre.yaml", "no such file");
-    refused(&place, "scenario/ring.yaml", "the folder scenario does not exist");
-    place.write("empty.yaml", "");
-    refused(&place, "empty.yaml", "this file is empty");
+    refused(&sandbox, "scenarios/agre.yaml", "no such file");
+    refused(&sandbox, "scenario/ring.yaml", "the folder scenario does not exist");
+    sandbox.write("empty.yaml", "");
+    refused(&sandbox, "empty.yaml", "this file is empty");
 }
 
 #[test]
 fn a_scenario_as_large_as_a_disk_is_refused_without_being_read() {
-    let place = Place::new();
-    let large = std::fs::File::create(place.at("large.yaml")).expect("a file");
+    let sandbox = Sandbox::new();
+    let large = std::fs::File::create(sandbox.at("large.yaml")).expect("the file is accessible");
     // A sparse file takes no space.
-    large.set_len(1 << 30).expect("a large one");
-    refused(&place, "large.yaml", "this file is too large");
+    large.set_len(1 << 30).expect("the file can be extended");
+    refused(&sandbox, "large.yaml", "this file is too large");
     #[cfg(unix)]
-    refused(&place, "/dev/zero", "this file is too large");
+    refused(&sandbox, "/dev/zero", "this file is too large");
 }
 
 #[test]
 #[cfg(unix)]
 fn a_pipe_without_a_writer_does_not_block() {
-    let place = Place::new();
-    let made = std::process::Command::new("mkfifo").arg(place.at("pipe.yaml")).status();
-    assert!(made.expect("there is a mkfifo").success());
-    refused(&place, "pipe.yaml", "expected a file, found a named pipe");
-    std::fs::rename(place.at("pipe.yaml"), place.at("scenarios/pipe.yaml")).expect("moved");
-    let list = place.sim(&["list", "scenarios"]).ends_with(0).out;
+    let sandbox = Sandbox::new();
+    let made = std::process::Command::new("mkfifo").arg(sandbox.at("pipe.yaml")).status();
+    assert!(made.expect("mkfifo is installed").success());
+    refused(&sandbox, "pipe.yaml", "expected a file, found a named pipe");
+    std::fs::rename(sandbox.at("pipe.yaml"), sandbox.at("scenarios/pipe.yaml"))
+        .expect("the pipe can be renamed");
+    let list = sandbox.sim(&["list", "scenarios"]).assert_code(0).out;
     assert!(
         list.contains("scenarios/pipe.yaml         invalid: expected a file, found a named pipe"),
         "{list}"
@@ -55,44 +56,45 @@ fn a_pipe_without_a_writer_does_not_block() {
 #[test]
 #[cfg(unix)]
 fn a_scenario_may_come_from_another_program() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let run = "\"$SIM\" run /dev/stdin --seeds 2 --quiet";
-    let said = place.shell(&format!("cat scenarios/small/agree.yaml | {run}")).ends_with(0);
-    assert!(said.out.starts_with("PASSED: "), "{}", said.out);
+    let output = sandbox.shell(&format!("cat scenarios/small/agree.yaml | {run}")).assert_code(0);
+    assert!(output.out.starts_with("PASSED: "), "{}", output.out);
 }
 
 #[test]
 #[cfg(unix)]
 fn a_scenario_that_may_not_be_read_says_so() {
     use std::os::unix::fs::PermissionsExt as _;
-    let place = Place::new();
-    place.write("locked.yaml", RAFT);
-    let locked = place.at("locked.yaml");
-    std::fs::set_permissions(&locked, std::fs::Permissions::from_mode(0o000)).expect("it is ours");
+    let sandbox = Sandbox::new();
+    sandbox.write("locked.yaml", RAFT);
+    let locked = sandbox.at("locked.yaml");
+    std::fs::set_permissions(&locked, std::fs::Permissions::from_mode(0o000))
+        .expect("the permissions can be changed");
     // Root may read everything.
     if std::fs::read(&locked).is_err() {
-        refused(&place, "locked.yaml", "cannot read this file: permission denied");
+        refused(&sandbox, "locked.yaml", "cannot read this file: permission denied");
     } else {
-        let _ = place.sim(&["run", "locked.yaml", "--seeds", "1"]).ends_with(0);
+        let _ = sandbox.sim(&["run", "locked.yaml", "--seeds", "1"]).assert_code(0);
     }
 }
 
 /// Checks the warnings about a scenario that is accepted.
 #[track_caller]
 fn warned(scenario: &str, warnings: &[&str]) {
-    let place = Place::new();
-    place.write("mine.yaml", scenario);
-    let said = place.sim(&["run", "mine.yaml", "--seeds", "1", "--quiet"]).ends_with(0);
-    let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert_eq!(words.matches("warning: ").count(), warnings.len(), "{}", said.err);
+    let sandbox = Sandbox::new();
+    sandbox.write("mine.yaml", scenario);
+    let output = sandbox.sim(&["run", "mine.yaml", "--seeds", "1", "--quiet"]).assert_code(0);
+    let words = output.err.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert_eq!(words.matches("warning: ").count(), warnings.len(), "{}", output.err);
     for warning in warnings {
-        assert!(words.contains(warning), "{warning}: {}", said.err);
+        assert!(words.contains(warning), "{warning}: {}", output.err);
     }
-    assert_eq!(said.words().matches("warning: ").count(), warnings.len(), "{}", said.out);
+    assert_eq!(output.words().matches("warning: ").count(), warnings.len(), "{}", output.out);
 }
 
 #[test]
-fn settings_without_their_written_effect_are_warned_of() {
+fn ineffective_settings_cause_a_warning() {
     let until = |until| {
         let when = format!("when: {{ step: Heartbeat, from: 2s, until: {until}, times: 1 }}");
         let old = "  - crash: A\n    at: 1s\n    until: 2s\n";
@@ -106,9 +108,9 @@ fn settings_without_their_written_effect_are_warned_of() {
     warned(&regardless, &["`regardless` has no effect together with `when`"]);
 }
 
-/// Released scenarios may have such names, so they are accepted.
+/// Earlier releases accepted such names, so they only cause a warning.
 #[test]
-fn a_node_with_the_name_of_a_role_is_meant_and_warned_of() {
+fn a_node_name_shadows_a_role_with_a_warning() {
     let names = |name: &str| RAFT.replace("[A, B, C]", &format!("[{name}, B, C]"));
     let crashes = |name: &str| names(name).replace("crash: A", &format!("crash: {name}"));
     let leader = "mine.yaml:8:12: warning: `leader` is interpreted as the name of a node, not as the node in this role";
@@ -122,7 +124,7 @@ fn a_node_with_the_name_of_a_role_is_meant_and_warned_of() {
     warned(&crashes("receiver"), &[]);
     let slow = names("all").replace("crash: A", "link: all\n    loss: 1%");
     warned(&slow, &["`all` means every link here"]);
-    // It is the only follower at the start: both meanings are the same.
+    // No warning is needed, because the node named `follower` is also the only node in that role.
     warned(
         "protocol: raft\nnodes: [follower]\nfaults: [{ crash: follower, at: 1s }]\n\
          run: { for: 2s, seeds: 1 }\nexpect: { always: [no_panic] }\n",
@@ -132,40 +134,39 @@ fn a_node_with_the_name_of_a_role_is_meant_and_warned_of() {
 
 #[test]
 fn a_fault_names_one_role_and_says_what_to_write_for_two() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let crashes = |names: &str| RAFT.replace("crash: A", &format!("crash: {names}"));
     for names in ["leader,follower", "[leader, follower]", "[A, leader, follower]"] {
-        place.write("two.yaml", &crashes(names));
-        let said = place.sim(&["run", "two.yaml"]).ends_with(2);
+        sandbox.write("two.yaml", &crashes(names));
+        let output = sandbox.sim(&["run", "two.yaml"]).assert_code(2);
         let what = "a fault can target only one role, and this fault already targets `leader`";
-        let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(words.contains(what), "{names}: {}", said.err);
+        let words = output.err.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains(what), "{names}: {}", output.err);
         assert!(
-            said.err.contains("or add a separate fault for the follower"),
+            output.err.contains("or add a separate fault for the follower"),
             "{names}: {}",
-            said.err
+            output.err
         );
     }
     for names in ["leader,B", "[leader]", "[leader, B]"] {
-        place.write("one.yaml", &crashes(names));
-        let _ = place.sim(&["run", "one.yaml", "--seeds", "1"]).ends_with(0);
+        sandbox.write("one.yaml", &crashes(names));
+        let _ = sandbox.sim(&["run", "one.yaml", "--seeds", "1"]).assert_code(0);
     }
 }
 
 #[test]
-fn a_range_may_have_blanks() {
-    let place = Place::new();
+fn a_range_may_contain_spaces() {
+    let sandbox = Sandbox::new();
     let ranges = RAFT.replace("0..", "0 .. ").replace("1ms..10ms", "1 ms .. 10 ms");
     assert_ne!(ranges, RAFT);
-    place.write("wide.yaml", &ranges);
-    let said = place.sim(&["run", "wide.yaml", "--seeds", "0 .. 3"]).ends_with(0);
-    assert!(said.out.contains(" 3 seeds in "), "{}", said.out);
-    let narrow = place.sim(&["run", "brief.yaml", "--seeds", "0..3"]);
-    let _ = (narrow, place.sim(&["run", "wide.yaml", "--seeds", "3 .. 0"]).ends_with(2));
+    sandbox.write("wide.yaml", &ranges);
+    let output = sandbox.sim(&["run", "wide.yaml", "--seeds", "0 .. 3"]).assert_code(0);
+    assert!(output.out.contains(" 3 seeds in "), "{}", output.out);
+    let _ = sandbox.sim(&["run", "wide.yaml", "--seeds", "3 .. 0"]).assert_code(2);
 }
 
 #[test]
-fn a_setting_that_a_protocol_replaces_is_warned_of() {
+fn a_replaced_setting_causes_a_warning() {
     let scenario = |protocol: &str, nodes: &str, config: &str| {
         format!(
             "protocol: {protocol}\nnodes: {nodes}\nconfig: {config}\nnetwork: {{ latency: 1ms }}\n\

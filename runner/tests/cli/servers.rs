@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use super::place::Place;
+use super::sandbox::Sandbox;
 
 #[test]
 fn a_starter_is_valid_and_names_the_package_of_a_missing_server() {
@@ -13,11 +13,13 @@ fn a_starter_is_valid_and_names_the_package_of_a_missing_server() {
         ("redis", "redis-server"),
     ];
     for (server, package) in packages {
-        let place = Place::new();
-        place.sim(&["new", "test", "--server", server]).ends_with(0);
-        assert!(place.at("test/adapter.py").exists() && place.at("test/client.py").exists());
-        let error =
-            place.sim(&["run", "test/swarm.yaml", "--set=config.command=absent"]).ends_with(2).err;
+        let sandbox = Sandbox::new();
+        sandbox.sim(&["new", "test", "--server", server]).assert_code(0);
+        assert!(sandbox.at("test/adapter.py").exists() && sandbox.at("test/client.py").exists());
+        let error = sandbox
+            .sim(&["run", "test/swarm.yaml", "--set=config.command=absent"])
+            .assert_code(2)
+            .err;
         assert_eq!(error.matches("help: ").count(), 1, "{error}");
         assert!(error.contains(&format!("help: install the package {package}")), "{error}");
     }
@@ -25,10 +27,10 @@ fn a_starter_is_valid_and_names_the_package_of_a_missing_server() {
 
 #[test]
 fn an_unknown_server_is_refused() {
-    let place = Place::new();
-    let error = place.sim(&["new", "test", "--server", "mysql"]).ends_with(2).err;
+    let sandbox = Sandbox::new();
+    let error = sandbox.sim(&["new", "test", "--server", "mysql"]).assert_code(2).err;
     assert!(
-        error.contains("there is no starter for `mysql`") && !place.at("test").exists(),
+        error.contains("there is no starter for `mysql`") && !sandbox.at("test").exists(),
         "{error}"
     );
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::place::{Place, Said};
+use super::sandbox::{CommandOutput, Sandbox};
 
 /// Three nodes, of which one is cut off and another crashes; with the flaw, acknowledged writes are lost.
 const LOSES: &str = "\
@@ -20,10 +20,10 @@ run: { for: 5s, seeds: 0..20 }
 expect: { always: [one_leader_per_term, acknowledged_is_committed, linearizable] }
 ";
 
-fn place() -> Place {
-    let place = Place::new();
-    place.write("scenarios/loses.yaml", LOSES);
-    place
+fn sandbox() -> Sandbox {
+    let sandbox = Sandbox::new();
+    sandbox.write("scenarios/loses.yaml", LOSES);
+    sandbox
 }
 
 const SHRINK: [&str; 4] = ["shrink", "scenarios/loses.yaml", "--seed", "3"];
@@ -32,22 +32,22 @@ const SHRINK: [&str; 4] = ["shrink", "scenarios/loses.yaml", "--seed", "3"];
 const FILE: &str = "results/loses/failures/acknowledged_is_committed-3.yaml";
 
 #[track_caller]
-fn shrunk(place: &Place, more: &[&str]) -> Said {
-    place.sim(&[&SHRINK[..], more].concat()).ends_with(0)
+fn shrunk(sandbox: &Sandbox, more: &[&str]) -> CommandOutput {
+    sandbox.sim(&[&SHRINK[..], more].concat()).assert_code(0)
 }
 
 #[test]
 fn a_failing_seed_becomes_a_small_scenario_that_fails() {
-    let place = place();
-    let said = shrunk(&place, &[]);
-    assert_eq!(said.err, "", "no progress without a terminal");
-    let mut lines = said.out.lines().filter(|line| line.trim() != said.replay_line());
-    assert!(lines.all(|line| line.chars().count() <= 80), "{}", said.out);
-    assert_eq!(said.last_line(), "SHRUNK: no further simplification was found");
-    assert!(said.out.contains("every seed fails"), "{}", said.out);
-    assert!(said.out.contains("\nfaults      none needed"), "{}", said.out);
-    assert!(!said.out.contains("\nstep "), "the same input violates it: {}", said.out);
-    let text = place.read(FILE);
+    let sandbox = sandbox();
+    let output = shrunk(&sandbox, &[]);
+    assert_eq!(output.err, "", "no progress without a terminal");
+    let mut lines = output.out.lines().filter(|line| line.trim() != output.replay_line());
+    assert!(lines.all(|line| line.chars().count() <= 80), "{}", output.out);
+    assert_eq!(output.last_line(), "SHRUNK: no further simplification was found");
+    assert!(output.out.contains("every seed fails"), "{}", output.out);
+    assert!(output.out.contains("\nfaults      none needed"), "{}", output.out);
+    assert!(!output.out.contains("\nstep "), "the same input violates it: {}", output.out);
+    let text = sandbox.read(FILE);
     let begins = "# acknowledged_is_committed does not hold under the flaw \
                   acknowledged_before_committed: ";
     assert!(text.starts_with(begins), "{text}");
@@ -56,35 +56,35 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
         "{text}"
     );
     assert!(text.contains(&format!("\n#   sim replay {FILE} --seed 0\n")), "{text}");
-    // A person can act the run out.
+    // The result is small enough to follow by hand.
     let no_more = ["faults:", "clients:", "disk:", "loss:", "ms.."];
     assert!(!no_more.iter().any(|part| text.contains(part)), "{text}");
     assert_eq!(text.matches("do: ").count(), 1, "{text}");
-    // `BLESS=1` writes it anew, and the diff is the review.
+    // `BLESS=1` regenerates the golden file.
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/shrunk.yaml");
     if std::env::var_os("BLESS").is_some() {
-        std::fs::write(&golden, &text).expect("it can be written");
+        std::fs::write(&golden, &text).expect("the golden file is writable");
     }
     assert_eq!(text, std::fs::read_to_string(&golden).unwrap_or_default().replace("\r\n", "\n"));
-    let _ = place.sim(&["run", FILE]).ends_with(1);
-    let told = place.sim(&["replay", FILE, "--seed", "0"]).ends_with(1);
+    let _ = sandbox.sim(&["run", FILE]).assert_code(1);
+    let told = sandbox.sim(&["replay", FILE, "--seed", "0"]).assert_code(1);
     assert!(told.out.contains("VIOLATED: acknowledged_is_committed"), "{}", told.out);
-    // The scenario alone causes the failure, and no seed.
-    let many = place.sim(&["run", FILE, "--seeds", "200"]).ends_with(1);
+    // The failure does not depend on the seed.
+    let many = sandbox.sim(&["run", FILE, "--seeds", "200"]).assert_code(1);
     assert!(many.out.contains("violated in 200 of 200 runs"), "{}", many.out);
-    // It passes without the flaw.
-    let correct = place.sim(&["run", FILE, "--set", "config.flaw=none"]);
+    // The scenario passes without the flaw.
+    let correct = sandbox.sim(&["run", FILE, "--set", "config.flaw=none"]);
     assert!(!correct.out.contains("FAILED"), "{}", correct.out);
 }
 
 #[test]
 fn the_number_of_threads_changes_nothing() {
-    let place = place();
+    let sandbox = sandbox();
     for jobs in ["1", "3"] {
         for runs in ["700", "100_000"] {
             let file = |jobs: &str| format!("{runs}/{jobs}/small.yaml");
-            let _ = shrunk(&place, &["--jobs", jobs, "--runs", runs, "--out", &file(jobs)]);
-            let same = |jobs: &str| place.read(&file(jobs));
+            let _ = shrunk(&sandbox, &["--jobs", jobs, "--runs", runs, "--out", &file(jobs)]);
+            let same = |jobs: &str| sandbox.read(&file(jobs));
             let replay =
                 |text: String| text.replace(&format!("{runs}/{jobs}/"), &format!("{runs}/1/"));
             assert_eq!(replay(same(jobs)), same("1"), "{runs} runs, {jobs} threads");
@@ -94,116 +94,122 @@ fn the_number_of_threads_changes_nothing() {
 
 #[test]
 fn a_seed_that_passes_is_not_shrunk() {
-    let place = place();
+    let sandbox = sandbox();
     let correct = ["--set", "config.flaw=none"];
-    let said = place.sim(&[&SHRINK[..], &correct].concat()).ends_with(3);
+    let output = sandbox.sim(&[&SHRINK[..], &correct].concat()).assert_code(3);
     let why = "seed 3 of scenarios/loses.yaml does not fail, so there is nothing to shrink\n";
-    assert_eq!((said.out.as_str(), said.err.as_str()), ("", why));
-    assert!(!place.at("results").exists());
-    let said = place.sim(&["shrink", "scenarios/loses.yaml"]).ends_with(2);
-    assert!(said.err.contains("no seed given: add one, such as --seed 0"), "{}", said.err);
-    let said = place.sim(&[&SHRINK[..], &["--out", "scenarios"]].concat()).ends_with(2);
-    assert!(said.err.contains("scenarios is a folder: name a file in it"), "{}", said.err);
+    assert_eq!((output.out.as_str(), output.err.as_str()), ("", why));
+    assert!(!sandbox.at("results").exists());
+    let output = sandbox.sim(&["shrink", "scenarios/loses.yaml"]).assert_code(2);
+    assert!(output.err.contains("no seed given: add one, such as --seed 0"), "{}", output.err);
+    let output = sandbox.sim(&[&SHRINK[..], &["--out", "scenarios"]].concat()).assert_code(2);
+    assert!(output.err.contains("scenarios is a folder: name a file in it"), "{}", output.err);
     let itself = ["--out", "./scenarios/../scenarios/loses.yaml"];
-    let said = place.sim(&[&SHRINK[..], &itself].concat()).ends_with(2);
-    assert!(said.err.contains("is the input file"), "{}", said.err);
-    assert_eq!(place.read("scenarios/loses.yaml"), LOSES);
+    let output = sandbox.sim(&[&SHRINK[..], &itself].concat()).assert_code(2);
+    assert!(output.err.contains("is the input file"), "{}", output.err);
+    assert_eq!(sandbox.read("scenarios/loses.yaml"), LOSES);
 }
 
 #[test]
 fn a_budget_ends_it_with_the_smallest_scenario_so_far() {
-    let place = place();
+    let sandbox = sandbox();
     for budget in [["--runs", "1"], ["--runs", "60"], ["--budget", "1ms"]] {
-        let said = shrunk(&place, &budget);
+        let output = shrunk(&sandbox, &budget);
         let end = "SHRUNK: it may get smaller with a higher --budget or --runs";
-        assert_eq!(said.last_line(), end, "{budget:?}: {}", said.out);
-        let text = place.read(FILE);
+        assert_eq!(output.last_line(), end, "{budget:?}: {}", output.out);
+        let text = sandbox.read(FILE);
         assert!(text.contains("# Shrunk (stopped early) from seed 3 of "), "{text}");
-        let runs = said.out.lines().find_map(|line| line.strip_prefix("tried ")).expect("runs");
+        let runs = output
+            .out
+            .lines()
+            .find_map(|line| line.strip_prefix("tried "))
+            .expect("the report has a run count");
         if budget[0] == "--runs" {
             let number = runs.trim().split(' ').next().and_then(|word| word.parse::<u64>().ok());
             assert!(number.is_some_and(|number| number <= budget[1].parse().unwrap()), "{runs}");
         }
         let replay: Vec<&str> =
-            said.replay_line().split(' ').skip_while(|word| *word != "replay").collect();
-        let _ = place.sim(&replay).ends_with(1);
+            output.replay_line().split(' ').skip_while(|word| *word != "replay").collect();
+        let _ = sandbox.sim(&replay).assert_code(1);
     }
 }
 
 #[test]
-fn a_kept_failure_is_shrunk_beside_its_file() {
-    let place = place();
-    let _ = place.sim(&["run", "scenarios/loses.yaml", "--seeds", "3..4"]).ends_with(1);
+fn a_saved_failure_is_shrunk_beside_its_file() {
+    let sandbox = sandbox();
+    let _ = sandbox.sim(&["run", "scenarios/loses.yaml", "--seeds", "3..4"]).assert_code(1);
     let kept = "results/loses/failures/acknowledged_is_committed-3.json";
-    let said = place.sim(&["shrink", kept, "--runs", "3000"]).ends_with(0);
-    assert!(said.out.contains(&format!("file        {FILE}\n")), "{}", said.out);
-    let _ = place.sim(&["run", FILE]).ends_with(1);
-    // A build that draws everything differently shrinks the recorded run.
-    let mut other = place.json(kept);
+    let output = sandbox.sim(&["shrink", kept, "--runs", "3000"]).assert_code(0);
+    assert!(output.out.contains(&format!("file        {FILE}\n")), "{}", output.out);
+    let _ = sandbox.sim(&["run", FILE]).assert_code(1);
+    // Simulate a build with different random numbers, which must still shrink the recorded run.
+    let mut other = sandbox.json(kept);
     other["violation"]["seed"] = "4711".into();
-    place.write("old.json", &other.to_string());
-    let said = place.sim(&["shrink", "old.json", "--runs", "3000"]).ends_with(0);
-    assert!(said.out.contains("violates    acknowledged_is_committed at "), "{}", said.out);
-    let _ = place.sim(&["run", "old.yaml"]).ends_with(1);
-    // The next sweep leaves it where it is.
-    let _ = place.sim(&["run", "scenarios/loses.yaml", "--seeds", "3..4"]).ends_with(1);
-    assert!(place.at(FILE).exists());
+    sandbox.write("old.json", &other.to_string());
+    let output = sandbox.sim(&["shrink", "old.json", "--runs", "3000"]).assert_code(0);
+    assert!(output.out.contains("violates    acknowledged_is_committed at "), "{}", output.out);
+    let _ = sandbox.sim(&["run", "old.yaml"]).assert_code(1);
+    // A later sweep does not delete the shrunk scenario.
+    let _ = sandbox.sim(&["run", "scenarios/loses.yaml", "--seeds", "3..4"]).assert_code(1);
+    assert!(sandbox.at(FILE).exists());
 }
 
 #[test]
-fn a_lesson_passes_when_it_fails_as_said() {
-    let place = place();
-    let _ = shrunk(&place, &["--lesson", "--runs", "3000", "--out", "lesson.yaml"]);
-    let text = place.read("lesson.yaml");
+fn a_lesson_passes_when_the_expected_violation_occurs() {
+    let sandbox = sandbox();
+    let _ = shrunk(&sandbox, &["--lesson", "--runs", "3000", "--out", "lesson.yaml"]);
+    let text = sandbox.read("lesson.yaml");
     assert!(text.contains("expect: { violated: [acknowledged_is_committed] }"), "{text}");
-    let said = place.sim(&["run", "lesson.yaml"]).ends_with(0);
-    assert!(said.last_line().starts_with("PASSED"), "{}", said.out);
-    let said = place.sim(&["run", "lesson.yaml", "--set", "config.flaw=none"]).ends_with(1);
+    let output = sandbox.sim(&["run", "lesson.yaml"]).assert_code(0);
+    assert!(output.last_line().starts_with("PASSED"), "{}", output.out);
+    let output = sandbox.sim(&["run", "lesson.yaml", "--set", "config.flaw=none"]).assert_code(1);
     assert!(
-        said.last_line()
+        output
+            .last_line()
             .contains("expected a violation of acknowledged_is_committed, but found none"),
         "{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
 fn other_protocols_are_shrunk_too() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let flaw = ["--set", "config.flaw=keeps_a_copy", "--seed", "7", "--out", "ring.yaml"];
-    let said = place.ring(&[&["shrink", "scenarios/ring.yaml"][..], &flaw].concat()).ends_with(0);
-    assert!(said.out.contains("violates    one_holder at "), "{}", said.out);
-    let _ = place.ring(&["run", "ring.yaml"]).ends_with(1);
+    let output =
+        sandbox.ring(&[&["shrink", "scenarios/ring.yaml"][..], &flaw].concat()).assert_code(0);
+    assert!(output.out.contains("violates    one_holder at "), "{}", output.out);
+    let _ = sandbox.ring(&["run", "ring.yaml"]).assert_code(1);
 }
 
 #[test]
-fn a_goal_that_is_missed_is_shrunk_with_its_time() {
-    let place = Place::new();
+fn a_liveness_violation_keeps_its_deadline() {
+    let sandbox = Sandbox::new();
     let goal = ["--set", "expect={ eventually: { reply: 1s } }", "--set", "clients.timeout=300ms"];
     let lossy = ["--set", "network.loss=100%"];
     let out = ["--seed", "0", "--runs", "1000", "--out", "goal.yaml"];
     let shrink = ["shrink", "scenarios/small/agree.yaml"];
-    let said = place.sim(&[&shrink[..], &goal, &lossy, &out].concat()).ends_with(0);
-    assert!(said.out.contains("violates    reply at "), "{}", said.out);
-    let text = place.read("goal.yaml");
+    let output = sandbox.sim(&[&shrink[..], &goal, &lossy, &out].concat()).assert_code(0);
+    assert!(output.out.contains("violates    reply at "), "{}", output.out);
+    let text = sandbox.read("goal.yaml");
     assert!(text.contains("expect: { eventually: { reply: 1s } }"), "{text}");
-    let _ = place.sim(&["run", "goal.yaml"]).ends_with(1);
+    let _ = sandbox.sim(&["run", "goal.yaml"]).assert_code(1);
 }
 
-/// Faults must leave a goal within reach. A node that is alone, or crashed for ever, has no leader, which says nothing
-/// about the protocol.
+/// The shrunk faults must still allow progress. A node that is isolated or permanently down has no leader, which says
+/// nothing about the protocol.
 #[test]
-fn a_goal_that_is_missed_because_of_faults_stays_within_reach() {
-    let place = Place::new();
+fn a_shrunk_liveness_violation_still_needs_its_faults() {
+    let sandbox = Sandbox::new();
     let shrink = ["shrink", "scenarios/small/agree.yaml", "--seed", "0", "--out", "goal.yaml"];
     let goal = ["--runs", "2000", "--set", "expect={ eventually: { stable_leader: 2s } }"];
     // Nodes with equal election timeouts never elect a leader, with faults or without.
     let drawn = ["--set", "config.election_timeout=150ms..300ms"];
     let faults = "faults=[{ crash: A, at: 1s }, { link: all, at: 1s, latency: 400ms }]";
-    let _ = place.sim(&[&shrink[..], &goal, &drawn, &["--set", faults]].concat()).ends_with(0);
-    let _ = place.sim(&["run", "goal.yaml"]).ends_with(1);
-    let _ = place.sim(&["run", "goal.yaml", "--set", "faults=[]"]).ends_with(0);
-    assert!(place.read("goal.yaml").contains("link: all"), "{}", place.read("goal.yaml"));
+    let _ = sandbox.sim(&[&shrink[..], &goal, &drawn, &["--set", faults]].concat()).assert_code(0);
+    let _ = sandbox.sim(&["run", "goal.yaml"]).assert_code(1);
+    let _ = sandbox.sim(&["run", "goal.yaml", "--set", "faults=[]"]).assert_code(0);
+    assert!(sandbox.read("goal.yaml").contains("link: all"), "{}", sandbox.read("goal.yaml"));
 }
 
 /// Without the flaw these runs have far more events, because the flaw ends a run early.
@@ -221,54 +227,56 @@ expect: { always: [one_leader_per_term, leader_completeness], eventually: { repl
 
 #[test]
 fn a_flaw_that_ends_a_long_run_early_is_shrunk_as_far() {
-    let place = Place::new();
-    place.write("scenarios/early.yaml", EARLY);
+    let sandbox = Sandbox::new();
+    sandbox.write("scenarios/early.yaml", EARLY);
     for seed in ["0", "1"] {
         let command = ["shrink", "scenarios/early.yaml", "--seed", seed, "--out", "small.yaml"];
-        assert!(place.sim(&command).ends_with(0).out.contains("every seed fails"));
-        let text = place.read("small.yaml");
+        assert!(sandbox.sim(&command).assert_code(0).out.contains("every seed fails"));
+        let text = sandbox.read("small.yaml");
         assert!(!text.contains("eventually:") && !text.contains("clients:"), "{text}");
     }
 }
 
-/// Without some requests, a schedule counts the steps of a node differently.
+/// Removing requests changes the step numbers that a scheduled crash refers to.
 #[test]
-fn a_crash_stays_in_its_step_while_fewer_come_before_it() {
-    let place = Place::new();
+fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
+    let sandbox = Sandbox::new();
     let scenario =
         concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/write_ahead_log/power_cuts.yaml");
     let flaw = ["--set", "config.flaw=no_checksum", "--seed", "4", "--out", "small.yaml"];
     let short = ["--set", "clients.until=1s", "--set", "run.for=1200ms"];
     let expected = ["--set", "expect={ always: [recovers_the_past] }"];
-    // About 700 runs are left after the coarse pass, which does not help here, and the reserve for rounding.
+    // This leaves about 700 runs after subtracting the coarse pass, which does not help here, and the reserve for
+    // rounding.
     let shrink = ["shrink", scenario, "--runs", "900", "--budget", "10min"];
-    let _ = place.sim(&[&shrink[..], &flaw, &short, &expected].concat()).ends_with(0);
-    let text = place.read("small.yaml");
+    let _ = sandbox.sim(&[&shrink[..], &flaw, &short, &expected].concat()).assert_code(0);
+    let text = sandbox.read("small.yaml");
     assert!(text.contains("from 2 faults, 78 requests, "), "{text}");
     assert!(text.matches("do: ").count() < 20, "{text}");
 }
 
 #[test]
 fn an_answer_that_a_partition_prevents_is_shrunk_to_the_partition_and_the_request() {
-    let place = Place::new();
-    place.write(
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "cut.yaml",
         "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\n\
          script: [{ at: 5s, through: A, do: put x 1, expect: ok }]\n\
          faults: [{ partition: 'A | B,C', at: 3s, until: 10s }]\n\
          run: { for: 15s, seeds: 0..1 }\nexpect: { always: [linearizable] }\n",
     );
-    let _ = place.sim(&["shrink", "cut.yaml", "--seed", "0", "--out", "small.yaml"]).ends_with(0);
-    let text = place.read("small.yaml");
+    let _ =
+        sandbox.sim(&["shrink", "cut.yaml", "--seed", "0", "--out", "small.yaml"]).assert_code(0);
+    let text = sandbox.read("small.yaml");
     assert!(text.contains("partition: ") && text.contains("put x 1"), "{text}");
     assert!(text.contains(", got unknown"), "any run that is short enough has no result: {text}");
 }
 
-/// Without the partition the request fails too, but it is answered.
+/// Without the partition, the request also fails its expectation, but it does get a reply.
 #[test]
-fn a_request_that_fails_with_another_result_shows_nothing() {
-    let place = Place::new();
-    place.write(
+fn a_failing_request_keeps_its_wrong_result() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "cut.yaml",
         "protocol: raft\nnodes: [n1, n2, n3]\nnetwork: { latency: 1ms }\n\
          script: [{ at: 5s, through: n1, do: get x, expect: value 1 }]\n\
@@ -276,11 +284,11 @@ fn a_request_that_fails_with_another_result_shows_nothing() {
          run: { for: 15s, seeds: 0..1 }\nexpect: { always: [linearizable] }\n",
     );
     let shrink = ["shrink", "cut.yaml", "--seed", "0", "--out", "small.yaml"];
-    // The flaw has no part in it.
+    // The failure does not depend on the flaw, so the shrinker removes it.
     for flaw in ["none", "vote_not_durable"] {
         let flaw = format!("config.flaw={flaw}");
-        let _ = place.sim(&[&shrink[..], &["--set", &flaw]].concat()).ends_with(0);
-        let text = place.read("small.yaml");
+        let _ = sandbox.sim(&[&shrink[..], &["--set", &flaw]].concat()).assert_code(0);
+        let text = sandbox.read("small.yaml");
         assert!(text.contains("partition: ") && text.contains("expected 1, got unknown"), "{text}");
         assert!(!text.contains("vote_not_durable }"), "{text}");
     }
@@ -288,14 +296,14 @@ fn a_request_that_fails_with_another_result_shows_nothing() {
 
 #[test]
 fn a_failure_without_the_flaw_is_another_failure() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let ends = "run: { for: 5s, seeds: 0..20 }\nlimits: { events: 300 }\n";
     let long = LOSES.replace("acknowledged_before_committed, ", "vote_not_durable, ");
-    place.write("scenarios/long.yaml", &long.replace("run: { for: 5s, seeds: 0..20 }\n", ends));
+    sandbox.write("scenarios/long.yaml", &long.replace("run: { for: 5s, seeds: 0..20 }\n", ends));
     let shrink = ["shrink", "scenarios/long.yaml", "--seed", "0", "--runs", "2000"];
-    let said = place.sim(&[&shrink[..], &["--out", "small.yaml"]].concat()).ends_with(0);
-    assert!(said.out.contains("violates    no_runaway"), "{}", said.out);
-    let text = place.read("small.yaml");
+    let output = sandbox.sim(&[&shrink[..], &["--out", "small.yaml"]].concat()).assert_code(0);
+    assert!(output.out.contains("violates    no_runaway"), "{}", output.out);
+    let text = sandbox.read("small.yaml");
     assert!(text.contains("clients:"), "nothing was removed: {text}");
 }
 
@@ -314,24 +322,25 @@ expect: { always: [linearizable] }
 
 #[test]
 fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
-    let place = Place::new();
-    place.write("two.yaml", TWO_BUGS);
-    let swept = place.sim(&["run", "two.yaml", "--max-failures=2"]).ends_with(1).out;
-    let failures = &place.json("results/two/summary.json")["failures"][0];
+    let sandbox = Sandbox::new();
+    sandbox.write("two.yaml", TWO_BUGS);
+    let swept = sandbox.sim(&["run", "two.yaml", "--max-failures=2"]).assert_code(1).out;
+    let failures = &sandbox.json("results/two/summary.json")["failures"][0];
     assert_eq!(failures["signatures"][0]["shape"], "with node at the end", "the released key");
     assert_eq!(failures["signatures"][0]["count"], failures["count"]);
     assert_eq!(failures["anomalies"].as_array().map(Vec::len), Some(2), "{failures}");
     for (nth, anomaly) in ["garbage read", "stale read"].into_iter().enumerate() {
         assert!(swept.contains(&format!(" anomaly: {anomaly}")), "{swept}");
         assert_eq!(failures["anomalies"][nth]["name"], anomaly);
-        let seed = failures["anomalies"][nth]["cheapest"]["seed"].as_str().expect("a text");
+        let seed =
+            failures["anomalies"][nth]["cheapest"]["seed"].as_str().expect("the value is a string");
         let kept = format!("results/two/failures/linearizable-{seed}.json");
-        let said =
-            place.sim(&["shrink", &kept, "--runs=1500", "--out=small.yaml"]).ends_with(0).out;
-        assert!(said.contains(&format!("\nanomaly     {anomaly}, as before\n")), "{said}");
-        let small = place.read("small.yaml");
+        let output =
+            sandbox.sim(&["shrink", &kept, "--runs=1500", "--out=small.yaml"]).assert_code(0).out;
+        assert!(output.contains(&format!("\nanomaly     {anomaly}, as before\n")), "{output}");
+        let small = sandbox.read("small.yaml");
         assert!((1..=5).contains(&small.matches("do: ").count()), "{small}");
-        let again = place.sim(&["run", "small.yaml"]).ends_with(1).out;
+        let again = sandbox.sim(&["run", "small.yaml"]).assert_code(1).out;
         assert!(again.contains(&format!("anomaly: {anomaly}")), "{again}");
     }
 }
@@ -339,8 +348,8 @@ fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
 /// The clients wait until the partition ends: without it, they send more requests.
 #[test]
 fn an_unfinished_search_does_not_end_with_more_requests() {
-    let place = Place::new();
-    place.write(
+    let sandbox = Sandbox::new();
+    sandbox.write(
         "slow.yaml",
         "\
 protocol: erasure_code
@@ -353,18 +362,20 @@ run: { for: 3s, seeds: 0..100 }
 expect: { always: [linearizable] }
 ",
     );
-    let said = place.sim(&["shrink", "slow.yaml", "--seed=4", "--runs=90"]).ends_with(0).out;
-    let requests = said.lines().find_map(|line| line.strip_prefix("requests")).expect("a row");
+    let output = sandbox.sim(&["shrink", "slow.yaml", "--seed=4", "--runs=90"]).assert_code(0).out;
+    let requests = output.lines().find_map(|line| line.strip_prefix("requests")).expect("a row");
     let requests: Vec<u32> = requests.split_whitespace().filter_map(|it| it.parse().ok()).collect();
-    assert!(requests[1] <= requests[0], "{said}");
+    assert!(requests[1] <= requests[0], "{output}");
 }
 
 #[test]
 fn a_violation_by_another_input_is_reported() {
     let flaw = ["--set", "config.flaw=accepts_against_promise", "--seed=17", "--runs=300"];
-    let said = Place::new().sim(&[&["shrink", "paxos/lossy"][..], &flaw].concat()).ends_with(0).out;
+    let output =
+        Sandbox::new().sim(&[&["shrink", "paxos/lossy"][..], &flaw].concat()).assert_code(0).out;
     assert!(
-        said.contains("\nstep        the violation now occurs at `Accept` instead of `Prepare`\n"),
-        "{said}"
+        output
+            .contains("\nstep        the violation now occurs at `Accept` instead of `Prepare`\n"),
+        "{output}"
     );
 }

@@ -2,25 +2,26 @@
 
 use std::process::Stdio;
 
-use super::place::{Place, Said, example};
+use super::sandbox::{CommandOutput, Sandbox, example};
 
 #[test]
-fn a_reader_that_closes_its_pipe_is_no_error() {
-    let place = Place::new();
+fn a_closed_pipe_is_not_an_error() {
+    let sandbox = Sandbox::new();
     let arguments = ["replay", "scenarios/ring.yaml", "--seed", "1", "--all", "--for", "60s"];
-    let mut command = place.command(&example("own_protocol"), &arguments);
+    let mut command = sandbox.command(&example("own_protocol"), &arguments);
     let mut child =
-        command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
+        command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the process starts");
     drop(child.stdout.take());
-    let said = Said::of(&child.wait_with_output().expect("it ends")).ends_with(0);
-    assert_eq!(said.err, "");
+    let output =
+        CommandOutput::of(&child.wait_with_output().expect("the process exits")).assert_code(0);
+    assert_eq!(output.err, "");
 }
 
-/// The error of each command when standard output is full.
+/// Every command reports an error if standard output is a full device.
 #[test]
 #[cfg(target_os = "linux")]
 fn output_that_cannot_be_printed_is_an_error() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     for arguments in [
         "run scenarios/small/agree.yaml",
         "run scenarios/small/agree.yaml --format json",
@@ -30,21 +31,22 @@ fn output_that_cannot_be_printed_is_an_error() {
         "list",
         "list flaws",
     ] {
-        let said = place.shell(&format!("exec \"$SIM\" {arguments} > /dev/full")).ends_with(2);
+        let output =
+            sandbox.shell(&format!("exec \"$SIM\" {arguments} > /dev/full")).assert_code(2);
         let why = "error: cannot write to standard output: No space left on device";
-        assert!(said.err.starts_with(why), "{arguments}: {}", said.err);
-        assert_eq!(said.err.lines().count(), 1, "{arguments}: {}", said.err);
+        assert!(output.err.starts_with(why), "{arguments}: {}", output.err);
+        assert_eq!(output.err.lines().count(), 1, "{arguments}: {}", output.err);
     }
-    assert!(place.at("results/small/agree/summary.json").exists(), "the results are written");
+    assert!(sandbox.at("results/small/agree/summary.json").exists(), "the results are written");
     for arguments in ["--help", "--version", "run --help"] {
-        let _ = place.shell(&format!("exec \"$SIM\" {arguments} > /dev/full")).ends_with(2);
+        let _ = sandbox.shell(&format!("exec \"$SIM\" {arguments} > /dev/full")).assert_code(2);
     }
 }
 
 #[test]
 #[cfg(unix)]
 fn a_pipe_that_closes_early_changes_no_exit_code() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let says_nothing = "run scenarios/small/agree.yaml --set network.loss=100% --seeds 3";
     for (arguments, code) in [
         ("replay scenarios/small/agree.yaml --seed 0 --all", 0),
@@ -55,28 +57,28 @@ fn a_pipe_that_closes_early_changes_no_exit_code() {
         ("frobnicate", 2),
     ] {
         for reader in ["head -n 1", "true"] {
-            let said = place.shell(&format!(
+            let output = sandbox.shell(&format!(
                 "{{ \"$SIM\" {arguments}; echo \"code $?\" >&2; }} | {reader} > /dev/null"
             ));
-            let last = said.err.lines().last().unwrap_or_default();
-            assert_eq!(last, format!("code {code}"), "{arguments} | {reader}: {}", said.err);
-            let is_quiet = code == 2 || said.err.lines().count() == 1;
-            assert!(is_quiet, "{arguments} | {reader}: {}", said.err);
+            let last = output.err.lines().last().unwrap_or_default();
+            assert_eq!(last, format!("code {code}"), "{arguments} | {reader}: {}", output.err);
+            let is_quiet = code == 2 || output.err.lines().count() == 1;
+            assert!(is_quiet, "{arguments} | {reader}: {}", output.err);
         }
     }
 }
 
 #[test]
 #[cfg(unix)]
-fn a_sweep_does_without_any_stream() {
-    let place = Place::new();
+fn a_sweep_works_with_closed_streams() {
+    let sandbox = Sandbox::new();
     let run = "exec \"$SIM\" run scenarios/small/agree.yaml";
     for closed in ["<&- >&- 2>&-", "2>&-", ">&-", "2>/dev/null"] {
-        let _ = place.shell(&format!("{run} {closed}")).ends_with(0);
-        assert_eq!(place.json("results/small/agree/summary.json")["verdict"], "passed");
+        let _ = sandbox.shell(&format!("{run} {closed}")).assert_code(0);
+        assert_eq!(sandbox.json("results/small/agree/summary.json")["verdict"], "passed");
     }
     #[cfg(target_os = "linux")]
-    let _ = place.shell(&format!("{run} --seeds 400 2>/dev/full")).ends_with(0);
-    // An error has its exit code, even if its message is lost.
-    let _ = place.shell("exec \"$SIM\" run scenarios/none.yaml 2>&-").ends_with(2);
+    let _ = sandbox.shell(&format!("{run} --seeds 400 2>/dev/full")).assert_code(0);
+    // An error still sets the exit code when its message cannot be printed.
+    let _ = sandbox.shell("exec \"$SIM\" run scenarios/none.yaml 2>&-").assert_code(2);
 }

@@ -1,11 +1,11 @@
 //! Errors in the command line, and colours.
 
-use super::place::{Place, Said, example};
+use super::sandbox::{CommandOutput, Sandbox, example};
 
 #[test]
-fn wrong_usage_is_reported_on_standard_error_and_ends_with_2() {
-    let place = Place::new();
-    place.write("scenarios/bad.yaml", "protocol: raft\nnodse: [A]\n");
+fn wrong_usage_is_reported_on_standard_error_and_exits_with_2() {
+    let sandbox = Sandbox::new();
+    sandbox.write("scenarios/bad.yaml", "protocol: raft\nnodse: [A]\n");
     let ring = "scenarios/ring.yaml";
     for (arguments, part) in [
         (&["run", "scenarios/rong.yaml"][..], "scenarios/ring.yaml?"),
@@ -35,17 +35,17 @@ fn wrong_usage_is_reported_on_standard_error_and_ends_with_2() {
         (&[ring], "own_protocol run scenarios/ring.yaml"),
         (&[], "Usage"),
     ] {
-        let said = place.ring(arguments).ends_with(2);
-        assert!(said.err.contains(part), "{arguments:?}: {}", said.err);
-        assert_eq!(said.out, "", "{arguments:?}");
+        let output = sandbox.ring(arguments).assert_code(2);
+        assert!(output.err.contains(part), "{arguments:?}: {}", output.err);
+        assert_eq!(output.out, "", "{arguments:?}");
     }
 }
 
 #[test]
 fn help_fits_80_columns() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     for arguments in [&["--help"][..], &["run", "--help"], &["new", "-h"], &["check", "--help"]] {
-        for line in place.ring(arguments).ends_with(0).out.lines() {
+        for line in sandbox.ring(arguments).assert_code(0).out.lines() {
             assert!(line.chars().count() <= 80, "{arguments:?}: {line}");
         }
     }
@@ -53,15 +53,16 @@ fn help_fits_80_columns() {
 
 #[test]
 fn colours_depend_on_the_terminal_and_the_environment() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let plain = ["run", "scenarios/ring.yaml"];
     let colored = ["run", "scenarios/ring.yaml", "--color", "always"];
-    assert!(!place.ring(&plain).out.contains('\x1b'), "a pipe gets no colours");
-    assert!(place.ring(&colored).out.contains('\x1b'), "unless it is to");
-    let forced =
-        Said::by(place.command(&example("own_protocol"), &plain).env("CLICOLOR_FORCE", "1"));
-    assert!(forced.out.contains('\x1b'), "nor if the environment says so");
-    let mut command = place.command(&example("own_protocol"), &plain);
-    let refused = Said::by(command.env("CLICOLOR_FORCE", "1").env("NO_COLOR", "1"));
-    assert!(!refused.out.contains('\x1b'), "NO_COLOR has the last word");
+    assert!(!sandbox.ring(&plain).out.contains('\x1b'), "a pipe gets no colours");
+    assert!(sandbox.ring(&colored).out.contains('\x1b'), "--color=always enables colours");
+    let forced = CommandOutput::run(
+        sandbox.command(&example("own_protocol"), &plain).env("CLICOLOR_FORCE", "1"),
+    );
+    assert!(forced.out.contains('\x1b'), "CLICOLOR_FORCE enables colours");
+    let mut command = sandbox.command(&example("own_protocol"), &plain);
+    let refused = CommandOutput::run(command.env("CLICOLOR_FORCE", "1").env("NO_COLOR", "1"));
+    assert!(!refused.out.contains('\x1b'), "NO_COLOR takes precedence");
 }

@@ -1,17 +1,17 @@
 //! A verdict says what was not checked, and is never a pass if that could matter.
 
-use super::place::{Place, Said};
+use super::sandbox::{CommandOutput, Sandbox};
 
-fn sim(scenario: &str, command: &str, arguments: &[&str]) -> Said {
-    let place = Place::new();
-    place.write("it.yaml", scenario);
-    place.sim(&[&[command, "it.yaml"], arguments].concat())
+fn sim(scenario: &str, command: &str, arguments: &[&str]) -> CommandOutput {
+    let sandbox = Sandbox::new();
+    sandbox.write("it.yaml", scenario);
+    sandbox.sim(&[&[command, "it.yaml"], arguments].concat())
 }
 
 #[track_caller]
-fn expect(said: Said, code: i32, words: &str) {
-    let said = said.ends_with(code);
-    assert!(said.words().contains(words), "{words}\n{}", said.out);
+fn expect(output: CommandOutput, code: i32, words: &str) {
+    let output = output.assert_code(code);
+    assert!(output.words().contains(words), "{words}\n{}", output.out);
 }
 
 /// A write through one node, and a later read through another.
@@ -102,8 +102,8 @@ fn a_replaced_setting_is_in_the_verdict_and_in_the_json() {
     expect(sim(&scenario, "explore", &[]), 0, warning);
     let grid = ["--set", "matrix={ network.latency: [1ms, 2ms] }"];
     expect(sim(&scenario, "run", &grid), 0, "`read: 3` is used instead");
-    let said = sim(&scenario, "run", &["--format", "json"]).ends_with(0);
-    let json: serde_json::Value = serde_json::from_str(&said.out).unwrap();
+    let output = sim(&scenario, "run", &["--format", "json"]).assert_code(0);
+    let json: serde_json::Value = serde_json::from_str(&output.out).unwrap();
     assert_eq!(json["warnings"], serde_json::json!([warning]));
 }
 
@@ -111,16 +111,16 @@ fn a_replaced_setting_is_in_the_verdict_and_in_the_json() {
 fn an_override_that_a_grid_replaces_is_in_the_verdict() {
     let scenario = write_then_read("[A, B, C]", "{}", "x", "{ always: [linearizable] }");
     let grid = scenario + "matrix: { network.loss: [0%] }\n";
-    let said = sim(&grid, "run", &["--set", "network.loss=100%"]);
-    expect(said, 0, "`network.loss=100%` has no effect, because `network.loss=0%` replaces it");
+    let output = sim(&grid, "run", &["--set", "network.loss=100%"]);
+    expect(output, 0, "`network.loss=100%` has no effect, because `network.loss=0%` replaces it");
 }
 
 #[test]
 fn a_wrong_measurement_does_not_pass_with_few_seeds() {
-    let place = Place::new();
+    let sandbox = Sandbox::new();
     let no_pause = ["--set", "config.base=0ms", "--set", "config.jitter=0ms"];
     let run = |seeds| {
-        place.sim(&[&["run", "retries/three_attempts", "--seeds", seeds], &no_pause[..]].concat())
+        sandbox.sim(&[&["run", "retries/three_attempts", "--seeds", seeds], &no_pause[..]].concat())
     };
     expect(run("99"), 3, "run 100 seeds to find out");
     expect(run("100"), 1, "UNMET");
@@ -197,8 +197,8 @@ fn text_that_looks_like_a_node_stays_as_it_was_typed() {
 #[test]
 fn a_protocol_in_other_case_is_not_mistaken_for_a_similar_one() {
     for (written, meant) in [("KRaft", "kraft"), ("Raft", "raft"), ("Multi_Paxos", "multi_paxos")] {
-        let said = sim(&format!("protocol: {written}\n"), "run", &[]).ends_with(2);
-        assert!(said.err.contains(&format!("did you mean `{meant}`?")), "{}", said.err);
+        let output = sim(&format!("protocol: {written}\n"), "run", &[]).assert_code(2);
+        assert!(output.err.contains(&format!("did you mean `{meant}`?")), "{}", output.err);
     }
 }
 

@@ -71,7 +71,8 @@ fn check(example: &Example, sim: &Path, folder: &Path) -> Result<(), String> {
 fn scratch_folder() -> tempfile::TempDir {
     let folder = tempfile::tempdir().expect("a temporary folder");
     for file in files(&root().join("scenarios"), &["yaml"]) {
-        let copy = folder.path().join(file.strip_prefix(root()).expect("it is in the repository"));
+        let copy =
+            folder.path().join(file.strip_prefix(root()).expect("the file is in the repository"));
         fs::create_dir_all(copy.parent().expect("a file is in a folder")).expect("a new folder");
         fs::copy(&file, copy).expect("a scenario can be copied");
     }
@@ -83,7 +84,7 @@ fn pages() -> Vec<(String, String)> {
     let paths = files(&root().join("docs"), &["md"]).into_iter().chain([root().join("README.md")]);
     let page = |path: PathBuf| {
         let name =
-            path.strip_prefix(root()).expect("it is in the repository").display().to_string();
+            path.strip_prefix(root()).expect("the file is in the repository").display().to_string();
         (name, fs::read_to_string(&path).expect("a page can be read"))
     };
     paths.map(page).collect()

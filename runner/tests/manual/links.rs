@@ -1,4 +1,4 @@
-//! The links between pages: each leads to a file, and to a heading that is there.
+//! Checks that every link in the documentation points to an existing file and heading.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,8 +12,8 @@ fn every_link_of_a_page_leads_somewhere() {
     let (mut checked, mut broken) = (0, Vec::new());
     let contributing = root.join(".github/CONTRIBUTING.md");
     for page in files(&root, &["md"]).into_iter().chain([contributing]) {
-        let text = fs::read_to_string(&page).expect("a page");
-        let folder = page.parent().expect("it is in a folder");
+        let text = fs::read_to_string(&page).expect("the page is readable");
+        let folder = page.parent().expect("a file has a parent folder");
         for link in links(&text) {
             let (path, heading) = link.split_once('#').unwrap_or((link, ""));
             let target = if path.is_empty() { page.clone() } else { folder.join(path) };
@@ -29,11 +29,11 @@ fn every_link_of_a_page_leads_somewhere() {
             }
         }
     }
-    assert!(broken.is_empty(), "these lead nowhere:\n{}", broken.join("\n"));
+    assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
     assert!(checked > 500, "only {checked} links");
 }
 
-/// The links to other pages and files. Those to other places in the web are not followed.
+/// Returns the links to local pages and files. External links are not checked.
 fn links(text: &str) -> impl Iterator<Item = &str> {
     let targets = prose(text).flat_map(|line| line.split("](").skip(1));
     let targets = targets.filter_map(|rest| rest.split([')', ' ']).next());
@@ -50,8 +50,8 @@ fn prose(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Whether a page has a heading with this anchor. GitHub makes it of the letters, digits, hyphens and blanks, and numbers
-/// equal ones.
+/// Whether a page has a heading with this anchor. GitHub builds anchors from a heading's letters, digits, hyphens and
+/// spaces, and numbers duplicates.
 fn has_heading(text: &str, anchor: &str) -> bool {
     let mut known: BTreeMap<String, usize> = BTreeMap::new();
     let headings = prose(text).filter(|line| line.starts_with('#'));

@@ -22,16 +22,16 @@ fn the_scenario_is_the_file() {
 
 #[test]
 fn the_short_scenario_passes() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary folder");
     let path = folder.path().join("short.yaml");
     fs::write(&path, block("docs/reference/scenarios/README.md", "yaml", "# my.yaml"))
-        .expect("a file");
+        .expect("the file is accessible");
     let ran = Command::new(env!("CARGO_BIN_EXE_sim"))
         .args(["run", "short.yaml", "--seeds", "50"])
         .current_dir(folder.path())
         .output()
-        .expect("the tool runs");
-    let output = String::from_utf8(ran.stdout).expect("text");
+        .expect("sim runs");
+    let output = String::from_utf8(ran.stdout).expect("the output is UTF-8");
     assert_eq!(ran.status.code(), Some(0), "{output}");
 }
 
@@ -49,9 +49,9 @@ fn the_trace_is_that_of_the_replay() {
         .args(arguments.split_whitespace())
         .current_dir(root())
         .output()
-        .expect("the tool runs");
+        .expect("sim runs");
     assert_eq!(output.status.code(), Some(1), "a violation");
-    let output = String::from_utf8(output.stdout).expect("text");
+    let output = String::from_utf8(output.stdout).expect("the output is UTF-8");
     let trace = block("docs/guides/replay.md", "text", "time");
     assert!(trace.lines().count() > 30, "the trace is there");
     assert!(output.ends_with(&trace), "the replay prints:\n{output}");
@@ -82,7 +82,7 @@ fn the_two_commands_are_those_that_are_checked() {
 /// Runs in a folder without scenarios, so the built-in ones are used. Shrinking takes too long for a test.
 #[test]
 fn the_commands_print_the_lines_below_them() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary folder");
     let shown = block("README.md", "console", "$ sim run");
     let lines: Vec<&str> = shown.lines().collect();
     for pair in lines.chunks(2).filter(|pair| !pair[0].starts_with("$ sim shrink")) {
@@ -91,8 +91,8 @@ fn the_commands_print_the_lines_below_them() {
             .args(arguments.split_whitespace())
             .current_dir(folder.path())
             .output()
-            .expect("the tool runs");
-        let output = String::from_utf8(ran.stdout).expect("text");
+            .expect("sim runs");
+        let output = String::from_utf8(ran.stdout).expect("the output is UTF-8");
         assert!(output.contains(pair[1]), "{arguments}:\n{output}");
     }
 }

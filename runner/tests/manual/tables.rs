@@ -22,7 +22,10 @@ fn large_sweeps_agree_with_what_was_proved() {
         let path = reference.join("nakamoto").join(name).join("matrix.csv");
         let mut table = csv::Reader::from_path(&path).expect("a table");
         let names = table.headers().expect("names of columns").clone();
-        let of_sigmas = names.iter().position(|name| name.ends_with(" sigmas")).expect("a law");
+        let of_sigmas = names
+            .iter()
+            .position(|name| name.ends_with(" sigmas"))
+            .expect("the table has a column of deviations");
         for row in table.records() {
             let row = row.expect("a row");
             let Ok(sigmas) = row[of_sigmas].parse::<f64>() else { continue };
@@ -54,7 +57,7 @@ fn the_figures_of_decisions_are_measured() {
         assert_eq!(replies, figure(system, "partition", 5), "replies of {system}");
         compared += 1;
     }
-    assert_eq!(compared, 16, "needs");
+    assert_eq!(compared, 16, "every requirement has a row");
 }
 
 #[test]

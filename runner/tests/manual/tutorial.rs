@@ -13,10 +13,10 @@ pub(super) const PAGE: &str = "docs/tutorial.md";
 #[ignore = "builds the simulator again: `.ci/run starters`"]
 fn every_step_prints_what_the_tutorial_shows() {
     let scratch = tempfile::tempdir().expect("a temporary folder");
-    let mut reader = Reader { folder: scratch.path().to_owned(), seed: None };
+    let mut session = TutorialSession { folder: scratch.path().to_owned(), seed: None };
     let mut ran = 0;
     for (language, block) in blocks(&read(PAGE)) {
-        let folder = &reader.folder;
+        let folder = &session.folder;
         let (first, rest) = block.split_once('\n').expect("a block has a line");
         match (&*language, first.split_once(' ')) {
             ("rust", Some(("//", file))) | ("yaml", Some(("#", file))) => {
@@ -25,7 +25,7 @@ fn every_step_prints_what_the_tutorial_shows() {
             ("diff", Some(("---", file))) => apply(rest, &folder.join(file)),
             ("console", _) => {
                 for example in examples(&block) {
-                    reader.run(&example);
+                    session.run(&example);
                     ran += 1;
                 }
             }
@@ -49,14 +49,14 @@ fn apply(diff: &str, file: &Path) {
     fs::write(file, text.replace(&old, &without('-'))).expect("the file can be changed");
 }
 
-/// Someone who types the commands of the tutorial.
-struct Reader {
+/// The state of a shell session that follows the tutorial.
+struct TutorialSession {
     folder: PathBuf,
     /// The failing seed that the last report offered to replay. The tutorial says to use it instead of the printed one.
     seed: Option<String>,
 }
 
-impl Reader {
+impl TutorialSession {
     fn run(&mut self, example: &Example) {
         let mut words: Vec<&str> = example.command.split_whitespace().collect();
         if let Some(option) = words.iter().position(|word| *word == "--seed") {

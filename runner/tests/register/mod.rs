@@ -1,4 +1,4 @@
-//! A protocol that does nothing, and has something of everything that a scenario can name.
+//! A stub protocol that does nothing, but declares every kind of name that a scenario can refer to.
 
 use serde::Deserialize;
 use sim_core::Context;
@@ -18,21 +18,21 @@ pub(crate) struct Register;
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct Constants {
+pub(crate) struct RegisterConfig {
     pub(crate) heartbeat: Duration,
     pub(crate) timeout: Delay,
     pub(crate) replicas: u32,
-    pub(crate) flaw: Option<Mistake>,
+    pub(crate) flaw: Option<RegisterFlaw>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Mistake {
+pub(crate) enum RegisterFlaw {
     Forgets,
     AnswersEarly,
 }
 
-impl Default for Constants {
+impl Default for RegisterConfig {
     fn default() -> Self {
         let ms = Duration::from_millis;
         Self { heartbeat: ms(50), timeout: ms(200).into(), replicas: 3, flaw: None }
@@ -40,14 +40,14 @@ impl Default for Constants {
 }
 
 impl Protocol for Register {
-    type Config = Constants;
+    type Config = RegisterConfig;
     type Message = ();
     type Timer = Never;
     type Request = String;
     type Reply = u32;
     type Record = Never;
 
-    fn new(_: NodeId, _: &Cluster<Constants>) -> Self {
+    fn new(_: NodeId, _: &Cluster<RegisterConfig>) -> Self {
         Self
     }
 
@@ -55,15 +55,15 @@ impl Protocol for Register {
 }
 
 #[derive(Clone, Hash)]
-struct Nothing;
+struct StubChecker;
 
-impl Invariant<Register> for Nothing {
+impl Invariant<Register> for StubChecker {
     fn observe(&mut self, _: &Step<'_, Register>) -> Result<(), String> {
         Ok(())
     }
 }
 
-impl Goal<Register> for Nothing {
+impl Goal<Register> for StubChecker {
     fn observe(&mut self, _: &Step<'_, Register>) {}
 
     fn met_since(&self) -> Option<Time> {
@@ -75,7 +75,7 @@ impl Goal<Register> for Nothing {
     }
 }
 
-impl<O, R> Judge<O, R> for Nothing {
+impl<O, R> Judge<O, R> for StubChecker {
     fn judge(&mut self, _: &History<O, R>) -> Judgement {
         Judgement::Holds
     }
@@ -108,17 +108,17 @@ impl Subject for Register {
         Property {
             name: "one_leader_per_term",
             about: "At most one.",
-            check: Check::Invariant(|_| Box::new(Nothing)),
+            check: Check::Invariant(|_| Box::new(StubChecker)),
         },
         Property {
             name: "linearizable",
             about: "As if in one place.",
-            check: Check::History(|| Box::new(Nothing)),
+            check: Check::History(|| Box::new(StubChecker)),
         },
         Property {
             name: "same_log",
             about: "All agree.",
-            check: Check::Goal(|_| Box::new(Nothing)),
+            check: Check::Goal(|_| Box::new(StubChecker)),
         },
     ];
     const SCHEDULERS: &'static [Scheduler<Self>] =
@@ -126,7 +126,7 @@ impl Subject for Register {
     const FLAWS: &'static [Flaw] =
         &[flaw("forgets", "It forgets."), flaw("answers_early", "It hurries.")];
 
-    fn quorum(cluster: &Cluster<Constants>) -> usize {
+    fn quorum(cluster: &Cluster<RegisterConfig>) -> usize {
         cluster.len() / 2 + 1
     }
 }

@@ -1,4 +1,4 @@
-//! A run that is written as a scenario of its own stays the same run.
+//! Checks that writing a run out as an explicit scenario reproduces the same run.
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
@@ -18,7 +18,7 @@ fn read(path: &str, overrides: &[&str]) -> Source {
     source.unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-/// Runs a seed as it is, and as its own scenario; returns that scenario.
+/// Checks that a seed and its explicit scenario give the same run, and returns that scenario.
 #[track_caller]
 pub(super) fn check(source: &Source, seed: u64) -> String {
     let scenario = prepare(source);
@@ -31,7 +31,7 @@ pub(super) fn check(source: &Source, seed: u64) -> String {
     // The scenario of a single run measures nothing.
     one.readings.clear();
     assert_eq!(format!("{one:?}"), format!("{other:?}"), "seed {seed}\n{text}");
-    // Written once more, it stays the same.
+    // Writing out the explicit scenario again does not change it.
     assert_eq!(same.as_scenario(&text, seed, None), text);
     text
 }
@@ -51,7 +51,7 @@ fn every_scenario_of_the_repository_can_be_written_seed_by_seed() {
 
 #[test]
 fn every_draw_of_a_swarm_can_be_written() {
-    // Everything at once, and often: outages overlap, sizes differ, clocks are off.
+    // Enable every kind of fault, so that outages overlap, cluster sizes vary and clocks are skewed.
     let always = "swarm.keep_each=100%";
     let source = read("scenarios/raft/swarm.yaml", &[always, "run.chaos=6s"]);
     let texts: Vec<String> = (0..25).map(|seed| check(&source, seed)).collect();
@@ -126,6 +126,6 @@ fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again(
     let line = &requests[0].what;
     assert!(line.starts_with("\"\" [drawn "), "{line}");
     assert_eq!(prepare(&script(line)).unwrap().history(0, None).len(), 1);
-    let edited = prepare(&script(&format!("x{line}"))).err().expect("it is rejected");
+    let edited = prepare(&script(&format!("x{line}"))).err().expect("an edited line is rejected");
     assert!(edited.contains("the line was edited"), "{edited}");
 }

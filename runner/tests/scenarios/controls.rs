@@ -74,7 +74,7 @@ fn run(sim: &Path, control: &Control<'_>, overrides: &[&str]) -> (Option<i32>, S
     }
     command.args(overrides.iter().flat_map(|&given| ["--set", given]));
     command.current_dir(root()).env("NO_COLOR", "1").stdin(Stdio::null());
-    let ran = command.output().expect("the tool runs");
+    let ran = command.output().expect("sim runs");
     let output = [ran.stdout, ran.stderr].concat();
     (ran.status.code(), String::from_utf8_lossy(&output).into_owned())
 }
@@ -88,7 +88,7 @@ fn blames(output: &str, name: &str) -> bool {
     first.is_some_and(|first| output[first..].split(is_separator).any(|word| word == name))
 }
 
-/// The command passes, and with the control's overrides it fails for the stated reason.
+/// Checks that the command passes as written, and fails for the stated reason with the control's overrides.
 fn check(sim: &Path, control: &Control<'_>) -> Result<(), String> {
     let (code, output) = run(sim, control, &[]);
     if code != Some(0) {

@@ -1,7 +1,8 @@
-//! Exhaustive searches of small configurations: the number of states, and the fewest steps until a flaw shows.
+//! Runs exhaustive searches of small configurations, and checks the number of states and the depth at which each flaw
+//! is found.
 //!
-//! `explored.txt` has the expected numbers. A change that is meant to alter a protocol writes them anew with `BLESS=1`,
-//! and its commit message says why.
+//! `explored.txt` has the expected numbers. After an intended change to a protocol, regenerate it with `BLESS=1` and
+//! explain why in the commit message.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -46,7 +47,7 @@ const SEARCHED: &[(&str, &[&str])] = &[
     ("raft/every_election", &["nodes=4", FOUR, "config.flaw=duplicate_votes_counted"]),
 ];
 
-/// One of two proposers begins another ballot.
+/// Overrides that let one of the two proposers start a third ballot.
 const THIRD: [&str; 2] = ["config.last_round=2", "explore.timers.Retry=1"];
 
 /// Two duplicated messages among four nodes, and enough steps to elect two leaders.
@@ -66,10 +67,11 @@ fn search(name: &str, overrides: &[&str]) -> Found {
 fn search_in(scenario: &dyn Prepared) -> Found {
     let mut properties = scenario.explorable();
     properties.retain(|property| !scenario.expectations().violated.contains(property));
-    let (exploration, depth) = scenario.exploration_of(&properties).expect("it can be searched");
+    let (exploration, depth) =
+        scenario.exploration_of(&properties).expect("the scenario supports exhaustive search");
     let limits = Limits { depth, ..Limits::default() };
     let go_on = |_: &_| ControlFlow::Continue(());
-    exploration.run(&limits, &Alone, go_on).expect("it can be searched")
+    exploration.run(&limits, &Alone, go_on).expect("the scenario supports exhaustive search")
 }
 
 #[test]
@@ -87,7 +89,7 @@ fn the_number_of_states_stays_the_same() {
         let Found { states, transitions, depth, .. } = found;
         let what = [&[*name][..], overrides].concat().join(" ");
         writeln!(now, "{what}\n    {states} states, {transitions} steps, {depth} in a row: {says}")
-            .expect("a string takes all");
+            .expect("writing to a string cannot fail");
     }
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/explored.txt");
     if std::env::var_os("BLESS").is_some() {
@@ -96,12 +98,12 @@ fn the_number_of_states_stays_the_same() {
     let golden = fs::read_to_string(&path).unwrap_or_default().replace("\r\n", "\n");
     assert_eq!(
         now, golden,
-        "BLESS=1 cargo test --workspace --test scenarios explored writes them anew"
+        "BLESS=1 cargo test --workspace --test scenarios explored regenerates them"
     );
 }
 
-/// Each scenario that can be explored, with all its protocol's properties and each flaw. A run in which no timer fires is
-/// within the bounds of the search, unless it is deeper.
+/// Compares sweeps with exhaustive searches, for every explorable scenario and every flaw of its protocol. A run is
+/// within the bounds of the search if no timer fires and it does not exceed the depth limit.
 #[test]
 fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
     let (catalogue, mut compared) = (Catalogue::standard(), 0);

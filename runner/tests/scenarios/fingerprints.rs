@@ -1,6 +1,5 @@
-//! Runs every scenario of the repository on a few seeds. It must meet its own `expect`, and its runs must have the
-//! recorded fingerprints on any number of threads. Sweeps of the release build run hundreds of seeds, and `sim zoo`
-//! finds every flaw.
+//! Runs every scenario in the repository on a few seeds. Each must meet its own expectations and have the recorded
+//! fingerprints on any number of threads. Larger sweeps and `sim zoo` run separately, in a release build.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,8 +18,9 @@ use crate::{files_below, root};
 /// Every scenario, by its name.
 pub(super) fn scenarios() -> BTreeMap<String, PathBuf> {
     let files = files_below(&root().join("scenarios"), "yaml").into_iter();
-    let found: BTreeMap<String, PathBuf> =
-        files.map(|path| (Source::read(&path).expect("a scenario").name, path)).collect();
+    let found: BTreeMap<String, PathBuf> = files
+        .map(|path| (Source::read(&path).expect("the scenario is valid").name, path))
+        .collect();
     assert!(found.len() >= 7, "only {} scenarios were found", found.len());
     found
 }
@@ -54,9 +54,10 @@ fn the_number_of_threads_changes_nothing() {
         let name = flaw.name;
         let scenario = prepare(&scenarios[flaw.scenario], &[&format!("config.flaw={name}")]);
         let found = run(&*scenario, 0..2_000, 1, true);
-        // The seeds around the first failing one, because some flaws need a hundred.
+        // Use the seeds around the first failure, because some flaws take a hundred seeds to appear.
         let failures = found.failures.values().flat_map(|failures| &failures.lowest);
-        let first = failures.map(|failure| failure.seed).min().expect("or all proves nothing");
+        let first =
+            failures.map(|failure| failure.seed).min().expect("some seed fails with the flaw");
         let seeds = first.saturating_sub(5)..first + 10;
         let sweep = |jobs, fail_fast| run(&*scenario, seeds.clone(), jobs, fail_fast);
         let (one, three) = (sweep(1, false), sweep(3, false));
@@ -67,20 +68,20 @@ fn the_number_of_threads_changes_nothing() {
     }
 }
 
-/// The fingerprint of a scenario's first seeds, which meet its expectations, or what they violate. The counterexample of a
-/// flaw has one story, which few of its seeds depart from.
+/// Returns the fingerprint of a scenario's first seeds, or an error if they violate a property. One seed is enough for
+/// a flaw's counterexample, which has almost no randomness.
 fn fingerprint(name: &str, path: &Path) -> Result<String, String> {
     let seeds = if name.contains("/flaws/") { 0..1 } else { 0..2 };
     let summary = run(&*prepare(path, &[]), seeds, 1, false);
-    // Points that must be reached need more seeds than these.
+    // Only violations count here, because coverage points need more seeds.
     if summary.verdict() == SweepVerdict::Failed {
         return Err(format!("{name}: {:?}", summary.failures));
     }
     Ok(format!("{name:24} {:016x}\n", summary.fingerprint))
 }
 
-/// Every build on every platform must give these fingerprints. A change that is meant to alter runs writes them anew
-/// with `BLESS=1`, and its commit message says why.
+/// Every build on every platform must produce these fingerprints. After a change that is meant to alter runs,
+/// regenerate them with `BLESS=1` and explain why in the commit message.
 #[test]
 fn every_scenario_meets_its_expectations_with_the_recorded_fingerprints() {
     let scenarios = scenarios();
@@ -93,7 +94,7 @@ fn every_scenario_meets_its_expectations_with_the_recorded_fingerprints() {
     }
     assert!(failed.is_empty(), "{}", failed.join("\n"));
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fingerprints.txt");
-    #[expect(clippy::disallowed_methods, reason = "a test may be told to bless")]
+    #[expect(clippy::disallowed_methods, reason = "BLESS regenerates golden files")]
     let bless = std::env::var("BLESS").is_ok();
     if bless {
         fs::write(&path, now.iter().map(String::as_str).collect::<String>())
@@ -101,12 +102,13 @@ fn every_scenario_meets_its_expectations_with_the_recorded_fingerprints() {
     }
     let golden = fs::read_to_string(&path).unwrap_or_default();
     let golden: BTreeSet<String> = golden.split_inclusive('\n').map(String::from).collect();
-    // The scenario of a new flaw needs no line until the next `BLESS=1`. A changed one is still found, by its old line.
+    // A new flaw's scenario needs no entry until the next `BLESS=1`. A changed scenario is still detected, because its
+    // old entry no longer matches.
     let is_of_a_new_flaw = |line: &&String| line.contains("/flaws/") && !golden.contains(*line);
     let differ = now.symmetric_difference(&golden).filter(|line| !is_of_a_new_flaw(line));
     let differ: Vec<&String> = differ.collect();
     assert!(
         differ.is_empty(),
-        "{differ:#?}\nBLESS=1 cargo test --workspace --test scenarios fingerprints writes them anew"
+        "{differ:#?}\nBLESS=1 cargo test --workspace --test scenarios fingerprints regenerates them"
     );
 }

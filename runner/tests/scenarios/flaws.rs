@@ -1,8 +1,8 @@
 //! The smallest scenario for each flaw of the catalogue: `scenarios/PROTOCOL/flaws/FLAW.yaml`, which `sim shrink` made
 //! from a run of the flaw's own scenario.
 //!
-//! `BLESS=1 cargo test --workspace --test scenarios flaws` writes those anew that are missing or do not fail as they
-//! say; `BLESS=NAME` writes that one.
+//! `BLESS=1 cargo test --workspace --test scenarios flaws` regenerates the files that are missing or no longer fail as
+//! expected. `BLESS=NAME` regenerates the file of one flaw.
 
 use std::fs;
 use std::ops::{ControlFlow, Range};
@@ -20,10 +20,10 @@ use sim_runner::sweep::{Plan, sweep};
 
 use crate::root;
 
-/// A shrunk scenario must fail on every seed. It leaves next to nothing to chance, so ten of them show it.
+/// A shrunk scenario must fail on every seed. It has almost no randomness, so ten seeds are enough to check that.
 const SEEDS: Range<u64> = 0..10;
 
-/// The file of a flaw.
+/// The path of a flaw's shrunk scenario.
 fn file(entry: &dyn Entry, flaw: &Flaw) -> String {
     format!("scenarios/{}/flaws/{}.yaml", entry.name(), flaw.name)
 }
@@ -55,8 +55,8 @@ fn names_its_subject(message: &str, scenario: &str) -> bool {
     words(message).any(is_name)
 }
 
-/// Checks that the scenario of a flaw fails as it says, on each seed, with a message that names its subject, and only
-/// because of the flaw.
+/// Checks that a flaw's scenario violates the declared property on every seed, that the message names a node, key or
+/// operation, and that the scenario passes without the flaw.
 fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
     let path = file(entry, flaw);
     let flawed = prepare(&path, &[])?;
@@ -81,7 +81,7 @@ fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
             verdict => return Err(format!("{path}, seed {seed}: {verdict:?}")),
         }
     }
-    // Without the flaw, the same world keeps the invariants of the scenario that finds the flaw.
+    // Without the flaw, the shrunk scenario must satisfy all invariants of the original scenario.
     let finder = prepare(&format!("scenarios/{}.yaml", flaw.scenario), &[])?;
     let always = format!("expect={{ always: [{}] }}", finder.expectations().always.join(", "));
     let correct = prepare(&path, &["config.flaw=none".into(), always])?;
@@ -95,7 +95,7 @@ fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
     Ok(())
 }
 
-/// The scenario from which the file of a flaw was shrunk; without such a file, the scenario that finds the flaw.
+/// Returns the scenario that a flaw's file was shrunk from, or the flaw's declared scenario if there is no file yet.
 fn shrunk_from(entry: &dyn Entry, flaw: &Flaw) -> String {
     let text = fs::read_to_string(root().join(file(entry, flaw))).unwrap_or_default();
     let mut words = text.split_whitespace().skip_while(|word| *word != "Shrunk");
@@ -103,11 +103,12 @@ fn shrunk_from(entry: &dyn Entry, flaw: &Flaw) -> String {
     named.map_or_else(|| format!("scenarios/{}.yaml", flaw.scenario), String::from)
 }
 
-/// Writes the scenario of a flaw anew, from the first seed that violates the flaw's property.
+/// Regenerates a flaw's scenario from the first seed that violates the flaw's property.
 fn bless(entry: &dyn Entry, flaw: &Flaw) {
     let found_by = shrunk_from(entry, flaw);
     let flawed = format!("config.flaw={}", flaw.name);
-    let scenario = prepare(&found_by, std::slice::from_ref(&flawed)).expect("a scenario");
+    let scenario =
+        prepare(&found_by, std::slice::from_ref(&flawed)).expect("the scenario is valid");
     let stop = AtomicBool::new(false);
     let (seeds, notes) = (0..10_000, Notes::default());
     let plan = Plan { seeds, jobs: 2, fail_fast: false, remembered: 1, notes, stop: &stop };
@@ -126,14 +127,15 @@ fn bless(entry: &dyn Entry, flaw: &Flaw) {
         .args(["--lesson", "--budget", "600s", "--out", &path])
         .current_dir(root())
         .status();
-    assert!(status.expect("the tool runs").success(), "{path}");
+    assert!(status.expect("sim runs").success(), "{path}");
 }
 
-/// The value of `BLESS`: `1` for all scenarios that do not fail as they say, or the name of a flaw. Writes these first.
+/// Regenerates the scenarios that `BLESS` selects, and returns its value: `1` for all outdated scenarios, or the name
+/// of a flaw.
 fn blessed() -> Option<String> {
-    #[expect(clippy::disallowed_methods, reason = "a test may be told to bless")]
+    #[expect(clippy::disallowed_methods, reason = "BLESS regenerates golden files")]
     let wanted = std::env::var("BLESS").ok();
-    // Every test here checks the files after that.
+    // Other tests block here until the files have been written.
     static DONE: Once = Once::new();
     DONE.call_once(|| {
         for entry in Catalogue::standard().entries() {
@@ -150,14 +152,14 @@ fn blessed() -> Option<String> {
 }
 
 #[test]
-fn every_flaw_breaks_what_is_judged_and_is_triggered_by_a_point_or_a_message() {
+fn every_flaw_names_an_existing_property_and_trigger() {
     for facts in sim_protocols::engines().iter().map(|engine| engine.facts()) {
-        // The runner judges `reply` for every protocol.
-        let judged = |name: &str| {
+        // The runner checks `reply` for every protocol.
+        let is_checked = |name: &str| {
             name == "reply" || facts.properties.iter().any(|property| property.name == name)
         };
         for Flaw { name, breaks, or_breaks, trigger, .. } in facts.flaws {
-            assert!(judged(breaks) && or_breaks.iter().all(|name| judged(name)), "{name}");
+            assert!(is_checked(breaks) && or_breaks.iter().all(|name| is_checked(name)), "{name}");
             let is_point = facts.points.iter().any(|point| point.name == *trigger);
             assert!(is_point || facts.messages.contains(trigger), "{name} after {trigger}");
         }
@@ -171,7 +173,7 @@ fn every_flaw_has_a_small_scenario_that_fails_as_it_says() {
     for entry in Catalogue::standard().entries() {
         wrong.extend(entry.flaws().iter().filter_map(|flaw| check(entry, flaw).err()));
     }
-    let how = "BLESS=1 cargo test --workspace --test scenarios flaws makes them anew";
+    let how = "BLESS=1 cargo test --workspace --test scenarios flaws regenerates them";
     assert!(wrong.is_empty(), "{}\n{how}", wrong.join("\n"));
 }
 
@@ -182,7 +184,7 @@ fn entries(text: &str, list: &str) -> usize {
 }
 
 #[test]
-fn small_scenarios_can_be_acted_out() {
+fn shrunk_scenarios_have_few_faults_and_requests() {
     let _ = blessed();
     let mut sizes = Vec::new();
     for entry in Catalogue::standard().entries() {
@@ -190,7 +192,7 @@ fn small_scenarios_can_be_acted_out() {
             let path = file(entry, flaw);
             let text = fs::read_to_string(root().join(&path)).unwrap_or_default();
             let (faults, requests) = (entries(&text, "faults"), entries(&text, "script"));
-            // A deadlock of three has three locks, and three that wait.
+            // A three-way deadlock needs six requests: three that hold a lock and three that wait.
             assert!(faults <= 3 && requests <= 6, "{path}: {faults} faults, {requests} requests");
             assert!(!text.contains(" rate:"), "{path}: its requests are drawn");
             sizes.push((faults, requests));
@@ -201,14 +203,14 @@ fn small_scenarios_can_be_acted_out() {
         sizes.sort_unstable();
         sizes[sizes.len() / 2]
     };
-    // A store that loses something shows it to one request that writes and one that reads.
+    // Showing data loss takes two requests: a write and a read.
     assert!(sizes.len() >= 20 && median(|size| size.0) <= 1 && median(|size| size.1) <= 2);
 }
 
-/// Measuring all flaws takes hours, so the table lacks some. It must not have one that is gone.
+/// Measuring all flaws takes hours, so the table may omit some. It must not list a flaw that no longer exists.
 #[test]
 fn the_table_of_the_zoo_has_only_flaws_of_the_catalogue() {
-    let page = fs::read_to_string(root().join("results/zoo.md")).expect("it is there");
+    let page = fs::read_to_string(root().join("results/zoo.md")).expect("the file exists");
     let catalogue = Catalogue::standard();
     let known: Vec<&str> = catalogue.entries().flat_map(Entry::flaws).map(|it| it.name).collect();
     let rows = page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());

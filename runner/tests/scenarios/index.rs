@@ -14,10 +14,11 @@ pub(super) fn commands(page: &str) -> Vec<Vec<&str>> {
     commands.map(|command| command.split(' ').collect()).collect()
 }
 
-/// Points and measured values are judged on more seeds than these, in the sweeps of the release build.
+/// Only violations are checked here. Coverage points and measured values need the larger sweeps of the release build.
 #[test]
 fn every_command_of_the_index_gives_its_answer() {
-    let page = fs::read_to_string(root().join("docs/worked-examples.md")).expect("a page");
+    let page =
+        fs::read_to_string(root().join("docs/worked-examples.md")).expect("the page is readable");
     let explored = root().join("runner/tests/explored.txt");
     let explored = fs::read_to_string(explored).expect("the results of the searches");
     let scenarios = scenarios();
@@ -35,7 +36,7 @@ fn every_command_of_the_index_gives_its_answer() {
             continue;
         }
         assert_eq!(verb, "run", "`{told}`");
-        // Other seeds than those of the fingerprints.
+        // Use different seeds from the fingerprint test.
         let summary = run(&*prepare(path, &overrides), 2..4, 1, false);
         assert_ne!(summary.verdict(), SweepVerdict::Failed, "`{told}`: {:?}", summary.failures);
     }

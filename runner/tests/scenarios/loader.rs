@@ -15,8 +15,8 @@ use sim_runner::proving::{Fared, survives};
 use crate::register::Register;
 use crate::{scenarios_in, transcripts};
 
-/// The number of tries without `LOADER_SECONDS`.
-const FEW: u64 = 1_500;
+/// The number of mutations to try if `LOADER_SECONDS` is not set.
+const DEFAULT_MUTATIONS: u64 = 1_500;
 
 #[test]
 #[expect(clippy::print_stdout, reason = "a long run reports what it did")]
@@ -27,17 +27,18 @@ fn the_loader_survives_every_mutated_scenario() {
     let good: Vec<&Vec<u8>> = corpus.iter().filter(runs).collect();
     assert!(good.len() >= 10, "only {} are scenarios", good.len());
     let lasting = number("LOADER_SECONDS").map(Duration::from_secs);
-    let mut chance = Chance(number("LOADER_SEED").unwrap_or(0).wrapping_add(0x9e37_79b9_7f4a_7c15));
+    let mut mutator =
+        Mutator(number("LOADER_SEED").unwrap_or(0).wrapping_add(0x9e37_79b9_7f4a_7c15));
     let begin = now();
     let (mut tried, mut ran) = (0, 0);
-    while lasting.map_or(tried < FEW, |lasting| begin.elapsed() < lasting) {
-        // Only nearly valid scenarios reach the last checks.
-        let mut bytes = match chance.below(4) {
-            0 => corpus[chance.below(corpus.len())].clone(),
-            _ => good[chance.below(good.len())].clone(),
+    while lasting.map_or(tried < DEFAULT_MUTATIONS, |lasting| begin.elapsed() < lasting) {
+        // Mostly mutate valid scenarios, because only nearly valid input reaches the loader's later checks.
+        let mut bytes = match mutator.below(4) {
+            0 => corpus[mutator.below(corpus.len())].clone(),
+            _ => good[mutator.below(good.len())].clone(),
         };
-        for _ in 0..=chance.below(3) {
-            chance.mutate(&mut bytes, &corpus);
+        for _ in 0..=mutator.below(3) {
+            mutator.mutate(&mut bytes, &corpus);
         }
         ran += u64::from(check(&catalogue, &bytes) == Fared::Ran);
         tried += 1;
@@ -50,40 +51,40 @@ fn the_loader_survives_every_mutated_scenario() {
 fn check(catalogue: &Catalogue, bytes: &[u8]) -> Fared {
     let survived = catch_unwind(AssertUnwindSafe(|| survives(catalogue, bytes)));
     let why = match survived {
-        Ok(Ok(fared)) => return fared,
+        Ok(Ok(outcome)) => return outcome,
         Ok(Err(why)) => why,
         Err(_) => String::from("it panicked"),
     };
     panic!("{why}\n\n{}\n\n{bytes:?}", String::from_utf8_lossy(bytes));
 }
 
-/// Every scenario there is.
+/// The valid and invalid scenarios that mutations start from.
 fn corpus() -> Vec<Vec<u8>> {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
     let folders = ["tests/bad", "tests/good", "../scenarios", "../scenarios/raft"];
     let files = folders.iter().flat_map(|folder| scenarios_in(&here.join(folder)));
-    let files = files.map(|path| fs::read(path).expect("a file"));
+    let files = files.map(|path| fs::read(path).expect("the file is accessible"));
     let cases = transcripts::all().into_iter().flat_map(|transcript| transcript.cases);
     let corpus: Vec<Vec<u8>> = files.chain(cases.map(|case| case.text.into_bytes())).collect();
     assert!(corpus.len() > 200, "{} files", corpus.len());
     corpus
 }
 
-/// Bytes that have a meaning in YAML, or should have none.
-const SIGNS: &[u8] = b"\0\t\n\r #:,-[]{}'\"&*!|>%@`~0aZ\x7f\xc3\xff";
+/// YAML punctuation, control characters and invalid UTF-8.
+const SPECIAL_BYTES: &[u8] = b"\0\t\n\r #:,-[]{}'\"&*!|>%@`~0aZ\x7f\xc3\xff";
 
-/// Xorshift is random enough here.
-struct Chance(u64);
+/// Mutates input at random, using a xorshift generator.
+struct Mutator(u64);
 
-impl Chance {
+impl Mutator {
     fn below(&mut self, bound: usize) -> usize {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
-        usize::try_from(self.0 % (bound as u64)).expect("small")
+        usize::try_from(self.0 % (bound as u64)).expect("the number fits in usize")
     }
 
-    /// A short part of something of this length.
+    /// Returns a short random range within `0..length`.
     fn part(&mut self, length: usize) -> std::ops::Range<usize> {
         let start = self.below(length + 1);
         start..(start + self.below(60)).min(length)
@@ -92,15 +93,15 @@ impl Chance {
     fn mutate(&mut self, bytes: &mut Vec<u8>, corpus: &[Vec<u8>]) {
         let place = self.below(bytes.len() + 1);
         match self.below(11) {
-            // A byte that has a meaning, or any byte.
+            // Insert a special byte or an arbitrary one.
             0 => {
-                let sign = SIGNS[self.below(SIGNS.len())];
+                let sign = SPECIAL_BYTES[self.below(SPECIAL_BYTES.len())];
                 bytes.insert(place, sign);
             }
             1 => bytes.insert(place, u8::try_from(self.below(256)).expect("a byte")),
             2 => bytes.truncate(place),
             3 => drop(bytes.drain(self.part(bytes.len()))),
-            // A part of another scenario, or several copies of a part of this one.
+            // Insert a fragment of another scenario, or repeat a fragment of this one.
             4 => {
                 let other = &corpus[self.below(corpus.len())];
                 let part = other[self.part(other.len())].to_vec();
@@ -110,13 +111,13 @@ impl Chance {
                 let part = bytes[self.part(bytes.len())].repeat(1 + self.below(40));
                 bytes.splice(place..place, part);
             }
-            6 => self.lines(bytes, |chance, lines| {
-                let (one, other) = (chance.below(lines.len()), chance.below(lines.len()));
+            6 => self.lines(bytes, |mutator, lines| {
+                let (one, other) = (mutator.below(lines.len()), mutator.below(lines.len()));
                 lines.swap(one, other);
             }),
-            7 => self.lines(bytes, |chance, lines| drop(lines.remove(chance.below(lines.len())))),
-            8 => self.lines(bytes, |chance, lines| {
-                let (from, to) = (chance.below(lines.len()), chance.below(lines.len()));
+            7 => self.lines(bytes, |mutator, lines| drop(lines.remove(mutator.below(lines.len())))),
+            8 => self.lines(bytes, |mutator, lines| {
+                let (from, to) = (mutator.below(lines.len()), mutator.below(lines.len()));
                 lines.insert(to, lines[from].clone());
             }),
             _ => self.number(bytes),
@@ -130,7 +131,7 @@ impl Chance {
         *bytes = lines.join(&b'\n');
     }
 
-    /// Replaces a number by another one, because extreme quantities break arithmetic.
+    /// Replaces a number with a boundary value, to provoke arithmetic errors.
     fn number(&mut self, bytes: &mut Vec<u8>) {
         let is_digit = |place: &usize| bytes[*place].is_ascii_digit();
         let starts = (0..bytes.len()).filter(|place| is_digit(place));
@@ -171,13 +172,13 @@ impl Chance {
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "a test may be told what to do")]
+#[expect(clippy::disallowed_methods, reason = "CI configures the test")]
 fn number(variable: &str) -> Option<u64> {
     let text = std::env::var(variable).ok()?;
-    Some(text.parse().unwrap_or_else(|_| panic!("{variable} is a number")))
+    Some(text.parse().unwrap_or_else(|_| panic!("{variable} must be a number")))
 }
 
-#[expect(clippy::disallowed_methods, reason = "how long it goes on is a matter of real time")]
+#[expect(clippy::disallowed_methods, reason = "the test has a wall-clock limit")]
 fn now() -> Instant {
     Instant::now()
 }

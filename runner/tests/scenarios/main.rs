@@ -1,7 +1,7 @@
-//! The scenarios of the repository, their runs, and the files that belong to them.
+//! Tests the repository's scenarios and their golden files.
 //!
-//! `BLESS=1 cargo test --workspace --test scenarios MODULE` writes the expected files of a module anew, and the diff is
-//! the review. One program for all, because each links the whole tool.
+//! `BLESS=1 cargo test --workspace --test scenarios MODULE` regenerates a module's golden files; review the diff
+//! afterwards. The modules share one test binary, because each binary has to link the whole simulator.
 
 mod as_scenario;
 mod controls;
@@ -29,14 +29,14 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// Every scenario in a folder, without those below it.
+/// Returns the scenarios in a folder, excluding subfolders.
 fn scenarios_in(folder: &Path) -> Vec<PathBuf> {
     let mut files = entries(folder);
     files.retain(|path| path.extension().is_some_and(|it| it == "yaml"));
     files
 }
 
-/// Every file with this ending in a folder and below it.
+/// Returns the files with the given extension in a folder and its subfolders.
 fn files_below(folder: &Path, ending: &str) -> Vec<PathBuf> {
     let below = |path: PathBuf| match path.is_dir() {
         true => files_below(&path, ending),
@@ -48,7 +48,8 @@ fn files_below(folder: &Path, ending: &str) -> Vec<PathBuf> {
 
 fn entries(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).unwrap_or_else(|error| panic!("{folder:?}: {error}"));
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
+    let mut paths: Vec<PathBuf> =
+        entries.map(|entry| entry.expect("the folder can be listed").path()).collect();
     paths.sort();
     paths
 }

@@ -1,7 +1,7 @@
-//! The reader of scenarios: files with wrong bytes, good scenarios, and files as people save and type them.
+//! Tests the scenario loader on malformed files, valid scenarios, and variations in encoding and spelling.
 //!
-//! Beside every YAML file of `bad/` is the expected error; `BLESS=1` writes it anew, and the diff is the review. All
-//! other mistakes are in transcripts.
+//! Each YAML file in `bad/` has its expected error next to it, which `BLESS=1` regenerates. The `transcripts` module
+//! holds the other invalid scenarios.
 
 use std::fs;
 use std::path::Path;
@@ -13,7 +13,7 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, LinkSettings};
 use sim_runner::scenario::{Scenario, ScenarioErrors, Source, load, protocol_of};
 
-use crate::register::{Mistake, Register};
+use crate::register::{Register, RegisterFlaw};
 use crate::scenarios_in;
 
 #[test]
@@ -23,7 +23,7 @@ fn every_wrong_file_is_explained() {
     let files = scenarios_in(Path::new("tests/bad"));
     assert!(files.len() >= 10, "{} files", files.len());
     for path in files {
-        let said = match read(&path) {
+        let diagnostics = match read(&path) {
             Ok(_) => {
                 different.push(format!("{} is accepted\n", path.display()));
                 continue;
@@ -31,15 +31,15 @@ fn every_wrong_file_is_explained() {
             // Paths look different on Windows.
             Err(errors) => format!("{errors}\n").replace('\\', "/"),
         };
-        for line in said.lines() {
+        for line in diagnostics.lines() {
             assert!(line.chars().count() <= 80, "{}: too wide: {line}", path.display());
         }
         let beside = path.with_extension("txt");
         if bless {
-            fs::write(&beside, &said).expect("written");
+            fs::write(&beside, &diagnostics).expect("the file is writable");
         }
-        if fs::read_to_string(&beside).unwrap_or_default() != said {
-            different.push(format!("{}:\n{said}", path.display()));
+        if fs::read_to_string(&beside).unwrap_or_default() != diagnostics {
+            different.push(format!("{}:\n{diagnostics}", path.display()));
         }
     }
     assert!(different.is_empty(), "not as expected:\n{}", different.join("\n"));
@@ -56,18 +56,18 @@ fn good_scenarios_are_accepted() {
 
 #[test]
 fn overrides_change_what_is_loaded() {
-    let source = Source::read("tests/good/everything.yaml").expect("a scenario");
+    let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
     let overrides = ["network.loss=7%", "run.for=30s", "config.flaw=forgets"].map(str::to_owned);
-    let source = source.with_overrides(&overrides).expect("overrides");
+    let source = source.with_overrides(&overrides).expect("the overrides are valid");
     let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     assert_eq!(scenario.outline.world.network.link.loss.ppm(), 70_000);
     assert_eq!(scenario.outline.world.end, Time::ZERO + Duration::from_secs(30));
-    assert_eq!(scenario.configs.of(NodeId(0)).flaw, Some(Mistake::Forgets));
+    assert_eq!(scenario.configs.of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
 }
 
 #[test]
-fn a_nodes_config_changes_single_keys_of_the_clusters() {
-    let source = Source::read("tests/good/everything.yaml").expect("a scenario");
+fn a_node_config_overrides_individual_cluster_settings() {
+    let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
     let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let own = scenario.configs.of(NodeId(3));
@@ -78,7 +78,7 @@ fn a_nodes_config_changes_single_keys_of_the_clusters() {
 
 #[test]
 fn keys_that_an_upgrade_does_not_set_keep_their_value() {
-    let source = Source::read("tests/good/everything.yaml").expect("a scenario");
+    let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
     let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let upgrades = scenario.configs.upgrades().iter();
@@ -99,7 +99,7 @@ fn distant(network: &str, faults: &str) -> Scenario<Register> {
 }
 
 #[test]
-fn a_distance_between_regions_counts_both_ways_unless_the_way_back_has_its_own() {
+fn latency_between_regions_is_symmetric_by_default() {
     let regions = "regions: { us -> eu: 45ms, eu -> asia: 120ms, asia -> eu: 130ms }";
     let latency = distant(regions, "").outline.world.network.regions.latency;
     let between = |from, to| latency.get(&(from, to)).copied();
@@ -142,20 +142,20 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
 
 #[test]
 fn files_are_read_as_people_save_and_type_them() {
-    let clean = fs::read_to_string("tests/good/everything.yaml").expect("a scenario");
+    let clean = fs::read_to_string("tests/good/everything.yaml").expect("the scenario is valid");
     let load = |path: &Path| {
         let source = Source::read(path).unwrap_or_else(|errors| panic!("{errors}"));
         let scenario = load::<Register>(&source).unwrap_or_else(|errors| panic!("{errors}"));
         format!("{scenario:?}")
     };
     let expected = load(Path::new("tests/good/everything.yaml"));
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("a temporary folder");
     let path = folder.path().join("saved.yaml");
     let same = |name: &str, bytes: &[u8]| {
-        fs::write(&path, bytes).expect("written");
+        fs::write(&path, bytes).expect("the file is writable");
         assert!(load(&path) == expected, "{name} is read as something else");
     };
-    // The output of a shell on Windows for `--as-scenario > saved.yaml`.
+    // The encoding that a Windows shell uses for `--as-scenario > saved.yaml`.
     let windows = format!("\u{feff}{}", clean.replace('\n', "\r\n"));
     let units = || windows.encode_utf16();
     same("UTF-16", &units().flat_map(u16::to_le_bytes).collect::<Vec<_>>());
@@ -170,7 +170,7 @@ fn files_are_read_as_people_save_and_type_them() {
         ("skew: -200ms", "skew: -200 ms"),
         ("fsync: 1ms..2ms", "fsync: 1000µs..2000μs"),
         ("heartbeat: 50ms", "heartbeat: 50\u{a0}ms"),
-        // Copied from a page on the web.
+        // A non-breaking space, as in text copied from a web page.
         ("protocol: register", "protocol:\u{a0}register"),
     ] {
         assert!(clean.contains(plain), "{plain}");

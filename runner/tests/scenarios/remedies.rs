@@ -1,4 +1,4 @@
-//! The errors in scenarios, and their remedies: each is applied to the scenario that provoked it.
+//! Checks the errors for invalid scenarios, and that applying each suggested fix removes its error.
 
 use std::path::Path;
 
@@ -9,38 +9,39 @@ use crate::register::Register;
 use crate::transcripts::{self, SET, difference};
 
 #[test]
-fn every_mistake_is_explained_and_every_remedy_helps() {
+fn every_error_is_explained_and_every_suggested_fix_works() {
     let bless = std::env::var_os("BLESS").is_some();
     let (mut different, mut useless, mut cases) = (Vec::new(), Vec::new(), 0);
     for transcript in transcripts::all() {
         let texts = transcript.cases.iter().map(|case| &case.text);
-        let said: Vec<Vec<String>> = texts.map(|text| said(text, &mut useless)).collect();
-        for (case, said) in transcript.cases.iter().zip(&said) {
+        let diagnostics: Vec<Vec<String>> =
+            texts.map(|text| diagnostics(text, &mut useless)).collect();
+        for (case, diagnostics) in transcript.cases.iter().zip(&diagnostics) {
             cases += 1;
-            if case.expected != *said {
-                different.push(format!("{}\n{}", case.text, said.join("----\n")));
+            if case.expected != *diagnostics {
+                different.push(format!("{}\n{}", case.text, diagnostics.join("----\n")));
             }
         }
         if bless {
-            transcript.bless(&said);
+            transcript.bless(&diagnostics);
         }
     }
-    assert!(useless.is_empty(), "these remedies do not help:\n{}", useless.join("\n"));
+    assert!(useless.is_empty(), "these suggested fixes do not work:\n{}", useless.join("\n"));
     assert!(cases >= 280, "{cases} cases");
     assert!(bless || different.is_empty(), "not as expected:\n{}", different.join("\n"));
 }
 
-/// The errors in a scenario, and the sections that follow from each remedy. Notes remedies after which an error is still
-/// there.
-fn said(text: &str, useless: &mut Vec<String>) -> Vec<String> {
+/// Returns a scenario's errors, followed by the sections that each suggested fix changes. Fixes that do not remove
+/// their error are added to `useless`.
+fn diagnostics(text: &str, useless: &mut Vec<String>) -> Vec<String> {
     let Err(errors) = read(text) else { return vec!["it is accepted\n".into()] };
-    let mut said = vec![format!("{errors}\n")];
-    for line in said[0].lines() {
+    let mut diagnostics = vec![format!("{errors}\n")];
+    for line in diagnostics[0].lines() {
         assert!(line.chars().count() <= 80, "too wide: {line}");
     }
-    // The line numbers of overrides differ from those of the file, and so does its text.
+    // Fixes cannot be applied when there are overrides, because their positions do not refer to the file.
     if text.starts_with(SET) {
-        return said;
+        return diagnostics;
     }
     let is_alone = errors.count() == 1;
     for (error, changes) in corrected(&errors) {
@@ -51,35 +52,36 @@ fn said(text: &str, useless: &mut Vec<String>) -> Vec<String> {
                 useless.push(format!("{error}\n{}", led.join("or\n")));
                 continue;
             };
-            // Of several errors, each has its own remedies, and one way to a right scenario is shown.
-            if (is_alone || said.len() == 1)
-                && let Some(right) = settled(after, 20)
+            // If there are several errors, show only one sequence of fixes that leads to a valid scenario.
+            if (is_alone || diagnostics.len() == 1)
+                && let Some(right) = fully_fixed(after, 20)
             {
-                said.push(difference(text, &right));
+                diagnostics.push(difference(text, &right));
             }
         }
     }
-    said
+    diagnostics
 }
 
-/// How often a scenario has this error.
-fn times(text: &str, error: &str) -> usize {
+/// Counts the occurrences of an error in a scenario.
+fn occurrences(text: &str, error: &str) -> usize {
     let same = |errors| messages(&errors).iter().filter(|other| *other == error).count();
     read(text).err().map_or(0, same)
 }
 
-/// The scenario after the first remedy of each error. `None` if one needs its author.
-fn settled(text: &str, most: usize) -> Option<String> {
+/// Repeatedly applies the first suggested fix until the scenario is valid. Returns `None` if an error has no automatic
+/// fix.
+fn fully_fixed(text: &str, most: usize) -> Option<String> {
     let Err(errors) = read(text) else { return Some(text.into()) };
     let mut changes = corrected(&errors).into_iter();
     let (error, changes) = changes.find(|(_, changes)| !changes.is_empty())?;
-    settled(best(text, &error, changes.first()?)?, most.checked_sub(1)?)
+    fully_fixed(best(text, &error, changes.first()?)?, most.checked_sub(1)?)
 }
 
-/// The text without an error. Where only the author can choose, the one with the fewest others.
+/// Among the alternative fixes that remove `error`, returns the one that leaves the fewest other errors.
 fn best<'t>(text: &str, error: &str, after: &'t [String]) -> Option<&'t String> {
-    let before = times(text, error);
-    let helpful = after.iter().filter(|after| times(after, error) < before);
+    let before = occurrences(text, error);
+    let helpful = after.iter().filter(|after| occurrences(after, error) < before);
     helpful.min_by_key(|after| read(after).err().map_or(0, |errors| errors.count()))
 }
 

@@ -1,4 +1,5 @@
-//! Roles that protocols give by position: reports and errors name them, and a node can ask for one.
+//! Tests roles that protocols assign by position: reports and errors name them, and a scenario can assign them
+//! explicitly.
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
@@ -10,7 +11,7 @@ fn prepare(protocol: &str, nodes: &str, more: &str) -> Result<Box<dyn Prepared>,
          expect: {{ always: all }}\n{more}"
     );
     let prepared = Catalogue::standard().prepare(&Source::new("x.yaml", &text));
-    // Errors are wrapped.
+    // Undo the line wrapping of the error messages.
     prepared.map_err(|errors| errors.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
@@ -21,7 +22,7 @@ fn roles(protocol: &str, nodes: &str) -> Result<Option<String>, String> {
 }
 
 #[test]
-fn roles_are_told_where_nodes_start_in_different_ones() {
+fn initial_roles_are_reported_if_they_differ() {
     assert_eq!(roles("cache", "3"), Ok(Some("A as database; B and C as cache".into())));
     assert_eq!(roles("raft", "3"), Ok(None));
 }
@@ -39,15 +40,15 @@ fn a_run_that_is_written_out_keeps_its_roles_and_its_fingerprint() {
                 clock: { skew: 0ms..9ms }\nclients: { count: 1, rate: 5/s }\nrun: { for: 1s }\n\
                 expect: { always: all }\n";
     let prepare = |text: &str| Catalogue::standard().prepare(&Source::new("x.yaml", text));
-    let scenario = prepare(text).expect("a scenario");
-    let written = prepare(&scenario.as_scenario(text, 7, None)).expect("a scenario");
+    let scenario = prepare(text).expect("the scenario is valid");
+    let written = prepare(&scenario.as_scenario(text, 7, None)).expect("the scenario is valid");
     assert_eq!(written.roles().as_deref(), Some("C as database; A and B as cache"));
     assert_eq!(written.worker().run(7).fingerprint, scenario.worker().run(7).fingerprint);
 }
 
 #[test]
 fn a_role_that_a_node_cannot_start_in_is_refused() {
-    let refused = |protocol, nodes| roles(protocol, nodes).expect_err("it is wrong");
+    let refused = |protocol, nodes| roles(protocol, nodes).expect_err("the scenario is invalid");
     let misspelt = refused("cache", "[A, { name: B, role: databse }]");
     assert!(misspelt.contains("did you mean `database`?"), "{misspelt}");
     let elected = refused("raft", "[A, B, { name: C, role: leader }]");
@@ -60,6 +61,8 @@ fn a_role_that_a_node_cannot_start_in_is_refused() {
 fn a_missing_quorum_is_explained_by_the_roles() {
     let more = "faults: [{ crash: node2, at: 1s }]\n\
                 script: [{ at: 2s, through: node3, do: acquire x, expect: ok }]\n";
-    let error = prepare("lock_service", "[node1, node2, node3]", more).err().expect("too few");
+    let error = prepare("lock_service", "[node1, node2, node3]", more)
+        .err()
+        .expect("the scenario lacks a quorum");
     assert!(error.contains("(node1 as store; node2 and node3 as follower)"), "{error}");
 }

@@ -1,8 +1,8 @@
-//! Two stories for each protocol, at seed 0: what a reader sees of a run. That a change alters a run at all, in any
-//! scenario, shows in its recorded fingerprints.
+//! Golden tests of the run summaries that `sim replay --plot` prints, with up to two per protocol. Changes to the runs
+//! themselves are detected by the fingerprint test.
 //!
-//! `BLESS=1 cargo test --workspace --test scenarios stories` writes them anew, and the diff is the review. The first
-//! line of a file is the command that prints the rest. A new, empty file gets the story of the scenario of its name.
+//! `BLESS=1 cargo test --workspace --test scenarios stories` regenerates the files. The first line of each is the
+//! command that prints the rest. To add a scenario, create an empty file with its name and regenerate.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,47 +12,49 @@ use std::thread;
 
 use crate::{files_below, root};
 
-/// A longer story is not readable.
+/// The maximum number of lines in a readable summary.
 const LONGEST: usize = 300;
 
-/// Every file with this ending below a folder, by its relative path without the ending.
+/// Returns the files with the given extension under a folder, as relative paths without the extension.
 fn files(folder: &Path, ending: &str) -> BTreeSet<String> {
     let name = |path: PathBuf| {
-        let below = path.strip_prefix(folder).expect("it lies below").with_extension("");
+        let below =
+            path.strip_prefix(folder).expect("the file is inside the folder").with_extension("");
         below.to_string_lossy().replace('\\', "/")
     };
     files_below(folder, ending).into_iter().map(name).collect()
 }
 
-fn tell(name: &str) -> String {
+fn summarise(name: &str) -> String {
     let arguments = format!("replay scenarios/{name}.yaml --seed 0 --plot");
     let told = Command::new(env!("CARGO_BIN_EXE_sim"))
         .args(arguments.split(' '))
         .env("NO_COLOR", "1")
         .current_dir(root())
         .output()
-        .expect("the tool runs");
+        .expect("sim runs");
     let errors = String::from_utf8_lossy(&told.stderr);
     assert_eq!(told.status.code(), Some(0), "{name}: {errors}");
     assert_eq!(errors, "", "{name}");
-    format!("$ sim {arguments}\n\n{}", String::from_utf8(told.stdout).expect("text"))
+    format!("$ sim {arguments}\n\n{}", String::from_utf8(told.stdout).expect("the output is UTF-8"))
 }
 
-/// The stories of these scenarios, told by all processors at once.
-fn tell_all(names: &BTreeSet<String>) -> Vec<(&String, String)> {
+/// Replays these scenarios in parallel, and returns their summaries.
+fn summarise_all(names: &BTreeSet<String>) -> Vec<(&String, String)> {
     let processors = thread::available_parallelism().map_or(1, usize::from);
     let names: Vec<&String> = names.iter().collect();
-    let told = |first| names.iter().skip(first).step_by(processors).map(|&name| (name, tell(name)));
+    let told =
+        |first| names.iter().skip(first).step_by(processors).map(|&name| (name, summarise(name)));
     thread::scope(|scope| {
         let threads: Vec<_> = (0..processors)
             .map(|first| scope.spawn(move || told(first).collect::<Vec<_>>()))
             .collect();
-        threads.into_iter().flat_map(|it| it.join().expect("each story is told")).collect()
+        threads.into_iter().flat_map(|it| it.join().expect("no replay thread panics")).collect()
     })
 }
 
 #[test]
-fn stories_are_those_that_were_committed() {
+fn summaries_match_the_golden_files() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stories");
     let bless = std::env::var_os("BLESS").is_some();
     let scenarios = files(&folder, "txt");
@@ -65,12 +67,12 @@ fn stories_are_those_that_were_committed() {
         assert!(!has_scenarios || (1..=2).contains(&told), "{protocol} has {told} stories");
     }
     let mut different = Vec::new();
-    for (name, told) in tell_all(&scenarios) {
+    for (name, told) in summarise_all(&scenarios) {
         let path = folder.join(format!("{name}.txt"));
         let lines = told.lines().count();
-        assert!(lines <= LONGEST, "{name}: {lines} lines are no plot");
+        assert!(lines <= LONGEST, "{name}: {lines} lines are too many for a summary");
         if bless {
-            fs::write(&path, &told).expect("it can be written");
+            fs::write(&path, &told).expect("the golden file is writable");
         }
         let golden = fs::read_to_string(&path).unwrap_or_default().replace("\r\n", "\n");
         if golden != told {
@@ -80,6 +82,6 @@ fn stories_are_those_that_were_committed() {
             different.push(format!("{name}, line {}:\n  was {was}\n  is  {is}", at + 1));
         }
     }
-    let how = "BLESS=1 cargo test --workspace --test scenarios stories writes them anew";
+    let how = "BLESS=1 cargo test --workspace --test scenarios stories regenerates them";
     assert!(different.is_empty(), "{}\n{how}", different.join("\n"));
 }

@@ -19,7 +19,7 @@ fn sweep(source: &Source, seeds: u64) -> Summary {
     run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
 }
 
-/// The first seeds, each written as a scenario of its own, without running them.
+/// Writes each of the first seeds as an explicit scenario, without running it.
 fn written(source: &Source, seeds: u64) -> Vec<String> {
     let prepared = Catalogue::standard().prepare(source);
     let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
@@ -60,7 +60,7 @@ fn every_fault_model_names_what_its_protocol_has() {
 fn raft_passes_and_its_flaws_are_found() {
     let correct = sweep(&source("raft", &[]), 40);
     assert_eq!(correct.verdict(), SweepVerdict::Held, "{:?}", correct.failures);
-    // The second needs a cluster of even size, and the third a setting that only the model names.
+    // The second flaw needs an even number of nodes, and the third needs a setting that only the fault model varies.
     for flaw in ["no_up_to_date_check", "half_quorum_of_even", "snapshot_without_sessions"] {
         let flawed = source("raft", &[&format!("config.flaw={flaw}")]);
         assert!(sweep(&flawed, 2_000).has_failed(), "{flaw}");

@@ -1,38 +1,38 @@
-//! Wrong scenarios, each with what `sim` says about it and where its remedies lead.
+//! Reads the golden files of invalid scenarios, with their expected errors and the results of the suggested fixes.
 //!
-//! A file of `bad/` is about a section of the language. It begins with a scenario; each case shows the sections that are
-//! different in it, or `(no SECTION)`, and then, after lines of dashes, the errors, and the sections that each remedy
-//! changes. `BLESS=1` writes what follows the first dashes anew, and the diff is the review.
+//! Each file in `bad/` covers one section of the scenario language, and begins with a base scenario. Each case lists
+//! the sections that differ from the base, or `(no SECTION)`. The errors and the sections changed by each fix follow,
+//! separated by lines of dashes. `BLESS=1` regenerates everything after a case's first line of dashes.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::files_below;
 
-/// The cases about a section of the language.
-pub(crate) struct Transcript {
+/// A golden file with the test cases for one section of the scenario language.
+pub(crate) struct GoldenFile {
     path: PathBuf,
     base: String,
-    pub(crate) cases: Vec<Case>,
+    pub(crate) cases: Vec<ErrorCase>,
 }
 
-/// A wrong scenario, and what is expected to be said about it.
-pub(crate) struct Case {
-    /// The sections that are different.
+/// An invalid scenario and its expected diagnostics.
+pub(crate) struct ErrorCase {
+    /// The sections that differ from the base scenario.
     change: String,
-    /// The wrong scenario.
+    /// The full text of the invalid scenario.
     pub(crate) text: String,
     pub(crate) expected: Vec<String>,
 }
 
-/// Every transcript there is.
-pub(crate) fn all() -> Vec<Transcript> {
+/// Reads all golden files.
+pub(crate) fn all() -> Vec<GoldenFile> {
     let files = files_below(Path::new("tests/bad"), "txt").into_iter();
     let files = files.filter(|path| !path.with_extension("yaml").exists());
-    files.map(|path| Transcript::read(&path)).collect()
+    files.map(|path| GoldenFile::read(&path)).collect()
 }
 
-impl Transcript {
+impl GoldenFile {
     fn read(path: &Path) -> Self {
         let text = fs::read_to_string(path).expect("a transcript");
         let mut cases = text.split(BEGINS);
@@ -40,19 +40,19 @@ impl Transcript {
         let case = |case: &str| {
             let mut parts = case.split(DASHES).map(str::to_owned);
             let change = parts.next().unwrap_or_default();
-            Case { text: changed(&base, &change), change, expected: parts.collect() }
+            ErrorCase { text: changed(&base, &change), change, expected: parts.collect() }
         };
         Self { path: path.into(), cases: cases.map(case).collect(), base }
     }
 
-    /// Writes what is said about each case.
-    pub(crate) fn bless(&self, said: &[Vec<String>]) {
+    /// Rewrites the file with the actual diagnostics of each case.
+    pub(crate) fn bless(&self, diagnostics: &[Vec<String>]) {
         let mut text = self.base.clone();
-        for (case, said) in self.cases.iter().zip(said) {
+        for (case, diagnostics) in self.cases.iter().zip(diagnostics) {
             text += &format!("{BEGINS}{}", case.change);
-            text.extend(said.iter().map(|part| format!("{DASHES}{part}")));
+            text.extend(diagnostics.iter().map(|part| format!("{DASHES}{part}")));
         }
-        fs::write(&self.path, text).expect("written");
+        fs::write(&self.path, text).expect("the file is writable");
     }
 }
 
@@ -79,10 +79,11 @@ fn key(section: &str) -> &str {
     section.split([':', '\n']).next().unwrap_or_default()
 }
 
-/// The beginning of a line that gives overrides.
+/// The prefix of a line that specifies overrides.
 pub(crate) const SET: &str = "# set: ";
 
-/// A scenario with some sections changed; a new one follows the first. `(alone)` begins a scenario of its own.
+/// Applies a case's changes to the base scenario. New sections are inserted after the first one. A case that starts
+/// with `(alone)` replaces the base entirely.
 fn changed(base: &str, change: &str) -> String {
     if let Some(alone) = change.strip_prefix("(alone)\n") {
         return alone.into();

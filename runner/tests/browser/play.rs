@@ -1,4 +1,4 @@
-//! `sim play` in a real browser: a run is changed by clicks.
+//! Tests `sim play` in a real browser, where clicks change the run.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
@@ -10,7 +10,7 @@ use super::chromium::Chromium;
 
 const PLAYGROUND: &str = include_str!("../../../scenarios/raft/playground.yaml");
 
-/// Three nodes of Raft without drawn faults, whose leader is elected soon.
+/// A three-node Raft cluster without faults, which quickly elects a leader.
 const CALM: &str = "\
 protocol: raft
 nodes: [A, B, C]
@@ -21,25 +21,29 @@ run: { for: 5s, seeds: 0..10 }
 expect: { always: all, eventually: { reply: 2s } }
 ";
 
-/// A page with its server, in a folder of its own.
-struct Played {
+/// A running `sim play` server in a temporary folder.
+struct PlayServer {
     server: Child,
     address: String,
     folder: tempfile::TempDir,
 }
 
-impl Played {
+impl PlayServer {
     fn of(scenario: &str, arguments: &[&str]) -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        std::fs::write(folder.path().join("calm.yaml"), scenario).expect("a file");
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        std::fs::write(folder.path().join("calm.yaml"), scenario).expect("the file is accessible");
         let mut server = Self::sim(folder.path(), &["play", "calm.yaml", "--no-browser"])
             .args(arguments)
             .env_remove("SSH_CONNECTION")
             .stdout(Stdio::piped())
             .spawn()
-            .expect("it starts");
-        let said = BufReader::new(server.stdout.take().expect("it is piped"));
-        let address = said.lines().next().expect("a line").expect("it is UTF-8");
+            .expect("the process starts");
+        let output = BufReader::new(server.stdout.take().expect("the stream is piped"));
+        let address = output
+            .lines()
+            .next()
+            .expect("the server prints its address")
+            .expect("the output is UTF-8");
         Self { server, address, folder }
     }
 
@@ -57,7 +61,7 @@ impl Played {
     }
 }
 
-impl Drop for Played {
+impl Drop for PlayServer {
     fn drop(&mut self) {
         let _ = self.server.kill();
         let _ = self.server.wait();
@@ -79,7 +83,7 @@ pub(super) fn body(browser: &mut Chromium) -> String {
     browser.text("document.getElementById('body').innerText")
 }
 
-/// Chooses the event in which the first leader is elected; returns its name.
+/// Selects the event in which the first leader is elected, and returns the leader's name.
 pub(super) fn choose_leader(browser: &mut Chromium) -> String {
     browser.eval(
         "page.choose([...page.run.role].findIndex(role => page.run.text(role) === 'leader'), true)",
@@ -92,10 +96,10 @@ pub(super) const LEADERS: &str = "[...page.run.role.keys()].filter(id => page.wo
                        .map(id => page.words.place(page.run.place[id])).join()";
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_leader_is_crashed_by_a_click_and_a_link_is_cut_instead() {
-    let played = Played::of(CALM, &[]);
-    let mut browser = played.open();
+    let play = PlayServer::of(CALM, &[]);
+    let mut browser = play.open();
     let leader = choose_leader(&mut browser);
     assert_eq!(browser.text(LEADERS), leader, "without a fault there is one leader");
     let crash = button(&mut browser, &format!("crash {leader}"));
@@ -106,7 +110,7 @@ fn a_leader_is_crashed_by_a_click_and_a_link_is_cut_instead() {
     assert!(body(&mut browser).contains(&format!("crash: {leader}")));
 
     browser.back();
-    assert_eq!(browser.text(LEADERS), leader, "that run again");
+    assert_eq!(browser.text(LEADERS), leader, "going back restores the original run");
     choose_leader(&mut browser);
     let other = if leader == "A" { "B" } else { "A" };
     let cut = button(&mut browser, &format!("{leader} → {other}"));
@@ -117,17 +121,21 @@ fn a_leader_is_crashed_by_a_click_and_a_link_is_cut_instead() {
 
     let fingerprint = browser.text("page.run.fingerprint");
     let again = ["replay", "calm-0.yaml", "--html", "again.html"];
-    Played::sim(played.folder.path(), &again).output().expect("it runs");
-    let again = std::fs::read_to_string(played.folder.path().join("again.html")).expect("a page");
-    assert!(again.contains(&fingerprint), "another run than {fingerprint}");
-    assert_eq!(browser.complaints(), [""; 0]);
+    PlayServer::sim(play.folder.path(), &again).output().expect("sim runs");
+    let again = std::fs::read_to_string(play.folder.path().join("again.html"))
+        .expect("the page is readable");
+    assert!(
+        again.contains(&fingerprint),
+        "the saved run does not have the fingerprint {fingerprint}"
+    );
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_message_is_lost_by_a_click() {
-    let played = Played::of(CALM, &[]);
-    let mut browser = played.open();
+    let play = PlayServer::of(CALM, &[]);
+    let mut browser = play.open();
     let sends = "page.choose([...page.run.message.sent].find((_, it) => page.run.kindOf(it) === 'RequestVote'), true)";
     browser.eval(sends);
     let lose = button(&mut browser, "drop");
@@ -141,31 +149,31 @@ fn a_message_is_lost_by_a_click() {
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_change_that_cannot_be_made_says_why() {
-    let played = Played::of(CALM, &[]);
-    let mut browser = played.open();
-    browser.visit(&format!("{}?faults=crash%3A+Z%2C+at%3A+1s", played.address));
+    let play = PlayServer::of(CALM, &[]);
+    let mut browser = play.open();
+    browser.visit(&format!("{}?faults=crash%3A+Z%2C+at%3A+1s", play.address));
     let body = body(&mut browser);
     assert!(body.contains("crash: Z, at: 1s: unknown node `Z`"), "{body}");
     assert!(body.contains("No changes yet"), "{body}");
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
-fn a_promise_of_a_flawed_raft_breaks_after_three_clicks() {
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn three_clicks_make_a_flawed_raft_fail() {
     // Clients that read one key often, some of them from a leader that is cut off.
     let flaw = ["--set", "config={ reads: read_index, flaw: no_read_index }"];
     let busy = ["--set", "clients={ count: 4, rate: 50/s, timeout: 1s, keys: 1 }"];
-    let played = Played::of(CALM, &[&flaw[..], &busy, &["--seed", "1"]].concat());
-    let mut browser = played.open();
+    let play = PlayServer::of(CALM, &[&flaw[..], &busy, &["--seed", "1"]].concat());
+    let mut browser = play.open();
     assert_eq!(browser.text("page.run.verdict"), "passed");
-    // The whole run, then a moment at its leader, then the button that cuts this one off.
+    // The clicks: zoom out to the whole run, select an event at the leader, and isolate the leader.
     browser.click_on("#show-sequence");
     browser.click_on("#whole");
     let moment = "page.run.role.findLastIndex((role, id) => \
                   page.run.text(role) === 'leader' && page.run.time[id] < 5e8)";
-    let (x, y) = super::place_of(&mut browser, moment);
+    let (x, y) = super::position_of(&mut browser, moment);
     browser.click(x, y);
     let leader = browser.text("page.words.place(page.run.place[page.view.selected])");
     let cut = button(&mut browser, &format!("isolate {leader}"));
@@ -176,14 +184,15 @@ fn a_promise_of_a_flawed_raft_breaks_after_three_clicks() {
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn no_single_click_makes_correct_raft_fail() {
-    let played = Played::of(PLAYGROUND, &["--for", "4s"]);
-    let mut browser = played.open();
-    // The event of the first leader also offers its messages.
+    let play = PlayServer::of(PLAYGROUND, &["--for", "4s"]);
+    let mut browser = play.open();
+    // Selecting the election also offers actions on the messages that the leader sends.
     let leader = choose_leader(&mut browser);
     let changes = browser.texts("#body .act:not(.node, .side, :disabled)");
-    let changes = changes.as_array().expect("a list").iter().filter_map(|it| it.as_str());
+    let changes =
+        changes.as_array().expect("the value is an array").iter().filter_map(|it| it.as_str());
     let mut changes: Vec<&str> = changes.filter(|it| !it.starts_with("save")).collect();
     changes.sort_unstable();
     changes.dedup();
@@ -198,14 +207,14 @@ fn no_single_click_makes_correct_raft_fail() {
         assert_eq!(browser.texts(".badge, .refused"), json!(["passed"]), "{change}");
         browser.back();
     }
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_permanent_fault_that_blocks_a_liveness_property_is_named() {
-    let played = Played::of(PLAYGROUND, &[]);
-    let mut browser = played.open();
+    let play = PlayServer::of(PLAYGROUND, &[]);
+    let mut browser = play.open();
     browser.eval("page.open('cluster', 2e9)");
     browser.click_on(".node-card:nth-child(2)");
     browser.click_on("#permanent");
@@ -218,14 +227,14 @@ fn a_permanent_fault_that_blocks_a_liveness_property_is_named() {
         notice.contains(" cannot be met because of your permanent fault pause: B at 2s"),
         "{notice}"
     );
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }
 
 #[test]
-#[ignore = "needs Chromium; .ci/run has it"]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn any_partition_can_be_made_and_a_timer_fires_now() {
-    let played = Played::of(PLAYGROUND, &[]);
-    let mut browser = played.open();
+    let play = PlayServer::of(PLAYGROUND, &[]);
+    let mut browser = play.open();
     browser.eval("page.open('cluster', 2e9)");
     browser.click_on(".side:nth-child(2)");
     browser.click_on(".side:nth-child(4)");
@@ -253,5 +262,5 @@ fn any_partition_can_be_made_and_a_timer_fires_now() {
         1.0,
         "only the partition is left"
     );
-    assert_eq!(browser.complaints(), [""; 0]);
+    assert_eq!(browser.errors(), [""; 0]);
 }

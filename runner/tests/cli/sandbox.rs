@@ -1,4 +1,4 @@
-//! A folder to run the program in, and the program's output.
+//! Helpers that run `sim` in a temporary folder and capture its output.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,7 +6,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 
-/// A token goes round a ring: the protocol of `examples/own_protocol.rs`, which is quick and has every kind of flaw.
+/// A scenario for the token ring in `examples/own_protocol.rs`, which runs quickly and has every kind of flaw.
 pub(super) const RING: &str = "\
 about: A token goes round a ring of three. Nothing else happens.
 protocol: token_ring
@@ -35,21 +35,21 @@ expect:
   sometimes: [leader_elected]
 ";
 
-/// The program.
+/// The path of the `sim` binary.
 pub(super) const SIM: &str = env!("CARGO_BIN_EXE_sim");
 
-/// A folder with two scenarios, and the means to run the program in it.
-pub(super) struct Place {
+/// A temporary working directory for commands, which initially contains two scenarios.
+pub(super) struct Sandbox {
     pub(super) folder: tempfile::TempDir,
 }
 
-impl Place {
+impl Sandbox {
     pub(super) fn new() -> Self {
-        let folder = tempfile::tempdir().expect("a folder");
-        let place = Self { folder };
-        place.write("scenarios/ring.yaml", RING);
-        place.write("scenarios/small/agree.yaml", RAFT);
-        place
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let sandbox = Self { folder };
+        sandbox.write("scenarios/ring.yaml", RING);
+        sandbox.write("scenarios/small/agree.yaml", RAFT);
+        sandbox
     }
 
     pub(super) fn at(&self, path: &str) -> PathBuf {
@@ -58,8 +58,9 @@ impl Place {
 
     pub(super) fn write(&self, path: &str, text: &str) {
         let file = self.at(path);
-        fs::create_dir_all(file.parent().expect("it is in a folder")).expect("a folder below it");
-        fs::write(file, text).expect("a file");
+        fs::create_dir_all(file.parent().expect("a file has a parent folder"))
+            .expect("the parent folder can be created");
+        fs::write(file, text).expect("the file is accessible");
     }
 
     pub(super) fn read(&self, path: &str) -> String {
@@ -67,7 +68,7 @@ impl Place {
     }
 
     pub(super) fn json(&self, path: &str) -> Value {
-        serde_json::from_str(&self.read(path)).expect("it is JSON")
+        serde_json::from_str(&self.read(path)).expect("valid JSON")
     }
 
     pub(super) fn command(&self, program: &Path, arguments: &[&str]) -> Command {
@@ -87,78 +88,78 @@ impl Place {
     }
 
     /// Runs `sim`.
-    pub(super) fn sim(&self, arguments: &[&str]) -> Said {
-        Said::by(&mut self.command(Path::new(SIM), arguments))
+    pub(super) fn sim(&self, arguments: &[&str]) -> CommandOutput {
+        CommandOutput::run(&mut self.command(Path::new(SIM), arguments))
     }
 
-    /// Runs `sim` as a shell runs it: `$SIM` is its name.
+    /// Runs a shell command, in which `$SIM` is the path of `sim`.
     #[cfg(unix)]
-    pub(super) fn shell(&self, line: &str) -> Said {
-        Said::by(self.command(Path::new("sh"), &["-c", line]).env("SIM", SIM))
+    pub(super) fn shell(&self, line: &str) -> CommandOutput {
+        CommandOutput::run(self.command(Path::new("sh"), &["-c", line]).env("SIM", SIM))
     }
 
-    /// Runs the program of the example, which adds the token ring to the catalogue.
-    pub(super) fn ring(&self, arguments: &[&str]) -> Said {
-        Said::by(&mut self.command(&example("own_protocol"), arguments))
+    /// Runs the `own_protocol` example, which adds the token ring to the catalogue.
+    pub(super) fn ring(&self, arguments: &[&str]) -> CommandOutput {
+        CommandOutput::run(&mut self.command(&example("own_protocol"), arguments))
     }
 
-    /// Runs the program of the lock service.
-    pub(super) fn lock(&self, arguments: &[&str]) -> Said {
-        Said::by(&mut self.command(&example("lock"), arguments))
+    /// Runs the `lock` example.
+    pub(super) fn lock(&self, arguments: &[&str]) -> CommandOutput {
+        CommandOutput::run(&mut self.command(&example("lock"), arguments))
     }
 
-    /// Runs the program of the counter, a model of its own.
-    pub(super) fn counter(&self, arguments: &[&str]) -> Said {
-        Said::by(&mut self.command(&example("own_model"), arguments))
+    /// Runs the `own_model` example, which adds a counter model to `sim check`.
+    pub(super) fn counter(&self, arguments: &[&str]) -> CommandOutput {
+        CommandOutput::run(&mut self.command(&example("own_model"), arguments))
     }
 }
 
-/// The program of an example. `cargo test` builds it; `cargo test --test cli` alone does not, and must not test an
-/// outdated one.
+/// Returns the path of an example's binary, and panics if it is out of date. `cargo test` builds the examples, but
+/// `cargo test --test cli` does not.
 pub(super) fn example(name: &str) -> PathBuf {
-    let folder = Path::new(SIM).parent().expect("it lies in a folder");
+    let folder = Path::new(SIM).parent().expect("a file has a parent folder");
     let program = folder.join(format!("examples/{name}{}", std::env::consts::EXE_SUFFIX));
     let written = |path: &Path| fs::metadata(path).and_then(|found| found.modified()).ok();
     let crate_folder = Path::new(env!("CARGO_MANIFEST_DIR"));
     let folders = ["src", "examples"].map(|name| crate_folder.join(name));
     let sources = folders.iter().flat_map(|folder| {
         let files = files(folder).into_iter().map(|(name, _)| name);
-        files.filter(|name| is_part_of_it(name)).map(|name| written(&folder.join(name)))
+        files.filter(|name| is_example_source(name)).map(|name| written(&folder.join(name)))
     });
     let newest = sources.max().flatten();
     let how = "cargo build -p sim-runner --examples, or all of cargo test";
-    assert!(written(&program) >= newest, "first: {how}");
+    assert!(written(&program) >= newest, "the example is out of date; run {how}");
     program
 }
 
-/// Whether a source is part of the example's program, and not of `sim` alone or of the tests.
-fn is_part_of_it(source: &Path) -> bool {
+/// Whether a source file is compiled into the examples, rather than only into `sim` or the tests.
+fn is_example_source(source: &Path) -> bool {
     let mut parts = source.iter();
     source != Path::new("main.rs") && !parts.any(|part| part == "tests" || part == "tests.rs")
 }
 
 #[test]
 fn sources_of_tests_do_not_outdate_the_example() {
-    let of_it = |path: &str| is_part_of_it(Path::new(path));
+    let of_it = |path: &str| is_example_source(Path::new(path));
     assert!(of_it("story.rs") && of_it("story/words.rs") && of_it("own_protocol.rs"));
     assert!(!of_it("story/tests.rs") && !of_it("story/tests/golden.rs") && !of_it("main.rs"));
 }
 
 /// The output of a program, and its exit code.
 #[derive(Debug)]
-pub(super) struct Said {
+pub(super) struct CommandOutput {
     pub(super) code: Option<i32>,
     pub(super) out: String,
     pub(super) err: String,
 }
 
-impl Said {
-    pub(super) fn by(command: &mut Command) -> Self {
-        Self::of(&command.output().expect("it starts"))
+impl CommandOutput {
+    pub(super) fn run(command: &mut Command) -> Self {
+        Self::of(&command.output().expect("the process starts"))
     }
 
     pub(super) fn of(output: &Output) -> Self {
-        let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("it is UTF-8");
+        let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("the output is UTF-8");
         Self { code: output.status.code(), out: text(&output.stdout), err: text(&output.stderr) }
     }
 
@@ -166,18 +167,18 @@ impl Said {
         self.out.lines().last().unwrap_or_default()
     }
 
-    /// The words that it printed, without line breaks.
+    /// Returns standard output with all whitespace collapsed to single spaces.
     pub(super) fn words(&self) -> String {
         self.out.split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
     #[track_caller]
-    pub(super) fn ends_with(self, code: i32) -> Self {
+    pub(super) fn assert_code(self, code: i32) -> Self {
         assert_eq!(self.code, Some(code), "{self:#?}");
         self
     }
 
-    /// The one line that replays a seed.
+    /// Returns the replay command in the output, of which there must be exactly one.
     #[track_caller]
     pub(super) fn replay_line(&self) -> &str {
         let is_command = |line: &&str| line.contains(" replay ") && *line != "to replay it:";
@@ -191,13 +192,14 @@ impl Said {
 /// Every file below a folder, with its content.
 pub(super) fn files(folder: &Path) -> Vec<(PathBuf, String)> {
     fn collect(root: &Path, folder: &Path, found: &mut Vec<(PathBuf, String)>) {
-        for entry in fs::read_dir(folder).expect("a folder") {
-            let path = entry.expect("an entry").path();
+        for entry in fs::read_dir(folder).expect("the folder is accessible") {
+            let path = entry.expect("the folder can be listed").path();
             if path.is_dir() {
                 collect(root, &path, found);
             } else {
-                let name = path.strip_prefix(root).expect("it lies below").to_owned();
-                found.push((name, fs::read_to_string(&path).expect("a text")));
+                let name =
+                    path.strip_prefix(root).expect("the file is inside the folder").to_owned();
+                found.push((name, fs::read_to_string(&path).expect("the file is UTF-8")));
             }
         }
     }
