@@ -29,7 +29,7 @@ impl Evidence<'_> {
         steps.truncate(MAX_STEPS);
 
         let mut required: Vec<&EvidenceRow> =
-            self.rows.iter().filter(|row| self.is_an_end(row)).collect();
+            self.rows.iter().filter(|row| self.shows_violation(row)).collect();
         required.extend(first_difference.and_then(|step| scored.get(&step)).map(|it| it.rows[0]));
         required.extend(&self.stuck);
         let best = steps.iter().take(TOP_ROWS).map(|(_, step)| step.rows[0]);
@@ -63,15 +63,19 @@ impl Evidence<'_> {
         chosen
     }
 
-    /// Whether a row is the input of the step that violated the property, or the reply to a request that the violation
-    /// names. If that request got no reply, it is the request itself.
-    fn is_an_end(&self, row: &EvidenceRow) -> bool {
+    /// Whether a row shows the violation itself: the input of the violating step, its change to a role that the violation
+    /// names, or the reply to a request that the violation names. If that request got no reply, it is the request itself.
+    fn shows_violation(&self, row: &EvidenceRow) -> bool {
         let run = self.run;
         match row.effect(run) {
             None => self.focus.violating_step(run) == Some(row.event),
             Some(Effect::Sent(id)) if self.focus.ends.contains(&row.event) => {
                 let request = run.message(*id).request;
                 run.operations.iter().any(|it| it.is_blamed && Some(it.id) == request)
+            }
+            Some(Effect::Becomes(_)) => {
+                self.focus.violating_step(run) == Some(step_start(run, row.event))
+                    && self.relevance(&row.terms) > 0.0
             }
             Some(_) => false,
         }

@@ -13,12 +13,17 @@ use sim_record::chronicle::{Effect, EventId, What};
 /// No earlier step has the same [shape](super::shapes). A faulty branch behaves in a way that the run has not shown
 /// before, whereas the tenth heartbeat is like the first.
 const FIRST_OF_ITS_SHAPE: f64 = 2.5;
+/// Exactly one earlier step has the same shape. Many bugs need a repetition, such as a retry or a second vote.
+const SECOND_OF_ITS_SHAPE: f64 = 1.5;
 /// No step has the same shape in the runs of other seeds that pass.
 const SHAPE_NEVER_PASSES: f64 = 2.0;
 /// The step changes the state of its node.
 const CHANGES_STATE: f64 = 2.0;
 /// The step has no effect at all: the node ignores its input.
 const IGNORES_INPUT: f64 = 1.0;
+/// The run fails to make progress, and the step records its input without acting on it, as a node does when it waits
+/// for too many replies.
+const KEEPS_WAITING: f64 = 2.0;
 /// The step reaches a coverage point, which marks a branch that its author considered special.
 const REACHES_POINT: f64 = 1.5;
 /// The step executes a line of code that the most similar passing run never does.
@@ -59,7 +64,7 @@ impl Evidence<'_> {
         let relevance = |row: &EvidenceRow| self.relevance(&row.terms);
         let most_relevant = self.rows.iter().map(relevance).fold(f64::MIN_POSITIVE, f64::max);
         let conflicts = self.conflicts();
-        let (mut shapes, mut seen) = (shapes(run), BTreeSet::new());
+        let (mut shapes, mut occurrences) = (shapes(run), BTreeMap::<String, usize>::new());
         let score = |(step, mut rows): (EventId, Vec<&'e EvidenceRow>)| {
             let (event, shape) = (run.event(step), shapes.remove(&step).unwrap_or_default());
             let effects = || rows.iter().filter_map(|row| row.effect(run));
@@ -67,17 +72,23 @@ impl Evidence<'_> {
             let changes_state = self.describer.changes(step).next().is_some();
             let mut own_lines =
                 rows.iter().filter(|row| row.place.is_some()).filter_map(|row| row.line);
+            let occurrence = occurrences.entry(shape.clone()).or_default();
+            *occurrence += 1;
+            let is_silent = event.effects.is_empty();
+            let is_first_start = matches!(event.what, What::Start { found: None });
             let facts = [
-                (FIRST_OF_ITS_SHAPE, seen.insert(shape.clone())),
+                (FIRST_OF_ITS_SHAPE, *occurrence == 1),
+                (SECOND_OF_ITS_SHAPE, *occurrence == 2 && !is_first_start),
                 (SHAPE_NEVER_PASSES, passing.lacks_shape(&shape)),
                 (CHANGES_STATE, changes_state),
-                (IGNORES_INPUT, !changes_state && event.effects.is_empty()),
+                (IGNORES_INPUT, !changes_state && is_silent),
+                (KEEPS_WAITING, self.focus.lacks_progress && changes_state && is_silent),
                 (REACHES_POINT, effects().any(|it| matches!(it, Effect::Reached(_)))),
                 (EXECUTES_SUSPECT_LINE, own_lines.any(|line| passing.lacks_line(line))),
                 (WRITES_CONFLICT, rows.iter().any(|it| conflicts.contains(&(it.event, it.place)))),
                 (IS_CAUSE, self.focus.is_cause(step)),
                 (REPLIES, effects().any(is_reply)),
-                (IS_FIRST_START, matches!(event.what, What::Start { found: None })),
+                (IS_FIRST_START, is_first_start),
                 (IS_AT_CLIENT, matches!(event.place, Some(Endpoint::Client(_)))),
             ];
             let mentions = rows.iter().copied().map(relevance).fold(0.0, f64::max) / most_relevant;
