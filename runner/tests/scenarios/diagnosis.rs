@@ -14,11 +14,11 @@ use sim_runner::Catalogue;
 
 use crate::root;
 
-/// The percentage of the held-out flaws with the faulty step in the short explanation below which the ranking has
-/// regressed. `docs/figures.md` has the measured one.
-const LEAST_PERCENT: usize = 75;
+/// The minimum percentage of held-out flaws whose faulty step must appear in the short explanation. `docs/figures.md`
+/// has the measured value.
+const MIN_PERCENT: usize = 75;
 /// Fewer flaws do not give a meaningful percentage.
-const FEWEST_MEASURED: usize = 100;
+const MIN_FLAWS: usize = 100;
 
 /// The result for one flaw.
 struct Diagnosis {
@@ -43,7 +43,7 @@ fn json(output: &Output) -> Value {
 }
 
 /// Finds the first failing seed of the flaw's scenario, shrinks it and explains it.
-fn diagnose(protocol: &str, flaw: &Flaw) -> Diagnosis {
+fn diagnose(protocol: &str, flaw: &Flaw, budget: &str) -> Diagnosis {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let sim = |arguments: &[&str]| sim(folder.path(), arguments);
     let name = format!("{protocol}/{}", flaw.name);
@@ -68,17 +68,19 @@ fn diagnose(protocol: &str, flaw: &Flaw) -> Diagnosis {
     let failed = runs.iter().find(|run| !run.status.success());
     let unfair = failed.map(|run| String::from_utf8_lossy(&run.stdout).into_owned());
 
-    // The budget only cuts short the search for the decisive step, which comes after the evidence.
-    let explain = ["explain", "small.yaml", "--format=json", "--budget=5s"];
+    let explain = ["explain", "small.yaml", "--format=json", budget];
     let faulty = &json(&sim(&explain))["first_difference"]["event"];
     let blind = json(&sim(&[&explain[..], &["--no-control"]].concat()));
     let is_shown = |step: &&Value| step["rank"].as_u64() < blind["evidence_shown"].as_u64();
     let mut shown = blind["evidence"].as_array().expect("a list of steps").iter().filter(is_shown);
     let shows_faulty_step = shown.any(|step| step["step"] == *faulty);
 
-    // The weights of the ranking were chosen on the other half.
-    let is_held_out = flaw.name.bytes().map(usize::from).sum::<usize>() % 2 == 1;
-    Diagnosis { name, is_held_out, unfair, shows_faulty_step }
+    Diagnosis { name, is_held_out: is_held_out(flaw), unfair, shows_faulty_step }
+}
+
+/// Splits the flaws into two halves. The ranking may only be tuned on those that are not held out.
+fn is_held_out(flaw: &Flaw) -> bool {
+    flaw.name.bytes().map(usize::from).sum::<usize>() % 2 == 1
 }
 
 /// The flaws that `SHARD=K/N` selects.
@@ -97,9 +99,12 @@ fn selected() -> Vec<(&'static str, &'static Flaw)> {
 #[expect(clippy::print_stdout, reason = "the counts are the result of the benchmark")]
 fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
     let (flaws, next, results) = (selected(), AtomicUsize::new(0), Mutex::new(Vec::new()));
+    // A time limit would make the percentage depend on the machine's load, so only samples, which ignore it, have one.
+    let is_measured = flaws.iter().filter(|(_, flaw)| is_held_out(flaw)).count() >= MIN_FLAWS;
+    let budget = if is_measured { "--budget=24h" } else { "--budget=5s" };
     let work = || {
         while let Some((protocol, flaw)) = flaws.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let diagnosis = diagnose(protocol, flaw);
+            let diagnosis = diagnose(protocol, flaw, budget);
             let Diagnosis { name, is_held_out, unfair, shows_faulty_step } = &diagnosis;
             println!(
                 "{name}: held out {is_held_out}, fair {}, faulty step shown {shows_faulty_step}",
@@ -128,5 +133,5 @@ fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
             (shown, all)
         });
     assert!(unfair.is_empty(), "{}", unfair.join("\n"));
-    assert!(held_out < FEWEST_MEASURED || 100 * shown >= LEAST_PERCENT * held_out);
+    assert!(!is_measured || 100 * shown >= MIN_PERCENT * held_out);
 }
