@@ -98,6 +98,7 @@ struct Wire {
 }
 
 impl Wire {
+    #[inline]
     fn send(&mut self, to: NodeId, packet: Packet) {
         if [self.me, LOOPBACK, PATHS].contains(&to) {
             self.loopback.push_back((to, packet));
@@ -111,6 +112,7 @@ impl Wire {
         self.send(sender, Packet { form, from: packet.to, to: packet.from, bytes: None, ..packet });
     }
 
+    #[inline]
     fn report(&mut self, event: Event) {
         self.events.push_back(event);
     }
@@ -157,7 +159,14 @@ impl Network {
         self.wire.now = now;
     }
 
+    /// Returns whether [`next_event`](Self::next_event) would return an event.
+    #[must_use]
+    pub fn has_event(&self) -> bool {
+        !self.wire.events.is_empty()
+    }
+
     /// Removes and returns the oldest event.
+    #[inline]
     pub fn next_event(&mut self) -> Option<Event> {
         self.wire.events.pop_front()
     }

@@ -63,6 +63,7 @@ impl Network {
     }
 
     /// The peer at an address, or [`Errno::HostUnreach`] if no node has that address.
+    #[inline]
     pub fn route(&self, to: SocketAddr) -> Result<Peer> {
         let node = match to.ip().to_canonical() {
             ip if ip.is_loopback() || ip.is_unspecified() => Some(LOOPBACK),

@@ -1,6 +1,5 @@
 //! The ports of a node, each bound to one of its addresses or to all of them.
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use sim_core::NodeId;
@@ -56,34 +55,42 @@ impl Binding {
     }
 }
 
-/// The open ports of a kind.
-pub(super) struct Ports<T>(BTreeMap<Binding, T>);
+/// The bound sockets of one protocol, sorted by binding. A node has few of them, and every packet needs a lookup.
+pub(super) struct Ports<T>(Vec<(Binding, T)>);
 
 impl<T> Default for Ports<T> {
     fn default() -> Self {
-        Self(BTreeMap::new())
+        Self(Vec::new())
     }
 }
 
 impl<T> Ports<T> {
     pub(super) fn open(&mut self, binding: Binding, socket: T) {
-        self.0.insert(binding, socket);
+        let index = self.search(binding).expect_err("the port is free");
+        self.0.insert(index, (binding, socket));
     }
 
     pub(super) fn close(&mut self, binding: Binding) -> Option<T> {
-        self.0.remove(&binding)
+        self.search(binding).ok().map(|index| self.0.remove(index).1)
     }
 
     pub(super) fn get(&self, binding: Binding) -> &T {
-        self.0.get(&binding).expect("the port's socket is still open")
+        &self.0[self.search(binding).expect("the port's socket is still open")].1
     }
 
-    pub(super) fn at(&mut self, binding: Binding) -> &mut T {
-        self.0.get_mut(&binding).expect("the port's socket is still open")
+    #[inline]
+    pub(super) fn get_mut(&mut self, binding: Binding) -> &mut T {
+        let index = self.search(binding).expect("the port's socket is still open");
+        &mut self.0[index].1
     }
 
     pub(super) fn is_open(&self, binding: Binding) -> bool {
-        self.0.contains_key(&binding)
+        self.search(binding).is_ok()
+    }
+
+    #[inline]
+    fn search(&self, binding: Binding) -> Result<usize, usize> {
+        self.0.binary_search_by_key(&binding, |(binding, _)| *binding)
     }
 
     /// Whether another socket conflicts with this binding.
@@ -109,8 +116,10 @@ impl<T> Ports<T> {
     }
 
     fn at_port(&self, port: u16) -> impl Iterator<Item = Binding> {
-        let (first, last) =
-            (Binding { port, scope: Scope::All }, Binding { port, scope: Scope::Paths });
-        self.0.range(first..=last).map(|(binding, _)| *binding)
+        let first = self.0.partition_point(|(binding, _)| binding.port < port);
+        self.0[first..]
+            .iter()
+            .map(|(binding, _)| *binding)
+            .take_while(move |binding| binding.port == port)
     }
 }

@@ -45,7 +45,7 @@ impl Network {
 
     /// Takes the oldest connection whose handshake is complete.
     pub fn accept(&mut self, listener: Binding) -> Result<Stream> {
-        Ok(self.listeners.at(listener).ready.pop_front().ok_or(Errno::Again)?)
+        Ok(self.listeners.get_mut(listener).ready.pop_front().ok_or(Errno::Again)?)
     }
 
     /// Whether a connection is waiting to be accepted.
@@ -174,7 +174,7 @@ impl Network {
         let connection = self.connections.get_mut(stream.0).filter(|it| it.is_open);
         let Some(binding) = connection.and_then(|it| it.accepted_at.take()) else { return };
         if self.listeners.is_open(binding) {
-            self.listeners.at(binding).ready.push_back(stream);
+            self.listeners.get_mut(binding).ready.push_back(stream);
             self.wire.report(Event::Readable(Socket::Listener(binding)));
         } else {
             self.act(stream, Connection::abandon);

@@ -26,6 +26,13 @@ pub(super) struct Mailbox {
     is_refused: bool,
 }
 
+impl Mailbox {
+    #[inline]
+    fn take_error(&mut self) -> Result<()> {
+        if std::mem::take(&mut self.is_refused) { Err(Errno::ConnRefused.into()) } else { Ok(()) }
+    }
+}
+
 impl Network {
     /// Opens a UDP socket at a [local](Self::check_local) address. If its port is 0, a free one is
     /// chosen.
@@ -38,7 +45,7 @@ impl Network {
 
     /// Makes a UDP socket receive only from this peer.
     pub fn connect_udp(&mut self, socket: Binding, peer: Peer) {
-        self.mailboxes.at(socket).peer = Some(peer);
+        self.mailboxes.get_mut(socket).peer = Some(peer);
     }
 
     /// The peer that a UDP socket is connected to.
@@ -48,8 +55,7 @@ impl Network {
 
     /// Takes the pending error of a UDP socket.
     pub fn take_udp_error(&mut self, socket: Binding) -> Result<()> {
-        let is_refused = std::mem::take(&mut self.mailboxes.at(socket).is_refused);
-        if is_refused { Err(Errno::ConnRefused.into()) } else { Ok(()) }
+        self.mailboxes.get_mut(socket).take_error()
     }
 
     /// Whether a UDP socket has a pending error.
@@ -92,9 +98,11 @@ impl Network {
     }
 
     /// Takes the oldest datagram, with its sender.
+    #[inline]
     pub fn receive(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
-        self.take_udp_error(socket)?;
-        Ok(self.mailboxes.at(socket).arrived.pop_front().ok_or(Errno::Again)?)
+        let mailbox = self.mailboxes.get_mut(socket);
+        mailbox.take_error()?;
+        Ok(mailbox.arrived.pop_front().ok_or(Errno::Again)?)
     }
 
     /// Closes a UDP socket.
@@ -105,11 +113,14 @@ impl Network {
 
     pub(super) fn on_datagram(&mut self, from: NodeId, packet: Packet) {
         let sender = Peer { node: from, port: packet.from };
-        let accepts = |it: &Binding| self.mailboxes.get(*it).peer.is_none_or(|peer| peer == sender);
-        let Some(socket) = self.mailboxes.receiving(from, packet.to).filter(accepts) else {
+        let receiver = self
+            .mailboxes
+            .receiving(from, packet.to)
+            .map(|socket| (socket, self.mailboxes.get_mut(socket)));
+        let receiver = receiver.filter(|(_, state)| state.peer.is_none_or(|peer| peer == sender));
+        let Some((socket, Mailbox { arrived, .. })) = receiver else {
             return self.wire.refuse(from, packet, Form::Unreachable);
         };
-        let arrived = &mut self.mailboxes.at(socket).arrived;
         if arrived.len() < CAPACITY {
             arrived.push_back((sender, packet.bytes.unwrap_or_default()));
             self.wire.report(Event::Readable(Socket::Datagram(socket)));
@@ -119,7 +130,7 @@ impl Network {
     /// As on Linux, only a connected socket gets the error.
     pub(super) fn on_unreachable(&mut self, from: NodeId, packet: &Packet) {
         let Some(socket) = self.mailboxes.receiving(from, packet.to) else { return };
-        let mailbox = self.mailboxes.at(socket);
+        let mailbox = self.mailboxes.get_mut(socket);
         if mailbox.peer == Some(Peer { node: from, port: packet.from }) {
             mailbox.is_refused = true;
             self.wire.report(Event::Readable(Socket::Datagram(socket)));
