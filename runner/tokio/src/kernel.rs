@@ -56,7 +56,6 @@ where
 /// A node as the kernel uses it, whatever its program.
 pub(crate) trait Machine {
     fn me(&self) -> NodeId;
-    fn now(&self) -> Time;
     /// The monotonic clock and the wall clock.
     fn clocks(&self) -> (Time, Time);
     fn send(&self, to: NodeId, packet: Packet);
@@ -74,9 +73,6 @@ pub(crate) type Waiting<T> = Box<dyn Future<Output = T> + Unpin>;
 impl<A: Program<Message = Packet, Record = Call>> Machine for Node<A> {
     fn me(&self) -> NodeId {
         Self::me(self)
-    }
-    fn now(&self) -> Time {
-        Self::now(self)
     }
     fn clocks(&self) -> (Time, Time) {
         (Self::now(self), Self::wall(self))
@@ -130,7 +126,7 @@ pub(crate) struct Kernel {
     /// The task that runs, if it was spawned.
     pub(crate) task: Cell<Option<Id>>,
     /// Decides what the seed decides without a draw of the engine.
-    salt: u64,
+    key: Key,
     drawn: Cell<u64>,
 }
 
@@ -163,32 +159,37 @@ impl Kernel {
             spawned: Cell::new(0),
             alive: Cell::new(0),
             task: Cell::new(None),
-            salt,
+            key: Key::new(salt),
             drawn: Cell::new(0),
         })
     }
 
+    /// Returns the monotonic time at which the running task was polled. Time does not advance during a poll.
     pub(crate) fn now(&self) -> Time {
-        self.machine.now()
+        self.answers.now()
     }
 
     /// A number below `of`. It depends on the moment and not on earlier draws, so a run that shrinks keeps the others.
+    #[inline]
     fn choose(&self, of: u64) -> u64 {
         self.drawn.set(self.drawn.get().wrapping_add(1));
         let (moment, drawn) = (self.now().as_nanos(), self.drawn.get() % 64);
-        Key::new(self.salt).about_both(moment, drawn).draw().below(of)
+        self.key.about_both(moment, drawn).draw().below(of)
     }
 }
 
 /// Calls the kernel of the node that runs.
+#[inline]
 pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
-    try_with(act).expect(
+    // Cloning the `Rc` is cheaper than moving a large result out through the closures of `try_with`.
+    act(&try_with(Rc::clone).expect(
         "the simulated tokio was called outside of a node: it can only be used by the future passed \
          to `sim_tokio::run`, and by tasks that this future spawns through tokio",
-    )
+    ))
 }
 
 /// The same; nothing happens outside of a node.
+#[inline]
 pub(crate) fn try_with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> Option<T> {
     // A thread that ends still reads clocks, in the destructors of its variables.
     CURRENT.try_with(|current| current.borrow().as_ref().map(act)).ok().flatten()
@@ -211,6 +212,7 @@ impl Handle {
     }
 
     /// Calls the kernel that owns it.
+    #[inline]
     pub(crate) fn with<T>(self, act: impl FnOnce(&Rc<Kernel>, usize) -> T) -> T {
         with(|kernel| {
             assert!(
@@ -236,6 +238,7 @@ impl Handle {
 /// The branch of a `select!` that is tried first.
 #[doc(hidden)]
 #[must_use]
+#[inline]
 pub fn first_branch(branches: usize) -> usize {
     try_with(|kernel| kernel.choose(branches as u64) as usize).unwrap_or(0)
 }

@@ -70,6 +70,10 @@ impl Answers {
         SystemTime::UNIX_EPOCH + DATE + Duration::from_nanos(self.began.as_nanos())
     }
 
+    pub(crate) fn now(&self) -> Time {
+        self.now.get().0
+    }
+
     fn clock(&self, clock: Clock) -> Duration {
         let readings = self.readings.get().saturating_add(1);
         self.readings.set(readings);

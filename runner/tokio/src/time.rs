@@ -93,8 +93,10 @@ impl Instant {
     /// The time at which a sleep until this moment ends: tokio counts in whole milliseconds.
     fn tick(self) -> Time {
         let since = self.0.saturating_duration_since(*START).as_nanos();
-        let ticks = since.div_ceil(TICK.as_nanos()) * TICK.as_nanos();
-        Time::from_nanos(u64::try_from(ticks).unwrap_or(u64::MAX))
+        let rounded = u64::try_from(since)
+            .ok()
+            .and_then(|since| since.checked_next_multiple_of(TICK.as_nanos() as u64));
+        Time::from_nanos(rounded.unwrap_or(u64::MAX))
     }
 }
 

@@ -47,13 +47,25 @@ impl Driver {
             wakers[direction as usize].drain(..).for_each(Waker::wake);
         }
     }
+
+    fn register(&self, socket: Socket, direction: Direction, waker: &Waker) {
+        let mut waiting = self.waiting.borrow_mut();
+        let wakers = match waiting.get_mut(&socket) {
+            Some(wakers) => &mut wakers[direction as usize],
+            None => &mut waiting.entry(socket).or_default()[direction as usize],
+        };
+        if !wakers.iter().any(|registered| registered.will_wake(waker)) {
+            wakers.push(waker.clone());
+        }
+    }
 }
 
 impl Kernel {
     /// Calls the network on behalf of the program.
+    #[inline]
     pub(super) fn net<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
-        let result = self.drive(operation);
-        let network = self.driver.network.borrow();
+        let mut network = self.driver.network.borrow_mut();
+        let result = self.drive(&mut network, self.now(), operation);
         if let Some((waker, timer)) = &*self.driver.interrupts.borrow()
             && (*timer != network.timer() || network.has_local_packet())
         {
@@ -63,6 +75,7 @@ impl Kernel {
     }
 
     /// Attempts an operation on a socket. If it has to wait, the task is woken when it is worth another attempt.
+    #[inline]
     pub(super) fn poll_net<T>(
         &self,
         cx: &Context<'_>,
@@ -71,11 +84,7 @@ impl Kernel {
     ) -> Poll<io::Result<T>> {
         match self.net(operation) {
             Err(sim_os::Error::Errno(Errno::Again)) => {
-                let mut waiting = self.driver.waiting.borrow_mut();
-                let wakers = &mut waiting.entry(socket).or_default()[direction as usize];
-                if !wakers.iter().any(|known| known.will_wake(cx.waker())) {
-                    wakers.push(cx.waker().clone());
-                }
+                self.driver.register(socket, direction, cx.waker());
                 Poll::Pending
             }
             result => Poll::Ready(result.map_err(io_error)),
@@ -83,10 +92,22 @@ impl Kernel {
     }
 
     /// Calls the network, and carries out the events that result.
-    fn drive<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
-        let mut network = self.driver.network.borrow_mut();
-        network.set_time(self.now());
-        let result = operation(&mut network);
+    #[inline]
+    fn drive<T>(
+        &self,
+        network: &mut Network,
+        now: Time,
+        operation: impl FnOnce(&mut Network) -> T,
+    ) -> T {
+        network.set_time(now);
+        let result = operation(network);
+        if network.has_event() {
+            self.handle_events(network);
+        }
+        result
+    }
+
+    fn handle_events(&self, network: &mut Network) {
         while let Some(event) = network.next_event() {
             match event {
                 Event::Send(to, packet) => self.machine.send(to, packet),
@@ -95,7 +116,6 @@ impl Kernel {
                 Event::Gone(socket) => drop(self.driver.waiting.borrow_mut().remove(&socket)),
             }
         }
-        result
     }
 }
 
@@ -113,23 +133,33 @@ where
     let mut armed: Option<(Time, Waiting<()>)> = None;
     let mut has_yielded = false;
     poll_fn(move |cx| {
+        let (network, now) = (&mut *kernel.driver.network.borrow_mut(), node.now());
         loop {
             if let Poll::Ready((from, arrived)) = Pin::new(&mut packet).poll(cx) {
                 packet = node.receive();
-                kernel.drive(|network| network.on_packet(from, arrived));
+                kernel.drive(network, now, |network| network.on_packet(from, arrived));
                 continue;
             }
-            if kernel.drive(Network::deliver_local_packet) {
+            if network.has_local_packet() {
+                kernel.drive(network, now, Network::deliver_local_packet);
                 continue;
             }
-            has_yielded = !has_yielded && kernel.driver.network.borrow().has_news();
+            has_yielded = !has_yielded && network.has_news();
             if has_yielded {
                 cx.waker().wake_by_ref();
                 return Poll::Pending;
             }
-            kernel.drive(Network::plan_timer);
-            let timer = kernel.driver.network.borrow().timer();
-            kernel.driver.interrupts.replace(Some((cx.waker().clone(), timer)));
+            if network.has_news() {
+                network.plan_timer();
+            }
+            let timer = network.timer();
+            // A task keeps the same waker for its whole life.
+            kernel
+                .driver
+                .interrupts
+                .borrow_mut()
+                .get_or_insert_with(|| (cx.waker().clone(), None))
+                .1 = timer;
             if armed.as_ref().map(|(end, _)| *end) != timer {
                 armed = timer.map(|end| (end, kernel.machine.sleep_until(end)));
             }
@@ -138,9 +168,9 @@ where
                 return Poll::Pending;
             }
             // A replayed schedule may let a timer fire early.
-            let now = kernel.now().max(*end);
+            let due = now.max(*end);
             armed = None;
-            kernel.drive(|network| network.on_timer(now));
+            kernel.drive(network, now, |network| network.on_timer(due));
         }
     })
     .await

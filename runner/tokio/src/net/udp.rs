@@ -125,7 +125,8 @@ impl UdpSocket {
     /// # Errors
     /// As [`send`](Self::send).
     pub fn try_send(&self, bytes: &[u8]) -> io::Result<usize> {
-        self.deliver(bytes, self.peer()?)
+        let peer = self.peer()?;
+        self.call(|network, socket| Self::deliver(network, socket, bytes, peer))
     }
 
     /// As [`send_to`](Self::send_to).
@@ -133,10 +134,16 @@ impl UdpSocket {
     /// # Errors
     /// As [`send_to`](Self::send_to).
     pub fn try_send_to(&self, bytes: &[u8], to: SocketAddr) -> io::Result<usize> {
-        self.deliver(bytes, self.call(|network, _| route(network, to))?)
+        self.call(|network, socket| Self::deliver(network, socket, bytes, route(network, to)?))
     }
 
-    fn deliver(&self, bytes: &[u8], to: Peer) -> io::Result<usize> {
+    #[inline]
+    fn deliver(
+        network: &mut Network,
+        socket: Binding,
+        bytes: &[u8],
+        to: Peer,
+    ) -> io::Result<usize> {
         let length = bytes.len();
         if length > LONGEST_DATAGRAM {
             let text = format!(
@@ -144,22 +151,27 @@ impl UdpSocket {
             );
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
-        self.call(|network, socket| network.send(socket, to, bytes)).map_err(io_error)?;
+        network.send(socket, to, bytes).map_err(io_error)?;
         Ok(length)
     }
 
     /// Polls for a datagram. With `Then::Keep` it stays there.
+    #[inline]
     fn poll(
         &self,
         cx: &mut Context<'_>,
         into: &mut ReadBuf<'_>,
         then: Then,
     ) -> Poll<io::Result<SocketAddr>> {
-        let receive = if then == Then::Keep { Network::peek_datagram } else { Network::receive };
-        self.poll_read(cx, receive).map_ok(|(sender, bytes)| {
+        let sender = self.poll_read(cx, |network, socket| {
+            let (sender, bytes) = match then {
+                Then::Drop => network.receive(socket)?,
+                Then::Keep => network.peek_datagram(socket)?,
+            };
             into.put_slice(&bytes[..bytes.len().min(into.remaining())]);
-            sender.address()
-        })
+            Ok(sender)
+        });
+        sender.map_ok(Peer::address)
     }
 
     async fn take(&self, into: &mut [u8], then: Then) -> io::Result<(usize, SocketAddr)> {

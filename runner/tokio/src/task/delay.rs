@@ -91,11 +91,15 @@ impl Delays {
 
 impl Kernel {
     /// Decides whether the running task is delayed at this place.
+    #[inline]
     fn decide_delay(&self, place: &str, rarity: u64) {
         // A single task has nothing to race with.
-        if !self.delays.are_enabled.get() || self.spawned.get() == 0 {
-            return;
+        if self.delays.are_enabled.get() && self.spawned.get() > 0 {
+            self.draw_delay(place, rarity);
         }
+    }
+
+    fn draw_delay(&self, place: &str, rarity: u64) {
         let delay = self.machine.task_delay(self.delays.draw(self.now(), rarity));
         if delay > Duration::ZERO {
             self.delays.due.set(Some(delay));
@@ -154,6 +158,7 @@ impl Suspension {
 /// Whether the task with this context is yielding for a delay. It must not conclude that what it awaits is not ready.
 #[doc(hidden)]
 #[must_use]
+#[inline]
 pub fn is_delayed(cx: &Context<'_>) -> bool {
     try_with(|kernel| kernel.delays.due.get().is_some() && is_of_task(kernel, cx)) == Some(true)
 }
