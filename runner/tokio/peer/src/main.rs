@@ -19,12 +19,13 @@ use std::process::ExitCode;
 
 use sim_core::process::Process;
 use sim_runner::Catalogue;
+use sim_runner::scenario::Source;
 use subject::Of;
 
 #[expect(clippy::disallowed_methods, reason = "it chooses the program, before any run")]
 fn main() -> ExitCode {
     let catalogue = Catalogue::empty();
-    run::main(&match std::env::var("PROGRAMS").as_deref() {
+    let catalogue = match std::env::var("PROGRAMS").as_deref() {
         Ok("nodes") => catalogue
             .with::<Of<Process<nodes::PingPong>>>()
             .with::<Of<Process<nodes::Storm>>>()
@@ -33,5 +34,22 @@ fn main() -> ExitCode {
             .with::<Of<Process<services::PingPong>>>()
             .with::<Of<Process<services::Storm>>>()
             .with::<Of<Process<services::Heartbeat>>>(),
-    })
+    };
+    warm_up(&catalogue);
+    run::main(&catalogue)
+}
+
+/// Runs each program for a moment, before the measurement starts.
+///
+/// The first time that a process uses a service, the runner simulates seed 0 to initialise static variables. Workloads
+/// W1 to W3 consist of one long run, so without this function they would be timed twice and counted once.
+fn warm_up(catalogue: &Catalogue) {
+    for protocol in ["ping_pong", "storm", "heartbeat"] {
+        let scenario = format!(
+            "{{ protocol: {protocol}, nodes: 2, config: {{ messages: 1 }}, network: {{ latency: 10ms }}, \
+             run: {{ for: 1ms, seeds: 0..1 }}, expect: {{ always: [no_panic] }} }}"
+        );
+        let prepared = catalogue.prepare(&Source::new("warm_up.yaml", scenario));
+        prepared.expect("the scenario is valid").worker().run(0);
+    }
 }
