@@ -16,7 +16,8 @@
 //!
 //! Nothing real reaches the program: a run is a function of the program, the scenario and the seed.
 
-#![forbid(unsafe_code)]
+// Loading cached machine code is the only unsafe operation.
+#![cfg_attr(not(feature = "compiler"), forbid(unsafe_code))]
 
 mod answer;
 mod ask;

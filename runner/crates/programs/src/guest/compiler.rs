@@ -1,13 +1,15 @@
 //! The compiling runtime, wasmtime. A program runs on a stack of its own, as a future that is pending while a call waits.
 
+mod cache;
+
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::{LazyLock, OnceLock};
 use std::task::{Context, Poll, Waker};
 
 use wasmtime::{
-    Caller, Config, Engine, Error, FuncType, InstancePre, Linker, Memory, Module, ResourceLimiter,
-    Store, Val, ValType,
+    Caller, Config, Engine, Error, FuncType, InstancePre, Linker, Memory, ResourceLimiter, Store,
+    Val, ValType,
 };
 
 use super::{Instance, MOST_INSTRUCTIONS, MOST_STACK, Shared, Trap};
@@ -93,7 +95,7 @@ impl Code {
             format!("it cannot be compiled here ({error:#}); set `config.runtime=interpreter`")
         };
         let linker = LINKER.as_ref().map_err(refused)?;
-        let module = Module::from_binary(linker.engine(), &self.bytes);
+        let module = cache::load_or_compile(linker.engine(), &self.bytes);
         module.and_then(|module| linker.instantiate_pre(&module)).map_err(|error| refused(&error))
     }
 }
