@@ -41,7 +41,7 @@ impl Console {
         Ok(())
     }
 
-    /// Passes on the current line of a stream, if it has begun one.
+    /// Emits the stream's buffered line, unless it is empty.
     pub(crate) fn flush(&mut self, stream: Stream, journal: &mut Journal) {
         let line = &mut self.0[stream as usize];
         if !line.is_empty() {

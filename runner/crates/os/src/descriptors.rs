@@ -13,7 +13,7 @@ pub struct Descriptors {
     slots: BTreeMap<u32, Slot>,
     /// All descriptors below this one are open, so a search for a free one can start here.
     open_below: u32,
-    /// The id of the process, whose record locks on a file end when it closes that file.
+    /// The owning process. Closing a file releases this process's record locks on it.
     process: u32,
 }
 
@@ -29,7 +29,7 @@ impl Descriptors {
         Self::new(machine.standard_streams(), process)
     }
 
-    /// A table whose standard input is empty, and whose other two streams are the server's log.
+    /// Creates a table with an empty standard input, and with standard output and error going to the server's log.
     pub fn of_server(machine: &mut Machine, process: u32) -> Self {
         Self::new(machine.server_streams(), process)
     }
@@ -56,7 +56,7 @@ impl Descriptors {
         Ok(self.slots.get(&descriptor).ok_or(Errno::BadF)?.handle)
     }
 
-    /// Takes over a reference to a handle, and returns the lowest descriptor that was free.
+    /// Takes ownership of a reference to `handle`, and assigns it the lowest free descriptor.
     pub fn insert(&mut self, handle: Handle, closes_on_exec: bool) -> Result<u32> {
         self.insert_from(0, handle, closes_on_exec)
     }
@@ -74,7 +74,7 @@ impl Descriptors {
         Ok(free)
     }
 
-    /// Copies a descriptor to the first free one from `lowest` on.
+    /// Duplicates a descriptor onto the lowest free one that is at least `lowest`.
     pub fn duplicate(
         &mut self,
         machine: &mut Machine,

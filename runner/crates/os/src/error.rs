@@ -1,4 +1,4 @@
-//! The ways in which an operation fails.
+//! Error types.
 
 use crate::Limit;
 
@@ -14,7 +14,7 @@ pub enum Error {
     Limit(Limit),
 }
 
-/// An error of POSIX. Each front end has its own numbers for these.
+/// A POSIX error. Each front end maps these to its own error numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(missing_docs, reason = "POSIX defines them")]
 pub enum Errno {

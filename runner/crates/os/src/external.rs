@@ -7,20 +7,20 @@ use crate::{Handle, Kind, Machine, Ready};
 pub(crate) struct External {
     pub(crate) kind: Kind,
     pub(crate) ready: Ready,
-    /// How often a reader and a writer have had a reason to wake up.
+    /// Counts of read and write readiness events, for edge-triggered polling.
     pub(crate) reader_edges: u64,
     pub(crate) writer_edges: u64,
 }
 
 impl Machine {
-    /// Creates an open file whose reads and writes the front end handles. It is not ready yet.
+    /// Creates an open file whose I/O the front end implements. Initially, it is neither readable nor writable.
     pub fn external(&mut self, kind: Kind) -> Handle {
         let file = External { kind, ready: Ready::NONE, reader_edges: 0, writer_edges: 0 };
         self.add(Object::External(file), BOTH)
     }
 
-    /// Sets the conditions that hold for an external file. Each new one is an edge, and so is each of
-    /// `renewed`, such as [`Ready::READ`] when more bytes arrive. A closed file is ignored.
+    /// Sets the readiness of an external file. A condition triggers an edge if it is new or is in `renewed`, such as
+    /// [`Ready::READ`] when more data arrives. Closed files are ignored.
     pub fn set_readiness(&mut self, handle: Handle, ready: Ready, renewed: Ready) {
         let Some(Object::External(file)) =
             self.descriptions.get_mut(&handle).map(|it| &mut it.object)
@@ -34,7 +34,7 @@ impl Machine {
         self.changes += u64::from(edges != 0);
     }
 
-    /// Advances [`changes`](Self::changes) for a reason that no file's readiness shows.
+    /// Advances [`changes`](Self::changes), so that blocked calls are retried even though no file's readiness changed.
     pub const fn note_change(&mut self) {
         self.changes += 1;
     }

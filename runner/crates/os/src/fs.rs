@@ -1,8 +1,8 @@
 //! The file system: inodes, their contents and their metadata.
 //!
-//! It has three kinds of entries. Files that the program writes are stored on the node's simulated
-//! disk (`store`). Those of a read-only [`Image`] get an inode when they are first looked up.
-//! [`Builtin`] entries, such as devices, are installed by the front end.
+//! There are three kinds of entries. Files that the program writes are stored on the node's simulated disk (see
+//! `store`). Files in a read-only [`Image`] get an inode when they are first looked up. [`Builtin`] entries, such as
+//! devices, are installed by the front end.
 
 mod image;
 mod names;
@@ -21,7 +21,7 @@ use self::store::Quota;
 use crate::journal::Journal;
 use crate::{Errno, Flags, Limit, Result, START_DATE};
 
-/// A file or directory, independent of its names. Numbers are never reused.
+/// An inode number. Numbers are never reused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Ino(u64);
 
@@ -45,11 +45,11 @@ pub enum Kind {
     Pipe,
     /// A socket.
     Socket,
-    /// A counter or a poller.
+    /// An `eventfd`, an `epoll` instance, or a similar object without a name.
     Anonymous,
 }
 
-/// What `stat` reports.
+/// File metadata, as reported by `stat`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Metadata {
     /// The type of the file.
@@ -69,7 +69,7 @@ pub struct Metadata {
 /// An entry of a directory.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DirEntry {
-    /// Its name.
+    /// The file name.
     pub name: String,
     /// The type of the file.
     pub kind: Kind,
@@ -86,24 +86,24 @@ pub struct OpenOptions {
     pub create: Option<u32>,
     /// With `create`, fail if the file exists.
     pub exclusive: bool,
-    /// Empty the file.
+    /// Truncate the file to zero length.
     pub truncate: bool,
-    /// Fail unless it is a directory.
+    /// Fail unless the path is a directory.
     pub directory: bool,
-    /// Fail if it is a symbolic link.
+    /// Fail if the path is a symbolic link.
     pub no_follow: bool,
 }
 
-/// What survives a crash, and how much the program may use.
+/// Durability and resource settings for a file system.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// Syncing a file also makes its name durable. Common file systems of Linux do this (Pillai et
-    /// al. 2014, table 1), but POSIX only guarantees it after a sync of the directory.
+    /// Whether syncing a file also makes its directory entry durable. Common Linux file systems do this (Pillai et al.
+    /// 2014, table 1), but POSIX requires a sync of the directory.
     pub sync_covers_names: bool,
-    /// Directories are stored on the disk. Otherwise only those that contain a file survive.
+    /// Whether directories are stored on the disk. If not, empty directories do not survive a crash.
     pub stores_directories: bool,
-    /// The [`Limit`]s apply. They protect `sim` from programs, but cannot protect it from a service
-    /// that is linked into it.
+    /// Whether the [`Limit`]s apply. They protect `sim` from external programs, but cannot protect it from a service in
+    /// the same process.
     pub is_limited: bool,
 }
 
@@ -111,33 +111,33 @@ pub struct Settings {
 pub struct FileSystem {
     inodes: BTreeMap<Ino, Inode>,
     last_ino: u64,
-    /// The keys of all directories that have a name.
+    /// The storage keys of all directories that have not been removed; see `store`.
     keys: BTreeSet<String>,
     image: Arc<dyn Image>,
     settings: Settings,
     quota: Quota,
-    /// The memory of each file that is mapped. It can be newer than the contents of the inode.
+    /// The shared pages of each memory-mapped file, which can be newer than the inode's contents.
     shared: BTreeMap<Ino, Arc<dyn SharedPages>>,
     pub(crate) journal: Journal,
 }
 
 struct Inode {
-    body: Body,
+    body: InodeData,
     permissions: u32,
     modified: u64,
-    /// Each of its names, as a directory and an entry in it.
+    /// The inode's hard links, as `(directory, name)` pairs.
     links: Vec<(Ino, String)>,
-    /// How many open files and processes refer to it.
+    /// The number of open files and processes that refer to the inode.
     references: u32,
-    /// It is part of the image or built in, so its names and contents cannot change.
+    /// Whether the inode is built in or comes from the image, which makes its names and contents immutable.
     is_fixed: bool,
-    /// Its name on the simulated disk.
+    /// The inode's name on the simulated disk.
     stored_as: Option<String>,
-    /// What its unsynced changes count for in the [`Quota`].
+    /// The bytes that unsynced changes to this inode contribute to the [`Quota`].
     unsynced: u64,
 }
 
-enum Body {
+enum InodeData {
     File(Contents),
     ImageFile {
         path: String,
@@ -146,15 +146,15 @@ enum Body {
     Directory(Directory),
     Symlink(String),
     Device(Device),
-    /// The name of a Unix socket. After a crash, it is an empty file.
+    /// A Unix socket file. After a crash, it becomes an empty regular file.
     Socket,
 }
 
 struct Directory {
     entries: BTreeMap<String, Ino>,
-    /// The prefix of the names under which its entries are stored; see `store`.
+    /// The prefix under which the directory's entries are stored; see `store`.
     key: String,
-    /// Whether the image can have further entries in it. Its key is then its path in the image.
+    /// Whether the image may contain more entries for this directory. If so, `key` is its path in the image.
     is_in_image: bool,
     is_writable: bool,
 }
@@ -179,7 +179,7 @@ impl FileSystem {
             is_in_image: true,
             is_writable: true,
         };
-        fs.add_inode(Body::Directory(root), 0o755, true);
+        fs.add_inode(InodeData::Directory(root), 0o755, true);
         fs.retain(Ino::ROOT);
         fs
     }
@@ -189,8 +189,8 @@ impl FileSystem {
         self.settings.sync_covers_names = covers;
     }
 
-    /// Makes this the file system of a server, before it is mounted. Its disk is larger, and its
-    /// recovered files are private, because databases refuse data that other users can read.
+    /// Configures the file system for a server; call this before mounting. The disk is larger, and recovered files are
+    /// private, because databases refuse data that other users can read.
     pub const fn equip_for_server(&mut self) {
         self.journal.usage.is_server = true;
     }
@@ -201,7 +201,7 @@ impl FileSystem {
         self.journal.usage.applicable(Limit::DiskBytes).most()
     }
 
-    /// Sets the wall clock, in nanoseconds since 1970. Changes are stamped with it.
+    /// Sets the time used for modification timestamps, in nanoseconds since 1970.
     pub const fn set_date(&mut self, date: u64) {
         self.journal.date = date;
     }
@@ -212,13 +212,15 @@ impl FileSystem {
         let inode = &self.inodes[&ino];
         let names = inode.links.len() as u64;
         let (kind, length, links) = match &inode.body {
-            Body::File(contents) => (Kind::File, contents.len() as u64, names),
-            Body::ImageFile { length, .. } => (Kind::File, *length, names),
-            // One link tells programs such as `find` that subdirectories are not counted.
-            Body::Directory(_) => (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into())),
-            Body::Symlink(target) => (Kind::Symlink, target.len() as u64, names),
-            Body::Device(_) => (Kind::Device, 0, names),
-            Body::Socket => (Kind::Socket, 0, names),
+            InodeData::File(contents) => (Kind::File, contents.len() as u64, names),
+            InodeData::ImageFile { length, .. } => (Kind::File, *length, names),
+            // A link count of 1 tells programs such as `find` that it does not include subdirectories.
+            InodeData::Directory(_) => {
+                (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into()))
+            }
+            InodeData::Symlink(target) => (Kind::Symlink, target.len() as u64, names),
+            InodeData::Device(_) => (Kind::Device, 0, names),
+            InodeData::Socket => (Kind::Socket, 0, names),
         };
         let Inode { permissions, modified, .. } = *inode;
         Metadata { kind, number: ino.0, permissions, links, length, modified }
@@ -229,8 +231,8 @@ impl FileSystem {
     pub fn is_writable(&self, ino: Ino) -> bool {
         let inode = &self.inodes[&ino];
         match &inode.body {
-            Body::Directory(directory) => directory.is_writable,
-            Body::Device(_) => true,
+            InodeData::Directory(directory) => directory.is_writable,
+            InodeData::Device(_) => true,
             _ => !inode.is_fixed,
         }
     }
@@ -239,7 +241,7 @@ impl FileSystem {
     #[must_use]
     pub fn image_path(&self, ino: Ino) -> Option<&str> {
         match &self.inodes[&ino].body {
-            Body::ImageFile { path, .. } => Some(path),
+            InodeData::ImageFile { path, .. } => Some(path),
             _ => None,
         }
     }
@@ -247,7 +249,7 @@ impl FileSystem {
     /// The target of a symbolic link.
     pub fn link_target(&self, ino: Ino) -> Result<&str> {
         match &self.inodes[&ino].body {
-            Body::Symlink(target) => Ok(target),
+            InodeData::Symlink(target) => Ok(target),
             _ => Err(Errno::Inval.into()),
         }
     }
@@ -258,7 +260,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Changes the time of modification, by default to now. It does not survive a crash.
+    /// Sets the modification time, or uses the current time for `None`. The value does not survive a crash.
     pub fn set_modified(&mut self, ino: Ino, date: Option<u64>) -> Result<()> {
         self.writable(ino)?.modified = date.unwrap_or(self.journal.date);
         Ok(())
@@ -270,15 +272,15 @@ impl FileSystem {
         if self.directory(ino).is_ok() {
             return Err(Errno::IsDir.into());
         }
-        // First, because a sparse file can be larger than the host's memory.
+        // Check the limit before allocating, because a sparse file can be larger than the host's memory.
         self.journal.usage.add(Limit::ReadBytes, length)?;
         match &self.inodes[&ino].body {
             _ if length == 0 => Ok(Vec::new()),
-            Body::File(contents) => Ok(match self.shared.get(&ino) {
+            InodeData::File(contents) => Ok(match self.shared.get(&ino) {
                 Some(pages) => pages.read(offset, index(length)),
                 None => contents.read(index(offset), index(length)),
             }),
-            Body::ImageFile { path, .. } => self.image.read(path, offset, index(length)),
+            InodeData::ImageFile { path, .. } => self.image.read(path, offset, index(length)),
             _ => Err(Errno::Inval.into()),
         }
     }
@@ -329,13 +331,13 @@ impl FileSystem {
 
     pub(crate) fn device(&self, ino: Ino) -> Option<Device> {
         match self.inodes[&ino].body {
-            Body::Device(device) => Some(device),
+            InodeData::Device(device) => Some(device),
             _ => None,
         }
     }
 
-    fn add_inode(&mut self, body: Body, permissions: u32, is_fixed: bool) -> Ino {
-        if let Body::Directory(directory) = &body {
+    fn add_inode(&mut self, body: InodeData, permissions: u32, is_fixed: bool) -> Ino {
+        if let InodeData::Directory(directory) = &body {
             self.keys.insert(directory.key.clone());
         }
         self.last_ino += 1;
@@ -361,7 +363,7 @@ impl FileSystem {
         }
         if !inode.is_fixed {
             self.quota.entries -= 1;
-            if let Body::File(contents) = &inode.body {
+            if let InodeData::File(contents) = &inode.body {
                 self.quota.bytes -= contents.allocated() as u64;
             }
         }
@@ -378,27 +380,27 @@ impl FileSystem {
 
     fn contents(&mut self, ino: Ino) -> Result<&mut Contents> {
         match &mut self.writable(ino)?.body {
-            Body::File(contents) => Ok(contents),
-            Body::Directory(_) => Err(Errno::IsDir.into()),
+            InodeData::File(contents) => Ok(contents),
+            InodeData::Directory(_) => Err(Errno::IsDir.into()),
             _ => Err(Errno::Inval.into()),
         }
     }
 
     fn directory(&self, ino: Ino) -> Result<&Directory> {
         match &self.inodes[&ino].body {
-            Body::Directory(directory) => Ok(directory),
+            InodeData::Directory(directory) => Ok(directory),
             _ => Err(Errno::NotDir.into()),
         }
     }
 }
 
-/// Checks the length of a file against the most that ext4 allows, which is 2³² - 1 blocks.
+/// Checks a file length against ext4's maximum of 2³² - 1 blocks.
 fn checked_length(length: u64) -> Result<usize> {
     let fits = usize::try_from(length).ok().filter(|_| length <= 4_096 * u64::from(u32::MAX));
     Ok(fits.ok_or(Errno::FBig)?)
 }
 
-/// An offset within a file.
+/// Converts a file offset to `usize`.
 fn index(offset: u64) -> usize {
     usize::try_from(offset).expect("the offset is within the contents")
 }

@@ -1,22 +1,22 @@
-//! What a machine has done that the rest of the simulation must carry out.
+//! Records a machine's effects for the simulation to apply.
 
 use sim_core::files::Call;
 
 use crate::START_DATE;
 use crate::limits::Usage;
 
-/// Something that a program did and that is visible outside its machine.
+/// An action of a program that is visible outside its machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// It wrote a line to standard output.
+    /// A line written to standard output.
     Output(String),
-    /// It wrote a line to standard error.
+    /// A line written to standard error.
     Log(String),
     /// A [server](crate::Descriptors::of_server) wrote a line to standard output or standard error.
     ServerLog(String),
-    /// It changed a file.
+    /// A change to the disk.
     Disk(Call),
-    /// It waits until the preceding syncs have taken effect. The simulation reports the result to
+    /// A wait for the preceding syncs to complete. The simulation reports the result through
     /// [`Machine::complete_sync`](crate::Machine::complete_sync).
     Barrier(Ticket),
 }

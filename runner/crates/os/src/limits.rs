@@ -1,4 +1,4 @@
-//! The limits on what a node may use of its machine.
+//! Resource limits for a node.
 //!
 //! Every limit is a count, so a seed exceeds it at the same point on every host. Limits on activity
 //! apply to each second of simulated time, so a long scenario needs no higher ones. The manual
@@ -25,7 +25,7 @@ pub enum Limit {
     ReadBytes,
     /// Bytes written to the disk per second.
     WrittenBytes,
-    /// Waits for a time or for the disk per second.
+    /// Wake-ups from a sleep or a disk sync per second.
     WakeUps,
     /// The total length of all files, without their holes.
     DiskBytes,
@@ -35,12 +35,12 @@ pub enum Limit {
     Files,
     /// Open files.
     Descriptors,
-    /// On the machine of a server, this replaces each of the three limits on bytes of the disk.
+    /// For servers, this replaces `DiskBytes`, `UnsyncedBytes` and `WrittenBytes`.
     ServerDiskBytes,
 }
 
 impl Limit {
-    /// The most that is allowed.
+    /// Returns the maximum allowed amount.
     #[must_use]
     pub const fn most(self) -> u64 {
         match self {
@@ -61,7 +61,7 @@ impl Limit {
     }
 }
 
-/// What a program that exceeds the limit did, and the usual cause.
+/// Describes the exceeded limit and its usual cause.
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (count, size) = (grouped(self.most()), format!("{} MiB", grouped(self.most() / MIB)));
@@ -97,7 +97,7 @@ impl fmt::Display for Limit {
     }
 }
 
-/// What has been used in the current second of simulated time.
+/// Resource usage in the current second of simulated time.
 pub(crate) struct Usage {
     is_limited: bool,
     pub(crate) is_server: bool,
@@ -115,7 +115,7 @@ impl Usage {
         if self.is_limited { self.applicable(limit).check(amount) } else { Ok(()) }
     }
 
-    /// The limit that takes the place of this one on this machine.
+    /// Maps a limit to the one that applies on this machine.
     pub(crate) const fn applicable(&self, limit: Limit) -> Limit {
         match limit {
             Limit::DiskBytes | Limit::UnsyncedBytes | Limit::WrittenBytes if self.is_server => {
@@ -125,14 +125,14 @@ impl Usage {
         }
     }
 
-    /// Counts towards a limit that applies to each second.
+    /// Charges an amount against a per-second limit.
     pub(crate) const fn add(&mut self, limit: Limit, amount: u64) -> Result<(), Limit> {
         let used = self.used[limit as usize].saturating_add(amount);
         self.used[limit as usize] = used;
         self.check(limit, used)
     }
 
-    /// Advances to this time of the node's monotonic clock.
+    /// Resets the counters if the monotonic clock has entered a new second.
     pub(crate) fn advance(&mut self, nanos: u64) {
         let second = nanos / 1_000_000_000;
         if second != self.second {

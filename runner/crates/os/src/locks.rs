@@ -1,5 +1,4 @@
-//! Advisory locks: those of `flock` on whole files, and those of `fcntl` on ranges. As on Linux, the
-//! two kinds do not exclude each other.
+//! Advisory locks: `flock` for whole files, and `fcntl` for byte ranges. As on Linux, the two kinds are independent.
 
 use crate::machine::{Description, Object};
 use crate::{Errno, Handle, Ino, Machine, Result};
@@ -13,25 +12,25 @@ pub enum Lock {
     Exclusive,
 }
 
-/// Who holds a [`RecordLock`].
+/// The owner of a [`RecordLock`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LockOwner {
-    /// The process with this id, until it closes any descriptor of the file.
+    /// A process. Closing any of its descriptors for the file releases the lock.
     Process(u32),
-    /// An open file description, until that is closed.
+    /// An open file description. Closing it releases the lock.
     File(Handle),
 }
 
 /// A lock on a range of bytes, or a request to change the locks on one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RecordLock {
-    /// Its holder.
+    /// The lock's owner.
     pub owner: LockOwner,
     /// `None` in a request to unlock.
     pub mode: Option<Lock>,
     /// The first byte.
     pub start: u64,
-    /// The byte after the last.
+    /// The exclusive end of the range.
     pub end: u64,
 }
 
@@ -57,7 +56,7 @@ impl Machine {
         };
         let is_refused = self.descriptions.iter().any(conflicts);
         let Object::File { lock, .. } = &mut self.description_mut(handle).object else {
-            unreachable!("it has an inode")
+            unreachable!("only files have an inode")
         };
         // As flock(2) describes, a conversion first drops the old lock.
         let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
@@ -65,7 +64,7 @@ impl Machine {
         if is_refused { Err(Errno::Again.into()) } else { Ok(()) }
     }
 
-    /// The lowest lock that conflicts with a request.
+    /// Returns the conflicting lock with the lowest start offset, if any.
     #[must_use]
     pub fn conflicting_lock(&self, file: Ino, wanted: RecordLock) -> Option<RecordLock> {
         let conflicts =

@@ -17,19 +17,19 @@ use crate::{
     START_DATE, Ticket,
 };
 
-/// An open file description. Descriptors that are copies of one another share it.
+/// A reference to an open file description, which duplicated descriptors share.
 ///
-/// A handle is valid until its last reference is [released](Machine::release). Methods panic if
-/// they are given one that is not.
+/// A handle is valid until its last reference is [released](Machine::release). Methods panic if given an invalid
+/// handle.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Handle(u64);
 
 /// The access mode and status flags of an open file.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub struct Flags {
-    /// It can be read.
+    /// The file is open for reading.
     pub read: bool,
-    /// It can be written.
+    /// The file is open for writing.
     pub write: bool,
     /// Writes go to the end of the file.
     pub append: bool,
@@ -92,20 +92,20 @@ pub(crate) type PipeId = u64;
 /// The pipe behind standard input. The simulation keeps both of its ends open.
 const INPUT: PipeId = 0;
 
-/// The operating system of one node, from a start to the next crash.
+/// One node's operating system, which lasts until the node crashes.
 pub struct Machine {
     fs: FileSystem,
     console: Console,
     random: ChaCha8Rng,
     pub(crate) descriptions: BTreeMap<Handle, Description>,
     pub(crate) record_locks: Vec<(Ino, RecordLock)>,
-    /// The external files and sockets that were closed, until the front end asks.
+    /// Closed external files and sockets that the front end has not collected yet.
     pub(crate) closed: Vec<Handle>,
     pub(crate) pipes: BTreeMap<PipeId, Pipe>,
     /// The last number given to a handle or a pipe. Numbers are never reused.
     last_id: u64,
     last_ticket: u64,
-    /// Whether each finished sync succeeded, until the front end asks.
+    /// The results of finished syncs that the front end has not collected yet.
     finished_syncs: BTreeMap<Ticket, bool>,
     pub(crate) changes: u64,
 }
@@ -165,7 +165,7 @@ impl Machine {
         self.changes += 1;
     }
 
-    /// What has been written to standard error since its last line break.
+    /// Returns the text written to standard error since the last newline.
     #[must_use]
     pub fn incomplete_log_line(&self) -> String {
         self.console.incomplete_line(Stream::Log)
@@ -203,7 +203,7 @@ impl Machine {
         ]
     }
 
-    /// Creates a pipe, and returns its reading and its writing end.
+    /// Creates a pipe, and returns its read and write ends.
     pub fn pipe(&mut self) -> [Handle; 2] {
         let pipe = self.add_pipe();
         [self.add(Object::Reader(pipe), READ), self.add(Object::Writer(pipe), WRITE)]
@@ -396,8 +396,8 @@ impl Machine {
         self.fs.truncate(ino, length)
     }
 
-    /// The entries of a directory from an index on. The listing is taken when it is read from the
-    /// start, so removing entries while reading it does not skip any others.
+    /// Returns a directory's entries starting at index `from`. A snapshot is taken at index 0, so removing entries
+    /// during iteration does not skip others.
     pub fn list(&mut self, handle: Handle, from: u64) -> Result<&[DirEntry]> {
         let description = self.descriptions.get_mut(&handle).expect("the handle is valid");
         let Object::File { ino, listing, .. } = &mut description.object else {
@@ -409,13 +409,13 @@ impl Machine {
         Ok(listing.get(usize::try_from(from).unwrap_or(usize::MAX)..).unwrap_or_default())
     }
 
-    /// Starts to make a file or directory durable. [`finish_sync`](Self::finish_sync) has the result.
+    /// Starts syncing a file or directory. [`finish_sync`](Self::finish_sync) returns the result.
     pub fn sync(&mut self, handle: Handle) -> Result<Ticket> {
         self.fs.sync(self.ino(handle).ok_or(Errno::Inval)?)?;
         Ok(self.barrier())
     }
 
-    /// Starts to wait for the syncs that the file system has been asked for.
+    /// Returns a ticket that completes when all syncs requested so far have finished.
     pub fn barrier(&mut self) -> Ticket {
         self.last_ticket += 1;
         let ticket = Ticket(self.last_ticket);
@@ -423,13 +423,13 @@ impl Machine {
         ticket
     }
 
-    /// Takes the result of a sync, which is [`Errno::Again`] while the disk is busy with it.
+    /// Takes the result of a sync, or fails with [`Errno::Again`] if it is still in progress.
     pub fn finish_sync(&mut self, ticket: Ticket) -> Result<()> {
         let is_durable = self.finished_syncs.remove(&ticket).ok_or(Errno::Again)?;
         if is_durable { Ok(()) } else { Err(Errno::Io.into()) }
     }
 
-    /// Ends reading from a socket, writing to it, or both.
+    /// Shuts down a socket for reading, writing or both.
     pub fn shut_down(&mut self, handle: Handle, reading: bool, writing: bool) -> Result<()> {
         let (incoming, outgoing) = self.socket_pipes(handle)?;
         if reading {
@@ -462,7 +462,7 @@ impl Machine {
         }
     }
 
-    /// Applies an operation to a pipe. One that fails has changed nothing, and so wakes nobody.
+    /// Applies an operation to a pipe. A failed operation changes nothing, so it does not wake blocked calls.
     fn change_pipe<T>(
         &mut self,
         pipe: PipeId,
@@ -481,7 +481,7 @@ impl Machine {
 
 /// Inspecting the machine.
 impl Machine {
-    /// A number that grows whenever an operation that had to wait might now succeed.
+    /// Returns a counter that increases whenever a blocked operation might now succeed.
     #[must_use]
     pub const fn changes(&self) -> u64 {
         self.changes
@@ -492,7 +492,7 @@ impl Machine {
         &mut self.fs
     }
 
-    /// Counts towards a limit that applies to each second.
+    /// Charges an amount against a per-second limit.
     pub const fn charge(&mut self, limit: Limit, amount: u64) -> std::result::Result<(), Limit> {
         self.journal().usage.add(limit, amount)
     }
@@ -503,12 +503,12 @@ impl Machine {
         self.description(handle).flags
     }
 
-    /// The flags of an open file, to change them.
+    /// Returns a mutable reference to the flags of an open file.
     pub fn flags_mut(&mut self, handle: Handle) -> &mut Flags {
         &mut self.description_mut(handle).flags
     }
 
-    /// The file or directory that is open, if it is one.
+    /// Returns the inode, if the handle refers to a regular file or directory.
     #[must_use]
     pub fn ino(&self, handle: Handle) -> Option<Ino> {
         match self.description(handle).object {
@@ -529,7 +529,7 @@ impl Machine {
             Object::External(External { kind, .. }) => (kind, handle.0),
             Object::Counter(_) | Object::Poller(_) => (Kind::Anonymous, handle.0),
         };
-        // Far above the number of any inode.
+        // Avoid collisions with real inode numbers.
         let number = number + (1 << 40);
         Metadata { kind, number, permissions: 0o600, links: 1, length: 0, modified: START_DATE }
     }

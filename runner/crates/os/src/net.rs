@@ -1,12 +1,11 @@
 //! The TCP and UDP stack of a node, and its Unix stream sockets.
 //!
-//! A [`Network`] performs no I/O and never blocks. The front end sets its clock, gives it the packets
-//! that arrive, and fires its timer. An operation that would have to wait fails with
-//! [`Errno::Again`]. After each call, the front end takes the [`Event`]s: packets to send, and the
-//! sockets on which such an operation is worth another attempt.
+//! A [`Network`] performs no I/O and never blocks. The front end sets its clock, delivers incoming packets, and fires
+//! its timer. An operation that would block fails with [`Errno::Again`]. After each call, the front end collects the
+//! [`Event`]s: packets to send, and sockets that may have become ready.
 //!
-//! A socket is a small value that is valid until it is closed. Methods panic if they are given one
-//! that is not.
+//! A socket is identified by a small value that is valid until the socket is closed. Methods panic if given an invalid
+//! one.
 
 mod addresses;
 mod connection;
@@ -26,16 +25,16 @@ use self::addresses::{LOOPBACK, PATHS};
 pub use self::addresses::{Peer, address};
 use self::connection::Route;
 pub use self::connection::{Connection, Keepalive, Timeouts};
-use self::packet::Form;
 pub use self::packet::Packet;
+use self::packet::PacketType;
 pub use self::ports::Binding;
 use self::ports::Ports;
 use self::tcp::Listener;
-pub use self::udp::LONGEST_DATAGRAM;
-use self::udp::Mailbox;
+pub use self::udp::MAX_DATAGRAM;
+use self::udp::UdpSocket;
 use crate::{Errno, Result};
 
-/// The first port that a program gets without asking for one.
+/// The first ephemeral port.
 const EPHEMERAL: u16 = 49_152;
 
 /// One end of a connection.
@@ -56,38 +55,38 @@ pub enum Socket {
 /// Something that the front end must act on.
 #[derive(Clone, Debug)]
 pub enum Event {
-    /// A packet leaves for another node.
+    /// A packet must be sent to another node.
     Send(NodeId, Packet),
-    /// Reading or accepting may no longer have to wait. This is an edge in the sense of `epoll`.
+    /// The socket may have become readable. This is edge-triggered, like `EPOLLET`.
     Readable(Socket),
-    /// Writing may no longer have to wait.
+    /// The socket may have become writable.
     Writable(Socket),
-    /// A closed socket has nothing more to send, so a new socket can get the same value.
+    /// A closed socket has finished sending, and its identifier may be reused.
     Gone(Socket),
 }
 
-/// The sockets of a node, from a start to the next crash.
+/// One node's network stack, which lasts until the node crashes.
 pub struct Network {
-    wire: Wire,
+    wire: Interface,
     nodes: u32,
     hosts: Vec<String>,
-    /// Makes two processes of a node number their connections and ports differently.
+    /// Makes connection IDs and ephemeral ports differ after a restart.
     salt: u64,
-    /// The number of sockets that it has opened.
+    /// The number of sockets opened so far.
     opened: u64,
     connections: Slab<Connection>,
     routes: BTreeMap<Route, Stream>,
     listeners: Ports<Listener>,
-    mailboxes: Ports<Mailbox>,
-    /// The ports that stand for the paths of Unix sockets.
+    udp_sockets: Ports<UdpSocket>,
+    /// The internal port assigned to each Unix socket path.
     paths: BTreeMap<String, u16>,
     timer: Option<Time>,
     /// The connections that have received a packet since the timer was last planned.
-    owing: Vec<Stream>,
+    pending_acks: Vec<Stream>,
 }
 
-/// What a connection needs of its node: the time, and a way out.
-struct Wire {
+/// The state that all of a node's connections share: the clock and the output queues.
+struct Interface {
     me: NodeId,
     now: Time,
     /// See [`Network::with_fast_recovery`].
@@ -97,7 +96,7 @@ struct Wire {
     events: VecDeque<Event>,
 }
 
-impl Wire {
+impl Interface {
     #[inline]
     fn send(&mut self, to: NodeId, packet: Packet) {
         if [self.me, LOOPBACK, PATHS].contains(&to) {
@@ -107,8 +106,8 @@ impl Wire {
         }
     }
 
-    /// Answers a packet that no socket has received.
-    fn refuse(&mut self, sender: NodeId, packet: Packet, form: Form) {
+    /// Rejects a packet that matches no socket.
+    fn refuse(&mut self, sender: NodeId, packet: Packet, form: PacketType) {
         self.send(sender, Packet { form, from: packet.to, to: packet.from, bytes: None, ..packet });
     }
 
@@ -120,11 +119,11 @@ impl Wire {
 
 /// The interface to the simulation.
 impl Network {
-    /// The network of the node `me`, one of this many nodes. `hosts` names them in their order.
+    /// Creates the network stack of node `me` in a cluster of `nodes` nodes. `hosts` lists their names in order.
     #[must_use]
     pub fn new(me: NodeId, nodes: u32, hosts: &[&str], salt: u64) -> Self {
         Self {
-            wire: Wire {
+            wire: Interface {
                 me,
                 now: Time::ZERO,
                 recovers_fast: false,
@@ -138,16 +137,16 @@ impl Network {
             connections: Slab::new(),
             routes: BTreeMap::new(),
             listeners: Ports::default(),
-            mailboxes: Ports::default(),
+            udp_sockets: Ports::default(),
             paths: BTreeMap::new(),
             timer: None,
-            owing: Vec::new(),
+            pending_acks: Vec::new(),
         }
     }
 
-    /// Once a retransmission is acknowledged, connections resend everything else that is outstanding,
-    /// much as Linux does. Otherwise each lost segment waits for a timeout of its own, which the saved
-    /// failures of tokio services depend on.
+    /// Enables fast recovery: once a retransmission is acknowledged, all other outstanding segments are resent, much as
+    /// on Linux. By default each lost segment needs its own timeout, and saved failures of tokio services depend on
+    /// that.
     #[must_use]
     pub const fn with_fast_recovery(mut self) -> Self {
         self.wire.recovers_fast = true;
@@ -174,8 +173,8 @@ impl Network {
     /// Handles a packet that has arrived.
     pub fn on_packet(&mut self, from: NodeId, packet: Packet) {
         match packet.form {
-            Form::Datagram => self.on_datagram(from, packet),
-            Form::Unreachable => self.on_unreachable(from, &packet),
+            PacketType::Datagram => self.on_datagram(from, packet),
+            PacketType::Unreachable => self.on_unreachable(from, &packet),
             _ => self.on_segment(from, packet),
         }
     }
@@ -192,17 +191,16 @@ impl Network {
         sent.map(|(from, packet)| self.on_packet(from, packet)).is_some()
     }
 
-    /// Whether a connection has received a packet since [`plan_timer`](Self::plan_timer). The program
-    /// should run before the next call of that, because its reply makes a delayed acknowledgement
-    /// unnecessary.
+    /// Returns whether a connection has received a packet since the last [`plan_timer`](Self::plan_timer). If so, let
+    /// the program run first, because its reply can carry the acknowledgement.
     #[must_use]
-    pub const fn has_news(&self) -> bool {
-        !self.owing.is_empty()
+    pub const fn has_pending_acks(&self) -> bool {
+        !self.pending_acks.is_empty()
     }
 
     /// Includes the delayed acknowledgements in the [`timer`](Self::timer).
     pub fn plan_timer(&mut self) {
-        while let Some(Stream(slot)) = self.owing.pop() {
+        while let Some(Stream(slot)) = self.pending_acks.pop() {
             self.advance_timer(self.connections.get(slot).and_then(Connection::acknowledges_at));
         }
     }
@@ -215,7 +213,8 @@ impl Network {
 
     /// Retransmits and acknowledges whatever is due at this time.
     pub fn on_timer(&mut self, now: Time) {
-        let next = |it: &Connection| it.repeats_at().into_iter().chain(it.acknowledges_at()).min();
+        let next =
+            |it: &Connection| it.next_timeout().into_iter().chain(it.acknowledges_at()).min();
         let due = |(slot, connection): (usize, &Connection)| {
             next(connection).filter(|at| *at <= now).map(|_| Stream(slot))
         };
@@ -236,7 +235,7 @@ impl Network {
         self.free_port(at.port(), |port| is_taken(binding(port))).map(binding)
     }
 
-    /// The port that the program wants, or any free one if that is 0.
+    /// Returns `wanted` if that port is free, or an ephemeral port if `wanted` is 0.
     fn free_port(&self, wanted: u16, is_taken: impl Fn(u16) -> bool) -> Result<u16> {
         if wanted != 0 {
             return if is_taken(wanted) { Err(Errno::AddrInUse.into()) } else { Ok(wanted) };

@@ -1,4 +1,4 @@
-//! Bytes on their way from a writer to a reader on the same machine.
+//! Pipe buffers.
 
 use std::collections::VecDeque;
 
@@ -16,7 +16,7 @@ pub(crate) struct Pipe {
     bytes: VecDeque<u8>,
     pub(crate) reader_left: bool,
     pub(crate) writer_left: bool,
-    /// How often the reader and the writer have had a reason to wake up.
+    /// Counts of read and write readiness events, for edge-triggered polling.
     pub(crate) reader_edges: u64,
     pub(crate) writer_edges: u64,
 }
@@ -30,7 +30,7 @@ impl Pipe {
         self.bytes.len() + ATOMIC_WRITE <= CAPACITY
     }
 
-    /// The next bytes, which stay in the pipe. They are empty at the end of the stream.
+    /// Returns the next bytes without consuming them. An empty result means EOF.
     pub(crate) fn peek(&self, most: usize) -> Result<Vec<u8>> {
         if self.bytes.is_empty() && most > 0 && !self.writer_left && !self.reader_left {
             return Err(Errno::Again.into());

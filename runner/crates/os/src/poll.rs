@@ -3,26 +3,25 @@
 use crate::machine::Object;
 use crate::{Errno, Handle, Kind, Machine, Result};
 
-/// A set of conditions of an open file. The bits are those of `poll` and `epoll` on Linux.
+/// A set of readiness flags, with the same bits as Linux's `poll` and `epoll`.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Ready(pub u32);
 
 impl Ready {
-    /// No condition.
+    /// The empty set.
     pub const NONE: Self = Self(0);
-    /// A read would not wait.
+    /// A read would not block.
     pub const READ: Self = Self(0x1 | 0x40);
-    /// A write would not wait.
+    /// A write would not block.
     pub const WRITE: Self = Self(0x4 | 0x100);
     /// A write would fail.
     pub const ERROR: Self = Self(0x8);
     /// The other end is closed.
     pub const HANG_UP: Self = Self(0x10);
-    /// The other end of a socket will write no more.
+    /// The peer has shut down writing.
     pub const READ_HANG_UP: Self = Self(0x2000);
 
-    /// The conditions that are reported to someone who waits for `wanted`. Errors and hang-ups are
-    /// always reported.
+    /// Restricts the set to `wanted`, plus errors and hang-ups, which are always reported.
     #[must_use]
     pub const fn reported(self, wanted: Self) -> Self {
         Self(self.0 & (wanted.0 | Self::ERROR.0 | Self::HANG_UP.0))
@@ -34,7 +33,7 @@ impl Ready {
         self.0 & other.0 != 0
     }
 
-    /// Adds further conditions if `condition` is true.
+    /// Adds the flags in `other` if `condition` is true.
     #[must_use]
     pub const fn with(self, other: Self, condition: bool) -> Self {
         if condition { Self(self.0 | other.0) } else { self }
@@ -44,7 +43,7 @@ impl Ready {
 /// When a poller reports a file that is ready.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Trigger {
-    /// For as long as it is ready.
+    /// Whenever the file is ready.
     Level,
     /// Once after each change.
     Edge,
@@ -52,14 +51,14 @@ pub enum Trigger {
     Once,
 }
 
-/// What a poller watches a file for.
+/// The events that a poller watches a file for.
 #[derive(Clone, Copy, Debug)]
 pub struct Interest {
     /// The conditions to report.
     pub wanted: Ready,
-    /// When to report them.
+    /// The trigger mode.
     pub trigger: Trigger,
-    /// The program's own value, which is reported with them.
+    /// User data that is returned with each event.
     pub token: u64,
 }
 
@@ -69,12 +68,12 @@ pub(crate) struct Watch {
     descriptor: u32,
     pub(crate) file: Handle,
     interest: Interest,
-    /// The file's number of edges when it was last reported.
+    /// The file's edge count when it was last reported.
     reported_at: Option<u64>,
 }
 
 impl Machine {
-    /// The conditions that hold for an open file.
+    /// Returns the current readiness of an open file.
     #[must_use]
     pub fn readiness(&self, handle: Handle) -> Ready {
         let none = Ready::default();
@@ -108,7 +107,7 @@ impl Machine {
         }
     }
 
-    /// A number that grows whenever someone who waits for `wanted` would be woken.
+    /// Returns a counter that increases on each readiness event relevant to `wanted`.
     fn edges(&self, handle: Handle, wanted: Ready) -> u64 {
         let select = |read: u64, write: u64| {
             read * u64::from(wanted.intersects(Ready::READ))
@@ -185,7 +184,7 @@ impl Machine {
         Ok(())
     }
 
-    /// Renews a poller's interest in a file, or removes the file if there is none.
+    /// Replaces a poller's interest in a file, or removes the file if `interest` is `None`.
     pub fn rewatch(
         &mut self,
         poller: Handle,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use sim_core::files::Contents;
 
-use super::{Body, Directory, FileSystem, Ino};
+use super::{Directory, FileSystem, Ino, InodeData};
 use crate::{Errno, Result};
 
 /// A read-only tree of files, which all runs share. Paths have no leading slash, and the root is
@@ -16,7 +16,7 @@ pub trait Image: Send + Sync {
     /// The names in a directory.
     fn list(&self, path: &str) -> Vec<String>;
 
-    /// Reads a range of a file, which is within the length of its entry.
+    /// Reads part of a file. The range must be within the length that `entry` reported.
     fn read(&self, path: &str, offset: u64, length: usize) -> Result<Vec<u8>>;
 }
 
@@ -43,11 +43,11 @@ impl Image for EmptyImage {
 pub enum ImageEntry {
     /// A regular file.
     File {
-        /// Its length in bytes.
+        /// The length in bytes.
         length: u64,
-        /// The time of its last change, in nanoseconds since 1970.
+        /// The modification time, in nanoseconds since 1970.
         modified: u64,
-        /// Whether it can be executed.
+        /// Whether the file is executable.
         is_executable: bool,
     },
     /// A directory.
@@ -72,7 +72,7 @@ pub enum Builtin {
     Device(Device),
 }
 
-/// A file that stores nothing.
+/// A character device.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Device {
     /// `/dev/null`.
@@ -108,17 +108,17 @@ impl FileSystem {
             Builtin::File(bytes) => {
                 let mut contents = Contents::default();
                 contents.write(0, &bytes);
-                (Body::File(contents), 0o444)
+                (InodeData::File(contents), 0o444)
             }
             Builtin::Directory => (self.subdirectory(parent, name, true)?, 0o755),
-            Builtin::Symlink(target) => (Body::Symlink(target), 0o777),
-            Builtin::Device(device) => (Body::Device(device), 0o666),
+            Builtin::Symlink(target) => (InodeData::Symlink(target), 0o777),
+            Builtin::Device(device) => (InodeData::Device(device), 0o666),
         };
         self.add_fixed(parent, name, body, permissions);
         Ok(())
     }
 
-    /// The entry of a directory that has this name.
+    /// Looks up a name in a directory, loading the entry from the image if necessary.
     pub(super) fn child(&mut self, parent: Ino, name: &str) -> Result<Option<Ino>> {
         let directory = self.directory(parent)?;
         let known = directory.entries.get(name).copied();
@@ -129,23 +129,27 @@ impl FileSystem {
         Ok(self.image.entry(&path).map(|entry| match entry {
             ImageEntry::File { length, modified, is_executable } => {
                 let permissions = if is_executable { 0o755 } else { 0o644 };
-                let ino =
-                    self.add_fixed(parent, name, Body::ImageFile { path, length }, permissions);
+                let ino = self.add_fixed(
+                    parent,
+                    name,
+                    InodeData::ImageFile { path, length },
+                    permissions,
+                );
                 self.inode_mut(ino).modified = modified;
                 ino
             }
             ImageEntry::Directory { is_writable } => {
                 let (entries, key) = (BTreeMap::new(), path + "/");
                 let directory = Directory { entries, key, is_in_image: true, is_writable };
-                self.add_fixed(parent, name, Body::Directory(directory), 0o755)
+                self.add_fixed(parent, name, InodeData::Directory(directory), 0o755)
             }
             ImageEntry::Symlink(target) => {
-                self.add_fixed(parent, name, Body::Symlink(target), 0o777)
+                self.add_fixed(parent, name, InodeData::Symlink(target), 0o777)
             }
         }))
     }
 
-    /// Gives an inode to every entry that the image has in a directory.
+    /// Loads all of a directory's entries from the image.
     pub(super) fn load_children(&mut self, parent: Ino) -> Result<()> {
         let directory = self.directory(parent)?;
         if directory.is_in_image {
@@ -159,7 +163,7 @@ impl FileSystem {
         Ok(())
     }
 
-    fn add_fixed(&mut self, parent: Ino, name: &str, body: Body, permissions: u32) -> Ino {
+    fn add_fixed(&mut self, parent: Ino, name: &str, body: InodeData, permissions: u32) -> Ino {
         let ino = self.add_inode(body, permissions, true);
         self.attach(parent, name, ino);
         ino

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use sim_core::files::Contents;
 
-use super::paths::Place;
-use super::{Body, Directory, FileSystem, Ino, Kind, OpenOptions};
+use super::paths::ResolvedPath;
+use super::{Directory, FileSystem, Ino, InodeData, Kind, OpenOptions};
 use crate::{Errno, Limit, Result};
 
 impl FileSystem {
@@ -15,7 +15,7 @@ impl FileSystem {
         match (place.ino, options.create) {
             (_, Some(_)) if place.wants_directory => return Err(Errno::IsDir.into()),
             (None, Some(permissions)) => {
-                return self.create(&place, Body::File(Contents::default()), permissions);
+                return self.create(&place, InodeData::File(Contents::default()), permissions);
             }
             (Some(_), _) if is_exclusive => return Err(Errno::Exist.into()),
             _ => {}
@@ -44,16 +44,16 @@ impl FileSystem {
         self.create(&place, body, permissions).map(drop)
     }
 
-    /// Creates the name of a Unix socket.
+    /// Creates a Unix socket file.
     pub fn create_socket(&mut self, base: Ino, path: &str, permissions: u32) -> Result<Ino> {
         let place = self.locate(base, path, false)?;
         if place.ino.is_some() {
             return Err(Errno::AddrInUse.into());
         }
-        self.create(&place, Body::Socket, permissions)
+        self.create(&place, InodeData::Socket, permissions)
     }
 
-    /// Gives a file another name.
+    /// Creates a hard link.
     pub fn link(&mut self, ino: Ino, base: Ino, path: &str) -> Result<()> {
         let place = self.locate(base, path, false)?;
         if place.ino.is_some() {
@@ -72,7 +72,7 @@ impl FileSystem {
         }
     }
 
-    /// Removes a name of a file. The file lives on for as long as it is open.
+    /// Unlinks a file. Its contents remain accessible for as long as it is open.
     pub fn remove_file(&mut self, base: Ino, path: &str) -> Result<()> {
         let place = self.locate(base, path, false)?;
         let ino = self.existing(&place)?;
@@ -140,7 +140,7 @@ impl FileSystem {
         Ok(())
     }
 
-    fn create(&mut self, place: &Place, body: Body, permissions: u32) -> Result<Ino> {
+    fn create(&mut self, place: &ResolvedPath, body: InodeData, permissions: u32) -> Result<Ino> {
         self.check_parent(place)?;
         self.journal.usage.check(Limit::Files, self.quota.entries + 1)?;
         let ino = self.add_inode(body, permissions, false);
@@ -150,7 +150,7 @@ impl FileSystem {
         Ok(ino)
     }
 
-    fn remove(&mut self, place: &Place, ino: Ino) -> Result<()> {
+    fn remove(&mut self, place: &ResolvedPath, ino: Ino) -> Result<()> {
         if self.inodes[&ino].is_fixed {
             return Err(Errno::RoFs.into());
         }
@@ -163,8 +163,8 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Checks that an entry can be added at this place.
-    fn check_parent(&self, place: &Place) -> Result<()> {
+    /// Checks that the parent directory still exists and is writable.
+    fn check_parent(&self, place: &ResolvedPath) -> Result<()> {
         match self.metadata(place.parent).links {
             0 => Err(Errno::NoEnt.into()),
             _ if !self.is_writable(place.parent) => Err(Errno::RoFs.into()),
@@ -181,9 +181,14 @@ impl FileSystem {
     }
 
     /// The body of a new, empty directory.
-    pub(super) fn subdirectory(&self, parent: Ino, name: &str, is_writable: bool) -> Result<Body> {
+    pub(super) fn subdirectory(
+        &self,
+        parent: Ino,
+        name: &str,
+        is_writable: bool,
+    ) -> Result<InodeData> {
         let key = self.unused_key(&self.directory(parent)?.key, name);
-        Ok(Body::Directory(Directory {
+        Ok(InodeData::Directory(Directory {
             entries: BTreeMap::new(),
             key,
             is_in_image: false,
@@ -192,14 +197,14 @@ impl FileSystem {
     }
 
     pub(super) fn attach(&mut self, parent: Ino, name: &str, ino: Ino) {
-        if let Body::Directory(directory) = &mut self.inode_mut(parent).body {
+        if let InodeData::Directory(directory) = &mut self.inode_mut(parent).body {
             directory.entries.insert(name.into(), ino);
             self.inode_mut(ino).links.push((parent, name.into()));
         }
     }
 
     pub(super) fn detach(&mut self, parent: Ino, name: &str) {
-        if let Body::Directory(directory) = &mut self.inode_mut(parent).body
+        if let InodeData::Directory(directory) = &mut self.inode_mut(parent).body
             && let Some(ino) = directory.entries.remove(name)
         {
             self.inode_mut(ino).links.retain(|link| (link.0, link.1.as_str()) != (parent, name));

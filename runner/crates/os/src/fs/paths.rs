@@ -1,33 +1,32 @@
 //! Path resolution, as path_resolution(7) describes it.
 
-use super::{Body, DirEntry, FileSystem, Ino};
+use super::{DirEntry, FileSystem, Ino, InodeData};
 use crate::{Errno, Result};
 
-/// `PATH_MAX`, `NAME_MAX` and `MAXSYMLINKS` of Linux.
+/// Linux's `PATH_MAX`, `NAME_MAX` and `MAXSYMLINKS`.
 const LONGEST_PATH: usize = 4_095;
 const LONGEST_NAME: usize = 255;
-const MOST_SYMLINKS: u32 = 40;
+const MAX_SYMLINKS: u32 = 40;
 
-/// The last component of a path, in the directory that the others lead to.
-pub(super) struct Place {
+/// A path resolved to its parent directory and last component.
+pub(super) struct ResolvedPath {
     pub(super) parent: Ino,
-    /// It can also be `.` or `..`, and is `.` for the root.
+    /// The last component. This may be `.` or `..`, and is `.` for the root.
     pub(super) name: String,
-    /// What is there, if anything.
+    /// The inode at this path, if it exists.
     pub(super) ino: Option<Ino>,
-    /// The path ends with a slash.
+    /// Whether the path ends with a slash.
     pub(super) wants_directory: bool,
 }
 
-impl Place {
+impl ResolvedPath {
     pub(super) fn is_dot(&self) -> bool {
         matches!(self.name.as_str(), "." | "..")
     }
 }
 
 impl FileSystem {
-    /// The file at a path, relative to a directory. `follow` says whether a symbolic link in the
-    /// last component is followed.
+    /// Resolves a path relative to `base`. `follow` controls whether a symbolic link in the last component is followed.
     pub fn resolve(&mut self, base: Ino, path: &str, follow: bool) -> Result<Ino> {
         let place = self.locate(base, path, follow || path.ends_with('/'))?;
         self.existing(&place)
@@ -59,7 +58,7 @@ impl FileSystem {
         Ok(dots.into_iter().chain(entries).map(entry).collect())
     }
 
-    pub(super) fn locate(&mut self, base: Ino, path: &str, follow: bool) -> Result<Place> {
+    pub(super) fn locate(&mut self, base: Ino, path: &str, follow: bool) -> Result<ResolvedPath> {
         if path.len() > LONGEST_PATH {
             return Err(Errno::NameTooLong.into());
         }
@@ -69,7 +68,13 @@ impl FileSystem {
         self.walk(base, path, follow, &mut 0)
     }
 
-    fn walk(&mut self, base: Ino, path: &str, follow: bool, symlinks: &mut u32) -> Result<Place> {
+    fn walk(
+        &mut self,
+        base: Ino,
+        path: &str,
+        follow: bool,
+        symlinks: &mut u32,
+    ) -> Result<ResolvedPath> {
         if path.is_empty() {
             return Err(Errno::NoEnt.into());
         }
@@ -85,7 +90,13 @@ impl FileSystem {
         Ok(place)
     }
 
-    fn step(&mut self, parent: Ino, name: &str, follow: bool, symlinks: &mut u32) -> Result<Place> {
+    fn step(
+        &mut self,
+        parent: Ino,
+        name: &str,
+        follow: bool,
+        symlinks: &mut u32,
+    ) -> Result<ResolvedPath> {
         self.directory(parent)?;
         let ino = match name {
             "." => Some(parent),
@@ -93,17 +104,17 @@ impl FileSystem {
             _ if name.len() > LONGEST_NAME => return Err(Errno::NameTooLong.into()),
             _ => self.child(parent, name)?,
         };
-        if follow && let Some(Body::Symlink(target)) = ino.map(|ino| &self.inodes[&ino].body) {
+        if follow && let Some(InodeData::Symlink(target)) = ino.map(|ino| &self.inodes[&ino].body) {
             *symlinks += 1;
-            if *symlinks > MOST_SYMLINKS {
+            if *symlinks > MAX_SYMLINKS {
                 return Err(Errno::Loop.into());
             }
             return self.walk(parent, &target.clone(), true, symlinks);
         }
-        Ok(Place { parent, name: name.into(), ino, wants_directory: false })
+        Ok(ResolvedPath { parent, name: name.into(), ino, wants_directory: false })
     }
 
-    pub(super) fn existing(&self, place: &Place) -> Result<Ino> {
+    pub(super) fn existing(&self, place: &ResolvedPath) -> Result<Ino> {
         let ino = place.ino.ok_or(Errno::NoEnt)?;
         if place.wants_directory {
             self.directory(ino)?;
@@ -111,7 +122,7 @@ impl FileSystem {
         Ok(ino)
     }
 
-    /// The directory above this one. The root, and a directory that was removed, are their own parent.
+    /// Returns the parent directory. The root and removed directories are their own parents.
     pub(super) fn parent(&self, ino: Ino) -> Ino {
         self.inodes[&ino].links.first().map_or(ino, |(parent, _)| *parent)
     }

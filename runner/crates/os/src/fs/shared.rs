@@ -13,22 +13,22 @@ use crate::Result;
 
 pub(super) const PAGE: usize = 4_096;
 
-/// Memory that holds the contents of a file, and that programs have mapped.
+/// Shared memory that holds the contents of a mapped file.
 pub trait SharedPages: Send + Sync {
-    /// Reads a range within its length.
+    /// Reads a range, which must be in bounds.
     fn read(&self, offset: u64, length: usize) -> Vec<u8>;
 
-    /// Writes bytes, and grows if necessary.
+    /// Writes bytes, growing the memory if necessary.
     fn write(&self, offset: u64, bytes: &[u8]);
 
-    /// Truncates it, or extends it with zeros.
+    /// Truncates the memory, or extends it with zeros.
     fn set_len(&self, length: u64);
 
     /// The ranges that a program may have changed. Each starts at a page boundary.
     fn changeable(&self) -> Vec<Range<u64>>;
 }
 
-/// The offset and the bytes of each part of a file between its holes.
+/// Returns the offset and data of each allocated extent of a file.
 pub(super) fn extents(contents: &Contents) -> impl Iterator<Item = (usize, Vec<u8>)> + use<> {
     contents.calls("").into_iter().filter_map(|call| match call {
         Call::Write { at, bytes, .. } => Some((at, bytes)),
@@ -37,7 +37,7 @@ pub(super) fn extents(contents: &Contents) -> impl Iterator<Item = (usize, Vec<u
 }
 
 impl FileSystem {
-    /// Copies a file into empty memory, and keeps the two the same until [`unshare`](Self::unshare).
+    /// Copies a file into empty shared memory, and keeps the two in sync until [`unshare`](Self::unshare).
     pub fn share(&mut self, ino: Ino, pages: Arc<dyn SharedPages>) -> Result<()> {
         let contents = self.contents(ino)?;
         pages.set_len(contents.len() as u64);
@@ -47,7 +47,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Takes the last changes from the memory of a file that is no longer mapped.
+    /// Writes back the final changes to a file that is no longer mapped.
     pub fn unshare(&mut self, ino: Ino) -> Result<()> {
         self.write_back(ino)?;
         self.shared.remove(&ino);
@@ -55,7 +55,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Passes the changes to all mapped files to the disk's cache.
+    /// Writes the changes in all mapped files back to the disk's cache.
     pub fn write_back_all(&mut self) -> Result<()> {
         let stored = self.shared.keys().filter(|ino| self.inodes[ino].stored_as.is_some());
         stored.copied().collect::<Vec<_>>().into_iter().try_for_each(|ino| self.write_back(ino))

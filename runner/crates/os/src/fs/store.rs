@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use sim_core::files::{Call, Contents};
 
 use super::shared::{PAGE, extents};
-use super::{Body, Directory, FileSystem, Ino, Inode};
+use super::{Directory, FileSystem, Ino, Inode, InodeData};
 use crate::{Effect, Limit, Result};
 
 const SEPARATOR: &str = " // ";
@@ -26,8 +26,8 @@ const SEPARATOR: &str = " // ";
 /// The key of the directory whose files are only in memory, if the front end has installed it.
 const IN_MEMORY: &str = "dev/shm/";
 
-/// The bytes that a change counts for besides its data and names, because the disk keeps a record of it.
-const COST_OF_A_CHANGE: u64 = 64;
+/// The fixed overhead charged for each change, in addition to its data and names.
+const CHANGE_OVERHEAD: u64 = 64;
 
 /// The totals that the limits on a disk apply to.
 #[derive(Default)]
@@ -36,8 +36,8 @@ pub(super) struct Quota {
     pub(super) bytes: u64,
     /// The number of files and directories.
     pub(super) entries: u64,
-    /// The changes in the disk's cache, and the part of them that changes names. Writes to a file
-    /// that has been removed stay in the cache, and so in the total.
+    /// The size of all unsynced changes; `unsynced_names` is the part that changes directories. Writes to a removed
+    /// file stay in the disk's cache, and so still count.
     unsynced: u64,
     unsynced_names: u64,
 }
@@ -56,7 +56,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Brings the disk up to date with the names of an inode.
+    /// Updates the inode's name on the disk after its links have changed.
     pub(super) fn store_names(&mut self, ino: Ino) -> Result<()> {
         let new = self.encode(ino);
         let call = match (std::mem::replace(&mut self.inode_mut(ino).stored_as, new.clone()), new) {
@@ -94,7 +94,7 @@ impl FileSystem {
     pub fn sync_all(&mut self) -> Result<()> {
         self.write_back_all()?;
         // A killed process may have left writes in the cache, so unchanged files are synced too.
-        let is_file = |inode: &&mut Inode| matches!(inode.body, Body::File(_));
+        let is_file = |inode: &&mut Inode| matches!(inode.body, InodeData::File(_));
         for inode in self.inodes.values_mut().filter(is_file) {
             if let Some(file) = inode.stored_as.clone() {
                 self.quota.unsynced -= std::mem::take(&mut inode.unsynced);
@@ -104,15 +104,15 @@ impl FileSystem {
         self.sync(Ino::ROOT)
     }
 
-    /// Calls that recreate all stored files on an empty disk. Pages of zeros become holes, because
-    /// servers fill their logs with them in advance.
+    /// Returns calls that recreate all stored files on an empty disk. Zero pages become holes, because servers
+    /// preallocate their logs with zeros.
     #[must_use]
     pub fn snapshot(&self) -> Vec<Call> {
         let mut calls = Vec::new();
         for inode in self.inodes.values() {
             let Some(name) = &inode.stored_as else { continue };
             let mut sparse = Contents::default();
-            if let Body::File(contents) = &inode.body {
+            if let InodeData::File(contents) = &inode.body {
                 sparse.set_len(contents.len());
                 for (at, bytes) in extents(contents) {
                     let pages = (at..).step_by(PAGE).zip(bytes.chunks(PAGE));
@@ -125,7 +125,7 @@ impl FileSystem {
         calls
     }
 
-    /// Passes a call to the disk, and returns what it counts for.
+    /// Sends a call to the disk, and returns the bytes charged for it.
     fn emit(&mut self, call: Call) -> Result<u64> {
         let size = match &call {
             Call::Write { file, bytes, .. } => Some(file.len() + bytes.len()),
@@ -133,7 +133,7 @@ impl FileSystem {
             Call::Rename { from, to } => Some(from.len() + to.len()),
             Call::Sync { .. } | Call::SyncDirectory => None,
         };
-        let cost = size.map_or(0, |size| COST_OF_A_CHANGE + size as u64);
+        let cost = size.map_or(0, |size| CHANGE_OVERHEAD + size as u64);
         self.quota.unsynced += cost;
         self.journal.usage.add(Limit::WrittenBytes, cost)?;
         self.journal.usage.check(Limit::UnsyncedBytes, self.quota.unsynced)?;
@@ -149,20 +149,24 @@ impl FileSystem {
         });
         let places = places.collect::<Vec<_>>().join(SEPARATOR);
         let is_built_in = |it: &Inode| {
-            it.is_fixed && matches!(&it.body, Body::Directory(it) if it.key == IN_MEMORY)
+            it.is_fixed && matches!(&it.body, InodeData::Directory(it) if it.key == IN_MEMORY)
         };
         match &inode.body {
             _ if places.starts_with(IN_MEMORY) && self.inodes.values().any(is_built_in) => None,
-            Body::Directory(Directory { key, .. }) if key.strip_suffix('/') == Some(&places) => {
+            InodeData::Directory(Directory { key, .. })
+                if key.strip_suffix('/') == Some(&places) =>
+            {
                 self.settings.stores_directories.then(|| key.clone())
             }
-            Body::Directory(Directory { key, .. }) => Some(format!("{places}/{SEPARATOR}{key}")),
+            InodeData::Directory(Directory { key, .. }) => {
+                Some(format!("{places}/{SEPARATOR}{key}"))
+            }
             _ => Some(places),
         }
     }
 
-    /// Stores a directory that has just lost an entry, if that was its last. A crash can lose a
-    /// directory but keep its files, and from then on only those files show that it exists.
+    /// Stores a directory if its last entry was just removed. A crash can lose a directory's marker but keep its files,
+    /// in which case only those files recorded its existence.
     pub(super) fn store_if_emptied(&mut self, directory: Ino) -> Result<()> {
         if self.directory(directory)?.entries.is_empty() {
             self.store_names(directory)
@@ -171,15 +175,15 @@ impl FileSystem {
         }
     }
 
-    /// Frees the key of a directory that is empty and has lost its name.
+    /// Frees the key of an empty directory that was removed or renamed.
     pub(super) fn release_key(&mut self, ino: Ino) {
-        if let Body::Directory(directory) = &self.inodes[&ino].body {
+        if let InodeData::Directory(directory) = &self.inodes[&ino].body {
             self.keys.remove(&directory.key);
         }
     }
 
-    /// Gives a directory the key of its new place, if it is empty. That keeps the names on the disk,
-    /// which traces show, the same as the paths.
+    /// Updates a renamed directory's key to its new path, if it is empty. This keeps the on-disk names, which appear in
+    /// traces, equal to the paths.
     pub(super) fn renew_key(&mut self, ino: Ino, parent: Ino, name: &str) -> Result<()> {
         if self.directory(ino).is_ok_and(|directory| directory.entries.is_empty()) {
             self.release_key(ino);
@@ -189,8 +193,8 @@ impl FileSystem {
         Ok(())
     }
 
-    /// The key for a new directory. If a directory that was moved away still has the obvious key, a
-    /// number is appended, after a NUL because no name can contain that.
+    /// Returns a key for a new directory. If a renamed directory still uses the natural key, appends a NUL, which no
+    /// name can contain, and a number.
     pub(super) fn unused_key(&self, parent: &str, name: &str) -> String {
         let numbered = (1_u64..).map(|number| format!("{parent}{name}\0{number}/"));
         let mut keys = std::iter::once(format!("{parent}{name}/")).chain(numbered);
@@ -201,19 +205,18 @@ impl FileSystem {
 /// The directories of a disk that is being mounted, by key.
 #[derive(Default)]
 struct Directories<'a> {
-    /// The place of each that was renamed.
+    /// The new location of each renamed directory.
     moved: BTreeMap<&'a str, &'a str>,
-    /// The inode of each that has been visited, or `None` if no path leads to it.
+    /// The inode of each visited directory, or `None` if it is unreachable.
     found: BTreeMap<&'a str, Option<Ino>>,
 }
 
 /// Reading from the disk.
 impl FileSystem {
-    /// Adds the files that a process finds on its disk, given the calls that the engine has recovered.
-    /// Call it once, after installing built-in entries.
+    /// Loads the files that the engine recovered from the disk. Call this once, after installing the built-in entries.
     ///
-    /// A crash keeps any subset of the unsynced changes to names, so two files can claim the same
-    /// place. One of them gets it, and the disk is corrected, as `fsck` would do.
+    /// A crash keeps an arbitrary subset of unsynced directory changes, so two files can claim the same path. One of
+    /// them wins, and the disk is repaired as `fsck` would do.
     pub fn mount(&mut self, disk: &[Call]) -> Result<()> {
         let (markers, regular): (Vec<_>, Vec<_>) =
             files(disk).into_iter().partition(|(name, _)| name.ends_with('/'));
@@ -234,7 +237,7 @@ impl FileSystem {
         for (name, contents) in regular {
             self.quota.bytes += contents.allocated() as u64;
             let ino =
-                self.add_inode(Body::File(contents), self.recovered_permissions(0o644), false);
+                self.add_inode(InodeData::File(contents), self.recovered_permissions(0o644), false);
             self.inode_mut(ino).stored_as = Some(name.into());
             for (key, entry) in name.split(SEPARATOR).map(split) {
                 if let Some(parent) = self.recover_directory(key, &mut directories)
@@ -248,7 +251,7 @@ impl FileSystem {
         for file in orphans {
             self.quota.unsynced_names += self.emit(Call::Remove { file: file.into() })?;
         }
-        // Files without a place go first, because another file may be about to take their name.
+        // Remove unreachable files first, because another file may be about to take their name.
         recovered.sort_by_key(|ino| !self.inodes[ino].links.is_empty());
         let directories = directories.found.into_values().flatten();
         recovered.extend(directories.filter(|ino| self.inodes[ino].stored_as.is_some()));
@@ -259,7 +262,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// The disk does not store permissions.
+    /// Returns the permissions for a recovered inode, since the disk does not store any.
     const fn recovered_permissions(&self, usual: u32) -> u32 {
         if self.journal.usage.is_server { usual & 0o700 } else { usual }
     }
@@ -271,7 +274,7 @@ impl FileSystem {
         if let Some(found) = all.found.get(key) {
             return *found;
         }
-        // Renames that survived can form a cycle, which this entry cuts.
+        // Surviving renames can form a cycle. This placeholder breaks it.
         all.found.insert(key, None);
         let (parent, name) = split(all.moved.get(key).unwrap_or(&key).strip_suffix('/')?);
         let name = name.split('\0').next()?;
@@ -282,7 +285,7 @@ impl FileSystem {
                 let (entries, key) = (BTreeMap::new(), key.into());
                 let directory = Directory { entries, key, is_in_image: false, is_writable: true };
                 let ino = self.add_inode(
-                    Body::Directory(directory),
+                    InodeData::Directory(directory),
                     self.recovered_permissions(0o755),
                     false,
                 );
@@ -295,7 +298,7 @@ impl FileSystem {
     }
 }
 
-/// The files that recovered calls describe, by name.
+/// Rebuilds the contents of each file from the recovered calls.
 fn files(disk: &[Call]) -> BTreeMap<&str, Contents> {
     let mut files: BTreeMap<&str, Contents> = BTreeMap::new();
     for call in disk {
@@ -308,7 +311,7 @@ fn files(disk: &[Call]) -> BTreeMap<&str, Contents> {
     files
 }
 
-/// Splits a place into the key of its directory and its name.
+/// Splits a stored path into its directory's key and its file name.
 fn split(place: &str) -> (&str, &str) {
     place.split_at(place.rfind('/').map_or(0, |slash| slash + 1))
 }

@@ -1,5 +1,5 @@
-//! What reaches the disk, and what a restart makes of it. The behaviour that a running program sees
-//! is compared with the real kernel by the conformance tests of `sim-linux`.
+//! Tests how files are stored on the disk and recovered after a restart. The conformance tests of `sim-linux` compare
+//! the behaviour that programs see with the real kernel.
 
 use sim_core::files::Files;
 use sim_core::rng::Key;

@@ -7,10 +7,10 @@ use sim_core::NodeId;
 use super::Network;
 use crate::{Errno, Result};
 
-/// The peer of a packet that a node sends to itself at `127.0.0.1`. No node has this number.
+/// A reserved node ID for traffic to `127.0.0.1`.
 pub(super) const LOOPBACK: NodeId = NodeId(u32::MAX);
 
-/// The peer of a packet of a Unix socket.
+/// A reserved node ID for traffic between Unix sockets.
 pub(super) const PATHS: NodeId = NodeId(u32::MAX - 1);
 
 /// The address of a node: `10.0.0.1` for the first one, `10.0.0.2` for the second.
@@ -28,7 +28,7 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// Its address as a program sees it.
+    /// Returns the peer's address as a program sees it.
     #[must_use]
     pub const fn address(self) -> SocketAddr {
         let is_loopback = self.node.0 == LOOPBACK.0;
@@ -50,7 +50,7 @@ impl Network {
         &self.hosts
     }
 
-    /// The address of a host, given its name or its address as text.
+    /// Resolves a host name or a literal IP address.
     #[must_use]
     pub fn lookup(&self, host: &str) -> Option<IpAddr> {
         if let Ok(ip) = host.trim_matches(['[', ']']).parse() {

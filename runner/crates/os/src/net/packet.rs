@@ -9,38 +9,38 @@ use sim_core::protocol::Kind;
 /// A message between two nodes: a TCP segment or a UDP datagram.
 #[derive(Clone)]
 pub struct Packet {
-    pub(super) form: Form,
+    pub(super) form: PacketType,
     /// The port of the sender.
     pub(super) from: u16,
     /// The port of the receiver.
     pub(super) to: u16,
-    /// The number that the connecting side chose, which distinguishes connections between the same ports.
+    /// An ID chosen by the connecting side, which distinguishes connections between the same ports.
     pub(super) connection: u32,
     /// The sequence number of the first byte.
     pub(super) at: u64,
     /// The sequence number that the sender expects next.
     pub(super) expects: u64,
-    /// The number of bytes that the sender has room for.
+    /// The sender's receive window in bytes.
     pub(super) window: u32,
-    pub(super) bytes: Bytes,
+    pub(super) bytes: Payload,
 }
 
-/// The payload, if this form of packet has one.
-pub(super) type Bytes = Option<Rc<[u8]>>;
+/// The payload, for packet types that have one.
+pub(super) type Payload = Option<Rc<[u8]>>;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u8)]
-pub(super) enum Form {
+pub(super) enum PacketType {
     Syn,
     SynAck,
     Data,
     Ack,
-    /// Asks for an `Ack`, because the receiver had no room.
+    /// A window or keepalive probe, which requests an `Ack`.
     Probe,
     Fin,
     Reset,
     Datagram,
-    /// ICMP's report that no socket received a datagram.
+    /// ICMP "port unreachable".
     Unreachable,
 }
 
@@ -55,7 +55,7 @@ impl Packet {
         Kind(self.form as u8)
     }
 
-    /// The bytes that it carries.
+    /// Returns the payload.
     #[must_use]
     pub fn bytes(&self) -> &[u8] {
         self.bytes.as_deref().unwrap_or_default()
@@ -81,15 +81,16 @@ impl Hash for Packet {
     }
 }
 
-/// `:50000 > :80 Data 1 "PUT /accounts/7 HTTP/1.1" {"by":1}, 213 bytes`. With `{:#?}`, all bytes.
+/// Formats a summary such as `:50000 > :80 Data 1 "PUT /accounts/7 HTTP/1.1" {"by":1}, 213 bytes`. `{:#?}` shows the
+/// whole payload.
 impl fmt::Debug for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, ":{} > :{} {:?}", self.from, self.to, self.form)?;
         match self.form {
-            Form::Syn | Form::Reset | Form::Unreachable => return Ok(()),
-            Form::Ack | Form::SynAck => return write!(f, " {}", self.expects),
-            Form::Data | Form::Probe | Form::Fin => write!(f, " {}", self.at)?,
-            Form::Datagram => {}
+            PacketType::Syn | PacketType::Reset | PacketType::Unreachable => return Ok(()),
+            PacketType::Ack | PacketType::SynAck => return write!(f, " {}", self.expects),
+            PacketType::Data | PacketType::Probe | PacketType::Fin => write!(f, " {}", self.at)?,
+            PacketType::Datagram => {}
         }
         let bytes = self.bytes();
         if f.alternate() {
@@ -107,14 +108,14 @@ impl fmt::Debug for Packet {
     }
 }
 
-/// The first line of a message, and what follows its head if it is one of HTTP/1.
+/// Returns the payload's first line, and its body if it is an HTTP/1 message.
 fn parts(bytes: &[u8]) -> (&[u8], &[u8]) {
     let line = bytes.split(|byte| matches!(byte, b'\r' | b'\n')).next().unwrap_or_default();
     let head = bytes.windows(4).position(|window| window == b"\r\n\r\n");
     (line, head.map_or(&[][..], |end| &bytes[end + 4..]))
 }
 
-/// The start of a text, if it is one.
+/// Returns the first 60 bytes, if they look like text.
 fn excerpt(bytes: &[u8]) -> Option<String> {
     let start = &bytes[..bytes.len().min(60)];
     let is_text = start.len() > 1 && !start.iter().any(u8::is_ascii_control);

@@ -6,27 +6,27 @@ use sim_core::NodeId;
 
 use super::addresses::{LOOPBACK, PATHS};
 
-/// The packets that a socket receives, by the address to which they were sent.
+/// The local addresses on which a socket receives packets.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Scope {
+enum AddressScope {
     All,
-    /// Those of the node itself, to `127.0.0.1`.
+    /// Only `127.0.0.1`.
     Loopback,
-    /// Those to its own address.
+    /// Only the node's external address.
     Network,
-    /// Those of Unix sockets.
+    /// The separate namespace of Unix sockets.
     Paths,
 }
 
-/// A port, and the addresses of the node at which it is open.
+/// A bound port, together with the local addresses that it is bound on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Binding {
     port: u16,
-    scope: Scope,
+    scope: AddressScope,
 }
 
 impl Binding {
-    /// The port.
+    /// Returns the port number.
     #[must_use]
     pub const fn port(self) -> u16 {
         self.port
@@ -34,23 +34,23 @@ impl Binding {
 
     pub(super) fn of(address: SocketAddr) -> Self {
         let scope = match address.ip().to_canonical() {
-            ip if ip.is_unspecified() => Scope::All,
-            ip if ip.is_loopback() => Scope::Loopback,
-            _ => Scope::Network,
+            ip if ip.is_unspecified() => AddressScope::All,
+            ip if ip.is_loopback() => AddressScope::Loopback,
+            _ => AddressScope::Network,
         };
         Self { port: address.port(), scope }
     }
 
     /// The binding of a Unix socket.
     pub(super) const fn of_path(number: u16) -> Self {
-        Self { port: number, scope: Scope::Paths }
+        Self { port: number, scope: AddressScope::Paths }
     }
 
-    /// Whether two sockets cannot have these bindings at the same time.
+    /// Returns whether two bindings conflict.
     fn excludes(self, other: Self) -> bool {
         let both = [self.scope, other.scope];
-        let meets =
-            both[0] == both[1] || (both.contains(&Scope::All) && !both.contains(&Scope::Paths));
+        let meets = both[0] == both[1]
+            || (both.contains(&AddressScope::All) && !both.contains(&AddressScope::Paths));
         self.port == other.port && meets
     }
 }
@@ -105,12 +105,13 @@ impl<T> Ports<T> {
     /// The binding that receives a packet from this sender to this port.
     pub(super) fn receiving(&self, from: NodeId, port: u16) -> Option<Binding> {
         let addressed = match from {
-            PATHS => Scope::Paths,
-            LOOPBACK => Scope::Loopback,
-            _ => Scope::Network,
+            PATHS => AddressScope::Paths,
+            LOOPBACK => AddressScope::Loopback,
+            _ => AddressScope::Network,
         };
         let receives = |binding: &Binding| {
-            binding.scope == addressed || (binding.scope == Scope::All && addressed != Scope::Paths)
+            binding.scope == addressed
+                || (binding.scope == AddressScope::All && addressed != AddressScope::Paths)
         };
         self.at_port(port).find(receives)
     }

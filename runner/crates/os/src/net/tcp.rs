@@ -1,4 +1,4 @@
-//! Listeners and streams. Unix stream sockets are TCP connections of a node to itself.
+//! Listeners and streams. Unix stream sockets are implemented as TCP connections from a node to itself.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -7,15 +7,17 @@ use sim_core::NodeId;
 use sim_core::hash::content;
 
 use super::connection::Route;
-use super::packet::Form;
-use super::{Binding, Connection, Event, Network, Packet, Peer, Socket, Stream, Timeouts, Wire};
+use super::packet::PacketType;
+use super::{
+    Binding, Connection, Event, Interface, Network, Packet, Peer, Socket, Stream, Timeouts,
+};
 use crate::{Errno, Result};
 
-/// The number of connections that can wait at a Unix socket.
+/// The listen backlog of a Unix socket.
 const PATH_BACKLOG: usize = 1_024;
 
 pub(super) struct Listener {
-    /// The most connections that can wait to be accepted.
+    /// The maximum number of connections waiting to be accepted.
     backlog: usize,
     ready: VecDeque<Stream>,
 }
@@ -30,7 +32,7 @@ impl Network {
         Ok(binding)
     }
 
-    /// Listens at a path. No file appears there.
+    /// Listens on a Unix socket path, without creating a file.
     pub fn listen_at_path(&mut self, path: &str) -> Result<Binding> {
         if self.paths.contains_key(path) {
             return Err(Errno::AddrInUse.into());
@@ -66,8 +68,8 @@ impl Network {
 
 /// Streams.
 impl Network {
-    /// Starts to connect from a local port, or from any if that is 0. The stream becomes writable
-    /// when the handshake has succeeded or [failed](Self::take_error).
+    /// Starts connecting from the port `local`, or from an ephemeral port if it is 0. The stream becomes writable when
+    /// the handshake has succeeded or [failed](Self::take_error).
     pub fn connect(&mut self, local: u16, to: Peer) -> Result<Stream> {
         self.opened += 1;
         let number = content(&(self.salt, self.opened)) as u32;
@@ -98,8 +100,7 @@ impl Network {
         Peer { node: peer, port: remote }.address()
     }
 
-    /// Passes at most this many bytes to `sink`, in any number of pieces. There are none at the end
-    /// of the stream.
+    /// Reads up to `most` bytes, passing them to `sink` in chunks. At EOF, `sink` is not called.
     pub fn read(&mut self, stream: Stream, most: usize, sink: impl FnMut(&[u8])) -> Result<()> {
         self.act(stream, |connection, wire| connection.read(wire, most, sink))
     }
@@ -109,7 +110,7 @@ impl Network {
         self.connections[stream.0].peek(most, sink)
     }
 
-    /// Writes the first part of these bytes, and returns its length.
+    /// Writes a prefix of `bytes`, and returns its length.
     pub fn write(&mut self, stream: Stream, bytes: &[u8]) -> Result<usize> {
         self.act(stream, |connection, wire| connection.write(wire, bytes))
     }
@@ -125,12 +126,12 @@ impl Network {
         self.connections[stream.0].resets_on_close = resets;
     }
 
-    /// Sets when a stream gives up on a silent peer.
+    /// Sets the timeouts for detecting an unresponsive peer.
     pub fn set_timeouts(&mut self, stream: Stream, timeouts: Timeouts) {
         self.act(stream, |connection, wire| connection.set_timeouts(wire, timeouts));
     }
 
-    /// Ends writing. The peer reads all earlier bytes, and then the end of the stream.
+    /// Shuts down writing. The peer reads all earlier data and then EOF.
     pub fn shut_down(&mut self, stream: Stream) {
         self.act(stream, Connection::end);
     }
@@ -148,12 +149,12 @@ impl Network {
         let known = self.routes.get(&route).copied();
         if let Some(stream) = known.filter(|it| self.connection(*it).number == packet.connection) {
             self.act(stream, |connection, wire| connection.on_packet(wire, packet));
-            self.owing.push(stream);
+            self.pending_acks.push(stream);
             return self.queue_if_open(stream);
         }
         match (packet.form, self.listeners.receiving(from, packet.to)) {
-            (Form::Reset, _) => {}
-            (Form::Syn, Some(binding)) => {
+            (PacketType::Reset, _) => {}
+            (PacketType::Syn, Some(binding)) => {
                 let listener = self.listeners.get(binding);
                 if listener.ready.len() >= listener.backlog {
                     // The peer will retransmit.
@@ -165,7 +166,7 @@ impl Network {
                 }
                 self.add(|stream, wire| Connection::accept(wire, stream, route, binding, &packet));
             }
-            _ => self.wire.refuse(from, packet, Form::Reset),
+            _ => self.wire.refuse(from, packet, PacketType::Reset),
         }
     }
 
@@ -181,11 +182,11 @@ impl Network {
         }
     }
 
-    fn add(&mut self, create: impl FnOnce(Stream, &mut Wire) -> Connection) -> Stream {
+    fn add(&mut self, create: impl FnOnce(Stream, &mut Interface) -> Connection) -> Stream {
         let stream = Stream(self.connections.vacant_key());
         let connection = create(stream, &mut self.wire);
         self.routes.insert(connection.route, stream);
-        self.advance_timer(connection.repeats_at());
+        self.advance_timer(connection.next_timeout());
         self.connections.insert(connection);
         stream
     }
@@ -194,11 +195,11 @@ impl Network {
     pub(super) fn act<T>(
         &mut self,
         stream: Stream,
-        operation: impl FnOnce(&mut Connection, &mut Wire) -> T,
+        operation: impl FnOnce(&mut Connection, &mut Interface) -> T,
     ) -> T {
         let connection = &mut self.connections[stream.0];
         let result = operation(connection, &mut self.wire);
-        let (route, repeats_at) = (connection.route, connection.repeats_at());
+        let (route, next_timeout) = (connection.route, connection.next_timeout());
         // Another connection may have taken over the route.
         if (connection.is_broken || connection.is_over())
             && self.routes.get(&route) == Some(&stream)
@@ -209,7 +210,7 @@ impl Network {
             self.connections.remove(stream.0);
             self.wire.report(Event::Gone(Socket::Stream(stream)));
         }
-        self.advance_timer(repeats_at);
+        self.advance_timer(next_timeout);
         result
     }
 }

@@ -85,7 +85,7 @@ fn fast_recovery_resends_all_lost_segments_after_one_timeout() {
         while nodes[1].next_event().is_some() {}
         assert_eq!(fire(&mut nodes[1]), Some(200));
         exchange(&mut nodes);
-        // The delayed acknowledgement.
+        // Let the server send its delayed acknowledgement.
         nodes[0].plan_timer();
         fire(&mut nodes[0]);
         exchange(&mut nodes);

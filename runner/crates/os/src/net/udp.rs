@@ -6,27 +6,27 @@ use std::rc::Rc;
 
 use sim_core::NodeId;
 
-use super::packet::Form;
+use super::packet::PacketType;
 use super::{Binding, Event, Network, Packet, Peer, Socket};
 use crate::{Errno, Result};
 
-/// The most bytes of a datagram: 65,535 less the headers of IPv4 and UDP.
-pub const LONGEST_DATAGRAM: usize = 65_507;
+/// The maximum datagram payload: 65,535 bytes minus the IPv4 and UDP headers.
+pub const MAX_DATAGRAM: usize = 65_507;
 
-/// The most datagrams that wait to be received. Further ones are dropped.
+/// The capacity of the receive queue. Further datagrams are dropped.
 const CAPACITY: usize = 1_024;
 
 /// The state of a UDP socket.
 #[derive(Default)]
-pub(super) struct Mailbox {
-    /// The only sender that it receives from, if it is connected.
+pub(super) struct UdpSocket {
+    /// If the socket is connected, the only peer that it accepts datagrams from.
     peer: Option<Peer>,
     arrived: VecDeque<(Peer, Rc<[u8]>)>,
-    /// A datagram to its peer has found no socket, and the program does not know yet.
+    /// Whether a "connection refused" error is pending.
     is_refused: bool,
 }
 
-impl Mailbox {
+impl UdpSocket {
     #[inline]
     fn take_error(&mut self) -> Result<()> {
         if std::mem::take(&mut self.is_refused) { Err(Errno::ConnRefused.into()) } else { Ok(()) }
@@ -38,47 +38,47 @@ impl Network {
     /// chosen.
     pub fn open_udp(&mut self, at: SocketAddr) -> Result<Binding> {
         self.opened += 1;
-        let binding = self.bind(at, |binding| self.mailboxes.is_taken(binding))?;
-        self.mailboxes.open(binding, Mailbox::default());
+        let binding = self.bind(at, |binding| self.udp_sockets.is_taken(binding))?;
+        self.udp_sockets.open(binding, UdpSocket::default());
         Ok(binding)
     }
 
     /// Makes a UDP socket receive only from this peer.
     pub fn connect_udp(&mut self, socket: Binding, peer: Peer) {
-        self.mailboxes.get_mut(socket).peer = Some(peer);
+        self.udp_sockets.get_mut(socket).peer = Some(peer);
     }
 
     /// The peer that a UDP socket is connected to.
     pub fn udp_peer(&self, socket: Binding) -> Result<Peer> {
-        Ok(self.mailboxes.get(socket).peer.ok_or(Errno::NotConn)?)
+        Ok(self.udp_sockets.get(socket).peer.ok_or(Errno::NotConn)?)
     }
 
     /// Takes the pending error of a UDP socket.
     pub fn take_udp_error(&mut self, socket: Binding) -> Result<()> {
-        self.mailboxes.get_mut(socket).take_error()
+        self.udp_sockets.get_mut(socket).take_error()
     }
 
     /// Whether a UDP socket has a pending error.
     #[must_use]
     pub fn has_udp_error(&self, socket: Binding) -> bool {
-        self.mailboxes.get(socket).is_refused
+        self.udp_sockets.get(socket).is_refused
     }
 
-    /// Whether receiving would not wait, because there is a datagram or an error.
+    /// Returns whether a datagram or an error can be received without blocking.
     #[must_use]
     pub fn can_receive(&self, socket: Binding) -> bool {
-        let mailbox = self.mailboxes.get(socket);
+        let mailbox = self.udp_sockets.get(socket);
         mailbox.is_refused || !mailbox.arrived.is_empty()
     }
 
-    /// Sends a datagram. That never has to wait.
+    /// Sends a datagram. This never blocks.
     pub fn send(&mut self, socket: Binding, to: Peer, bytes: &[u8]) -> Result<()> {
-        if bytes.len() > LONGEST_DATAGRAM {
+        if bytes.len() > MAX_DATAGRAM {
             return Err(Errno::MsgSize.into());
         }
         self.take_udp_error(socket)?;
         let packet = Packet {
-            form: Form::Datagram,
+            form: PacketType::Datagram,
             from: socket.port(),
             to: to.port,
             connection: 0,
@@ -91,35 +91,35 @@ impl Network {
         Ok(())
     }
 
-    /// The oldest datagram and its sender. It stays in the socket.
+    /// Returns the oldest datagram and its sender, without removing it from the queue.
     pub fn peek_datagram(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
         self.take_udp_error(socket)?;
-        Ok(self.mailboxes.get(socket).arrived.front().ok_or(Errno::Again)?.clone())
+        Ok(self.udp_sockets.get(socket).arrived.front().ok_or(Errno::Again)?.clone())
     }
 
     /// Takes the oldest datagram, with its sender.
     #[inline]
     pub fn receive(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
-        let mailbox = self.mailboxes.get_mut(socket);
+        let mailbox = self.udp_sockets.get_mut(socket);
         mailbox.take_error()?;
         Ok(mailbox.arrived.pop_front().ok_or(Errno::Again)?)
     }
 
     /// Closes a UDP socket.
     pub fn close_udp(&mut self, socket: Binding) {
-        self.mailboxes.close(socket);
+        self.udp_sockets.close(socket);
         self.wire.report(Event::Gone(Socket::Datagram(socket)));
     }
 
     pub(super) fn on_datagram(&mut self, from: NodeId, packet: Packet) {
         let sender = Peer { node: from, port: packet.from };
         let receiver = self
-            .mailboxes
+            .udp_sockets
             .receiving(from, packet.to)
-            .map(|socket| (socket, self.mailboxes.get_mut(socket)));
+            .map(|socket| (socket, self.udp_sockets.get_mut(socket)));
         let receiver = receiver.filter(|(_, state)| state.peer.is_none_or(|peer| peer == sender));
-        let Some((socket, Mailbox { arrived, .. })) = receiver else {
-            return self.wire.refuse(from, packet, Form::Unreachable);
+        let Some((socket, UdpSocket { arrived, .. })) = receiver else {
+            return self.wire.refuse(from, packet, PacketType::Unreachable);
         };
         if arrived.len() < CAPACITY {
             arrived.push_back((sender, packet.bytes.unwrap_or_default()));
@@ -129,8 +129,8 @@ impl Network {
 
     /// As on Linux, only a connected socket gets the error.
     pub(super) fn on_unreachable(&mut self, from: NodeId, packet: &Packet) {
-        let Some(socket) = self.mailboxes.receiving(from, packet.to) else { return };
-        let mailbox = self.mailboxes.get_mut(socket);
+        let Some(socket) = self.udp_sockets.receiving(from, packet.to) else { return };
+        let mailbox = self.udp_sockets.get_mut(socket);
         if mailbox.peer == Some(Peer { node: from, port: packet.from }) {
             mailbox.is_refused = true;
             self.wire.report(Event::Readable(Socket::Datagram(socket)));

@@ -1,0 +1,115 @@
+//! The timers of a TCP connection: retransmission, delayed acknowledgements, keepalive and the user timeout.
+
+use sim_core::{Duration, Time};
+
+use super::{Connection, Interface, PacketType, SendState};
+use crate::Errno;
+
+const MILLISECOND: u64 = 1_000_000;
+/// These timeouts and retry counts are Linux's defaults.
+pub(super) const INITIAL_TIMEOUT: u64 = 1_000 * MILLISECOND;
+const MIN_TIMEOUT: u64 = 200 * MILLISECOND;
+const MAX_TIMEOUT: u64 = 120_000 * MILLISECOND;
+pub(super) const DELAYED_ACK: Duration = Duration::from_millis(40);
+const ATTEMPTS_TO_OPEN: u32 = 6;
+const ATTEMPTS: u32 = 15;
+
+/// Settings for detecting an unresponsive peer; see tcp(7).
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Timeouts {
+    /// The keepalive probes to send while the connection is idle.
+    pub keepalive: Option<Keepalive>,
+    /// The longest time for which sent bytes may stay unacknowledged: `TCP_USER_TIMEOUT`.
+    pub unacknowledged: Option<Duration>,
+}
+
+/// The settings of keepalive probes.
+#[derive(Clone, Copy, Debug)]
+pub struct Keepalive {
+    /// The idle time before the first probe.
+    pub idle: Duration,
+    /// The time between probes.
+    pub interval: Duration,
+    /// The number of unanswered probes that break the connection.
+    pub probes: u32,
+}
+
+impl Connection {
+    /// The time of the next retransmission, keepalive probe or timeout.
+    pub(in crate::net) fn next_timeout(&self) -> Option<Time> {
+        match self.outgoing.retransmit_at {
+            Some(at) => Some(self.gives_up_at().map_or(at, |end| end.min(at))),
+            None => self.next_probe.map(|(at, _)| at),
+        }
+    }
+
+    fn gives_up_at(&self) -> Option<Time> {
+        Some(self.outgoing.waits_since? + self.timeouts.unacknowledged?)
+    }
+
+    pub(in crate::net) fn set_timeouts(&mut self, wire: &Interface, timeouts: Timeouts) {
+        self.timeouts = timeouts;
+        self.restart_keepalive(wire.now);
+    }
+
+    pub(super) fn restart_keepalive(&mut self, now: Time) {
+        let keepalive = self.timeouts.keepalive.filter(|_| !self.is_broken);
+        self.next_probe = keepalive.map(|keepalive| (now + keepalive.idle, 0));
+    }
+
+    /// The time of the delayed acknowledgement.
+    pub(in crate::net) fn acknowledges_at(&self) -> Option<Time> {
+        self.incoming.acknowledge_at
+    }
+
+    pub(in crate::net) fn on_timer(&mut self, wire: &mut Interface, now: Time) {
+        if self.incoming.acknowledge_at.is_some_and(|at| at <= now) {
+            self.acknowledge(wire);
+        }
+        if self.next_timeout().is_none_or(|at| at > now) {
+            return;
+        }
+        if self.outgoing.retransmit_at.is_none() {
+            return self.probe(wire, now);
+        }
+        self.outgoing.attempts += 1;
+        let most = if self.is_open { ATTEMPTS } else { ATTEMPTS_TO_OPEN };
+        if self.outgoing.attempts > most || self.gives_up_at().is_some_and(|at| at <= now) {
+            return self.fail(wire, Errno::TimedOut);
+        }
+        self.outgoing.timeout = (2 * self.outgoing.timeout).min(MAX_TIMEOUT);
+        self.outgoing.measured = None;
+        self.retransmit(wire);
+        self.outgoing.retransmit_at = Some(now + Duration::from_nanos(self.outgoing.timeout));
+    }
+
+    /// Sends a keepalive probe. A peer that has restarted answers it with a reset.
+    fn probe(&mut self, wire: &mut Interface, now: Time) {
+        match self.timeouts.keepalive.zip(self.next_probe) {
+            Some((keepalive, (_, sent))) if sent < keepalive.probes => {
+                self.next_probe = Some((now + keepalive.interval, sent + 1));
+                self.send(wire, PacketType::Probe, self.outgoing.next, None);
+            }
+            _ => self.fail(wire, Errno::TimedOut),
+        }
+    }
+}
+
+impl SendState {
+    /// Updates the round-trip estimate (RFC 6298, 2.2 and 2.3).
+    pub(super) fn measure(&mut self, sample: u64) {
+        self.round_trip = Some(match self.round_trip {
+            None => (sample, sample / 2),
+            Some((smooth, varies)) => {
+                let varies = (3 * varies + smooth.abs_diff(sample)) / 4;
+                ((7 * smooth + sample) / 8, varies)
+            }
+        });
+    }
+
+    pub(super) fn estimate(&self) -> u64 {
+        self.round_trip.map_or(INITIAL_TIMEOUT, |(smooth, varies)| {
+            (smooth + 4 * varies).clamp(MIN_TIMEOUT, MAX_TIMEOUT)
+        })
+    }
+}
