@@ -6,16 +6,16 @@ pub(crate) const MICROSECOND: u64 = 1_000;
 pub(crate) const MILLISECOND: u64 = 1_000_000;
 pub(crate) const SECOND: u64 = 1_000_000_000;
 
-/// An argument of type `int`. The upper half of its register is undefined.
+/// Extracts an `int` argument. The upper half of its register is undefined.
 pub(crate) const fn int(argument: u64) -> i32 {
     argument as i32
 }
 
 /// A structure that is built field by field. Padding must be written explicitly.
 #[derive(Default)]
-pub(crate) struct Struct(pub(crate) Vec<u8>);
+pub(crate) struct StructBuilder(pub(crate) Vec<u8>);
 
-impl Struct {
+impl StructBuilder {
     pub(crate) fn bytes(mut self, bytes: &[u8]) -> Self {
         self.0.extend(bytes);
         self
@@ -37,7 +37,7 @@ impl Struct {
         fields.into_iter().fold(self, Self::u64)
     }
 
-    /// A `timespec` if the unit is 1, and a `timeval` if it is [`MICROSECOND`].
+    /// Appends a `timespec` if `unit` is 1, or a `timeval` if it is [`MICROSECOND`].
     pub(crate) fn time(self, nanos: u64, unit: u64) -> Self {
         self.words([nanos / SECOND, nanos % SECOND / unit])
     }
@@ -49,7 +49,7 @@ impl Struct {
     }
 }
 
-/// The unsigned field of `size` bytes at an offset of a structure.
+/// Reads an unsigned field of `size` bytes at `offset`.
 pub(crate) fn field(bytes: &[u8], offset: usize, size: usize) -> u64 {
     let mut word = [0; 8];
     word[..size].copy_from_slice(&bytes[offset..offset + size]);

@@ -1,5 +1,5 @@
-//! Which addresses of a guest are mapped. We choose them ourselves, so that they depend neither on
-//! the host's kernel nor on address space randomisation.
+//! Tracks a guest's memory mappings. We choose the addresses ourselves, so that they depend neither on the host's
+//! kernel nor on address space randomisation.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -20,13 +20,13 @@ pub(crate) const VDSO: u64 = GUEST_END - MIB / 2;
 /// New mappings are placed downwards from the end of this range.
 const MAPPINGS: Range<u64> = 0x1_0000..STACK.start - MIB;
 
-/// The address of an executable that is position-independent.
+/// The load address of a position-independent executable.
 pub(crate) const PROGRAM_BASE: u64 = 0x1555_5555_4000;
 
-/// What a range of memory belongs to.
+/// The object that backs a range of memory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Backing {
-    /// One process.
+    /// The private memory of one process.
     Private(Tid),
     /// The shared anonymous mapping with this number.
     Anonymous(u64),
@@ -35,9 +35,9 @@ pub(crate) enum Backing {
     File(Ino),
 }
 
-/// A byte of memory, whichever addresses it has in different processes.
+/// Identifies a byte of memory independently of the address at which each process maps it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Place {
+pub(crate) struct MemoryLocation {
     pub(crate) backing: Backing,
     pub(crate) offset: u64,
 }
@@ -46,12 +46,15 @@ pub(crate) struct Place {
 #[derive(Clone)]
 pub(crate) struct SharedRange {
     pub(crate) addresses: Range<u64>,
-    pub(crate) first: Place,
+    pub(crate) first: MemoryLocation,
 }
 
 impl SharedRange {
-    pub(crate) const fn place(&self, address: u64) -> Place {
-        Place { offset: self.first.offset + (address - self.addresses.start), ..self.first }
+    pub(crate) const fn place(&self, address: u64) -> MemoryLocation {
+        MemoryLocation {
+            offset: self.first.offset + (address - self.addresses.start),
+            ..self.first
+        }
     }
 }
 
@@ -60,7 +63,7 @@ pub(crate) struct AddressSpace {
     pub(crate) shared: Vec<SharedRange>,
     /// The end of each mapped range, by its start. Adjacent ranges are merged.
     mapped: BTreeMap<u64, u64>,
-    /// The heap of `brk`.
+    /// The heap that `brk` manages.
     pub(crate) heap: Range<u64>,
 }
 
@@ -94,7 +97,7 @@ impl AddressSpace {
         self.shared.iter().filter(move |it| it.addresses.start < end && start < it.addresses.end)
     }
 
-    pub(crate) fn insert_shared(&mut self, start: u64, length: u64, first: Place) {
+    pub(crate) fn insert_shared(&mut self, start: u64, length: u64, first: MemoryLocation) {
         self.insert(start, length);
         self.shared.push(SharedRange { addresses: start..start + length, first });
     }

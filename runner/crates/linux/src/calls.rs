@@ -1,7 +1,7 @@
 //! The table of system calls.
 //!
-//! A call is in one of three groups: it is implemented, it is a probe that programs expect to fail on
-//! some kernels, or it ends the guest as unsupported. The same goes for each option of a call.
+//! Each call is either implemented, fails with `ENOSYS` because programs have a fallback, or terminates the guest as
+//! unsupported. The same applies to each option of a call.
 
 mod descriptors;
 pub(crate) mod event_files;
@@ -30,7 +30,7 @@ use syscalls::Sysno;
 
 use self::io::Buffers;
 use crate::abi::{MICROSECOND, MILLISECOND, int};
-use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::guest::{Guest, USER};
 
 /// The calls that fail with `ENOSYS`. Each is missing from kernels that are still in use, or is
@@ -54,12 +54,15 @@ const PROBES: [Sysno; 15] = [
 ];
 
 impl Guest {
-    /// Makes one attempt at the call that the current thread is in.
-    pub(crate) fn dispatch(&mut self) -> Reply {
+    /// Makes one attempt to execute the current thread's system call.
+    pub(crate) fn dispatch(&mut self) -> SyscallResult {
         let registers = self.thread().registers;
         // `syscall` leaves its return address in `rcx`. The 32-bit interface has other numbers.
         if registers.rcx != registers.rip {
-            return Err(End::Unsupported("it uses the 32-bit system call interface".into()).into());
+            return Err(Termination::Unsupported(
+                "it uses the 32-bit system call interface".into(),
+            )
+            .into());
         }
         let Some(call) = Sysno::new(registers.orig_rax as usize) else { return unsupported("") };
         let [a, b, c, d, e, f] = self.arguments();
@@ -197,7 +200,7 @@ impl Guest {
             Sysno::vfork => self.clone_task([threads::VFORK as u64, 0, 0, 0, 0]),
             Sysno::execve => self.execve(a, b, c),
             Sysno::exit => self.exit_thread(a as u8),
-            Sysno::exit_group => Err(End::Exited(a as u8).into()),
+            Sysno::exit_group => Err(Termination::Exited(a as u8).into()),
             Sysno::wait4 => self.wait4(int(a), b, int(c), d),
             Sysno::waitid => self.waitid([a as u32, b as u32], c, int(d), e),
             Sysno::futex => self.futex([a, b, c, d, e, f]),
@@ -243,7 +246,7 @@ impl Guest {
             Sysno::setsid => self.start_session(),
             Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid => Ok(USER.into()),
             Sysno::getresuid | Sysno::getresgid => self.user_ids([a, b, c]),
-            // It has no supplementary groups, and is scheduled by `SCHED_OTHER`.
+            // The guest has no supplementary groups, and uses `SCHED_OTHER`.
             Sysno::getgroups | Sysno::sched_getscheduler => Ok(0),
             Sysno::sched_getparam => self.put_zeros(b, 4),
             // The kernel returns 20 minus the nice value.
@@ -272,7 +275,7 @@ impl Guest {
         [it.rdi, it.rsi, it.rdx, it.r10, it.r8, it.r9]
     }
 
-    /// The name of the call that the current thread is in.
+    /// Returns the name of the current thread's system call.
     pub(crate) fn call_name(&self) -> String {
         let number = self.thread().registers.orig_rax;
         Sysno::new(number as usize)
@@ -280,7 +283,7 @@ impl Guest {
     }
 
     /// Logs the current call with its paths, its first three arguments and its result.
-    pub(crate) fn trace_call(&self, reply: &Reply) {
+    pub(crate) fn trace_call(&self, reply: &SyscallResult) {
         let number = |value: u64| match value.cast_signed() {
             small @ -4_096..65_536 => small.to_string(),
             0xffff_f000..=0xffff_ffff => int(value).to_string(),
@@ -289,12 +292,14 @@ impl Guest {
         let call = &self.thread().call;
         let result = match reply {
             Ok(value) => format!("= {}", number(*value)),
-            Err(Abort::Errno(errno)) => format!("= {:?}", Errno::from_raw(*errno)),
-            Err(Abort::Wait(_)) if call.wait.is_some() => return,
-            Err(Abort::Wait(_)) => "waits".into(),
-            Err(Abort::Restart) => "is interrupted".into(),
-            Err(Abort::ThreadExit | Abort::End(_)) => "does not return".into(),
-            Err(Abort::Unsupported(_)) => "is not simulated".into(),
+            Err(SyscallError::Errno(errno)) => format!("= {:?}", Errno::from_raw(*errno)),
+            Err(SyscallError::Wait(_)) if call.wait.is_some() => return,
+            Err(SyscallError::Wait(_)) => "waits".into(),
+            Err(SyscallError::Restart) => "is interrupted".into(),
+            Err(SyscallError::ThreadExit | SyscallError::Termination(_)) => {
+                "does not return".into()
+            }
+            Err(SyscallError::Unsupported(_)) => "is not simulated".into(),
         };
         let [a, b, c, ..] = self.arguments().map(number);
         let paths: String = call.paths.iter().map(|path| format!(" {path:?}")).collect();
@@ -302,14 +307,14 @@ impl Guest {
         tracing::info!(target: "syscall", "[{tid}] {name}({a}, {b}, {c}){paths} {result}");
     }
 
-    /// The open file behind an argument that is a descriptor.
-    fn handle(&self, descriptor: u64) -> Reply<Handle> {
+    /// Looks up the open file for a descriptor argument.
+    fn handle(&self, descriptor: u64) -> SyscallResult<Handle> {
         Ok(self.process.descriptors.get(descriptor as u32)?)
     }
 }
 
-/// Ends the guest if `flags` has a bit that is not among those that we implement.
-fn check_flags(flags: i32, known: i32) -> Reply<()> {
+/// Terminates the guest as unsupported if `flags` has a bit outside `known`.
+fn check_flags(flags: i32, known: i32) -> SyscallResult<()> {
     match flags & !known {
         0 => Ok(()),
         others => unsupported(format!("with the flags {others:#x}")),

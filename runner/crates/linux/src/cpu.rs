@@ -1,4 +1,4 @@
-//! The instructions that would reveal the host. They fault, and are answered here.
+//! Emulates the instructions that would reveal details of the host. They are configured to fault.
 
 use crate::abi::field;
 use crate::guest::Guest;
@@ -9,14 +9,14 @@ pub(crate) const PROCESSORS: u32 = 2;
 /// The feature bits of leaf 1 in `edx`, which are also `AT_HWCAP`.
 pub(crate) const BASIC_FEATURES: u32 = 0x078b_fbff;
 
-/// The answer of `cpuid`, as `eax`, `ebx`, `ecx` and `edx`.
+/// Returns the result of `cpuid` as `[eax, ebx, ecx, edx]`.
 ///
-/// It describes an Intel Westmere, which is x86-64-v2 with AES, and has no `rdrand`. We do not claim
-/// AVX, because programs then size their `xsave` areas by `cpuid`, but fill them according to the
-/// real processor. See the Intel SDM, volume 2A, "CPUID".
+/// The simulated processor is an Intel Westmere: x86-64-v2 with AES, and without `rdrand`. We do not advertise AVX,
+/// because programs would size their `xsave` areas from `cpuid` while the real processor fills them. See the Intel SDM,
+/// volume 2A, "CPUID".
 fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
     let text = |bytes: &[u8], index: usize| field(bytes, 4 * index, 4) as u32;
-    // A cache with 8 ways and lines of 64 bytes.
+    // An 8-way cache with 64-byte lines.
     let cache =
         |kind: u32, level: u32, sets: u32| [0x100 | level << 5 | kind, 7 << 22 | 63, sets - 1, 0];
     match (leaf, subleaf) {

@@ -1,4 +1,4 @@
-//! The ways in which a guest ends, and in which a system call does not return a value.
+//! The reasons why a guest terminates or a system call does not return normally.
 
 use std::fmt;
 
@@ -7,22 +7,21 @@ use sim_os::{Errno, Limit};
 
 use crate::thread::Wait;
 
-/// Why a process, or a whole guest, does not continue.
+/// The reason why a process or a whole guest terminated.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum End {
-    /// It exited with this code.
+pub enum Termination {
+    /// The process exited with this code.
     Exited(u8),
-    /// It was killed by this signal.
+    /// The process was killed by this signal.
     Killed(i32),
-    /// The guest exceeded a limit, as this clause describes.
+    /// The guest exceeded the limit that the message describes.
     Failed(String),
-    /// The simulation cannot continue, for the reason in this clause. That says nothing about
-    /// whether the program is correct.
+    /// The simulation cannot continue, for the given reason. This does not imply a bug in the program.
     Unsupported(String),
 }
 
-/// A clause whose subject is "it".
-impl fmt::Display for End {
+/// Formats a phrase such as "it exited with code 1".
+impl fmt::Display for Termination {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Exited(code) => write!(f, "it exited with code {code}"),
@@ -35,70 +34,69 @@ impl fmt::Display for End {
     }
 }
 
-impl From<Limit> for End {
+impl From<Limit> for Termination {
     fn from(limit: Limit) -> Self {
         Self::Failed(limit.to_string())
     }
 }
 
 /// The result of a system call, or of a part of one.
-pub(crate) type Reply<T = u64> = Result<T, Abort>;
+pub(crate) type SyscallResult<T = u64> = Result<T, SyscallError>;
 
-/// Why a system call has no value.
+/// The reason why a system call did not return a value.
 #[derive(Debug)]
-pub(crate) enum Abort {
-    /// It fails with this error number.
+pub(crate) enum SyscallError {
+    /// The call fails with this error number.
     Errno(i32),
-    /// It is tried again when the wait is over.
+    /// The call blocks, and is retried when the wait is over.
     Wait(Wait),
     /// A signal handler runs, and the program then makes the call again.
     Restart,
     /// The calling thread has ended.
     ThreadExit,
-    /// It is not implemented with the option that this phrase names, such as `with O_PATH`.
+    /// The call is not implemented. The text names the offending option, such as `with O_PATH`.
     Unsupported(String),
     /// The process or the guest has ended.
-    End(End),
+    Termination(Termination),
 }
 
-impl Abort {
-    /// The end of a guest in which an operation has failed outside a system call. `describe` gets the
-    /// text of the error.
-    pub(crate) fn into_end(self, describe: impl FnOnce(&str) -> String) -> End {
+impl SyscallError {
+    /// Converts a failure outside a system call into a termination. `describe` adds context to the error text.
+    pub(crate) fn into_end(self, describe: impl FnOnce(&str) -> String) -> Termination {
         match self {
-            Self::End(end) => end,
+            Self::Termination(end) => end,
             Self::Errno(errno) => {
-                End::Unsupported(describe(nix::errno::Errno::from_raw(errno).desc()))
+                Termination::Unsupported(describe(nix::errno::Errno::from_raw(errno).desc()))
             }
-            Self::Unsupported(option) => End::Unsupported(describe(&option)),
+            Self::Unsupported(option) => Termination::Unsupported(describe(&option)),
             other => unreachable!("only a system call can end with {other:?}"),
         }
     }
 }
 
 /// Fails a system call with an error number.
-pub(crate) const fn fail<T>(errno: i32) -> Reply<T> {
-    Err(Abort::Errno(errno))
+pub(crate) const fn fail<T>(errno: i32) -> SyscallResult<T> {
+    Err(SyscallError::Errno(errno))
 }
 
 /// Ends the guest because of an option that is not implemented.
-pub(crate) fn unsupported<T>(option: impl Into<String>) -> Reply<T> {
-    Err(Abort::Unsupported(option.into()))
+pub(crate) fn unsupported<T>(option: impl Into<String>) -> SyscallResult<T> {
+    Err(SyscallError::Unsupported(option.into()))
 }
 
-impl From<End> for Abort {
-    fn from(end: End) -> Self {
-        Self::End(end)
+impl From<Termination> for SyscallError {
+    fn from(end: Termination) -> Self {
+        Self::Termination(end)
     }
 }
 
-impl From<Limit> for Abort {
+impl From<Limit> for SyscallError {
     fn from(limit: Limit) -> Self {
-        Self::End(limit.into())
+        Self::Termination(limit.into())
     }
 }
 
-impl From<sim_os::Error> for Abort {
+impl From<sim_os::Error> for SyscallError {
     fn from(error: sim_os::Error) -> Self {
         let errno = match error {
             sim_os::Error::Errno(errno) => errno,

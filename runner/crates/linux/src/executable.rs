@@ -8,22 +8,23 @@ use crate::image::{APP, HOME, HostImage, names_in};
 use crate::loader::{interpreter_line, is_x86_64};
 use crate::tracee::Tracee;
 
-/// What every guest sees of the host, as far as it exists.
+/// The host paths that every guest can read, if they exist.
 const SYSTEM: [&str; 8] =
     ["usr", "bin", "sbin", "lib", "lib64", "etc/ld.so.cache", "etc/alternatives", "nix/store"];
 
-/// What it sees of the prefix in whose `bin` its interpreter or server is, such as a virtual environment.
-const OF_A_PREFIX: [&str; 7] = ["bin", "lib", "lib64", "share", "conf", "release", "pyvenv.cfg"];
+/// The entries that a guest can read in its interpreter's or server's installation prefix, such as a virtual
+/// environment.
+const PREFIX_ENTRIES: [&str; 7] = ["bin", "lib", "lib64", "share", "conf", "release", "pyvenv.cfg"];
 
 const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 
 /// A language whose programs consist of several files.
 struct Language {
-    /// The extensions of its programs and their modules.
+    /// The file extensions of programs and modules.
     extensions: &'static [&'static str],
-    /// The command for a program without a `#!` line. A line that names it also selects the language.
+    /// The command for a program without a `#!` line. A `#!` line with this command also selects the language.
     command: &'static [&'static str],
-    /// Further entries of the program's package that it needs.
+    /// Additional files and directories that the program needs from its package.
     includes: &'static [&'static str],
     /// The file that marks the root of a package, which can be above the program's folder.
     manifest: Option<&'static str>,
@@ -62,7 +63,8 @@ impl Executable {
     /// Prepares to run a file that has these contents.
     ///
     /// # Errors
-    /// A clause that says why it cannot run and, after a semicolon, what to do about it.
+    ///
+    /// Returns the reason why the file cannot run, followed by a semicolon and a suggested fix.
     pub fn new(path: &Path, contents: &[u8]) -> Result<Self, String> {
         let real = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
         let mut language = language_of(&real);
@@ -106,15 +108,15 @@ impl Executable {
         Ok(Self { command, search_path, image })
     }
 
-    /// Finds an installed program as a shell would, but first in these directories. It has the same
-    /// path in the guest, and the programs beside it are on its `PATH`.
+    /// Finds an installed program in `directories` or on the `PATH`. The program keeps its path in the guest, and its
+    /// directory is added to the guest's `PATH`.
     #[must_use]
     pub fn installed(name: &str, directories: &[PathBuf]) -> Option<Self> {
         let directories: Vec<PathBuf> =
             directories.iter().filter_map(|it| it.canonicalize().ok()).collect();
         let file = if name.contains('/') {
             let written = Path::new(name);
-            // The name itself stays, because a program can choose its behaviour by it.
+            // Do not resolve the last component, because some programs behave differently depending on their name.
             Some(written.parent()?.canonicalize().ok()?.join(written.file_name()?))
                 .filter(|it| it.is_file())?
         } else {
@@ -131,18 +133,19 @@ impl Executable {
         Some(Self { command, search_path, image: HostImage { system, ..HostImage::default() } })
     }
 
-    /// A shell with the same files and `PATH`. It runs the script that is its first argument, and stops
-    /// at the first command that fails.
+    /// Returns a shell with the same files and `PATH`, which runs its first argument as a script and stops at the first
+    /// error.
     #[must_use]
     pub fn shell(&self) -> Self {
         Self { command: vec!["/bin/sh".into(), "-ec".into()], ..self.clone() }
     }
 
-    /// The files that it needs, and these further ones. An absolute path appears in the same place,
-    /// and a relative one is within the program's folder.
+    /// Returns the host files that the program needs, plus `paths`. Absolute paths keep their location in the guest,
+    /// and relative paths start in the program's folder.
     ///
     /// # Errors
-    /// A clause that says which path is wrong and, after a semicolon, what to do about it.
+    ///
+    /// Returns a description of the invalid path, followed by a semicolon and a suggested fix.
     pub fn image(&self, paths: &[String]) -> Result<HostImage, String> {
         let mut image = self.image.clone();
         for written in paths {
@@ -171,12 +174,12 @@ impl Executable {
         Ok(image)
     }
 
-    /// The command that starts it in the guest.
+    /// Returns the command line that starts the program in the guest.
     pub(crate) fn command(&self) -> &[String] {
         &self.command
     }
 
-    /// The guest's environment, in which these variables take precedence.
+    /// Returns the default environment, overridden by `variables`.
     pub(crate) fn environment(&self, variables: &[String]) -> Vec<String> {
         let defaults = [
             format!("PATH={}", self.search_path),
@@ -198,8 +201,8 @@ fn language_of(path: &Path) -> Option<&'static Language> {
     LANGUAGES.iter().find(|language| language.extensions.contains(&extension))
 }
 
-/// The folder that appears as `/app`, and the program's path in it, given the program as the user
-/// wrote it and with its links resolved.
+/// Returns the folder to mount as `/app`, and the program's path within it. `written` is the user's path, and `real` is
+/// its canonical form.
 fn package(
     written: &Path,
     real: &Path,
@@ -216,7 +219,7 @@ fn package(
     Ok((written.ancestors().find(is_root).unwrap_or(root).into(), program.into()))
 }
 
-/// The executable that a `#!` line leads to on the host.
+/// Finds the host executable that a `#!` line refers to.
 fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     let direct = Path::new(&line[0]);
     if !direct.is_file() {
@@ -242,10 +245,10 @@ fn host_search_path() -> impl Iterator<Item = PathBuf> {
     directories.into_iter().filter(|directory| directory.is_absolute())
 }
 
-/// What a guest sees of the host's system, given its interpreter or installed program.
+/// Returns the host paths that a guest can read, given its interpreter or installed program.
 fn system_files(installed: Option<PathBuf>) -> Vec<String> {
     let mut system: Vec<String> = SYSTEM.map(String::from).into();
-    // Debian keeps the configuration of Java there, without which Java does not start.
+    // Debian keeps Java's configuration in `/etc`, and Java does not start without it.
     let java = names_in(Path::new("/etc")).filter(|name| name.starts_with("java"));
     system.extend(java.map(|name| format!("etc/{name}")));
     system.extend(installed.into_iter().flat_map(installation));
@@ -253,7 +256,7 @@ fn system_files(installed: Option<PathBuf>) -> Vec<String> {
     system
 }
 
-/// The paths that an interpreter needs: each link on the way to it, and the prefixes that they are in.
+/// Returns the paths that an interpreter needs: each symbolic link that leads to it, and their installation prefixes.
 fn installation(interpreter: PathBuf) -> Vec<String> {
     let follow = |link: &PathBuf| Some(link.parent()?.join(fs::read_link(link).ok()?));
     let real = interpreter.canonicalize().ok();
@@ -265,13 +268,13 @@ fn installation(interpreter: PathBuf) -> Vec<String> {
     roots
 }
 
-/// The parts of the prefix whose `bin` this directory is, if it is one.
+/// If `directory` is `PREFIX/bin`, returns the visible entries of that prefix.
 fn prefix_of(directory: &Path) -> impl Iterator<Item = String> {
     let prefix = directory.parent().filter(|_| directory.ends_with("bin"));
-    prefix.into_iter().flat_map(|prefix| OF_A_PREFIX.map(|name| guest_path(&prefix.join(name))))
+    prefix.into_iter().flat_map(|prefix| PREFIX_ENTRIES.map(|name| guest_path(&prefix.join(name))))
 }
 
-/// A path as the image writes it: without a leading slash, `.` or `..`.
+/// Normalises a path for the image, removing the leading slash, `.` and `..`.
 fn guest_path(path: &Path) -> String {
     let mut names = Vec::new();
     for component in path.components() {

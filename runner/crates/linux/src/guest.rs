@@ -14,7 +14,7 @@ use sim_os::{Descriptors, FileSystem, Handle, Ino, Machine, Settings};
 
 use crate::calls::event_files::EventFile;
 use crate::calls::time::Clock;
-use crate::end::{Abort, End};
+use crate::end::{SyscallError, Termination};
 use crate::executable::Executable;
 use crate::image::{self, HostImage};
 use crate::process::{INIT, Process, Zombie};
@@ -33,17 +33,17 @@ pub(crate) const USER: u32 = 1_000;
 /// The settings of a machine.
 #[derive(Clone, Default, Debug)]
 pub struct Options {
-    /// The host names of all machines on its network, in the order of their nodes.
+    /// The host names of all nodes, in order.
     pub hosts: Vec<String>,
-    /// Its own position among those.
+    /// This machine's index in `hosts`.
     pub node: u32,
-    /// Further read-only files, by absolute path.
+    /// Additional read-only files, by absolute path.
     pub files: BTreeMap<String, String>,
-    /// It runs a server, so it has a larger disk and coarser timers.
+    /// Whether the machine runs a server, which gets a larger disk and coarser timers.
     pub is_server: bool,
-    /// Syncing a file does not make its name durable.
+    /// If set, syncing a file does not make its directory entry durable.
     pub strict_fsync: bool,
-    /// Each system call is logged through `tracing`.
+    /// Whether to log each system call through `tracing`.
     pub trace_calls: bool,
 }
 
@@ -53,16 +53,16 @@ impl Options {
     }
 }
 
-/// How a program is started.
+/// A program with its arguments and environment.
 #[derive(Clone, Debug)]
 pub struct Command {
     /// The program.
     pub executable: Executable,
     /// The arguments after the program's name.
     pub arguments: Vec<String>,
-    /// Further environment variables, each as `NAME=value`.
+    /// Additional environment variables, in the form `NAME=value`.
     pub environment: Vec<String>,
-    /// It gets the standard streams [of a server](Descriptors::of_server).
+    /// Whether the program gets a [server's standard streams](Descriptors::of_server).
     pub is_server: bool,
 }
 
@@ -70,13 +70,13 @@ pub struct Command {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Job(pub(crate) Tid);
 
-/// The end of the first process of a job. Its other processes have been killed, as systemd would.
+/// Reports that a job's main process has exited. The job's other processes have been killed, as under systemd.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Exit {
-    /// The job.
+    /// The job that ended.
     pub job: Job,
-    /// Its exit code or signal.
-    pub end: End,
+    /// The exit code or signal.
+    pub end: Termination,
 }
 
 /// A running machine. Dropping it kills its processes.
@@ -89,14 +89,14 @@ pub struct Guest {
     pub(crate) sockets: Sockets,
     pub(crate) shared_memory: SharedMemory,
     pub(crate) event_files: BTreeMap<Handle, EventFile>,
-    /// The process that system calls apply to, and its real process; see [`Self::switch_to`].
+    /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
     pub(crate) other_processes: BTreeMap<Tid, Process>,
     pub(crate) zombies: BTreeMap<Tid, Zombie>,
     /// The threads of all processes.
     pub(crate) threads: BTreeMap<Tid, Thread>,
-    /// The thread that runs, or ran last. It may have exited since.
+    /// The running thread, or the one that ran last and may since have exited.
     pub(crate) current: Tid,
     pub(crate) last_tid: Tid,
 }
@@ -108,7 +108,7 @@ impl Guest {
         options: Options,
         disk: &[Call],
         mut random: ChaCha8Rng,
-    ) -> Result<Self, End> {
+    ) -> Result<Self, Termination> {
         let image = Arc::new(image);
         let settings = Settings {
             sync_covers_names: !options.strict_fsync,
@@ -117,7 +117,8 @@ impl Guest {
         };
         let mut fs = FileSystem::new(image.clone(), settings);
         let home = mount(&mut fs, &options, disk).map_err(|error| {
-            Abort::from(error).into_end(|error| format!("its files cannot be set up ({error})"))
+            SyscallError::from(error)
+                .into_end(|error| format!("its files cannot be set up ({error})"))
         })?;
         let salt = random.next_u64();
         let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
@@ -143,8 +144,8 @@ impl Guest {
         })
     }
 
-    /// Loads a program into a new process, which leads a session of its own. It has not run yet.
-    pub fn spawn(&mut self, command: &Command) -> Result<Job, End> {
+    /// Loads a program into a new process in its own session, without running it yet.
+    pub fn spawn(&mut self, command: &Command) -> Result<Job, Termination> {
         self.switch_to(INIT);
         self.last_tid += 1;
         let pid = self.last_tid;

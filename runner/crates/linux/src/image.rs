@@ -1,4 +1,4 @@
-//! The files that a guest sees besides its own: declared parts of the host, and made-up system files.
+//! The read-only files that a guest sees: selected host files, and synthetic system files.
 
 use std::fs::{self, File};
 use std::os::unix::fs::{FileExt as _, MetadataExt as _};
@@ -15,7 +15,7 @@ use crate::calls::system::MEMORY;
 use crate::cpu::PROCESSORS;
 use crate::guest::{Options, USER};
 
-/// The directory in which the program's folder appears, so that a run does not depend on where that is.
+/// The mount point of the program's folder, so that a run does not depend on the folder's location on the host.
 pub(crate) const APP: &str = "app";
 
 /// The guest's home and working directory.
@@ -26,17 +26,17 @@ pub(crate) const HOME: &str = "data";
 pub struct HostImage {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
-    /// The program's folder or package on the host, and the program's path in it. The folder is relative if the user
-    /// wrote it so, which lets a saved failure find the same files in another checkout. Both are empty for an installed program.
+    /// The program's folder or package on the host; `program` is relative to it. A relative folder stays relative, so
+    /// that a saved failure works in another checkout. Both are empty for an installed program.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,
-    /// Files and directories of that folder that are visible in full.
+    /// The files and directories in `folder` that are fully visible.
     pub(crate) included: Vec<String>,
-    /// The extensions of the other files of that folder that are visible.
+    /// Other files in `folder` are visible if they have one of these extensions.
     pub(crate) extensions: &'static [&'static str],
 }
 
-/// The rest of a path after a directory that contains it. It is empty for the directory itself.
+/// Returns `path` relative to `directory`, or `None` if it is outside. The result is empty for the directory itself.
 fn below<'a>(directory: &str, path: &'a str) -> Option<&'a str> {
     let rest = path.strip_prefix(directory)?;
     if directory.is_empty() || rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
@@ -56,7 +56,7 @@ impl HostImage {
         self.system.dedup();
     }
 
-    /// The place on the host that a path of the guest corresponds to.
+    /// Maps a guest path to a host path.
     fn host_path(&self, path: &str) -> Option<PathBuf> {
         match below(APP, path) {
             Some(rest) => Some(self.folder.join(rest)),
@@ -64,7 +64,7 @@ impl HostImage {
         }
     }
 
-    /// The place on the host of a file whose contents the guest is about to use.
+    /// Maps a guest path to a host path, and records the file as an input of the run.
     pub(crate) fn use_file(&self, path: &str) -> Option<PathBuf> {
         self.host_path(path).inspect(|file| inputs::note(file))
     }
@@ -81,8 +81,8 @@ impl HostImage {
         name.rsplit_once('.').is_some_and(|(_, extension)| self.extensions.contains(&extension))
     }
 
-    /// An entry of the program's folder. Symbolic links are followed, and times are fixed, because
-    /// each checkout has its own.
+    /// Looks up an entry in the program's folder, following symbolic links. Timestamps are fixed, because they differ
+    /// between checkouts.
     fn app_entry(&self, path: &str) -> Option<ImageEntry> {
         let metadata =
             fs::metadata(self.folder.join(path)).ok().filter(|_| !self.program.is_empty())?;
@@ -97,8 +97,8 @@ impl HostImage {
         })
     }
 
-    /// Whether an entry of the program's folder appears in listings. Directories without sources do
-    /// not, so that a folder such as `results` does not change a run by being created.
+    /// Returns whether an entry in the program's folder appears in listings. Directories without source files are
+    /// hidden, so that creating one such as `results` does not change a run.
     fn is_listed(&self, path: &str) -> bool {
         self.is_included(path)
             || self.is_source(path)

@@ -4,7 +4,7 @@
 //! make its run a function of its files and the seed:
 //!
 //! 1. **Every system call is cancelled** (`PTRACE_SYSEMU`) and answered here, so a call that we do
-//!    not know cannot leak to the host. It ends the guest with [`End::Unsupported`]. The real kernel
+//!    not know cannot leak to the host. It ends the guest with [`Termination::Unsupported`]. The real kernel
 //!    only copies processes, and maps memory at addresses that we choose.
 //! 2. **Only one real thread runs at a time.** The guest's threads are sets of registers, and the seed
 //!    decides at each system call which of them continues.
@@ -44,7 +44,7 @@ mod thread;
 mod tracee;
 mod vdso;
 
-pub use self::end::End;
+pub use self::end::Termination;
 pub use self::executable::Executable;
 pub use self::guest::{Command, Exit, Guest, Job, Options};
 pub use self::image::HostImage;

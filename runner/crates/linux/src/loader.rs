@@ -6,21 +6,21 @@ use std::rc::Rc;
 
 use sim_os::{Ino, Kind};
 
-use crate::abi::{PAGE, Struct, field};
+use crate::abi::{PAGE, StructBuilder, field};
 use crate::address_space::{PROGRAM_BASE, STACK, VDSO};
 use crate::calls::memory::READ_WRITE;
 use crate::calls::time::TICKS_PER_SECOND;
 use crate::cpu::BASIC_FEATURES;
-use crate::end::{Abort, End, Reply, fail};
+use crate::end::{SyscallError, SyscallResult, Termination, fail};
 use crate::guest::{Guest, USER};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
 
-/// The bytes of a file from which Linux recognises its format.
+/// The number of leading bytes from which Linux recognises an executable's format.
 const HEAD: usize = 256;
 
-/// How many scripts may be interpreted by one another.
-const MOST_SCRIPTS: usize = 4;
+/// The maximum nesting depth of `#!` interpreters.
+const MAX_SCRIPTS: usize = 4;
 
 const PROGRAM_HEADER_SIZE: usize = 56;
 const AT_MINSIGSTKSZ: u64 = 51;
@@ -60,7 +60,7 @@ struct Segment {
 }
 
 impl Elf {
-    /// The first and the last page boundary of its segments.
+    /// Returns the page-aligned address range that the segments cover.
     fn span(&self) -> (u64, u64) {
         let end = self.segments.iter().map(|it| it.address + it.size).max().unwrap_or(0);
         (self.segments[0].address / PAGE * PAGE, end.next_multiple_of(PAGE))
@@ -68,13 +68,13 @@ impl Elf {
 }
 
 impl Guest {
-    /// Replaces the program of the current process. After an error number, the old program is intact.
+    /// Replaces the current process's program. If this fails with an error number, the old program is intact.
     pub(crate) fn execute(
         &mut self,
         path: &str,
         mut arguments: Vec<String>,
         environment: &[String],
-    ) -> Reply<()> {
+    ) -> SyscallResult<()> {
         let program = self.find_program(path, &mut arguments)?;
         let interpreter = match &program.interpreter {
             Some(path) => Some(self.open_executable(path).and_then(|ino| self.read_elf(ino))?),
@@ -86,17 +86,17 @@ impl Guest {
         }
         let texts = [&arguments[..], environment, &[path.into()]];
         self.replace_program(&program, interpreter.as_ref(), texts).map_err(|abort| match abort {
-            Abort::Errno(_) => {
-                End::Unsupported(format!("{path} cannot be mapped into memory")).into()
+            SyscallError::Errno(_) => {
+                Termination::Unsupported(format!("{path} cannot be mapped into memory")).into()
             }
             other => other,
         })
     }
 
-    /// Follows the first lines of scripts to an ELF file, and adjusts the arguments.
-    fn find_program(&mut self, path: &str, arguments: &mut Vec<String>) -> Reply<Elf> {
+    /// Follows `#!` lines until it reaches an ELF file, adjusting the arguments on the way.
+    fn find_program(&mut self, path: &str, arguments: &mut Vec<String>) -> SyscallResult<Elf> {
         let mut path = path.to_owned();
-        for _ in 0..=MOST_SCRIPTS {
+        for _ in 0..=MAX_SCRIPTS {
             let ino = self.open_executable(&path)?;
             let Some(line) = interpreter_line(&self.machine.fs().read(ino, 0, HEAD)?) else {
                 return self.read_elf(ino);
@@ -107,7 +107,7 @@ impl Guest {
         fail(libc::ELOOP)
     }
 
-    fn open_executable(&mut self, path: &str) -> Reply<Ino> {
+    fn open_executable(&mut self, path: &str) -> SyscallResult<Ino> {
         self.prepare_lookup(path)?;
         let fs = self.machine.fs();
         let ino = fs.resolve(self.process.directory, path, true)?;
@@ -116,7 +116,7 @@ impl Guest {
         if is_executable { Ok(ino) } else { fail(libc::EACCES) }
     }
 
-    fn read_elf(&mut self, ino: Ino) -> Reply<Elf> {
+    fn read_elf(&mut self, ino: Ino) -> SyscallResult<Elf> {
         let fs = self.machine.fs();
         let (head, length) = (fs.read(ino, 0, HEAD)?, fs.metadata(ino).length);
         if !is_x86_64(&head) || field(&head, 54, 2) != PROGRAM_HEADER_SIZE as u64 {
@@ -169,7 +169,7 @@ impl Guest {
         program: &Elf,
         interpreter: Option<&Elf>,
         texts: [&[String]; 3],
-    ) -> Reply<()> {
+    ) -> SyscallResult<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
         self.stop_borrowing_memory()?;
         let pid = self.process.pid;
@@ -192,7 +192,7 @@ impl Guest {
         if let Some(interpreter) = interpreter {
             if interpreter.is_relocatable {
                 let place = self.process.memory.borrow().find(interpreter.span().1);
-                interpreter_base = place.ok_or(Abort::Errno(libc::ENOMEM))?;
+                interpreter_base = place.ok_or(SyscallError::Errno(libc::ENOMEM))?;
             }
             self.map_segments(interpreter, interpreter_base)?;
         }
@@ -216,7 +216,7 @@ impl Guest {
         Ok(())
     }
 
-    fn map_segments(&mut self, elf: &Elf, base: u64) -> Reply<()> {
+    fn map_segments(&mut self, elf: &Elf, base: u64) -> SyscallResult<()> {
         for Segment { protection, offset, address, file_size, size } in &elf.segments {
             let (address, padding) = (base + address, address % PAGE);
             let (start, file_end) = (address - padding, address + file_size);
@@ -235,8 +235,8 @@ impl Guest {
         Ok(())
     }
 
-    /// Maps the stack with everything that a program finds on it, and returns the stack pointer.
-    fn build_stack(&mut self, texts: [&[String]; 3], of_program: &[(u64, u64)]) -> Reply {
+    /// Builds the initial stack with the arguments, environment and auxiliary vector, and returns the stack pointer.
+    fn build_stack(&mut self, texts: [&[String]; 3], of_program: &[(u64, u64)]) -> SyscallResult {
         const PLATFORM: &[u8] = b"x86_64\0";
         const RANDOM: usize = 16;
         self.map_zeros(STACK.start, STACK.end - STACK.start, READ_WRITE)?;
@@ -268,7 +268,7 @@ impl Guest {
             (libc::AT_EXECFN, path[0]),
             (libc::AT_NULL, 0),
         ];
-        let table = Struct::default().u64(arguments.len() as u64).words(arguments).u64(0);
+        let table = StructBuilder::default().u64(arguments.len() as u64).words(arguments).u64(0);
         let auxiliary =
             of_program.iter().chain(&of_machine).flat_map(|(key, value)| [*key, *value]);
         let table = table.words(environment).u64(0).words(auxiliary);

@@ -1,4 +1,4 @@
-//! The processes of a guest, from their creation to their end.
+//! The life cycle of a guest's processes.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -7,55 +7,55 @@ use std::rc::Rc;
 
 use sim_os::{Descriptors, Ino, Machine};
 
-use crate::abi::Struct;
+use crate::abi::StructBuilder;
 use crate::address_space::AddressSpace;
 use crate::calls::signals::{ProcessSignals, signal_info};
 use crate::calls::timers::Timers;
-use crate::end::End;
+use crate::end::Termination;
 use crate::guest::{Exit, Guest, Job, USER};
 use crate::thread::{Tid, Wait};
 use crate::tracee::Tracee;
 
-/// The parent of jobs and orphans. It has no thread, and its memory is empty.
+/// The parent of all jobs and orphans. This process has no threads and no mapped memory.
 pub(crate) const INIT: Tid = 1;
 
-/// What the threads of a process share.
+/// The state that the threads of a process share.
 pub(crate) struct Process {
     pub(crate) pid: Tid,
     pub(crate) parent: Tid,
     pub(crate) group: Tid,
     pub(crate) session: Tid,
     pub(crate) job: Job,
-    /// The path of its program.
+    /// The path of the executable.
     pub(crate) executable: String,
     pub(crate) tracee: Rc<Tracee>,
     pub(crate) memory: Rc<RefCell<AddressSpace>>,
-    /// Its tracee and memory are those of its parent, as after `vfork`.
+    /// Whether the process shares its parent's tracee and memory, as after `vfork`.
     pub(crate) borrows_memory: bool,
     pub(crate) descriptors: Descriptors,
     pub(crate) directory: Ino,
     pub(crate) umask: u32,
     pub(crate) signals: ProcessSignals,
-    /// The signal that it gets when its parent ends.
+    /// The signal to deliver when the parent exits; see `PR_SET_PDEATHSIG`.
     pub(crate) orphan_signal: Option<i32>,
     pub(crate) timers: Timers,
-    /// The resource limits that it has changed, each as its soft and its hard value.
+    /// The resource limits that the process has changed, as `[soft, hard]`.
     pub(crate) limits: BTreeMap<u32, [u64; 2]>,
 }
 
-/// A process that has ended, until its parent has waited for it.
+/// A process that has exited but has not been reaped.
 #[derive(Clone, Copy)]
 pub(crate) struct Zombie {
     pub(crate) pid: Tid,
     pub(crate) parent: Tid,
     pub(crate) group: Tid,
-    /// Its end, as `wait` reports it.
+    /// The exit status, as `wait` reports it.
     pub(crate) status: i32,
 }
 
 impl Zombie {
-    /// The `siginfo` that reports its end.
-    pub(crate) fn info(self) -> Struct {
+    /// Returns the `siginfo` for `SIGCHLD`.
+    pub(crate) fn info(self) -> StructBuilder {
         let (code, value) = if libc::WIFEXITED(self.status) {
             (libc::CLD_EXITED, libc::WEXITSTATUS(self.status))
         } else {
@@ -88,7 +88,7 @@ impl Process {
         }
     }
 
-    /// A child that borrows the memory of this process.
+    /// Creates a child that shares this process's memory.
     pub(crate) fn vfork(&self, machine: &mut Machine, pid: Tid) -> Self {
         machine.fs().retain(self.directory);
         Self {
@@ -107,8 +107,8 @@ impl Process {
         }
     }
 
-    /// A child with a copy of the memory of this process.
-    pub(crate) fn fork(&self, machine: &mut Machine, pid: Tid) -> Result<Self, End> {
+    /// Creates a child with a copy of this process's memory.
+    pub(crate) fn fork(&self, machine: &mut Machine, pid: Tid) -> Result<Self, Termination> {
         let (tracee, memory) =
             (Rc::new(self.tracee.fork()?), Rc::new(RefCell::clone(&self.memory)));
         Ok(Self { tracee, memory, borrows_memory: false, ..self.vfork(machine, pid) })
@@ -116,7 +116,7 @@ impl Process {
 }
 
 impl Guest {
-    /// Makes a process the one that system calls apply to.
+    /// Makes `pid` the current process.
     pub(crate) fn switch_to(&mut self, pid: Tid) {
         if pid != self.process.pid {
             let next = self.other_processes.remove(&pid).expect("the process is alive");
@@ -146,8 +146,8 @@ impl Guest {
         }
     }
 
-    /// Gives the current process a real process of its own, if it has borrowed that of its parent.
-    pub(crate) fn stop_borrowing_memory(&mut self) -> Result<(), End> {
+    /// Gives the current process its own tracee, if it has been sharing its parent's since `vfork`.
+    pub(crate) fn stop_borrowing_memory(&mut self) -> Result<(), Termination> {
         if std::mem::take(&mut self.process.borrows_memory) {
             self.tracee.loaded.set(None);
             self.tracee = Rc::new(self.other_processes[&INIT].tracee.fork()?);
@@ -157,13 +157,13 @@ impl Guest {
         Ok(())
     }
 
-    /// Ends the current process, and with the first process of a job also the others. An `end` that
-    /// concerns the whole guest is returned as the error.
-    pub(crate) fn end_process(&mut self, end: End) -> Result<Option<Exit>, End> {
+    /// Terminates the current process, and its whole job if it is the main process. Returns `end` as an error if it
+    /// terminates the whole guest.
+    pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<Exit>, Termination> {
         let status = match end {
-            End::Exited(code) => libc::W_EXITCODE(code.into(), 0),
-            End::Killed(signal) => libc::W_EXITCODE(0, signal),
-            End::Failed(_) | End::Unsupported(_) => return Err(end),
+            Termination::Exited(code) => libc::W_EXITCODE(code.into(), 0),
+            Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
+            Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
         let Process { pid, job, .. } = self.process;
         self.remove_process(pid, status);

@@ -1,4 +1,4 @@
-//! Which thread runs next, and how much simulated time passes.
+//! Schedules threads, and advances simulated time.
 //!
 //! Computing takes no simulated time, and each system call takes a microsecond. After a call, the
 //! seed may switch to another thread, or stall the thread for up to 8 ms as a busy host would.
@@ -12,10 +12,10 @@ use syscalls::Sysno;
 
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
 use crate::calls::event_files::EventFile;
-use crate::end::{Abort, End, Reply, fail};
+use crate::end::{SyscallError, SyscallResult, Termination, fail};
 use crate::guest::{Exit, Guest};
 use crate::thread::{Call, Thread, Tid, Wait};
-use crate::tracee::Stop;
+use crate::tracee::StopReason;
 
 pub(crate) const CALL_TIME: u64 = MICROSECOND;
 
@@ -26,38 +26,39 @@ const QUANTUM: u64 = 100 * MICROSECOND;
 /// Linux lets a timeout expire this much later; see `PR_SET_TIMERSLACK`.
 const TIMER_SLACK: u64 = 50 * MICROSECOND;
 
-/// The slack on the machine of a server. Go's runtime sleeps for 20 µs at a time whenever it is busy,
-/// which would otherwise account for most of its calls.
+/// The timer slack for servers. Go's runtime sleeps for 20 µs at a time whenever it is busy, which would otherwise
+/// account for most of its calls.
 const SERVER_TIMER_SLACK: u64 = MILLISECOND;
 
 /// The calls that a guest may make in each second of simulated time.
-const MOST_CALLS: u64 = 500_000;
+const MAX_CALLS: u64 = 500_000;
 
-/// A thread that could continue is replaced after one call in this many.
+/// A runnable thread is preempted after one in this many calls.
 const SWITCH_ODDS: u64 = 8;
 
 /// The odds of a stall after a call. Each process draws one of these, and 0 means never.
 const STALL_ODDS: [u64; 3] = [0, 256, 32];
 
-/// The first and the longest delay after a call that yields or polls in vain.
+/// The initial and maximum backoff after a yield or an unsuccessful poll.
 ///
-/// Each further such call is delayed by a sixteenth more, until the thread waits or transfers data. A
-/// loop that waits without blocking therefore costs few calls, and oversleeps by at most a sixteenth.
+/// The backoff grows by a sixteenth each time, until the thread blocks or transfers data. A busy-wait loop therefore
+/// makes few calls, and overshoots by at most a sixteenth.
 const FIRST_SPIN: u64 = 100;
 const LONGEST_SPIN: u64 = 8 * MILLISECOND;
 
-/// What a thread has done since it last waited or transferred data.
+/// Slows down a thread that keeps running without blocking or transferring data.
 #[derive(Default)]
-pub(crate) struct Idleness {
-    /// The number of calls. Each is delayed by this many nanoseconds, so that any loop lets time pass.
+pub(crate) struct Backoff {
+    /// The number of calls since the last reset. Each call is delayed by this many nanoseconds, so that any loop
+    /// advances time.
     calls: u64,
-    /// The delay after its last call that yielded or polled in vain.
+    /// The delay after the last yield or unsuccessful poll.
     spin: u64,
-    /// The current call has yielded or polled in vain.
+    /// Whether the current call is a yield or an unsuccessful poll.
     is_spinning: bool,
 }
 
-impl Idleness {
+impl Backoff {
     /// Counts a call, and returns the time until the thread continues.
     fn delay(&mut self) -> u64 {
         self.calls += 1;
@@ -79,7 +80,7 @@ pub(crate) struct Scheduler {
     draws: u64,
     /// The number of calls in the current second.
     calls: u64,
-    /// The current thread has offered the processor to others.
+    /// Whether the current thread has called `sched_yield`.
     yields: bool,
     /// The number of waits for a futex so far.
     pub(crate) futex_waits: u64,
@@ -111,8 +112,8 @@ impl Scheduler {
         }
     }
 
-    /// A number below `bound`. It depends on the moment and not on earlier steps, so removing a
-    /// fault or a request leaves the choices at other moments as they were.
+    /// Returns a random number below `bound`. Draws depend on the current time and not on earlier steps, so removing a
+    /// fault or request does not change them.
     fn draw(&mut self, bound: u64) -> u64 {
         self.draws += 1;
         self.key.about_both(self.moment, self.draws).draw().below(bound)
@@ -126,14 +127,14 @@ impl Scheduler {
         self.draw(longest)
     }
 
-    fn count_call(&mut self) -> Result<(), End> {
+    fn count_call(&mut self) -> Result<(), Termination> {
         self.calls += 1;
-        if self.calls <= MOST_CALLS {
+        if self.calls <= MAX_CALLS {
             return Ok(());
         }
-        Err(End::Failed(format!(
+        Err(Termination::Failed(format!(
             "it exceeded the limit of {} system calls per simulated second; it appears to loop forever",
-            grouped(MOST_CALLS)
+            grouped(MAX_CALLS)
         )))
     }
 }
@@ -142,7 +143,7 @@ impl Scheduler {
 impl Guest {
     /// Runs the guest until all of its threads wait, the step's time is used up, or a job ends. It must
     /// not be called again after an error.
-    pub fn run(&mut self) -> Result<Option<Exit>, End> {
+    pub fn run(&mut self) -> Result<Option<Exit>, Termination> {
         let (end, mut exit) = (self.clock.now + QUANTUM, None);
         self.settle()?;
         while exit.is_none()
@@ -160,16 +161,16 @@ impl Guest {
             self.settle()?;
         }
         self.sockets.network.plan_timer();
-        // A kill must keep what was written to mapped files. As long as nothing has left the machine,
-        // nobody can tell that from a slightly earlier kill, so the comparison can wait until then.
+        // Writes to mapped files must survive a kill. Until the machine produces output, losing them is
+        // indistinguishable from a slightly earlier kill, so the write-back can be deferred until then.
         if self.machine.has_effects() || !self.sockets.outgoing.is_empty() {
             self.write_back_mappings()?;
         }
         Ok(exit)
     }
 
-    /// Carries out the consequences of a call, a packet or a timer.
-    fn settle(&mut self) -> Result<(), End> {
+    /// Updates sockets, event files and shared memory after a call, a packet or a timer.
+    fn settle(&mut self) -> Result<(), Termination> {
         while let Some(handle) = self.machine.next_closed() {
             self.event_files.remove(&handle);
             self.sockets.close(&mut self.machine, handle);
@@ -190,7 +191,7 @@ impl Guest {
         Some(Time::from_nanos(next.max(self.clock.now)))
     }
 
-    /// The time from which a thread can run, unless it needs something else to happen first.
+    /// Returns the time at which a thread becomes runnable, or `None` if it is blocked indefinitely.
     fn ready_at(&self, tid: Tid, thread: &Thread) -> Option<u64> {
         let is_interrupted = || self.due_signals_of(tid, thread) != 0;
         let is_over = match thread.call.wait {
@@ -220,10 +221,10 @@ impl Guest {
         Some(ready[self.scheduler.draw(ready.len() as u64) as usize])
     }
 
-    /// Retries the call in which the current thread waits, or runs it to its next one.
-    fn step(&mut self) -> Result<(), End> {
+    /// Retries the current thread's blocked call, or runs the thread until its next call.
+    fn step(&mut self) -> Result<(), Termination> {
         if self.process.signals.is_killed() {
-            return Err(End::Killed(libc::SIGKILL));
+            return Err(Termination::Killed(libc::SIGKILL));
         }
         if self.thread().call.wait.is_some() {
             return self.attempt_call();
@@ -233,10 +234,10 @@ impl Guest {
         self.update_vdso()?;
         loop {
             self.scheduler.count_call()?;
-            let thread = self.threads.get_mut(&self.current).expect("it was chosen");
+            let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
             match self.tracee.run(&mut thread.registers)? {
-                Stop::Call => {}
-                Stop::Fault { signal, code, address } => {
+                StopReason::Call => {}
+                StopReason::Fault { signal, code, address } => {
                     self.clock.now += CALL_TIME;
                     if !(signal == libc::SIGSEGV && self.emulate_instruction()) {
                         self.deliver_fault(signal, code, address)?;
@@ -245,8 +246,8 @@ impl Guest {
                     return Ok(());
                 }
             }
-            // How often an allocator asks for memory depends on details such as the length of a
-            // path. So that these do not change the schedule, such calls are invisible to it.
+            // How often an allocator requests memory depends on details such as path lengths. These calls are not
+            // scheduling points, so that such details cannot change the schedule.
             let is_invisible = matches!(
                 Sysno::new(thread.registers.orig_rax as usize),
                 Some(Sysno::brk | Sysno::mmap | Sysno::munmap | Sysno::mremap | Sysno::mprotect)
@@ -261,7 +262,7 @@ impl Guest {
     }
 
     /// Puts the current thread's extended registers into the processor.
-    pub(crate) fn load_thread(&mut self) -> Result<(), End> {
+    pub(crate) fn load_thread(&mut self) -> Result<(), Termination> {
         let previous = self.tracee.loaded.replace(Some(self.current));
         if previous == Some(self.current) {
             return Ok(());
@@ -272,7 +273,7 @@ impl Guest {
         self.tracee.set_extended_state(&self.thread().extended)
     }
 
-    fn attempt_call(&mut self) -> Result<(), End> {
+    fn attempt_call(&mut self) -> Result<(), Termination> {
         let reply = self.dispatch();
         if self.finish_call(reply)? {
             self.delay_thread();
@@ -281,35 +282,35 @@ impl Guest {
     }
 
     /// Gives the current thread the result of its call, and says whether the thread continues.
-    fn finish_call(&mut self, reply: Reply) -> Result<bool, End> {
+    fn finish_call(&mut self, reply: SyscallResult) -> Result<bool, Termination> {
         if self.options.trace_calls {
             self.trace_call(&reply);
         }
         let thread = self.thread_mut();
         thread.registers.rax = match reply {
             Ok(value) => value,
-            Err(Abort::Errno(errno)) => i64::from(-errno).cast_unsigned(),
-            Err(Abort::Restart) => {
+            Err(SyscallError::Errno(errno)) => i64::from(-errno).cast_unsigned(),
+            Err(SyscallError::Restart) => {
                 // The length of the `syscall` instruction.
                 thread.registers.rip -= 2;
                 thread.registers.orig_rax
             }
-            Err(Abort::Wait(wait)) => {
-                (thread.call.wait, thread.idleness) = (Some(wait), Idleness::default());
+            Err(SyscallError::Wait(wait)) => {
+                (thread.call.wait, thread.backoff) = (Some(wait), Backoff::default());
                 return Ok(false);
             }
-            Err(Abort::ThreadExit) => {
+            Err(SyscallError::ThreadExit) => {
                 self.threads.remove(&self.current);
                 return Ok(false);
             }
-            Err(Abort::Unsupported(option)) => {
+            Err(SyscallError::Unsupported(option)) => {
                 let call = format!("`{}` {option}", self.call_name());
-                return Err(End::Unsupported(format!(
+                return Err(Termination::Unsupported(format!(
                     "it called {}, which is not simulated",
                     call.trim_end()
                 )));
             }
-            Err(Abort::End(end)) => return Err(end),
+            Err(SyscallError::Termination(end)) => return Err(end),
         };
         thread.call = Call::default();
         self.restore_mask_unless_interrupted();
@@ -321,33 +322,33 @@ impl Guest {
         let stall = if self.threads.len() > 1 { self.scheduler.stall() } else { 0 };
         let now = self.clock.now;
         let thread = self.thread_mut();
-        thread.not_before = now + stall + thread.idleness.delay();
+        thread.not_before = now + stall + thread.backoff.delay();
     }
 }
 
-/// Waiting, for the implementations of calls.
+/// Blocking helpers for system call implementations.
 impl Guest {
-    /// The wait of a call that depends on an open file.
+    /// Returns a wait that ends when any open file changes.
     pub(crate) const fn any_change(&self) -> Wait {
         Wait::Change(self.machine.changes())
     }
 
-    /// Waits without a timeout, in a call that a handler with `SA_RESTART` resumes.
-    pub(crate) fn block(&self, wait: Wait) -> Abort {
+    /// Blocks without a timeout. A signal restarts the call if its handler has `SA_RESTART`.
+    pub(crate) fn block(&self, wait: Wait) -> SyscallError {
         match self.interrupting_handler_restarts() {
-            None => Abort::Wait(wait),
-            Some(true) => Abort::Restart,
-            Some(false) => Abort::Errno(libc::EINTR),
+            None => SyscallError::Wait(wait),
+            Some(true) => SyscallError::Restart,
+            Some(false) => SyscallError::Errno(libc::EINTR),
         }
     }
 
     /// Waits in a call that is never resumed after a signal. Returns `Ok` once the timeout, which
     /// counts from the first attempt, has passed.
-    pub(crate) fn sleep(&mut self, wait: Wait, timeout: Option<u64>) -> Reply<()> {
+    pub(crate) fn sleep(&mut self, wait: Wait, timeout: Option<u64>) -> SyscallResult<()> {
         let (now, slack) = (self.clock.now, self.scheduler.timer_slack);
         if self.thread().call.wait.is_none() {
             if timeout == Some(0) && self.due_signals() == 0 {
-                self.polled_in_vain();
+                self.note_empty_poll();
                 return Ok(());
             }
             // A century is as good as forever, and later times would overflow.
@@ -357,7 +358,7 @@ impl Guest {
         if self.thread().call.deadline.is_some_and(|deadline| deadline <= now) {
             return Ok(self.machine.charge(Limit::WakeUps, 1)?);
         }
-        if self.due_signals() == 0 { Err(Abort::Wait(wait)) } else { fail(libc::EINTR) }
+        if self.due_signals() == 0 { Err(SyscallError::Wait(wait)) } else { fail(libc::EINTR) }
     }
 
     /// The time until the current call times out.
@@ -366,14 +367,14 @@ impl Guest {
         Some(deadline.saturating_sub(self.clock.now + self.scheduler.timer_slack))
     }
 
-    /// Records that the current thread found nothing to do, and did not wait.
-    pub(crate) fn polled_in_vain(&mut self) {
-        self.thread_mut().idleness.is_spinning = true;
+    /// Records that the current thread polled without finding anything ready.
+    pub(crate) fn note_empty_poll(&mut self) {
+        self.thread_mut().backoff.is_spinning = true;
     }
 
-    pub(crate) fn sched_yield(&mut self) -> Reply {
+    pub(crate) fn sched_yield(&mut self) -> SyscallResult {
         self.scheduler.yields = true;
-        self.polled_in_vain();
+        self.note_empty_poll();
         Ok(0)
     }
 }
@@ -384,14 +385,14 @@ mod tests {
 
     #[test]
     fn spinning_costs_few_calls_and_does_not_slow_the_work_after_it() {
-        let (mut idleness, mut waited, mut calls) = (Idleness::default(), 0, 0);
+        let (mut backoff, mut waited, mut calls) = (Backoff::default(), 0, 0);
         while waited < SECOND {
-            idleness.is_spinning = true;
-            let delay = idleness.delay();
+            backoff.is_spinning = true;
+            let delay = backoff.delay();
             assert!(delay <= waited / 16 + 20 * MICROSECOND, "{delay} after {waited}");
             (waited, calls) = (waited + delay, calls + 1);
         }
         assert!(calls < 300, "{calls}");
-        assert_eq!(idleness.delay(), 0);
+        assert_eq!(backoff.delay(), 0);
     }
 }

@@ -1,6 +1,6 @@
 //! Memory that several mappings share: files of the disk, and System V segments.
 //!
-//! Each lives in an anonymous file of `sim` itself, which the real processes map.
+//! Each object is backed by a `memfd` in `sim`, which the traced processes map.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -15,9 +15,9 @@ use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
 use sim_os::{Ino, SharedPages};
 
-use crate::address_space::{Backing, Place};
+use crate::address_space::{Backing, MemoryLocation};
 use crate::calls::segments::Segment;
-use crate::end::{Abort, End, Reply};
+use crate::end::{SyscallError, SyscallResult, Termination};
 use crate::guest::Guest;
 
 /// The shared memory of a guest.
@@ -27,26 +27,26 @@ pub(crate) struct SharedMemory {
     pub(crate) segments: BTreeMap<i32, Segment>,
     /// The last number given to a segment or an anonymous mapping.
     pub(crate) last_number: u64,
-    /// A file or segment may have lost its last mapping.
+    /// Whether a file or segment may have lost its last mapping.
     pub(crate) may_be_unmapped: bool,
 }
 
-/// An anonymous file of the host.
+/// A `memfd` on the host.
 pub(crate) struct Pages {
     file: File,
-    /// Some mapping has been allowed to write to it. Databases such as bbolt only read through theirs.
+    /// Whether any mapping has ever been writable. Databases such as bbolt only use read-only mappings.
     is_writable: AtomicBool,
 }
 
 impl Pages {
-    pub(crate) fn new() -> Result<Self, End> {
+    pub(crate) fn new() -> Result<Self, Termination> {
         let file = memfd_create("sim-shared", MFdFlags::MFD_CLOEXEC).map_err(|error| {
-            End::Unsupported(format!("the host cannot provide shared memory ({error})"))
+            Termination::Unsupported(format!("the host cannot provide shared memory ({error})"))
         })?;
         Ok(Self { file: file.into(), is_writable: false.into() })
     }
 
-    /// The path by which a real process opens it.
+    /// Returns the path through which a traced process can open the file.
     fn path(&self) -> PathBuf {
         format!("/proc/{}/fd/{}", std::process::id(), self.file.as_raw_fd()).into()
     }
@@ -81,8 +81,8 @@ impl SharedPages for Pages {
 }
 
 impl Guest {
-    /// The memory that holds a file of the disk.
-    pub(crate) fn pages_of(&mut self, ino: Ino) -> Reply<Arc<Pages>> {
+    /// Returns the shared memory for a file, creating it if necessary.
+    pub(crate) fn pages_of(&mut self, ino: Ino) -> SyscallResult<Arc<Pages>> {
         if let Some(pages) = self.shared_memory.files.get(&ino) {
             return Ok(pages.clone());
         }
@@ -92,16 +92,15 @@ impl Guest {
         Ok(pages)
     }
 
-    /// Maps shared memory from its byte `first` on. `may_write` says whether the protection may ever
-    /// allow writing.
+    /// Maps shared memory starting at `first`. `may_write` controls whether the mapping can ever be made writable.
     pub(crate) fn map_shared(
         &mut self,
         pages: &Pages,
         addresses: Range<u64>,
-        first: Place,
+        first: MemoryLocation,
         protection: i32,
         may_write: bool,
-    ) -> Reply {
+    ) -> SyscallResult {
         let (start, length) = (addresses.start, addresses.end - addresses.start);
         let flags = libc::MAP_SHARED | libc::MAP_FIXED;
         let access = if may_write { libc::O_RDWR } else { libc::O_RDONLY };
@@ -114,7 +113,7 @@ impl Guest {
         Ok(start)
     }
 
-    /// Records the new protection of a range, which may allow writing to files.
+    /// Marks the files mapped in a range as writable, if `protection` allows writing.
     pub(crate) fn note_protection(&self, start: u64, length: u64, protection: i32) {
         for ino in self.mapped_files(start, length) {
             self.shared_memory.files[&ino]
@@ -123,7 +122,7 @@ impl Guest {
         }
     }
 
-    /// The files of the disk that the current process shares in this range.
+    /// Returns the files that the current process has mapped as shared within this range.
     pub(crate) fn mapped_files(&self, start: u64, length: u64) -> Vec<Ino> {
         let memory = self.process.memory.borrow();
         let files =
@@ -134,9 +133,10 @@ impl Guest {
         files.collect()
     }
 
-    /// The byte at an address of the current process.
-    pub(crate) fn place_of(&self, address: u64) -> Place {
-        let private = Place { backing: Backing::Private(self.process.pid), offset: address };
+    /// Translates an address in the current process to its backing object and offset.
+    pub(crate) fn location_of(&self, address: u64) -> MemoryLocation {
+        let private =
+            MemoryLocation { backing: Backing::Private(self.process.pid), offset: address };
         self.process
             .memory
             .borrow()
@@ -145,7 +145,7 @@ impl Guest {
             .map_or(private, |range| range.place(address))
     }
 
-    /// How often something is mapped, in all processes together.
+    /// Counts the mappings of an object across all processes.
     pub(crate) fn mappings(&self, backing: Backing) -> usize {
         let memories = self.processes().map(|process| process.memory.borrow());
         memories
@@ -154,7 +154,7 @@ impl Guest {
     }
 
     /// Frees the memory of files and removed segments that nothing maps.
-    pub(crate) fn release_unmapped(&mut self) -> Result<(), End> {
+    pub(crate) fn release_unmapped(&mut self) -> Result<(), Termination> {
         if !std::mem::take(&mut self.shared_memory.may_be_unmapped) {
             return Ok(());
         }
@@ -171,11 +171,11 @@ impl Guest {
         Ok(())
     }
 
-    pub(crate) fn write_back_mappings(&mut self) -> Result<(), End> {
+    pub(crate) fn write_back_mappings(&mut self) -> Result<(), Termination> {
         self.machine.fs().write_back_all().map_err(not_written)
     }
 }
 
-fn not_written(error: sim_os::Error) -> End {
-    Abort::from(error).into_end(|error| format!("a mapped file cannot be written ({error})"))
+fn not_written(error: sim_os::Error) -> Termination {
+    SyscallError::from(error).into_end(|error| format!("a mapped file cannot be written ({error})"))
 }

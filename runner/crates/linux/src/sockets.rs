@@ -1,7 +1,7 @@
 //! The sockets of a guest, with the states and errors that Linux gives them.
 //!
-//! TCP and UDP use the node's [`Network`], and connected Unix sockets are pairs of pipes in the
-//! [`Machine`]. Nothing here waits: an operation that would fails with `EAGAIN` or `EINPROGRESS`.
+//! TCP and UDP use the node's [`Network`], and connected Unix sockets are pairs of pipes in the [`Machine`]. An
+//! operation that would block fails with `EAGAIN` or `EINPROGRESS`.
 
 mod address;
 mod connecting;
@@ -16,7 +16,7 @@ use sim_os::{Handle, Kind, Machine, Ready};
 
 pub(crate) use self::address::{Address, UnixName};
 use self::options::SocketOptions;
-use crate::end::{Reply, fail};
+use crate::end::{SyscallResult, fail};
 use crate::thread::Tid;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub(crate) enum Protocol {
     Tcp,
     Udp,
     Unix,
-    /// Programs use it to look for a system logger. Sending to a socket that exists is not simulated.
+    /// Programs use this to probe for a system logger. Actually delivering a datagram is not simulated.
     UnixDatagram,
 }
 
@@ -43,9 +43,9 @@ pub(crate) struct Socket {
     pub(crate) peer: Option<Address>,
     pub(crate) options: SocketOptions,
     state: State,
-    /// The process that created it or, once a Unix socket is connected, its peer.
+    /// The process that created the socket or, for a connected Unix socket, the peer's process.
     process: Tid,
-    /// `connect` has not reported the result of the handshake yet.
+    /// Whether `connect` has yet to report the result of the handshake.
     is_connecting: bool,
     is_shut_for_reading: bool,
 }
@@ -73,7 +73,7 @@ impl Socket {
         }
     }
 
-    /// Its address as `getsockname` reports it.
+    /// Returns the address that `getsockname` reports.
     pub(crate) fn name(&self) -> Address {
         self.local.clone().unwrap_or_else(|| Address::unnamed(self.protocol.family()))
     }
@@ -92,7 +92,7 @@ impl State {
 
 pub(crate) struct Sockets {
     pub(crate) network: Network,
-    /// The packets for other machines, until the simulation takes them.
+    /// Packets for other machines that the simulation has not collected yet.
     pub(crate) outgoing: Vec<(NodeId, Packet)>,
     open: BTreeMap<Handle, Socket>,
     handles: BTreeMap<net::Socket, Handle>,
@@ -125,18 +125,18 @@ impl Sockets {
         self.open.contains_key(&handle)
     }
 
-    pub(crate) fn get(&self, handle: Handle) -> Reply<&Socket> {
+    pub(crate) fn get(&self, handle: Handle) -> SyscallResult<&Socket> {
         self.open.get(&handle).map_or(fail(libc::ENOTSOCK), Ok)
     }
 
-    /// A socket whose readiness may be about to change.
-    fn change(&mut self, handle: Handle) -> Reply<&mut Socket> {
+    /// Returns a socket for modification, and schedules an update of its readiness.
+    fn change(&mut self, handle: Handle) -> SyscallResult<&mut Socket> {
         self.changed.push((handle, Ready::NONE));
         self.open.get_mut(&handle).map_or(fail(libc::ENOTSOCK), Ok)
     }
 
-    /// Moves a socket to another state, and closes what it had in the network.
-    fn set_state(&mut self, handle: Handle, state: State) -> Reply<()> {
+    /// Changes a socket's state, and closes the network socket of its previous state.
+    fn set_state(&mut self, handle: Handle, state: State) -> SyscallResult<()> {
         self.handles.extend(state.in_network().map(|socket| (socket, handle)));
         let old = std::mem::replace(&mut self.change(handle)?.state, state);
         self.leave_network(&old);
@@ -153,7 +153,7 @@ impl Sockets {
         }
     }
 
-    /// Forgets an open file that has been closed, if it is a socket.
+    /// Cleans up after a closed file, if it was a socket.
     pub(crate) fn close(&mut self, machine: &mut Machine, handle: Handle) {
         let Some(Socket { state, .. }) = self.open.remove(&handle) else { return };
         self.leave_network(&state);

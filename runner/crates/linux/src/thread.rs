@@ -1,27 +1,27 @@
-//! A thread of a guest. It exists only here, as a set of registers.
+//! Guest threads, which are saved register sets rather than real threads.
 
 use sim_os::Ticket;
 
-use crate::address_space::Place;
+use crate::address_space::MemoryLocation;
 use crate::calls::signals::ThreadSignals;
-use crate::scheduler::Idleness;
+use crate::scheduler::Backoff;
 use crate::tracee::Registers;
 
-/// The id of a thread. That of the first one is also the id of the process.
+/// A thread ID. The main thread's ID is also the process ID.
 pub(crate) type Tid = u32;
 
 pub(crate) struct Thread {
-    /// The id of its process.
+    /// The ID of the owning process.
     pub(crate) pid: Tid,
     pub(crate) registers: Registers,
-    /// The floating-point and vector registers, while another thread's are in the processor.
+    /// The saved floating-point and vector registers, valid while another thread is running.
     pub(crate) extended: Vec<u8>,
-    /// The progress of the system call that it is in.
+    /// The state of the system call in progress.
     pub(crate) call: Call,
-    /// It does not run before this time, as if the host had descheduled it.
+    /// The thread does not run before this time, as if the host had descheduled it.
     pub(crate) not_before: u64,
-    pub(crate) idleness: Idleness,
-    /// The futex that is cleared and woken when it exits, or 0.
+    pub(crate) backoff: Backoff,
+    /// The futex to clear and wake when the thread exits, or 0.
     pub(crate) exit_futex: u64,
     pub(crate) name: String,
     pub(crate) signals: ThreadSignals,
@@ -35,7 +35,7 @@ impl Thread {
             extended: Vec::new(),
             call: Call::default(),
             not_before: 0,
-            idleness: Idleness::default(),
+            backoff: Backoff::default(),
             exit_futex: 0,
             name,
             signals: ThreadSignals::default(),
@@ -43,41 +43,41 @@ impl Thread {
     }
 }
 
-/// What a system call remembers between attempts. A call that has to wait is executed again from
-/// the start whenever its wait may be over.
+/// The state that a system call keeps between attempts. A blocked call is executed again from the start whenever it may
+/// be able to complete.
 #[derive(Default)]
 pub(crate) struct Call {
     /// `None` during the first attempt, and while the thread is not in a call.
     pub(crate) wait: Option<Wait>,
-    /// The time at which it times out.
+    /// The time at which the call times out.
     pub(crate) deadline: Option<u64>,
-    /// The bytes that it has written so far.
+    /// The number of bytes written so far.
     pub(crate) written: u64,
-    /// The sync that it has started.
+    /// The sync that the call has started.
     pub(crate) ticket: Option<Ticket>,
-    /// The process that it has started.
+    /// The thread or process that the call has created.
     pub(crate) child: Option<Tid>,
-    /// The paths that it was given, if calls are traced.
+    /// The call's path arguments, if tracing is enabled.
     pub(crate) paths: Vec<String>,
 }
 
-/// What a thread waits for, besides its deadline and signals.
+/// The event that a thread is blocked on, in addition to its deadline and signals.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Wait {
-    /// Nothing else.
+    /// Only the deadline or a signal.
     Time,
-    /// Any change of the machine after this [count](sim_os::Machine::changes).
+    /// The machine's [change counter](sim_os::Machine::changes) moving past this value.
     Change(u64),
-    /// The same, but signals do not interrupt it.
+    /// Like `Change`, but uninterruptible.
     Disk(u64),
-    /// One of these signals, although they are blocked.
+    /// One of these signals, even if it is masked.
     Signals(u64),
     /// A wake-up of a futex that matches `bits`. Waiters are woken in order of `arrival`.
-    Futex { place: Place, bits: u32, arrival: u64 },
-    /// The end of a child process.
+    Futex { place: MemoryLocation, bits: u32, arrival: u64 },
+    /// A child process exiting.
     Child,
-    /// The process that borrows its memory, to execute a program or to end. Signals do not interrupt it.
+    /// This `vfork` child calling `execve` or exiting. The wait is uninterruptible.
     Vfork(Tid),
-    /// Its futex has been woken, or its child has done what it waited for.
+    /// The awaited futex or child event has occurred.
     Woken,
 }

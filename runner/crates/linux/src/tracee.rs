@@ -1,8 +1,8 @@
 //! The real process in which a guest's instructions run.
 //!
-//! It starts as a copy of our own executable that is stopped before its first instruction. We unmap
-//! everything in it, and keep one page of code, through which we make it perform system calls of
-//! our choice. Only the thread that created a tracee can use it, so the type is not `Send`.
+//! A tracee starts as a copy of our own executable, stopped before its first instruction. We unmap everything except
+//! one page of code, which we use to inject system calls. Only the thread that created a tracee can control it, so the
+//! type is not `Send`.
 
 mod raw;
 mod watchdog;
@@ -22,8 +22,8 @@ use nix::unistd::Pid;
 use syscalls::Sysno;
 
 use self::watchdog::Watchdog;
-use crate::abi::{PAGE, SECOND, Struct, field};
-use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::abi::{PAGE, SECOND, StructBuilder, field};
+use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::Tid;
 
 pub(crate) type Registers = libc::user_regs_struct;
@@ -43,8 +43,8 @@ const ARCH_SET_CPUID: u64 = 0x1012;
 const RESUME_FLAG: u64 = 0x1_0000;
 
 /// Why the guest's code has stopped.
-pub(crate) enum Stop {
-    /// It has entered a system call, which the kernel will not perform.
+pub(crate) enum StopReason {
+    /// The guest entered a system call, which the kernel will not execute.
     Call,
     /// An instruction has faulted.
     Fault { signal: i32, code: i32, address: u64 },
@@ -52,7 +52,7 @@ pub(crate) enum Stop {
 
 pub(crate) struct Tracee {
     pid: Pid,
-    /// `None` once the process has been reaped, after which its id can belong to another.
+    /// `None` once the process has been reaped, after which its PID may be reused.
     watchdog: RefCell<Option<Watchdog>>,
     /// The thread whose extended registers are in the processor.
     pub(crate) loaded: Cell<Option<Tid>>,
@@ -65,21 +65,21 @@ pub(crate) struct Tracee {
 /// Starting and running.
 impl Tracee {
     /// Starts a process whose address space is empty. Programs run in its [copies](Self::fork).
-    pub(crate) fn spawn() -> Result<Self, End> {
+    pub(crate) fn spawn() -> Result<Self, Termination> {
         let refused = |error: &str| format!("this system does not allow `ptrace` ({error})");
-        let pid =
-            raw::spawn_traced().map_err(|error| End::Unsupported(refused(&error.to_string())))?;
+        let pid = raw::spawn_traced()
+            .map_err(|error| Termination::Unsupported(refused(&error.to_string())))?;
         let mut tracee = Self::adopt(pid, raw::zeroed_registers(), Vec::new())?;
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
         ptrace::setoptions(pid, options)
-            .map_err(|error| End::Unsupported(refused(error.desc())))?;
+            .map_err(|error| Termination::Unsupported(refused(error.desc())))?;
         tracee.prepare().map_err(|abort| abort.into_end(refused))?;
         Ok(tracee)
     }
 
-    /// Copies the process. The copy is our own child, and inherits the options of tracing, so it too
-    /// dies with us.
-    pub(crate) fn fork(&self) -> Result<Self, End> {
+    /// Forks the process. The copy becomes our own child and inherits the ptrace options, so it is also killed when we
+    /// exit.
+    pub(crate) fn fork(&self) -> Result<Self, Termination> {
         let flags = libc::CLONE_PARENT | libc::CLONE_PTRACE | libc::SIGCHLD;
         let pid = self.inject(Sysno::clone, &[flags as u64]).map_err(|abort| {
             abort.into_end(|error| format!("the host cannot start another process ({error})"))
@@ -91,14 +91,14 @@ impl Tracee {
     }
 
     /// Takes charge of a new process, and waits for its first stop.
-    fn adopt(pid: Pid, blank: Registers, blank_extended: Vec<u8>) -> Result<Self, End> {
+    fn adopt(pid: Pid, blank: Registers, blank_extended: Vec<u8>) -> Result<Self, Termination> {
         let (watchdog, loaded) = (Some(Watchdog::idle()).into(), Cell::default());
         let tracee = Self { pid, watchdog, loaded, blank, blank_extended, not_send: PhantomData };
         tracee.wait()?;
         Ok(tracee)
     }
 
-    fn prepare(&mut self) -> Reply<()> {
+    fn prepare(&mut self) -> SyscallResult<()> {
         let start = ptrace::getregs(self.pid).map_err(lost)?;
         let Registers { rip, cs, ss, eflags, .. } = start;
         self.blank = Registers { rip, cs, ss, eflags, ..self.blank };
@@ -121,7 +121,7 @@ impl Tracee {
             (Sysno::munmap, [SCRATCH + PAGE, USER_END - SCRATCH - PAGE]),
             (Sysno::close_range, [0, u32::MAX.into()]),
         ] {
-            if let Err(Abort::End(end)) = self.inject(call, &arguments) {
+            if let Err(SyscallError::Termination(end)) = self.inject(call, &arguments) {
                 return Err(end.into());
             }
         }
@@ -129,7 +129,7 @@ impl Tracee {
     }
 
     /// Empties the address space, and returns the registers that a program starts with.
-    pub(crate) fn reset(&self) -> Reply<Registers> {
+    pub(crate) fn reset(&self) -> SyscallResult<Registers> {
         self.inject(Sysno::munmap, &[0, GUEST_END])?;
         self.set_extended_state(&self.blank_extended)?;
         Ok(self.blank)
@@ -141,18 +141,18 @@ impl Tracee {
     }
 
     /// Runs the guest's code from these registers until it stops, and updates them.
-    pub(crate) fn run(&self, registers: &mut Registers) -> Result<Stop, End> {
+    pub(crate) fn run(&self, registers: &mut Registers) -> Result<StopReason, Termination> {
         // Otherwise the kernel may take the value in `rax` as a request to restart a call.
         registers.orig_rax = u64::MAX;
         ptrace::setregs(self.pid, *registers).map_err(lost)?;
         let stop = loop {
             ptrace::sysemu(self.pid, None).map_err(lost)?;
-            let WaitStatus::Stopped(_, signal) = self.wait()? else { break Stop::Call };
+            let WaitStatus::Stopped(_, signal) = self.wait()? else { break StopReason::Call };
             let info = ptrace::getsiginfo(self.pid).map_err(lost)?;
             // A signal that another process has sent is not part of the run, and is dropped.
             if info.si_code > 0 && FAULTS.contains(&signal) {
                 let address = raw::fault_address(&info);
-                break Stop::Fault { signal: signal as i32, code: info.si_code, address };
+                break StopReason::Fault { signal: signal as i32, code: info.si_code, address };
             }
         };
         *registers = ptrace::getregs(self.pid).map_err(lost)?;
@@ -161,7 +161,7 @@ impl Tracee {
     }
 
     /// Makes the process perform a real system call.
-    pub(crate) fn inject(&self, call: Sysno, arguments: &[u64]) -> Reply {
+    pub(crate) fn inject(&self, call: Sysno, arguments: &[u64]) -> SyscallResult {
         let [rdi, rsi, rdx, r10, r8, r9] =
             std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
         let (rax, orig_rax) = (call.id() as u64, u64::MAX);
@@ -185,7 +185,12 @@ impl Tracee {
     }
 
     /// Maps a file of the host, given the flags of `open` and the arguments of `mmap` other than the descriptor.
-    pub(crate) fn map_host_file(&self, path: &Path, access: i32, mut arguments: [u64; 6]) -> Reply {
+    pub(crate) fn map_host_file(
+        &self,
+        path: &Path,
+        access: i32,
+        mut arguments: [u64; 6],
+    ) -> SyscallResult {
         self.write(SCRATCH, &[path.as_os_str().as_bytes(), b"\0"].concat())?;
         arguments[4] = self.inject(Sysno::open, &[SCRATCH, access as u64])?;
         let result = self.inject(Sysno::mmap, &arguments);
@@ -194,16 +199,16 @@ impl Tracee {
     }
 
     /// The floating-point and vector registers.
-    pub(crate) fn extended_state(&self) -> Result<Vec<u8>, End> {
+    pub(crate) fn extended_state(&self) -> Result<Vec<u8>, Termination> {
         raw::extended_state(self.pid).map_err(lost)
     }
 
-    pub(crate) fn set_extended_state(&self, state: &[u8]) -> Result<(), End> {
+    pub(crate) fn set_extended_state(&self, state: &[u8]) -> Result<(), Termination> {
         raw::set_extended_state(self.pid, state).map_err(lost)
     }
 
     /// Waits until the process stops.
-    fn wait(&self) -> Result<WaitStatus, End> {
+    fn wait(&self) -> Result<WaitStatus, Termination> {
         let status = loop {
             match waitpid(self.pid, Some(WaitPidFlag::__WALL)) {
                 Err(Errno::EINTR) => {}
@@ -212,7 +217,9 @@ impl Tracee {
         };
         if let WaitStatus::Exited(..) | WaitStatus::Signaled(..) = status {
             let reason = self.watchdog.take().and_then(Watchdog::stop);
-            return Err(reason.map_or_else(|| lost("it was killed from outside"), End::Unsupported));
+            return Err(
+                reason.map_or_else(|| lost("it was killed from outside"), Termination::Unsupported)
+            );
         }
         self.watchdog.borrow().iter().for_each(Watchdog::feed);
         Ok(status)
@@ -222,15 +229,15 @@ impl Tracee {
 const FAULTS: [Signal; 5] =
     [Signal::SIGSEGV, Signal::SIGBUS, Signal::SIGFPE, Signal::SIGILL, Signal::SIGTRAP];
 
-fn lost(error: impl std::fmt::Display) -> End {
-    End::Unsupported(format!("its process could not be controlled: {error}"))
+fn lost(error: impl std::fmt::Display) -> Termination {
+    Termination::Unsupported(format!("its process could not be controlled: {error}"))
 }
 
 impl Drop for Tracee {
     fn drop(&mut self) {
         if let Some(watchdog) = self.watchdog.take() {
             watchdog.stop();
-            // The process has not been reaped, so the id is still its own.
+            // The process has not been reaped, so its PID cannot have been reused.
             let _ = kill(self.pid, Signal::SIGKILL);
             while self.wait().is_ok() {}
         }
@@ -239,7 +246,7 @@ impl Drop for Tracee {
 
 /// The guest's memory. As in the kernel, an access that its mappings forbid fails with `EFAULT`.
 impl Tracee {
-    pub(crate) fn read(&self, address: u64, length: usize) -> Reply<Vec<u8>> {
+    pub(crate) fn read(&self, address: u64, length: usize) -> SyscallResult<Vec<u8>> {
         let mut bytes = vec![0; length];
         let remote = [RemoteIoVec { base: address as usize, len: length }];
         if length > 0 {
@@ -251,7 +258,7 @@ impl Tracee {
         Ok(bytes)
     }
 
-    pub(crate) fn write(&self, address: u64, bytes: &[u8]) -> Reply<()> {
+    pub(crate) fn write(&self, address: u64, bytes: &[u8]) -> SyscallResult<()> {
         let remote = [RemoteIoVec { base: address as usize, len: bytes.len() }];
         if bytes.is_empty() {
             return Ok(());
@@ -259,25 +266,25 @@ impl Tracee {
         complete(process_vm_writev(self.pid, &[IoSlice::new(bytes)], &remote), bytes.len())
     }
 
-    /// Writes a structure unless the pointer is null, and returns 0 as most calls then do.
-    pub(crate) fn put(&self, address: u64, value: Struct) -> Reply {
+    /// Writes a structure unless the pointer is null. Returns 0, the usual result of a successful call.
+    pub(crate) fn put(&self, address: u64, value: StructBuilder) -> SyscallResult {
         if address != 0 {
             self.write(address, &value.0)?;
         }
         Ok(0)
     }
 
-    pub(crate) fn read_u32(&self, address: u64) -> Reply<u32> {
+    pub(crate) fn read_u32(&self, address: u64) -> SyscallResult<u32> {
         Ok(field(&self.read(address, 4)?, 0, 4) as u32)
     }
 
-    pub(crate) fn read_words<const N: usize>(&self, address: u64) -> Reply<[u64; N]> {
+    pub(crate) fn read_words<const N: usize>(&self, address: u64) -> SyscallResult<[u64; N]> {
         let bytes = self.read(address, 8 * N)?;
         Ok(std::array::from_fn(|index| field(&bytes, 8 * index, 8)))
     }
 
     /// Reads a `timespec` or `timeval` as nanoseconds, or `None` from a null pointer.
-    pub(crate) fn read_time(&self, address: u64, unit: u64) -> Reply<Option<u64>> {
+    pub(crate) fn read_time(&self, address: u64, unit: u64) -> SyscallResult<Option<u64>> {
         if address == 0 {
             return Ok(None);
         }
@@ -289,7 +296,7 @@ impl Tracee {
     }
 
     /// Reads a C string.
-    pub(crate) fn read_string(&self, mut address: u64) -> Reply<String> {
+    pub(crate) fn read_string(&self, mut address: u64) -> SyscallResult<String> {
         /// `MAX_ARG_STRLEN`.
         const LONGEST: usize = 1 << 17;
         let mut bytes = Vec::new();
@@ -308,7 +315,7 @@ impl Tracee {
     }
 }
 
-fn complete(transferred: nix::Result<usize>, length: usize) -> Reply<()> {
+fn complete(transferred: nix::Result<usize>, length: usize) -> SyscallResult<()> {
     match transferred {
         Ok(transferred) if transferred == length => Ok(()),
         Ok(_) | Err(Errno::EFAULT) => fail(libc::EFAULT),

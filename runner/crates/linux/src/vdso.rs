@@ -1,21 +1,21 @@
-//! A vDSO with one function, `clock_gettime`. Without it, more than half of the system calls of a
-//! Python or Go program would be readings of a clock.
+//! A vDSO that provides `clock_gettime`. Without it, clock reads would be more than half of a Python or Go program's
+//! system calls.
 //!
-//! Before a thread runs, we write the time to a page of the guest. Each reading adds 20 ns to it. When
-//! that would reach the time of the thread's next system call, the function makes the call instead,
-//! so readings always increase and a loop that waits by reading the clock lets time pass.
+//! Before a thread runs, we write the time to a page in the guest. Each read adds 20 ns. Once that would reach the time
+//! of the thread's next system call, the function makes a real call instead. The clock therefore always increases, and
+//! busy-waiting on it advances the simulation.
 
 use syscalls::Sysno;
 
-use crate::abi::{PAGE, Struct};
+use crate::abi::{PAGE, StructBuilder};
 use crate::address_space::VDSO;
 use crate::calls::memory::READ_WRITE;
-use crate::end::{Abort, End, Reply};
+use crate::end::{SyscallError, SyscallResult, Termination};
 use crate::guest::Guest;
 use crate::scheduler::CALL_TIME;
 
-/// The page after the vDSO has three words: the clocks 0 and 1, which are `CLOCK_REALTIME` and
-/// `CLOCK_MONOTONIC`, and the time that readings have added to them.
+/// The data page after the vDSO. It holds three words: `CLOCK_REALTIME`, `CLOCK_MONOTONIC`, and the time added by
+/// reads.
 const DATA: u64 = VDSO + PAGE;
 
 /// The offsets of the parts of the ELF file.
@@ -53,8 +53,8 @@ const CLOCK_GETTIME: &[u8] = &[
     0xc3,                                     //       ret
 ];
 
-/// The smallest shared object in which a runtime finds the function; see elf(5) and vdso(7).
-fn shared_object() -> Struct {
+/// Builds a minimal shared object that exports the function; see elf(5) and vdso(7).
+fn shared_object() -> StructBuilder {
     const NAME: &[u8] = b"\0__vdso_clock_gettime\0LINUX_2.6\0";
     let (version_name, version_hash, version_index) = (22, 0x03ae_75f6, 2);
     let (dt_versym, dt_verdef) = (0x6fff_fff0, 0x6fff_fffc);
@@ -71,7 +71,7 @@ fn shared_object() -> Struct {
     ];
     let size = size_of_val(&dynamic) as u64;
 
-    let header = Struct::default().bytes(b"\x7fELF\x02\x01\x01").pad_to(16);
+    let header = StructBuilder::default().bytes(b"\x7fELF\x02\x01\x01").pad_to(16);
     let header = header.u16(libc::ET_DYN).u16(libc::EM_X86_64).u32(1).words([0, 64, 0]).u32(0);
     let file = header.u16(64).u16(56).u16(2).pad_to(64);
     let file =
@@ -85,7 +85,7 @@ fn shared_object() -> Struct {
     // One bucket and two symbols. The bucket has symbol 1, and all chains are empty.
     let file = file.pad_to(HASH as usize).u32(1).u32(2).u32(1);
     let file = file.pad_to(NAMES as usize).bytes(NAME);
-    // The function has the only version. Go crashes if none is defined.
+    // Define one symbol version for the function, because Go crashes if there is none.
     let file = file.pad_to(VERSIONS as usize).u16(0).u16(version_index);
     let file = file.pad_to(DEFINITIONS as usize).u16(1).u16(0).u16(version_index).u16(1);
     let file = file.u32(version_hash).u32(20).u32(0).u32(version_name);
@@ -93,19 +93,19 @@ fn shared_object() -> Struct {
 }
 
 impl Guest {
-    pub(crate) fn map_vdso(&mut self) -> Reply<()> {
+    pub(crate) fn map_vdso(&mut self) -> SyscallResult<()> {
         self.map_zeros(VDSO, 2 * PAGE, READ_WRITE)?;
         self.tracee.put(VDSO, shared_object())?;
         let protection = libc::PROT_READ | libc::PROT_EXEC;
         self.tracee.inject(Sysno::mprotect, &[VDSO, PAGE, protection as u64]).map(drop)
     }
 
-    /// Tells the vDSO the time.
-    pub(crate) fn update_vdso(&self) -> Result<(), End> {
-        let data = Struct::default().words([self.clock.date(), self.clock.monotonic(), 0]);
+    /// Writes the current time to the vDSO's data page.
+    pub(crate) fn update_vdso(&self) -> Result<(), Termination> {
+        let data = StructBuilder::default().words([self.clock.date(), self.clock.monotonic(), 0]);
         self.tracee.put(DATA, data).map(drop).map_err(|abort| match abort {
-            Abort::End(end) => end,
-            _ => End::Unsupported("it has unmapped the vDSO".into()),
+            SyscallError::Termination(end) => end,
+            _ => Termination::Unsupported("it has unmapped the vDSO".into()),
         })
     }
 }

@@ -4,8 +4,8 @@ use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
 use sim_os::{Handle, Limit};
 
 use super::check_flags;
-use crate::abi::{Struct, int};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{StructBuilder, int};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 
 /// The kernel's value, which it sets on every file that is opened by name. The C library defines it as 0.
@@ -14,36 +14,41 @@ pub(super) const O_LARGEFILE: i32 = 0o100_000;
 impl Guest {
     /// Gives a new open file a descriptor, and applies `O_CLOEXEC` and `O_NONBLOCK`. The flags of
     /// sockets, `eventfd` and `epoll` have the same values.
-    pub(super) fn add_descriptor(&mut self, handle: Handle, flags: i32) -> Reply {
+    pub(super) fn add_descriptor(&mut self, handle: Handle, flags: i32) -> SyscallResult {
         self.machine.flags_mut(handle).nonblocking = flags & O_NONBLOCK != 0;
         Ok(self.process.descriptors.insert(handle, flags & O_CLOEXEC != 0)?.into())
     }
 
-    /// Does the same for two files, and writes their descriptors to an array.
-    pub(super) fn add_pair(&mut self, [one, other]: [Handle; 2], flags: i32, array: u64) -> Reply {
+    /// Assigns descriptors to two open files, and writes them to the guest's `array`.
+    pub(super) fn add_pair(
+        &mut self,
+        [one, other]: [Handle; 2],
+        flags: i32,
+        array: u64,
+    ) -> SyscallResult {
         let (one, other) = (self.add_descriptor(one, flags)?, self.add_descriptor(other, flags)?);
-        self.tracee.write(array, &Struct::default().u32(one as u32).u32(other as u32).0)?;
+        self.tracee.write(array, &StructBuilder::default().u32(one as u32).u32(other as u32).0)?;
         Ok(0)
     }
 
-    pub(super) fn pipe(&mut self, array: u64, flags: i32) -> Reply {
+    pub(super) fn pipe(&mut self, array: u64, flags: i32) -> SyscallResult {
         check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
         let ends = self.machine.pipe();
         self.add_pair(ends, flags, array)
     }
 
-    pub(super) fn eventfd(&mut self, value: u64, flags: i32) -> Reply {
+    pub(super) fn eventfd(&mut self, value: u64, flags: i32) -> SyscallResult {
         check_flags(flags, O_CLOEXEC | O_NONBLOCK | libc::EFD_SEMAPHORE)?;
         let counter = self.machine.counter((value as u32).into(), flags & libc::EFD_SEMAPHORE != 0);
         self.add_descriptor(counter, flags)
     }
 
-    pub(super) fn close(&mut self, descriptor: u64) -> Reply {
+    pub(super) fn close(&mut self, descriptor: u64) -> SyscallResult {
         self.process.descriptors.close(&mut self.machine, descriptor as u32)?;
         Ok(0)
     }
 
-    pub(super) fn close_range(&mut self, first: u32, last: u32, flags: u32) -> Reply {
+    pub(super) fn close_range(&mut self, first: u32, last: u32, flags: u32) -> SyscallResult {
         check_flags(flags.cast_signed(), libc::CLOSE_RANGE_CLOEXEC.cast_signed())?;
         if first > last {
             return fail(libc::EINVAL);
@@ -64,7 +69,7 @@ impl Guest {
         descriptor: u64,
         lowest: u32,
         closes_on_exec: bool,
-    ) -> Reply {
+    ) -> SyscallResult {
         if u64::from(lowest) >= Limit::Descriptors.most() {
             return fail(libc::EINVAL);
         }
@@ -72,7 +77,12 @@ impl Guest {
         Ok(table.duplicate(&mut self.machine, descriptor as u32, lowest, closes_on_exec)?.into())
     }
 
-    pub(super) fn duplicate_to(&mut self, descriptor: u64, target: u64, flags: i32) -> Reply {
+    pub(super) fn duplicate_to(
+        &mut self,
+        descriptor: u64,
+        target: u64,
+        flags: i32,
+    ) -> SyscallResult {
         let (descriptor, target) = (descriptor as u32, target as u32);
         if descriptor == target || flags & !O_CLOEXEC != 0 {
             return fail(libc::EINVAL);
@@ -84,7 +94,7 @@ impl Guest {
         Ok(target.into())
     }
 
-    pub(super) fn fcntl(&mut self, descriptor: u64, command: i32, argument: u64) -> Reply {
+    pub(super) fn fcntl(&mut self, descriptor: u64, command: i32, argument: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         match command {
             libc::F_DUPFD => self.duplicate(descriptor, argument as u32, false),
@@ -123,12 +133,12 @@ impl Guest {
         bits.into_iter().filter(|(is_set, _)| *is_set).map(|(_, bit)| bit).sum()
     }
 
-    fn set_closes_on_exec(&mut self, descriptor: u64, closes: bool) -> Reply {
+    fn set_closes_on_exec(&mut self, descriptor: u64, closes: bool) -> SyscallResult {
         *self.process.descriptors.closes_on_exec(descriptor as u32)? = closes;
         Ok(0)
     }
 
-    pub(super) fn ioctl(&mut self, descriptor: u64, request: u64, argument: u64) -> Reply {
+    pub(super) fn ioctl(&mut self, descriptor: u64, request: u64, argument: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         match request as u32 as libc::Ioctl {
             libc::FIOCLEX => self.set_closes_on_exec(descriptor, true),
@@ -139,11 +149,11 @@ impl Guest {
             }
             libc::FIONREAD => {
                 let available = self.sockets.available(&self.machine, handle);
-                self.tracee.put(argument, Struct::default().u32(available as u32))
+                self.tracee.put(argument, StructBuilder::default().u32(available as u32))
             }
-            // Nothing is a terminal.
+            // No simulated file is a terminal.
             libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => fail(libc::ENOTTY),
-            // As on ext4, files cannot share their blocks.
+            // As on ext4, reflinks are not supported.
             libc::FICLONE => fail(libc::EOPNOTSUPP),
             request => unsupported(format!("with the request {request:#x}")),
         }

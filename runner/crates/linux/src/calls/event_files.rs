@@ -1,4 +1,4 @@
-//! Files from which a program reads its signals or the expiries of a timer: `signalfd` and `timerfd`.
+//! `signalfd` and `timerfd`.
 
 use libc::{O_CLOEXEC, O_NONBLOCK};
 use sim_os::{Handle, Kind, Ready};
@@ -6,8 +6,8 @@ use sim_os::{Handle, Kind, Ready};
 use super::check_flags;
 use super::signals::{UNBLOCKABLE, first};
 use super::timers::Countdown;
-use crate::abi::{Struct, int};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{StructBuilder, int};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 use crate::thread::Tid;
 
@@ -16,8 +16,8 @@ const SIGNAL_SIZE: usize = size_of::<libc::signalfd_siginfo>();
 pub(crate) struct EventFile(Source);
 
 enum Source {
-    /// On Linux, the file shows the signals of whichever thread uses it. Here it is ready when its
-    /// `reader` has one, which is the thread that last created, changed or read it.
+    /// On Linux, a `signalfd` reports the signals of whichever thread uses it. Here it is ready when `reader`, the last
+    /// thread to create, change or read it, has a pending signal.
     Signals {
         mask: u64,
         reader: Tid,
@@ -30,7 +30,7 @@ enum Source {
 }
 
 impl EventFile {
-    /// The time at which it becomes readable by itself.
+    /// Returns the time at which the timer makes the file readable.
     pub(crate) const fn deadline(&self) -> Option<u64> {
         match &self.0 {
             Source::Timer { countdown, expiries: 0, .. } => countdown.due,
@@ -40,7 +40,7 @@ impl EventFile {
 }
 
 impl Guest {
-    pub(super) fn signalfd(&mut self, descriptor: u64, mask: u64, flags: i32) -> Reply {
+    pub(super) fn signalfd(&mut self, descriptor: u64, mask: u64, flags: i32) -> SyscallResult {
         let [mask] = self.tracee.read_words(mask)?;
         let new = Source::Signals { mask: mask & !UNBLOCKABLE, reader: self.current };
         if int(descriptor) == -1 {
@@ -53,7 +53,7 @@ impl Guest {
         Ok((descriptor as u32).into())
     }
 
-    pub(super) fn timerfd(&mut self, clock: i32, flags: i32) -> Reply {
+    pub(super) fn timerfd(&mut self, clock: i32, flags: i32) -> SyscallResult {
         if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
             return fail(libc::EINVAL);
         }
@@ -63,14 +63,14 @@ impl Guest {
         )
     }
 
-    /// Reports the setting of a timer, and replaces it if there is a `new` one.
+    /// Writes the timer's current setting to `old`, and applies `new` if given.
     pub(super) fn set_timerfd(
         &mut self,
         descriptor: u64,
         flags: i32,
         new: Option<u64>,
         old: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         check_flags(flags, libc::TFD_TIMER_ABSTIME)?;
         let (handle, now) = (self.handle(descriptor)?, self.clock.now);
         let Source::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
@@ -84,7 +84,11 @@ impl Guest {
         self.tracee.put(old, before)
     }
 
-    pub(super) fn read_event_file(&mut self, handle: Handle, room: usize) -> Reply<Vec<u8>> {
+    pub(super) fn read_event_file(
+        &mut self,
+        handle: Handle,
+        room: usize,
+    ) -> SyscallResult<Vec<u8>> {
         match *self.source(handle)? {
             Source::Timer { .. } if room < 8 => fail(libc::EINVAL),
             Source::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
@@ -102,7 +106,7 @@ impl Guest {
         }
     }
 
-    fn read_signals(&mut self, mask: u64, room: usize) -> Reply<Vec<u8>> {
+    fn read_signals(&mut self, mask: u64, room: usize) -> SyscallResult<Vec<u8>> {
         let mut records = Vec::new();
         while records.len() + SIGNAL_SIZE <= room
             && let Some(signal) = first(self.pending_signals(self.current) & mask)
@@ -110,7 +114,8 @@ impl Guest {
             // The record has the number and code, the sender, and the status of a child, as `siginfo`
             // does, but at other offsets.
             let info = self.take_signal(signal).pad_to(28).0;
-            let record = Struct::default().bytes(&info[..12]).bytes(&info[16..24]).pad_to(40);
+            let record =
+                StructBuilder::default().bytes(&info[..12]).bytes(&info[16..24]).pad_to(40);
             records.extend(record.bytes(&info[24..]).pad_to(SIGNAL_SIZE).0);
         }
         if records.is_empty() { fail(libc::EAGAIN) } else { Ok(records) }
@@ -136,15 +141,15 @@ impl Guest {
         self.event_files = files;
     }
 
-    fn add_event_file(&mut self, source: Source, flags: i32) -> Reply {
+    fn add_event_file(&mut self, source: Source, flags: i32) -> SyscallResult {
         check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
         let handle = self.machine.external(Kind::Anonymous);
         self.event_files.insert(handle, EventFile(source));
         self.add_descriptor(handle, flags)
     }
 
-    /// The state of a file that is about to change. If it is readable afterwards, that is a new edge.
-    fn source(&mut self, handle: Handle) -> Reply<&mut Source> {
+    /// Returns the file's state for modification. Clears its readiness, so that becoming readable triggers a new edge.
+    fn source(&mut self, handle: Handle) -> SyscallResult<&mut Source> {
         let Some(EventFile(source)) = self.event_files.get_mut(&handle) else {
             return fail(libc::EINVAL);
         };

@@ -1,7 +1,7 @@
 //! Futexes. Those in shared memory work across processes.
 
 use crate::abi::int;
-use crate::end::{Reply, fail, unsupported};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 use crate::thread::Wait;
 
@@ -9,7 +9,7 @@ use crate::thread::Wait;
 pub(super) const ANY: u32 = u32::MAX;
 
 impl Guest {
-    pub(super) fn futex(&mut self, arguments: [u64; 6]) -> Reply {
+    pub(super) fn futex(&mut self, arguments: [u64; 6]) -> SyscallResult {
         let [address, operation, value, timeout, other, third] = arguments;
         let clock = match int(operation) & libc::FUTEX_CLOCK_REALTIME {
             0 => libc::CLOCK_MONOTONIC,
@@ -55,13 +55,13 @@ impl Guest {
         expected: u32,
         bits: u32,
         timeout: Option<u64>,
-    ) -> Reply {
+    ) -> SyscallResult {
         if self.tracee.read_u32(address)? != expected {
             return fail(libc::EAGAIN);
         }
         self.scheduler.futex_waits += 1;
         let wait = Wait::Futex {
-            place: self.place_of(address),
+            place: self.location_of(address),
             bits,
             arrival: self.scheduler.futex_waits,
         };
@@ -71,7 +71,7 @@ impl Guest {
         self.sleep(wait, timeout).and(fail(libc::ETIMEDOUT))
     }
 
-    fn continue_futex_wait(&mut self) -> Reply {
+    fn continue_futex_wait(&mut self) -> SyscallResult {
         let call = &self.thread().call;
         match (call.wait, call.deadline) {
             (Some(wait @ Wait::Futex { .. }), None) => Err(self.block(wait)),
@@ -90,7 +90,7 @@ impl Guest {
         most: usize,
         move_to: Option<u64>,
     ) -> u64 {
-        let (futex, move_to) = (self.place_of(futex), move_to.map(|it| self.place_of(it)));
+        let (futex, move_to) = (self.location_of(futex), move_to.map(|it| self.location_of(it)));
         let waits = self.threads.values_mut().filter_map(|thread| thread.call.wait.as_mut());
         let matching = waits.filter_map(|wait| match *wait {
             Wait::Futex { place, bits, arrival } if place == futex && bits & wanted != 0 => {

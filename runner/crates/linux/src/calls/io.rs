@@ -5,17 +5,16 @@ use std::net::SocketAddrV4;
 use sim_os::{Errno, Error, FileSystem, Handle, Kind, Limit, Seek};
 
 use crate::abi::{field, int};
-use crate::end::{Abort, Reply, fail, unsupported};
+use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::Guest;
-use crate::scheduler::Idleness;
+use crate::scheduler::Backoff;
 use crate::thread::Wait;
 
-/// The most that one call transfers. Linux has such a limit too, at 2 GiB. This one is above all of
-/// the machine's limits on writing.
+/// The maximum size of one read or write, like Linux's 2 GiB limit. It exceeds all of the machine's write limits.
 const LONGEST_TRANSFER: u64 = 2 * Limit::DiskBytes.most();
 
 /// `UIO_MAXIOV`.
-const MOST_BUFFERS: u64 = 1_024;
+const MAX_BUFFERS: u64 = 1_024;
 
 const WOULD_BLOCK: Error = Error::Errno(Errno::Again);
 
@@ -30,7 +29,7 @@ pub(super) enum Buffers {
 
 /// The options of a transfer.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Transfer {
+pub(super) struct TransferOptions {
     /// The offset in a file, if it is not the current position.
     pub(super) offset: Option<u64>,
     /// The flags of `send` and `recv`.
@@ -40,19 +39,34 @@ pub(super) struct Transfer {
 }
 
 impl Guest {
-    pub(super) fn read(&mut self, descriptor: u64, to: Buffers, offset: Option<u64>) -> Reply {
+    pub(super) fn read(
+        &mut self,
+        descriptor: u64,
+        to: Buffers,
+        offset: Option<u64>,
+    ) -> SyscallResult {
         self.read_with(self.handle(descriptor)?, to, at(offset)?)
     }
 
-    pub(super) fn write(&mut self, descriptor: u64, from: Buffers, offset: Option<u64>) -> Reply {
+    pub(super) fn write(
+        &mut self,
+        descriptor: u64,
+        from: Buffers,
+        offset: Option<u64>,
+    ) -> SyscallResult {
         self.write_with(self.handle(descriptor)?, from, at(offset)?)
     }
 
-    pub(super) fn read_with(&mut self, handle: Handle, to: Buffers, how: Transfer) -> Reply {
+    pub(super) fn read_with(
+        &mut self,
+        handle: Handle,
+        to: Buffers,
+        how: TransferOptions,
+    ) -> SyscallResult {
         let buffers = self.buffers(to)?;
         let room = buffers.iter().map(|(_, length)| length).sum();
         let bytes = match self.try_read(handle, room, how) {
-            Err(Abort::Errno(libc::EAGAIN)) => {
+            Err(SyscallError::Errno(libc::EAGAIN)) => {
                 return self.would_block(handle, how.flags, libc::SO_RCVTIMEO);
             }
             result => result?,
@@ -61,7 +75,9 @@ impl Guest {
         for (address, length) in buffers {
             let (part, later) = rest.split_at(length.min(rest.len()));
             match self.tracee.write(address, part) {
-                Err(Abort::Errno(_)) => return self.unread(handle, how, bytes.len(), rest.len()),
+                Err(SyscallError::Errno(_)) => {
+                    return self.unread(handle, how, bytes.len(), rest.len());
+                }
                 result => result?,
             }
             rest = later;
@@ -69,7 +85,12 @@ impl Guest {
         Ok(self.transferred(bytes.len() as u64))
     }
 
-    fn try_read(&mut self, handle: Handle, room: usize, how: Transfer) -> Reply<Vec<u8>> {
+    fn try_read(
+        &mut self,
+        handle: Handle,
+        room: usize,
+        how: TransferOptions,
+    ) -> SyscallResult<Vec<u8>> {
         match how.offset {
             Some(offset) => Ok(self.machine.read_at(handle, offset, room)?),
             None if self.event_files.contains_key(&handle) => self.read_event_file(handle, room),
@@ -80,9 +101,14 @@ impl Guest {
         }
     }
 
-    /// Ends a read whose last bytes did not fit, because a buffer was invalid. Linux has not
-    /// consumed those.
-    fn unread(&mut self, handle: Handle, how: Transfer, read: usize, left: usize) -> Reply {
+    /// Handles a read that hit an invalid buffer. As on Linux, the bytes that could not be copied are not consumed.
+    fn unread(
+        &mut self,
+        handle: Handle,
+        how: TransferOptions,
+        read: usize,
+        left: usize,
+    ) -> SyscallResult {
         if self.machine.ino(handle).is_none() {
             return unsupported("with an invalid buffer");
         }
@@ -92,12 +118,17 @@ impl Guest {
         if read > left { Ok((read - left) as u64) } else { fail(libc::EFAULT) }
     }
 
-    pub(super) fn write_with(&mut self, handle: Handle, from: Buffers, how: Transfer) -> Reply {
+    pub(super) fn write_with(
+        &mut self,
+        handle: Handle,
+        from: Buffers,
+        how: TransferOptions,
+    ) -> SyscallResult {
         if self.thread().call.ticket.is_none() {
             let result = self.write_rest(handle, from, how);
-            // What was written before an error or a signal is reported instead of that.
+            // If some bytes were written before an error or a signal, report the partial write instead.
             let is_partial = self.thread().call.written > 0
-                && matches!(result, Err(Abort::Errno(_) | Abort::Restart));
+                && matches!(result, Err(SyscallError::Errno(_) | SyscallError::Restart));
             if !is_partial {
                 result?;
             }
@@ -112,8 +143,13 @@ impl Guest {
         Ok(self.transferred(written))
     }
 
-    /// Writes what earlier attempts of this call have left.
-    fn write_rest(&mut self, handle: Handle, from: Buffers, how: Transfer) -> Reply<()> {
+    /// Writes the bytes that earlier attempts at this call did not.
+    fn write_rest(
+        &mut self,
+        handle: Handle,
+        from: Buffers,
+        how: TransferOptions,
+    ) -> SyscallResult<()> {
         let (mut bytes, mut skip) = (Vec::new(), self.thread().call.written as usize);
         for (address, length) in self.buffers(from)? {
             let skipped = skip.min(length);
@@ -129,8 +165,8 @@ impl Guest {
                     return Ok(());
                 }
             }
-            Err(Abort::Errno(libc::EAGAIN)) => {}
-            Err(Abort::Errno(libc::EPIPE)) if how.flags & libc::MSG_NOSIGNAL == 0 => {
+            Err(SyscallError::Errno(libc::EAGAIN)) => {}
+            Err(SyscallError::Errno(libc::EPIPE)) if how.flags & libc::MSG_NOSIGNAL == 0 => {
                 return self.signal_thread(self.current, libc::SIGPIPE).and(fail(libc::EPIPE));
             }
             Err(other) => return Err(other),
@@ -138,7 +174,12 @@ impl Guest {
         self.would_block(handle, how.flags, libc::SO_SNDTIMEO)
     }
 
-    fn try_write(&mut self, handle: Handle, bytes: &[u8], how: Transfer) -> Reply<usize> {
+    fn try_write(
+        &mut self,
+        handle: Handle,
+        bytes: &[u8],
+        how: TransferOptions,
+    ) -> SyscallResult<usize> {
         match how.offset {
             // On Linux, `O_APPEND` overrides the offset; see the bugs in pwrite(2).
             Some(offset) => {
@@ -153,10 +194,15 @@ impl Guest {
         }
     }
 
-    /// Waits for a file, or fails with `EAGAIN`. `timeout` is the option that limits the wait for a socket.
-    pub(super) fn would_block<T>(&mut self, handle: Handle, flags: i32, timeout: i32) -> Reply<T> {
+    /// Blocks on a file, or fails with `EAGAIN`. `timeout` names the socket option that limits the wait.
+    pub(super) fn would_block<T>(
+        &mut self,
+        handle: Handle,
+        flags: i32,
+        timeout: i32,
+    ) -> SyscallResult<T> {
         if self.machine.flags(handle).nonblocking || flags & libc::MSG_DONTWAIT != 0 {
-            self.polled_in_vain();
+            self.note_empty_poll();
             return fail(libc::EAGAIN);
         }
         match self.sockets.get(handle).ok().and_then(|socket| socket.options.timeout(timeout)) {
@@ -165,19 +211,19 @@ impl Guest {
         }
     }
 
-    /// A thread that transfers data is not idle.
+    /// Resets the thread's busy-wait backoff if any data was transferred, and returns `length`.
     fn transferred(&mut self, length: u64) -> u64 {
         if length > 0 {
-            self.thread_mut().idleness = Idleness::default();
+            self.thread_mut().backoff = Backoff::default();
         }
         length
     }
 
     /// The address and length of each buffer.
-    fn buffers(&self, buffers: Buffers) -> Reply<Vec<(u64, usize)>> {
+    fn buffers(&self, buffers: Buffers) -> SyscallResult<Vec<(u64, usize)>> {
         let buffers = match buffers {
             Buffers::One(address, length) => vec![(address, length)],
-            Buffers::Many(_, count) if count > MOST_BUFFERS => return fail(libc::EINVAL),
+            Buffers::Many(_, count) if count > MAX_BUFFERS => return fail(libc::EINVAL),
             Buffers::Many(address, count) => {
                 let array = self.tracee.read(address, 16 * count as usize)?;
                 array.chunks(16).map(|it| (field(it, 0, 8), field(it, 8, 8))).collect()
@@ -192,23 +238,23 @@ impl Guest {
         Ok(shortened.collect())
     }
 
-    pub(super) fn sync(&mut self, handle: Handle) -> Reply {
+    pub(super) fn sync(&mut self, handle: Handle) -> SyscallResult {
         let Some(ino) = self.machine.ino(handle) else { return fail(libc::EINVAL) };
         self.sync_with(|fs| fs.sync(ino))
     }
 
-    /// Asks the file system for syncs at the first attempt of a call, and waits for the disk.
+    /// Requests syncs on the call's first attempt, and then blocks until the disk completes them.
     pub(super) fn sync_with(
         &mut self,
         ask: impl FnOnce(&mut FileSystem) -> sim_os::Result<()>,
-    ) -> Reply {
+    ) -> SyscallResult {
         let ticket = match self.thread().call.ticket {
             Some(ticket) => ticket,
             None => ask(self.machine.fs()).map(|()| self.machine.barrier())?,
         };
         self.thread_mut().call.ticket = Some(ticket);
         match self.machine.finish_sync(ticket) {
-            Err(WOULD_BLOCK) => Err(Abort::Wait(Wait::Disk(self.machine.changes()))),
+            Err(WOULD_BLOCK) => Err(SyscallError::Wait(Wait::Disk(self.machine.changes()))),
             result => {
                 self.machine.charge(Limit::WakeUps, 1)?;
                 Ok(result.map(|()| 0)?)
@@ -216,7 +262,7 @@ impl Guest {
         }
     }
 
-    pub(super) fn seek(&mut self, descriptor: u64, distance: u64, whence: u64) -> Reply {
+    pub(super) fn seek(&mut self, descriptor: u64, distance: u64, whence: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let length = self.machine.metadata(handle).length;
         let (from, distance) = match int(whence) {
@@ -232,7 +278,7 @@ impl Guest {
         Ok(self.machine.seek(handle, from, distance.cast_signed())?)
     }
 
-    pub(super) fn truncate_descriptor(&mut self, descriptor: u64, length: u64) -> Reply {
+    pub(super) fn truncate_descriptor(&mut self, descriptor: u64, length: u64) -> SyscallResult {
         self.machine.truncate(self.handle(descriptor)?, non_negative(length)?)?;
         Ok(0)
     }
@@ -243,7 +289,7 @@ impl Guest {
         mode: u64,
         offset: u64,
         length: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let end = non_negative(offset)? + non_negative(length)?;
         match int(mode) {
@@ -258,11 +304,14 @@ impl Guest {
     }
 }
 
-fn at(offset: Option<u64>) -> Reply<Transfer> {
-    Ok(Transfer { offset: offset.map(non_negative).transpose()?, ..Transfer::default() })
+fn at(offset: Option<u64>) -> SyscallResult<TransferOptions> {
+    Ok(TransferOptions {
+        offset: offset.map(non_negative).transpose()?,
+        ..TransferOptions::default()
+    })
 }
 
 /// Checks an argument of type `off_t`.
-pub(super) const fn non_negative(offset: u64) -> Reply {
+pub(super) const fn non_negative(offset: u64) -> SyscallResult {
     if offset.cast_signed() < 0 { fail(libc::EINVAL) } else { Ok(offset) }
 }

@@ -2,12 +2,12 @@
 
 use sim_os::{Errno, Handle, Lock, LockOwner, RecordLock, Seek};
 
-use crate::abi::{Struct, field, int};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{StructBuilder, field, int};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 
 impl Guest {
-    pub(super) fn flock(&mut self, descriptor: u64, operation: i32) -> Reply {
+    pub(super) fn flock(&mut self, descriptor: u64, operation: i32) -> SyscallResult {
         let lock = match operation & !libc::LOCK_NB {
             libc::LOCK_SH => Some(Lock::Shared),
             libc::LOCK_EX => Some(Lock::Exclusive),
@@ -19,7 +19,12 @@ impl Guest {
     }
 
     /// Executes a command of `fcntl` whose argument is a `struct flock`.
-    pub(super) fn record_lock(&mut self, handle: Handle, command: i32, argument: u64) -> Reply {
+    pub(super) fn record_lock(
+        &mut self,
+        handle: Handle,
+        command: i32,
+        argument: u64,
+    ) -> SyscallResult {
         let file = self.machine.ino(handle);
         let owner = match command {
             libc::F_OFD_GETLK.. => LockOwner::File(handle),
@@ -42,7 +47,12 @@ impl Guest {
         self.finish_locking(result, matches!(command, libc::F_SETLKW | libc::F_OFD_SETLKW))
     }
 
-    fn read_lock(&mut self, handle: Handle, owner: LockOwner, address: u64) -> Reply<RecordLock> {
+    fn read_lock(
+        &mut self,
+        handle: Handle,
+        owner: LockOwner,
+        address: u64,
+    ) -> SyscallResult<RecordLock> {
         let lock = self.tracee.read(address, size_of::<libc::flock>())?;
         let mode = match int(field(&lock, 0, 2)) {
             libc::F_RDLCK => Some(Lock::Shared),
@@ -68,7 +78,7 @@ impl Guest {
         Ok(RecordLock { owner, mode, start: from.min(to), end: from.max(to) })
     }
 
-    fn finish_locking(&self, result: sim_os::Result<()>, waits: bool) -> Reply {
+    fn finish_locking(&self, result: sim_os::Result<()>, waits: bool) -> SyscallResult {
         if waits && result == Err(Errno::Again.into()) {
             return Err(self.block(self.any_change()));
         }
@@ -76,10 +86,10 @@ impl Guest {
     }
 }
 
-/// The `struct flock` that reports a conflict. Without one, only the first field changes.
-fn describe(conflict: Option<RecordLock>) -> Struct {
+/// Builds the `struct flock` for `F_GETLK`. If there is no conflict, only the first field is written.
+fn describe(conflict: Option<RecordLock>) -> StructBuilder {
     let Some(RecordLock { owner, mode, start, end }) = conflict else {
-        return Struct::default().u16(libc::F_UNLCK as u16);
+        return StructBuilder::default().u16(libc::F_UNLCK as u16);
     };
     let mode = if mode == Some(Lock::Shared) { libc::F_RDLCK } else { libc::F_WRLCK };
     let length = if end == u64::MAX { 0 } else { end - start };
@@ -87,5 +97,5 @@ fn describe(conflict: Option<RecordLock>) -> Struct {
         LockOwner::Process(pid) => pid,
         LockOwner::File(_) => u32::MAX,
     };
-    Struct::default().u16(mode as u16).pad_to(8).words([start, length]).u32(pid)
+    StructBuilder::default().u16(mode as u16).pad_to(8).words([start, length]).u32(pid)
 }

@@ -6,8 +6,8 @@ use syscalls::Sysno;
 
 use super::check_flags;
 use crate::abi::{PAGE, int};
-use crate::address_space::{Backing, Place};
-use crate::end::{Abort, Reply, fail, unsupported};
+use crate::address_space::{Backing, MemoryLocation};
+use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 use crate::tracee::GUEST_END;
 
@@ -21,11 +21,11 @@ const HINTS: i32 = libc::MAP_NORESERVE
     | libc::MAP_DENYWRITE
     | libc::MAP_EXECUTABLE;
 
-/// Without a reservation, whether a large mapping succeeds does not depend on the host's memory.
+/// `MAP_NORESERVE` makes the success of a large mapping independent of the host's free memory.
 const REAL_FLAGS: i32 = MAP_PRIVATE | MAP_FIXED | libc::MAP_NORESERVE;
 
 /// Rounds a length up to whole pages, and checks that the range belongs to the guest.
-fn pages(start: u64, length: u64) -> Reply {
+fn pages(start: u64, length: u64) -> SyscallResult {
     if !start.is_multiple_of(PAGE) {
         return fail(libc::EINVAL);
     }
@@ -36,7 +36,7 @@ fn pages(start: u64, length: u64) -> Reply {
 }
 
 impl Guest {
-    pub(super) fn mmap(&mut self, arguments: [u64; 6]) -> Reply {
+    pub(super) fn mmap(&mut self, arguments: [u64; 6]) -> SyscallResult {
         let [hint, length, protection, flags, descriptor, offset] = arguments;
         let (protection, flags) = (int(protection), int(flags));
         let is_shared = match flags & libc::MAP_TYPE {
@@ -69,7 +69,7 @@ impl Guest {
         match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
             (Kind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
                 let (pages, first) =
-                    (self.pages_of(ino)?, Place { backing: Backing::File(ino), offset });
+                    (self.pages_of(ino)?, MemoryLocation { backing: Backing::File(ino), offset });
                 self.map_shared(&pages, start..start + length, first, protection, access.write)
             }
             (Kind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
@@ -79,7 +79,7 @@ impl Guest {
     }
 
     /// Chooses the address of a new mapping.
-    pub(super) fn place(&self, hint: u64, length: u64, flags: i32) -> Reply {
+    pub(super) fn place(&self, hint: u64, length: u64, flags: i32) -> SyscallResult {
         let memory = self.process.memory.borrow();
         if flags & (MAP_FIXED | MAP_FIXED_NOREPLACE) != 0 {
             if hint >= GUEST_END {
@@ -93,7 +93,7 @@ impl Guest {
         hint.or_else(|| memory.find(length)).map_or(fail(libc::ENOMEM), Ok)
     }
 
-    pub(crate) fn map_zeros(&mut self, start: u64, length: u64, protection: i32) -> Reply {
+    pub(crate) fn map_zeros(&mut self, start: u64, length: u64, protection: i32) -> SyscallResult {
         let (length, flags) = (pages(start, length)?, REAL_FLAGS | MAP_ANONYMOUS);
         self.tracee
             .inject(Sysno::mmap, &[start, length, protection as u64, flags as u64, u64::MAX])?;
@@ -102,13 +102,15 @@ impl Guest {
     }
 
     /// Maps memory that child processes will share.
-    fn map_shared_zeros(&mut self, start: u64, length: u64, protection: i32) -> Reply {
+    fn map_shared_zeros(&mut self, start: u64, length: u64, protection: i32) -> SyscallResult {
         let flags = REAL_FLAGS & !MAP_PRIVATE | libc::MAP_SHARED | MAP_ANONYMOUS;
         self.tracee
             .inject(Sysno::mmap, &[start, length, protection as u64, flags as u64, u64::MAX])?;
         self.shared_memory.last_number += 1;
-        let first =
-            Place { backing: Backing::Anonymous(self.shared_memory.last_number), offset: 0 };
+        let first = MemoryLocation {
+            backing: Backing::Anonymous(self.shared_memory.last_number),
+            offset: 0,
+        };
         self.process.memory.borrow_mut().insert_shared(start, length, first);
         Ok(start)
     }
@@ -121,7 +123,7 @@ impl Guest {
         protection: i32,
         ino: Ino,
         offset: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         let length = pages(start, length)?;
         let path = self.machine.fs().image_path(ino).and_then(|path| self.image.use_file(path));
         if let Some(path) = path {
@@ -136,7 +138,7 @@ impl Guest {
         Ok(start)
     }
 
-    pub(super) fn munmap(&mut self, start: u64, length: u64) -> Reply {
+    pub(super) fn munmap(&mut self, start: u64, length: u64) -> SyscallResult {
         let length = pages(start, length).or(fail(libc::EINVAL))?;
         self.tracee.inject(Sysno::munmap, &[start, length])?;
         self.process.memory.borrow_mut().remove(start, length);
@@ -144,7 +146,7 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn mremap(&mut self, start: u64, old: u64, new: u64, flags: i32) -> Reply {
+    pub(super) fn mremap(&mut self, start: u64, old: u64, new: u64, flags: i32) -> SyscallResult {
         check_flags(flags, libc::MREMAP_MAYMOVE)?;
         let (old, new) = (pages(start, old)?, pages(0, new)?);
         let mut memory = self.process.memory.borrow_mut();
@@ -153,7 +155,7 @@ impl Guest {
             (start, 0)
         } else {
             let target = memory.find(new).filter(|_| flags != 0);
-            (target.ok_or(Abort::Errno(libc::ENOMEM))?, flags | libc::MREMAP_FIXED)
+            (target.ok_or(SyscallError::Errno(libc::ENOMEM))?, flags | libc::MREMAP_FIXED)
         };
         self.tracee.inject(Sysno::mremap, &[start, old, new, flags as u64, target])?;
         memory.remove(start, old);
@@ -164,18 +166,18 @@ impl Guest {
         Ok(target)
     }
 
-    /// Passes on a call that changes a range of memory, but neither maps nor unmaps it.
-    fn change_memory(&mut self, call: Sysno, start: u64, length: u64, how: u64) -> Reply {
+    /// Forwards a call to the real kernel. The call must not map or unmap memory.
+    fn change_memory(&mut self, call: Sysno, start: u64, length: u64, how: u64) -> SyscallResult {
         self.tracee.inject(call, &[start, pages(start, length)?, how])
     }
 
-    pub(super) fn mprotect(&mut self, start: u64, length: u64, protection: u64) -> Reply {
+    pub(super) fn mprotect(&mut self, start: u64, length: u64, protection: u64) -> SyscallResult {
         self.note_protection(start, length, int(protection));
         self.change_memory(Sysno::mprotect, start, length, protection)
     }
 
     /// Syncs whole files, which is more than the range requires.
-    pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> Reply {
+    pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> SyscallResult {
         // The real call checks the arguments.
         self.change_memory(Sysno::msync, start, length, flags)?;
         let files = self.mapped_files(start, length);
@@ -185,7 +187,7 @@ impl Guest {
         self.sync_with(|fs| files.into_iter().try_for_each(|ino| fs.sync(ino)))
     }
 
-    pub(super) fn madvise(&mut self, start: u64, length: u64, advice: i32) -> Reply {
+    pub(super) fn madvise(&mut self, start: u64, length: u64, advice: i32) -> SyscallResult {
         match advice {
             // After `MADV_FREE`, the contents would depend on the host's memory pressure.
             libc::MADV_DONTNEED | libc::MADV_FREE => {
@@ -203,8 +205,8 @@ impl Guest {
         }
     }
 
-    /// Returns the end of the heap, which stays where it is if it cannot be moved.
-    pub(super) fn brk(&mut self, end: u64) -> Reply {
+    /// Moves the program break, and returns its new value. On failure, returns the old value.
+    pub(super) fn brk(&mut self, end: u64) -> SyscallResult {
         let heap = self.process.memory.borrow().heap.clone();
         if !(heap.start..GUEST_END).contains(&end) {
             return Ok(heap.end);

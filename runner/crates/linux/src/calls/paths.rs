@@ -10,8 +10,8 @@ use super::check_flags;
 use super::descriptors::O_LARGEFILE;
 use super::io::non_negative;
 use super::status::file_type;
-use crate::abi::{Struct, int};
-use crate::end::{Reply, fail};
+use crate::abi::{StructBuilder, int};
+use crate::end::{SyscallResult, fail};
 use crate::guest::Guest;
 
 const OPEN_FLAGS: i32 = O_ACCMODE
@@ -44,8 +44,8 @@ fn named_descriptor(path: &str) -> Option<u64> {
 
 /// Reading the arguments.
 impl Guest {
-    /// A path, and the directory that it is relative to.
-    pub(super) fn path(&mut self, directory: u64, address: u64) -> Reply<(Ino, String)> {
+    /// Reads a path argument, and returns it with its base directory.
+    pub(super) fn path(&mut self, directory: u64, address: u64) -> SyscallResult<(Ino, String)> {
         let path = self.tracee.read_string(address)?;
         if self.options.trace_calls {
             self.thread_mut().call.paths.push(path.clone());
@@ -59,8 +59,8 @@ impl Guest {
         Ok((base, path))
     }
 
-    /// Updates the file at a path if it depends on the current process.
-    pub(crate) fn prepare_lookup(&mut self, path: &str) -> Reply<()> {
+    /// Points `/proc/self/exe` at the current process's executable before it is looked up.
+    pub(crate) fn prepare_lookup(&mut self, path: &str) -> SyscallResult<()> {
         if path == "/proc/self/exe" {
             self.machine
                 .fs()
@@ -69,20 +69,25 @@ impl Guest {
         Ok(())
     }
 
-    /// The file at a path.
-    pub(super) fn lookup(&mut self, directory: u64, address: u64, flags: i32) -> Reply<Ino> {
+    /// Resolves a path argument to an inode.
+    pub(super) fn lookup(
+        &mut self,
+        directory: u64,
+        address: u64,
+        flags: i32,
+    ) -> SyscallResult<Ino> {
         check_flags(flags, libc::AT_SYMLINK_NOFOLLOW)?;
         let (base, path) = self.path(directory, address)?;
         Ok(self.machine.fs().resolve(base, &path, flags == 0)?)
     }
 
     /// The inode of a descriptor that should be a directory.
-    pub(super) fn directory(&self, descriptor: u64) -> Reply<Ino> {
+    pub(super) fn directory(&self, descriptor: u64) -> SyscallResult<Ino> {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::ENOTDIR), Ok)
     }
 
     /// The inode of a descriptor that should be a file or directory.
-    pub(super) fn file(&self, descriptor: u64) -> Reply<Ino> {
+    pub(super) fn file(&self, descriptor: u64) -> SyscallResult<Ino> {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::EINVAL), Ok)
     }
 
@@ -92,10 +97,17 @@ impl Guest {
 }
 
 impl Guest {
-    pub(super) fn open(&mut self, directory: u64, path: u64, flags: i32, mode: u64) -> Reply {
+    pub(super) fn open(
+        &mut self,
+        directory: u64,
+        path: u64,
+        flags: i32,
+        mode: u64,
+    ) -> SyscallResult {
         let (base, mut path) = self.path(directory, path)?;
         if let Some(descriptor) = named_descriptor(&path) {
-            // Linux opens a file again, with a position of its own. A stream has none.
+            // Linux reopens a regular file with an independent position. Streams have no position, so duplicating the
+            // descriptor is enough.
             let file = self.machine.ino(self.handle(descriptor).or(fail(libc::ENOENT))?);
             match file.and_then(|ino| self.machine.fs().path_of(ino)) {
                 Some(name) => path = name,
@@ -126,13 +138,13 @@ impl Guest {
         self.add_descriptor(handle, flags)
     }
 
-    pub(super) fn make_directory(&mut self, directory: u64, path: u64, mode: u64) -> Reply {
+    pub(super) fn make_directory(&mut self, directory: u64, path: u64, mode: u64) -> SyscallResult {
         let ((base, path), permissions) = (self.path(directory, path)?, self.permissions(mode));
         self.machine.fs().create_directory(base, &path, permissions)?;
         Ok(0)
     }
 
-    pub(super) fn remove(&mut self, directory: u64, path: u64, flags: i32) -> Reply {
+    pub(super) fn remove(&mut self, directory: u64, path: u64, flags: i32) -> SyscallResult {
         let (base, path) = self.path(directory, path)?;
         match flags {
             0 => self.machine.fs().remove_file(base, &path)?,
@@ -142,14 +154,14 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn rename(&mut self, paths: [u64; 4], flags: u32) -> Reply {
+    pub(super) fn rename(&mut self, paths: [u64; 4], flags: u32) -> SyscallResult {
         check_flags(flags.cast_signed(), libc::RENAME_NOREPLACE.cast_signed())?;
         let (from, to) = (self.path(paths[0], paths[1])?, self.path(paths[2], paths[3])?);
         self.machine.fs().rename((from.0, &from.1), (to.0, &to.1), flags == 0)?;
         Ok(0)
     }
 
-    pub(super) fn link(&mut self, paths: [u64; 4], flags: i32) -> Reply {
+    pub(super) fn link(&mut self, paths: [u64; 4], flags: i32) -> SyscallResult {
         check_flags(flags, libc::AT_SYMLINK_FOLLOW)?;
         let lookup_flags = if flags == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 };
         let ino = self.lookup(paths[0], paths[1], lookup_flags)?;
@@ -158,13 +170,19 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn truncate_path(&mut self, path: u64, length: u64) -> Reply {
+    pub(super) fn truncate_path(&mut self, path: u64, length: u64) -> SyscallResult {
         let ino = self.lookup(libc::AT_FDCWD as u64, path, 0)?;
         self.machine.fs().truncate(ino, non_negative(length)?)?;
         Ok(0)
     }
 
-    pub(super) fn read_link(&mut self, directory: u64, path: u64, buffer: u64, size: u64) -> Reply {
+    pub(super) fn read_link(
+        &mut self,
+        directory: u64,
+        path: u64,
+        buffer: u64,
+        size: u64,
+    ) -> SyscallResult {
         if int(size) <= 0 {
             return fail(libc::EINVAL);
         }
@@ -175,7 +193,7 @@ impl Guest {
         Ok(target.len() as u64)
     }
 
-    pub(super) fn current_directory(&mut self, buffer: u64, size: u64) -> Reply {
+    pub(super) fn current_directory(&mut self, buffer: u64, size: u64) -> SyscallResult {
         let Some(path) = self.machine.fs().path_of(self.process.directory) else {
             return fail(libc::ENOENT);
         };
@@ -187,7 +205,7 @@ impl Guest {
         Ok(path.len() as u64)
     }
 
-    pub(super) fn change_directory(&mut self, ino: Ino) -> Reply {
+    pub(super) fn change_directory(&mut self, ino: Ino) -> SyscallResult {
         let fs = self.machine.fs();
         if fs.metadata(ino).kind != Kind::Directory {
             return fail(libc::ENOTDIR);
@@ -197,7 +215,12 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn list_directory(&mut self, descriptor: u64, buffer: u64, size: u64) -> Reply {
+    pub(super) fn list_directory(
+        &mut self,
+        descriptor: u64,
+        buffer: u64,
+        size: u64,
+    ) -> SyscallResult {
         self.directory(descriptor)?;
         let handle = self.handle(descriptor)?;
         let mut position = self.machine.seek(handle, Seek::Current, 0)?;
@@ -212,7 +235,8 @@ impl Guest {
                 break;
             }
             position += 1;
-            let record = Struct::default().words([entry.number, position]).u16(length as u16);
+            let record =
+                StructBuilder::default().words([entry.number, position]).u16(length as u16);
             let record = record.bytes(&[(file_type(entry.kind) >> 12) as u8]);
             records.extend(record.bytes(entry.name.as_bytes()).pad_to(length).0);
         }

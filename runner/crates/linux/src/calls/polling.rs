@@ -3,8 +3,8 @@
 use sim_os::{Interest, Limit, Ready, Trigger};
 
 use super::check_flags;
-use crate::abi::{Struct, field, int};
-use crate::end::{Abort, Reply, fail};
+use crate::abi::{StructBuilder, field, int};
+use crate::end::{SyscallError, SyscallResult, fail};
 use crate::guest::Guest;
 
 /// The conditions that put a descriptor into each set of `select`. Nothing here has urgent data,
@@ -16,27 +16,27 @@ const SELECTED: [Ready; 3] = [
 ];
 
 impl Guest {
-    /// Makes a call whose timeout is in memory and receives the time that is left, and that has its
-    /// own signal mask unless `mask` is null.
+    /// Runs a call such as `ppoll` with a temporary signal mask, unless `mask` is null. Reads the timeout from guest
+    /// memory, and writes back the remaining time.
     pub(super) fn with_timeout_and_mask(
         &mut self,
         timeout: u64,
         unit: u64,
         mask: u64,
-        call: impl FnOnce(&mut Self, Option<u64>) -> Reply,
-    ) -> Reply {
+        call: impl FnOnce(&mut Self, Option<u64>) -> SyscallResult,
+    ) -> SyscallResult {
         let duration = self.tracee.read_time(timeout, unit)?;
         self.replace_mask_during_call(mask)?;
         let reply = call(self, duration);
-        if !matches!(reply, Err(Abort::Wait(_)))
+        if !matches!(reply, Err(SyscallError::Wait(_)))
             && let Some(left) = self.time_left()
         {
-            self.tracee.put(timeout, Struct::default().time(left, unit))?;
+            self.tracee.put(timeout, StructBuilder::default().time(left, unit))?;
         }
         reply
     }
 
-    pub(super) fn poll(&mut self, array: u64, count: u64, timeout: Option<u64>) -> Reply {
+    pub(super) fn poll(&mut self, array: u64, count: u64, timeout: Option<u64>) -> SyscallResult {
         if u64::from(count as u32) > Limit::Descriptors.most() {
             return fail(libc::EINVAL);
         }
@@ -59,7 +59,12 @@ impl Guest {
         Ok(ready)
     }
 
-    pub(super) fn select(&mut self, count: u64, sets: [u64; 3], timeout: Option<u64>) -> Reply {
+    pub(super) fn select(
+        &mut self,
+        count: u64,
+        sets: [u64; 3],
+        timeout: Option<u64>,
+    ) -> SyscallResult {
         let Ok(count) = usize::try_from(int(count)) else { return fail(libc::EINVAL) };
         let count = count.min(Limit::Descriptors.most() as usize);
         let (mut results, mut ready) = (Vec::new(), 0);
@@ -82,7 +87,7 @@ impl Guest {
         Ok(ready)
     }
 
-    pub(super) fn epoll_create(&mut self, flags: i32) -> Reply {
+    pub(super) fn epoll_create(&mut self, flags: i32) -> SyscallResult {
         check_flags(flags, libc::EPOLL_CLOEXEC)?;
         let poller = self.machine.poller();
         self.add_descriptor(poller, flags)
@@ -94,7 +99,7 @@ impl Guest {
         operation: i32,
         target: u64,
         event: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         let (poller, file) = (self.handle(epoll)?, (target as u32, self.handle(target)?));
         match operation {
             libc::EPOLL_CTL_ADD => self.machine.watch(poller, file, self.interest(event)?)?,
@@ -108,7 +113,7 @@ impl Guest {
     }
 
     /// Reads an `epoll_event`, which is packed on x86-64.
-    fn interest(&self, address: u64) -> Reply<Interest> {
+    fn interest(&self, address: u64) -> SyscallResult<Interest> {
         let event = self.tracee.read(address, 12)?;
         let events = int(field(&event, 0, 4));
         let trigger = match events {
@@ -124,7 +129,7 @@ impl Guest {
         arguments: [u64; 3],
         timeout: Option<u64>,
         mask: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         let [epoll, array, most] = arguments;
         if int(most) <= 0 {
             return fail(libc::EINVAL);
@@ -134,8 +139,8 @@ impl Guest {
         if events.is_empty() {
             self.sleep(self.any_change(), timeout)?;
         }
-        let add = |all: Struct, (ready, token): &(Ready, u64)| all.u32(ready.0).u64(*token);
-        self.tracee.write(array, &events.iter().fold(Struct::default(), add).0)?;
+        let add = |all: StructBuilder, (ready, token): &(Ready, u64)| all.u32(ready.0).u64(*token);
+        self.tracee.write(array, &events.iter().fold(StructBuilder::default(), add).0)?;
         Ok(events.len() as u64)
     }
 }

@@ -3,24 +3,24 @@
 use libc::{WEXITED, WNOHANG, WNOWAIT};
 
 use super::check_flags;
-use crate::abi::Struct;
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::StructBuilder;
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 use crate::process::{INIT, Process, Zombie};
 use crate::thread::{Tid, Wait};
 
-/// Options of waiting that change nothing here, because no process is ever stopped.
+/// `wait` options that have no effect, because processes are never stopped.
 const WITHOUT_EFFECT: i32 = libc::WUNTRACED | libc::WCONTINUED | libc::__WALL;
 
 /// The processes that a call applies to.
 #[derive(Clone, Copy, PartialEq)]
-enum Selection {
+enum ProcessSelector {
     All,
     Process(Tid),
     Group(Tid),
 }
 
-impl Selection {
+impl ProcessSelector {
     const fn includes(self, pid: Tid, group: Tid) -> bool {
         match self {
             Self::All => pid != INIT,
@@ -32,19 +32,25 @@ impl Selection {
 
 impl Guest {
     /// Reads the first argument of `kill` and `wait4`.
-    const fn selection(&self, argument: i32) -> Selection {
+    const fn selection(&self, argument: i32) -> ProcessSelector {
         match argument {
-            -1 => Selection::All,
-            0 => Selection::Group(self.process.group),
-            1.. => Selection::Process(argument.unsigned_abs()),
-            _ => Selection::Group(argument.unsigned_abs()),
+            -1 => ProcessSelector::All,
+            0 => ProcessSelector::Group(self.process.group),
+            1.. => ProcessSelector::Process(argument.unsigned_abs()),
+            _ => ProcessSelector::Group(argument.unsigned_abs()),
         }
     }
 
-    pub(super) fn wait4(&mut self, which: i32, status: u64, options: i32, usage: u64) -> Reply {
+    pub(super) fn wait4(
+        &mut self,
+        which: i32,
+        status: u64,
+        options: i32,
+        usage: u64,
+    ) -> SyscallResult {
         check_flags(options, WNOHANG | WITHOUT_EFFECT)?;
         let Some(child) = self.reap(self.selection(which), options, usage)? else { return Ok(0) };
-        self.tracee.put(status, Struct::default().u32(child.status.cast_unsigned()))?;
+        self.tracee.put(status, StructBuilder::default().u32(child.status.cast_unsigned()))?;
         Ok(child.pid.into())
     }
 
@@ -54,21 +60,26 @@ impl Guest {
         info: u64,
         options: i32,
         usage: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         check_flags(options, WEXITED | WNOHANG | WNOWAIT | WITHOUT_EFFECT)?;
         let which = match kind {
             _ if options & WEXITED == 0 => return unsupported("without WEXITED"),
-            libc::P_ALL => Selection::All,
-            libc::P_PID => Selection::Process(id),
-            libc::P_PGID => Selection::Group(if id == 0 { self.process.group } else { id }),
+            libc::P_ALL => ProcessSelector::All,
+            libc::P_PID => ProcessSelector::Process(id),
+            libc::P_PGID => ProcessSelector::Group(if id == 0 { self.process.group } else { id }),
             _ => return fail(libc::EINVAL),
         };
         let child = self.reap(which, options, usage)?;
         self.tracee.put(info, child.map(Zombie::info).unwrap_or_default().pad_to(28))
     }
 
-    /// Waits for a child to end. With `WNOHANG`, there may be none yet.
-    fn reap(&mut self, which: Selection, options: i32, usage: u64) -> Reply<Option<Zombie>> {
+    /// Waits for a child to exit. With `WNOHANG`, returns `None` if none has.
+    fn reap(
+        &mut self,
+        which: ProcessSelector,
+        options: i32,
+        usage: u64,
+    ) -> SyscallResult<Option<Zombie>> {
         let me = self.process.pid;
         let mut zombies = self.zombies.values().copied();
         if let Some(child) = zombies.find(|it| it.parent == me && which.includes(it.pid, it.group))
@@ -85,15 +96,15 @@ impl Guest {
         if options & WNOHANG == 0 {
             return Err(self.block(Wait::Child));
         }
-        self.polled_in_vain();
+        self.note_empty_poll();
         Ok(None)
     }
 
-    pub(super) fn kill(&mut self, which: i32, signal: i32) -> Reply {
+    pub(super) fn kill(&mut self, which: i32, signal: i32) -> SyscallResult {
         let which = self.selection(which);
         let is_target = |it: &&Process| {
             which.includes(it.pid, it.group)
-                && (which != Selection::All || it.pid != self.process.pid)
+                && (which != ProcessSelector::All || it.pid != self.process.pid)
         };
         let targets: Vec<Tid> = self.processes().filter(is_target).map(|it| it.pid).collect();
         let has_zombie = self.zombies.values().any(|it| which.includes(it.pid, it.group));
@@ -108,7 +119,12 @@ impl Guest {
         }
     }
 
-    pub(super) fn kill_thread(&mut self, process: Option<Tid>, tid: Tid, signal: i32) -> Reply {
+    pub(super) fn kill_thread(
+        &mut self,
+        process: Option<Tid>,
+        tid: Tid,
+        signal: i32,
+    ) -> SyscallResult {
         let exists =
             self.threads.get(&tid).is_some_and(|it| process.is_none_or(|pid| pid == it.pid));
         match signal {
@@ -119,13 +135,13 @@ impl Guest {
         }
     }
 
-    /// The process that an argument names, where 0 is the caller.
-    pub(super) fn named_process(&mut self, argument: u64) -> Reply<&mut Process> {
+    /// Looks up a process by a PID argument, where 0 means the caller.
+    pub(super) fn named_process(&mut self, argument: u64) -> SyscallResult<&mut Process> {
         let pid = if argument as Tid == 0 { self.process.pid } else { argument as Tid };
         self.find_process_mut(pid).map_or(fail(libc::ESRCH), Ok)
     }
 
-    pub(super) fn set_group(&mut self, process: u64, group: i32) -> Reply {
+    pub(super) fn set_group(&mut self, process: u64, group: i32) -> SyscallResult {
         let Process { pid, parent, session, .. } = *self.named_process(process)?;
         let group = match group {
             _ if ![pid, parent].contains(&self.process.pid) => return fail(libc::ESRCH),
@@ -142,7 +158,7 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn start_session(&mut self) -> Reply {
+    pub(super) fn start_session(&mut self) -> SyscallResult {
         let pid = self.process.pid;
         if self.processes().any(|it| it.group == pid) {
             return fail(libc::EPERM);

@@ -8,9 +8,9 @@ use sim_os::SharedPages as _;
 use super::check_flags;
 use super::memory::READ_WRITE;
 use super::system::MEMORY;
-use crate::abi::{PAGE, Struct};
-use crate::address_space::{Backing, Place};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{PAGE, StructBuilder};
+use crate::address_space::{Backing, MemoryLocation};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::{Guest, USER};
 use crate::shared_memory::Pages;
 use crate::thread::Tid;
@@ -22,12 +22,12 @@ pub(crate) struct Segment {
     size: u64,
     permissions: u32,
     creator: Tid,
-    /// It ends with its last mapping.
+    /// Whether the segment is freed when its last mapping is removed.
     pub(crate) is_removed: bool,
 }
 
 impl Guest {
-    pub(super) fn get_segment(&mut self, key: i32, size: u64, flags: i32) -> Reply {
+    pub(super) fn get_segment(&mut self, key: i32, size: u64, flags: i32) -> SyscallResult {
         check_flags(flags, IPC_CREAT | IPC_EXCL | libc::SHM_NORESERVE | 0o777)?;
         let shared = &mut self.shared_memory;
         match shared.segments.iter().find(|(_, it)| key != IPC_PRIVATE && it.key == key) {
@@ -48,7 +48,7 @@ impl Guest {
         }
     }
 
-    pub(super) fn attach_segment(&mut self, id: i32, address: u64, flags: i32) -> Reply {
+    pub(super) fn attach_segment(&mut self, id: i32, address: u64, flags: i32) -> SyscallResult {
         check_flags(flags, libc::SHM_RDONLY)?;
         let Segment { pages, size, .. } = self.segment(id)?.clone();
         let length = size.next_multiple_of(PAGE);
@@ -57,19 +57,20 @@ impl Guest {
             return fail(libc::EINVAL);
         }
         let protection = if flags == 0 { READ_WRITE } else { libc::PROT_READ };
-        let first = Place { backing: Backing::Segment(id), offset: 0 };
+        let first = MemoryLocation { backing: Backing::Segment(id), offset: 0 };
         self.map_shared(&pages, start..start + length, first, protection, flags == 0)
     }
 
-    pub(super) fn detach_segment(&mut self, address: u64) -> Reply {
-        let Place { backing: Backing::Segment(id), offset: 0 } = self.place_of(address) else {
+    pub(super) fn detach_segment(&mut self, address: u64) -> SyscallResult {
+        let MemoryLocation { backing: Backing::Segment(id), offset: 0 } = self.location_of(address)
+        else {
             return fail(libc::EINVAL);
         };
         let size = self.segment(id)?.size;
         self.munmap(address, size)
     }
 
-    pub(super) fn control_segment(&mut self, id: i32, command: i32, to: u64) -> Reply {
+    pub(super) fn control_segment(&mut self, id: i32, command: i32, to: u64) -> SyscallResult {
         let mappings = self.mappings(Backing::Segment(id)) as u64;
         let segment = self.segment(id)?;
         match command {
@@ -79,7 +80,7 @@ impl Guest {
                 Ok(0)
             }
             libc::IPC_STAT => {
-                let status = Struct::default().u32(segment.key.cast_unsigned());
+                let status = StructBuilder::default().u32(segment.key.cast_unsigned());
                 let status =
                     status.u32(USER).u32(USER).u32(USER).u32(USER).u32(segment.permissions);
                 let status =
@@ -90,7 +91,7 @@ impl Guest {
         }
     }
 
-    fn segment(&mut self, id: i32) -> Reply<&mut Segment> {
+    fn segment(&mut self, id: i32) -> SyscallResult<&mut Segment> {
         self.shared_memory.segments.get_mut(&id).map_or(fail(libc::EINVAL), Ok)
     }
 }

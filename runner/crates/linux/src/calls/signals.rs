@@ -5,18 +5,18 @@ use std::collections::BTreeMap;
 
 use libc::{SIGKILL, SIGSEGV, SIGSTOP};
 
-use crate::abi::{Struct, field, int};
-use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::abi::{StructBuilder, field, int};
+use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::guest::{Guest, USER};
 use crate::thread::{Thread, Tid, Wait};
 use crate::tracee::Registers;
 
-/// A signal as a member of a set.
+/// Returns a signal's bit in a signal set.
 const fn bit(signal: i32) -> u64 {
     1 << (signal - 1)
 }
 
-/// The member of a set that is delivered first.
+/// Returns the signal in a set that is delivered first.
 pub(super) const fn first(set: u64) -> Option<i32> {
     if set == 0 { None } else { Some(set.trailing_zeros().cast_signed() + 1) }
 }
@@ -44,7 +44,7 @@ const FRAME_SIZE: usize = FLOATING_POINT + 512;
 const RED_ZONE: u64 = 128;
 const DIRECTION_FLAG: u64 = 0x400;
 
-/// The registers of a `sigcontext`, in its order.
+/// Returns the registers in `sigcontext` order.
 const fn saved(it: &mut Registers) -> [&mut u64; 18] {
     let Registers {
         r8,
@@ -90,7 +90,7 @@ pub(crate) struct ProcessSignals {
     actions: BTreeMap<i32, Action>,
     pending: u64,
     /// The `siginfo` of each pending signal.
-    infos: BTreeMap<i32, Struct>,
+    infos: BTreeMap<i32, StructBuilder>,
 }
 
 impl ProcessSignals {
@@ -98,7 +98,7 @@ impl ProcessSignals {
         self.actions.get(&signal).copied().unwrap_or_default()
     }
 
-    /// The members of a set that have no effect.
+    /// Returns the signals in `set` that the process ignores.
     fn ignored(&self, mut set: u64) -> u64 {
         let mut ignored = 0;
         while let Some(signal) = first(set) {
@@ -113,7 +113,7 @@ impl ProcessSignals {
     }
 
     /// Makes a standard signal pending, unless it already is.
-    pub(crate) fn send(&mut self, signal: i32, info: Struct) {
+    pub(crate) fn send(&mut self, signal: i32, info: StructBuilder) {
         if self.pending & bit(signal) == 0 {
             self.pending |= bit(signal);
             self.infos.insert(signal, info);
@@ -125,18 +125,18 @@ impl ProcessSignals {
         Self { actions: self.actions.clone(), ..Self::default() }
     }
 
-    /// Whether the children of the process remain until it waits for them; see the notes of wait(2).
+    /// Returns whether exited children remain as zombies until they are reaped; see the notes in wait(2).
     pub(crate) fn keeps_zombies(&self) -> bool {
         let action = self.action(libc::SIGCHLD);
         action.handler != IGNORE && !action.has(libc::SA_NOCLDWAIT)
     }
 
-    /// Whether the process must end before it does anything else.
+    /// Returns whether `SIGKILL` is pending.
     pub(crate) const fn is_killed(&self) -> bool {
         self.pending & bit(SIGKILL) != 0
     }
 
-    /// A new program has no handlers, but ignores what the old one ignored.
+    /// Resets handlers for `execve`. Ignored signals stay ignored.
     pub(crate) fn exec(&mut self) {
         self.actions.retain(|_, action| action.handler == IGNORE);
     }
@@ -146,9 +146,9 @@ impl ProcessSignals {
 pub(crate) struct ThreadSignals {
     pub(crate) mask: u64,
     pending: u64,
-    /// The mask that returns after a call, such as `ppoll`, that has its own.
+    /// The mask to restore after a call with a temporary mask, such as `ppoll`.
     mask_after_call: Option<u64>,
-    /// The start and size of the stack for handlers.
+    /// The start and size of the alternate signal stack.
     stack: Option<(u64, u64)>,
     /// The extended registers of the code that each handler interrupted, by the address of its frame.
     /// They are kept here because their size depends on the host.
@@ -156,8 +156,8 @@ pub(crate) struct ThreadSignals {
 }
 
 impl ThreadSignals {
-    /// The state of a thread that this one creates. A new process can return from a handler that its
-    /// parent had entered.
+    /// Returns the signal state for a new thread or process. A child process can return from a handler that its parent
+    /// entered.
     pub(crate) fn inherited(&self, is_new_process: bool) -> Self {
         let new = Self { mask: self.mask, ..Self::default() };
         if is_new_process {
@@ -171,7 +171,7 @@ impl ThreadSignals {
         self.stack.is_some_and(|(start, size)| pointer > start && pointer - start <= size)
     }
 
-    /// The `stack_t` that describes the stack for handlers.
+    /// Returns the `stack_t` for the alternate signal stack.
     fn describe_stack(&self, pointer: u64) -> [u64; 3] {
         match self.stack {
             Some((start, size)) => [start, self.is_on_stack(pointer).into(), size],
@@ -182,16 +182,16 @@ impl ThreadSignals {
 
 /// Sending and delivering.
 impl Guest {
-    /// Makes a signal pending for a thread that exists.
-    pub(super) fn signal_thread(&mut self, tid: Tid, signal: i32) -> Reply<()> {
+    /// Makes a signal pending for a thread, which must exist.
+    pub(super) fn signal_thread(&mut self, tid: Tid, signal: i32) -> SyscallResult<()> {
         let pending = &mut self.threads.get_mut(&tid).expect("the thread exists").signals.pending;
         check_not_queued(*pending, signal)?;
         *pending |= bit(signal);
         Ok(())
     }
 
-    /// Sends a signal from the current process to one that exists.
-    pub(super) fn signal_process(&mut self, pid: Tid, signal: i32) -> Reply<()> {
+    /// Sends a signal from the current process to `pid`, which must exist.
+    pub(super) fn signal_process(&mut self, pid: Tid, signal: i32) -> SyscallResult<()> {
         let info = signal_info(signal, libc::SI_USER).u32(self.process.pid).u32(USER);
         let signals = &mut self.find_process_mut(pid).expect("the process exists").signals;
         check_not_queued(signals.pending, signal)?;
@@ -209,7 +209,7 @@ impl Guest {
         &self.find_process(thread.pid).expect("the process of a thread is alive").signals
     }
 
-    /// The signals that are pending for a thread or its process. There are none after it has ended.
+    /// Returns the signals pending for a thread or its process, or none if the thread has exited.
     pub(crate) fn pending_signals(&self, tid: Tid) -> u64 {
         self.threads.get(&tid).map_or(0, |it| it.signals.pending | self.shared_signals(it).pending)
     }
@@ -237,7 +237,7 @@ impl Guest {
     }
 
     /// Makes the current thread enter the handlers of all signals that are due.
-    pub(crate) fn deliver_signals(&mut self) -> Result<(), End> {
+    pub(crate) fn deliver_signals(&mut self) -> Result<(), Termination> {
         let unblocked = self.pending_signals(self.current) & !self.thread().signals.mask;
         self.discard_signals(self.process.signals.ignored(unblocked), Some(self.current));
         while let Some(signal) = first(self.due_signals()) {
@@ -255,7 +255,7 @@ impl Guest {
         signal: i32,
         code: i32,
         address: u64,
-    ) -> Result<(), End> {
+    ) -> Result<(), Termination> {
         if self.thread().signals.mask & bit(signal) != 0 {
             return Err(killed(signal));
         }
@@ -263,7 +263,7 @@ impl Guest {
     }
 
     /// Removes a pending signal, and returns its `siginfo`.
-    pub(super) fn take_signal(&mut self, signal: i32) -> Struct {
+    pub(super) fn take_signal(&mut self, signal: i32) -> StructBuilder {
         let own = &mut self.thread_mut().signals.pending;
         if *own & bit(signal) != 0 {
             *own &= !bit(signal);
@@ -286,7 +286,7 @@ impl Guest {
         threads.for_each(|(_, thread)| thread.signals.pending &= !set);
     }
 
-    fn enter_handler(&mut self, signal: i32, info: Struct) -> Result<(), End> {
+    fn enter_handler(&mut self, signal: i32, info: StructBuilder) -> Result<(), Termination> {
         let action = self.process.signals.action(signal);
         if action.handler <= IGNORE {
             return Err(killed(signal));
@@ -295,7 +295,7 @@ impl Guest {
             self.process.signals.actions.remove(&signal);
         }
         let extended = self.tracee.extended_state()?;
-        let thread = self.threads.get_mut(&self.current).expect("it is about to run");
+        let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
         let (registers, signals) = (&mut thread.registers, &mut thread.signals);
         let top = match signals.stack {
             Some((start, size))
@@ -307,14 +307,14 @@ impl Guest {
         };
         // A function expects the stack to be aligned to 16 bytes before its return address was pushed.
         let address = (top.wrapping_sub(FRAME_SIZE as u64) & !15).wrapping_sub(8);
-        let frame = Struct::default().words([action.restorer, 0, 0]);
+        let frame = StructBuilder::default().words([action.restorer, 0, 0]);
         let frame = frame.words(signals.describe_stack(registers.rsp));
         let frame = frame.words(saved(registers).map(|register| *register)).u64(registers.cs);
         let frame = frame.pad_to(REGISTERS + 184).u64(address.wrapping_add(FLOATING_POINT as u64));
         let frame = frame.pad_to(MASK).u64(signals.mask_after_call.take().unwrap_or(signals.mask));
         match self.tracee.write(address, &frame.bytes(&info.0).pad_to(FRAME_SIZE).0) {
             Ok(()) => {}
-            Err(Abort::End(end)) => return Err(end),
+            Err(SyscallError::Termination(end)) => return Err(end),
             Err(_) => return Err(killed(SIGSEGV)),
         }
         signals.interrupted.insert(address, extended);
@@ -328,7 +328,7 @@ impl Guest {
     }
 
     /// Applies the mask at this address, unless it is null, until the current call returns.
-    pub(super) fn replace_mask_during_call(&mut self, address: u64) -> Reply<()> {
+    pub(super) fn replace_mask_during_call(&mut self, address: u64) -> SyscallResult<()> {
         if address != 0 && self.thread().call.wait.is_none() {
             let [mask] = self.tracee.read_words(address)?;
             let signals = &mut self.thread_mut().signals;
@@ -338,7 +338,8 @@ impl Guest {
         Ok(())
     }
 
-    /// Ends the mask of a call. If it lets a signal in, it lasts until that has been handled.
+    /// Restores the mask after a call with a temporary one. If a signal interrupted the call, this is deferred until
+    /// the handler has run.
     pub(crate) fn restore_mask_unless_interrupted(&mut self) {
         let was_interrupted = self.thread().registers.rax.cast_signed() == (-libc::EINTR).into();
         if !was_interrupted || self.due_signals() == 0 {
@@ -349,29 +350,29 @@ impl Guest {
 }
 
 /// The start of a `siginfo`, up to the fields that depend on the code.
-pub(crate) fn signal_info(signal: i32, code: i32) -> Struct {
-    Struct::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
+pub(crate) fn signal_info(signal: i32, code: i32) -> StructBuilder {
+    StructBuilder::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
 }
 
-fn check_not_queued(pending: u64, signal: i32) -> Reply<()> {
+fn check_not_queued(pending: u64, signal: i32) -> SyscallResult<()> {
     if signal >= FIRST_REAL_TIME && pending & bit(signal) != 0 {
         return unsupported("to queue a real-time signal twice");
     }
     Ok(())
 }
 
-fn killed(signal: i32) -> End {
+fn killed(signal: i32) -> Termination {
     match bit(signal) & STOPPING {
-        0 => End::Killed(signal),
-        _ => {
-            End::Unsupported("a signal stopped one of its processes, which is not simulated".into())
-        }
+        0 => Termination::Killed(signal),
+        _ => Termination::Unsupported(
+            "a signal stopped one of its processes, which is not simulated".into(),
+        ),
     }
 }
 
-/// The calls.
+/// The signal system calls.
 impl Guest {
-    pub(super) fn sigreturn(&mut self) -> Reply {
+    pub(super) fn sigreturn(&mut self) -> SyscallResult {
         // The handler has popped its return address.
         let address = self.thread().registers.rsp.wrapping_sub(8);
         let frame = self.tracee.read(address, INFO).map_err(|_| killed(SIGSEGV))?;
@@ -387,7 +388,7 @@ impl Guest {
         Ok(self.thread().registers.rax)
     }
 
-    pub(super) fn sigaction(&mut self, signal: i32, new: u64, old: u64) -> Reply {
+    pub(super) fn sigaction(&mut self, signal: i32, new: u64, old: u64) -> SyscallResult {
         if !(1..=64).contains(&signal) || (new != 0 && bit(signal) & UNBLOCKABLE != 0) {
             return fail(libc::EINVAL);
         }
@@ -397,10 +398,10 @@ impl Guest {
             self.process.signals.actions.insert(signal, Action { handler, flags, restorer, mask });
             self.discard_signals(self.process.signals.ignored(bit(signal)), None);
         }
-        self.tracee.put(old, Struct::default().words([handler, flags, restorer, mask]))
+        self.tracee.put(old, StructBuilder::default().words([handler, flags, restorer, mask]))
     }
 
-    pub(super) fn sigprocmask(&mut self, how: i32, new: u64, old: u64) -> Reply {
+    pub(super) fn sigprocmask(&mut self, how: i32, new: u64, old: u64) -> SyscallResult {
         let before = self.thread().signals.mask;
         if new != 0 {
             let [set] = self.tracee.read_words(new)?;
@@ -412,20 +413,20 @@ impl Guest {
             };
             self.thread_mut().signals.mask = mask & !UNBLOCKABLE;
         }
-        self.tracee.put(old, Struct::default().u64(before))
+        self.tracee.put(old, StructBuilder::default().u64(before))
     }
 
-    pub(super) fn sigpending(&self, to: u64) -> Reply {
+    pub(super) fn sigpending(&self, to: u64) -> SyscallResult {
         let blocked = self.pending_signals(self.current) & self.thread().signals.mask;
-        self.tracee.put(to, Struct::default().u64(blocked))
+        self.tracee.put(to, StructBuilder::default().u64(blocked))
     }
 
-    pub(super) fn sigsuspend(&mut self, mask: u64) -> Reply {
+    pub(super) fn sigsuspend(&mut self, mask: u64) -> SyscallResult {
         self.replace_mask_during_call(mask)?;
         self.sleep(Wait::Time, None).map(|()| 0)
     }
 
-    pub(super) fn sigtimedwait(&mut self, set: u64, info: u64, timeout: u64) -> Reply {
+    pub(super) fn sigtimedwait(&mut self, set: u64, info: u64, timeout: u64) -> SyscallResult {
         let [set] = self.tracee.read_words(set)?;
         let Some(signal) = first(self.pending_signals(self.current) & set & !UNBLOCKABLE) else {
             let timeout = self.tracee.read_time(timeout, 1)?;
@@ -436,7 +437,7 @@ impl Guest {
         Ok(signal as u64)
     }
 
-    pub(super) fn sigaltstack(&mut self, new: u64, old: u64) -> Reply {
+    pub(super) fn sigaltstack(&mut self, new: u64, old: u64) -> SyscallResult {
         let pointer = self.thread().registers.rsp;
         let before = self.thread().signals.describe_stack(pointer);
         if new != 0 {
@@ -451,6 +452,6 @@ impl Guest {
                 flags => return unsupported(format!("with the flags {flags:#x}")),
             };
         }
-        self.tracee.put(old, Struct::default().words(before))
+        self.tracee.put(old, StructBuilder::default().words(before))
     }
 }

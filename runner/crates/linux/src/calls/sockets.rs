@@ -1,4 +1,4 @@
-//! The calls on sockets. They read and write the guest's memory, and wait; [`crate::sockets`] does the rest.
+//! The socket system calls. This module handles guest memory and blocking, and [`crate::sockets`] does the rest.
 
 use libc::{
     AF_INET, AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, MSG_TRUNC, SOCK_CLOEXEC, SOCK_DGRAM,
@@ -7,9 +7,9 @@ use libc::{
 use sim_os::Handle;
 
 use super::check_flags;
-use super::io::{Buffers, Transfer};
-use crate::abi::{Struct, int};
-use crate::end::{Abort, Reply, fail, unsupported};
+use super::io::{Buffers, TransferOptions};
+use crate::abi::{StructBuilder, int};
+use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 use crate::sockets::{Address, Protocol, UnixName};
 
@@ -18,7 +18,7 @@ const TYPE_FLAGS: i32 = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
 /// Creating and connecting.
 impl Guest {
-    pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> Reply {
+    pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> SyscallResult {
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Protocol::Tcp,
             (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Protocol::Udp,
@@ -38,7 +38,7 @@ impl Guest {
         self.add_descriptor(socket, kind)
     }
 
-    pub(super) fn socket_pair(&mut self, domain: i32, kind: i32, array: u64) -> Reply {
+    pub(super) fn socket_pair(&mut self, domain: i32, kind: i32, array: u64) -> SyscallResult {
         if (domain, kind & !TYPE_FLAGS) != (AF_UNIX, SOCK_STREAM) {
             return unsupported("for anything but Unix stream sockets");
         }
@@ -47,7 +47,7 @@ impl Guest {
         self.add_pair([one, other], kind, array)
     }
 
-    pub(super) fn bind(&mut self, descriptor: u64, address: u64, length: u64) -> Reply {
+    pub(super) fn bind(&mut self, descriptor: u64, address: u64, length: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let address = self.read_address(handle, address, length)?;
         let socket = self.sockets.get(handle)?;
@@ -67,7 +67,7 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn listen(&mut self, descriptor: u64, backlog: u32) -> Reply {
+    pub(super) fn listen(&mut self, descriptor: u64, backlog: u32) -> SyscallResult {
         /// The default of `net.core.somaxconn`. Linux queues one connection more than it is asked to.
         const LONGEST_BACKLOG: u32 = 4_096;
         self.sockets
@@ -75,11 +75,11 @@ impl Guest {
             .map(|()| 0)
     }
 
-    pub(super) fn accept(&mut self, descriptor: u64, peer: [u64; 2], flags: i32) -> Reply {
+    pub(super) fn accept(&mut self, descriptor: u64, peer: [u64; 2], flags: i32) -> SyscallResult {
         check_flags(flags, TYPE_FLAGS)?;
         let listener = self.handle(descriptor)?;
         let socket = match self.sockets.accept(&mut self.machine, listener) {
-            Err(Abort::Errno(libc::EAGAIN)) => {
+            Err(SyscallError::Errno(libc::EAGAIN)) => {
                 return self.would_block(listener, 0, libc::SO_RCVTIMEO);
             }
             result => result?,
@@ -89,7 +89,7 @@ impl Guest {
         self.put_sized(peer, address.unwrap_or_default()).map(|_| descriptor)
     }
 
-    pub(super) fn connect(&mut self, descriptor: u64, address: u64, length: u64) -> Reply {
+    pub(super) fn connect(&mut self, descriptor: u64, address: u64, length: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let result = match self.read_address(handle, address, length)? {
             Address::Internet(to) => self.sockets.connect(handle, to),
@@ -98,22 +98,22 @@ impl Guest {
                 self.sockets.connect_unix(&mut self.machine, handle, &name)
             }
         };
-        let Err(Abort::Errno(pending @ (libc::EINPROGRESS | libc::EALREADY | libc::EAGAIN))) =
+        let Err(SyscallError::Errno(pending @ (libc::EINPROGRESS | libc::EALREADY | libc::EAGAIN))) =
             result
         else {
             return result.map(|()| 0);
         };
         let has_waited = self.thread().call.wait.is_some();
         match self.would_block(handle, 0, libc::SO_SNDTIMEO) {
-            Err(Abort::Errno(libc::EAGAIN)) if has_waited && pending == libc::EALREADY => {
+            Err(SyscallError::Errno(libc::EAGAIN)) if has_waited && pending == libc::EALREADY => {
                 fail(libc::EINPROGRESS)
             }
-            Err(Abort::Errno(libc::EAGAIN)) => fail(pending),
+            Err(SyscallError::Errno(libc::EAGAIN)) => fail(pending),
             other => other,
         }
     }
 
-    pub(super) fn shut_down(&mut self, descriptor: u64, how: i32) -> Reply {
+    pub(super) fn shut_down(&mut self, descriptor: u64, how: i32) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         self.sockets.get(handle)?;
         if !(libc::SHUT_RD..=libc::SHUT_RDWR).contains(&how) {
@@ -124,7 +124,7 @@ impl Guest {
             .map(|()| 0)
     }
 
-    fn read_address(&self, socket: Handle, address: u64, length: u64) -> Reply<Address> {
+    fn read_address(&self, socket: Handle, address: u64, length: u64) -> SyscallResult<Address> {
         let (family, length) =
             (self.sockets.get(socket)?.protocol.family(), length as u32 as usize);
         if length > size_of::<libc::sockaddr_storage>() {
@@ -133,8 +133,8 @@ impl Guest {
         Address::decode(family, &self.tracee.read(address, length)?)
     }
 
-    /// What the address of a Unix socket refers to. With `creates`, a path gets a new file.
-    fn unix_name(&mut self, bytes: &[u8], creates: bool) -> Reply<UnixName> {
+    /// Resolves a Unix socket address. If `creates` is set, creates the socket file.
+    fn unix_name(&mut self, bytes: &[u8], creates: bool) -> SyscallResult<UnixName> {
         let path = match str::from_utf8(bytes) {
             _ if bytes.starts_with(&[0]) => return Ok(UnixName::Abstract(bytes.into())),
             Ok("") | Err(_) => return unsupported("with a name that is empty or not UTF-8"),
@@ -158,7 +158,7 @@ impl Guest {
         from: Buffers,
         flags: i32,
         [address, length]: [u64; 2],
-    ) -> Reply {
+    ) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let protocol = self.sockets.get(handle)?.protocol;
         // On a stream, `MSG_MORE` only allows a delay.
@@ -181,7 +181,7 @@ impl Guest {
                 }
             }
         };
-        self.write_with(handle, from, Transfer { offset: None, flags, to })
+        self.write_with(handle, from, TransferOptions { offset: None, flags, to })
     }
 
     /// Returns the result of the call, and whether a datagram was longer than the buffers.
@@ -191,7 +191,7 @@ impl Guest {
         to: Buffers,
         flags: i32,
         sender: [u64; 2],
-    ) -> Reply<(u64, bool)> {
+    ) -> SyscallResult<(u64, bool)> {
         let handle = self.handle(descriptor)?;
         let special = if self.sockets.get(handle)?.protocol == Protocol::Udp {
             MSG_TRUNC
@@ -203,14 +203,22 @@ impl Guest {
             MSG_DONTWAIT | MSG_NOSIGNAL | libc::MSG_PEEK | libc::MSG_CMSG_CLOEXEC | special,
         )?;
         let datagram = self.sockets.next_datagram(handle);
-        let length = self.read_with(handle, to, Transfer { flags, ..Transfer::default() })?;
-        let (address, whole) = datagram
-            .map_or_else(|| (Struct::default(), length), |(from, whole)| (from.encode(), whole));
+        let length =
+            self.read_with(handle, to, TransferOptions { flags, ..TransferOptions::default() })?;
+        let (address, whole) = datagram.map_or_else(
+            || (StructBuilder::default(), length),
+            |(from, whole)| (from.encode(), whole),
+        );
         self.put_sized(sender, address)?;
         Ok((if flags & MSG_TRUNC == 0 { length } else { whole }, whole > length))
     }
 
-    pub(super) fn send_message(&mut self, descriptor: u64, header: u64, flags: i32) -> Reply {
+    pub(super) fn send_message(
+        &mut self,
+        descriptor: u64,
+        header: u64,
+        flags: i32,
+    ) -> SyscallResult {
         let [address, length, buffers, count, _, control_length] =
             self.tracee.read_words(header)?;
         if control_length != 0 {
@@ -219,27 +227,37 @@ impl Guest {
         self.send(descriptor, Buffers::Many(buffers, count), flags, [address, length])
     }
 
-    pub(super) fn receive_message(&mut self, descriptor: u64, header: u64, flags: i32) -> Reply {
+    pub(super) fn receive_message(
+        &mut self,
+        descriptor: u64,
+        header: u64,
+        flags: i32,
+    ) -> SyscallResult {
         let [address, _, buffers, count] = self.tracee.read_words(header)?;
         let (length, is_truncated) =
             self.receive(descriptor, Buffers::Many(buffers, count), flags, [address, header + 8])?;
         // `msg_controllen` and `msg_flags`.
         let flags = if is_truncated { MSG_TRUNC.cast_unsigned() } else { 0 };
-        self.tracee.put(header + 40, Struct::default().u64(0).u32(flags)).map(|_| length)
+        self.tracee.put(header + 40, StructBuilder::default().u64(0).u32(flags)).map(|_| length)
     }
 }
 
 /// Names and options.
 impl Guest {
-    pub(super) fn socket_name(&self, descriptor: u64, to: [u64; 2]) -> Reply {
+    pub(super) fn socket_name(&self, descriptor: u64, to: [u64; 2]) -> SyscallResult {
         self.put_sized(to, self.sockets.get(self.handle(descriptor)?)?.name().encode())
     }
 
-    pub(super) fn peer_name(&self, descriptor: u64, to: [u64; 2]) -> Reply {
+    pub(super) fn peer_name(&self, descriptor: u64, to: [u64; 2]) -> SyscallResult {
         self.put_sized(to, self.sockets.peer(self.handle(descriptor)?)?.encode())
     }
 
-    pub(super) fn socket_option(&mut self, descriptor: u64, name: [i32; 2], to: [u64; 2]) -> Reply {
+    pub(super) fn socket_option(
+        &mut self,
+        descriptor: u64,
+        name: [i32; 2],
+        to: [u64; 2],
+    ) -> SyscallResult {
         let mut value = self.sockets.option(self.handle(descriptor)?, name)?;
         value.0.truncate(self.tracee.read_u32(to[1])? as usize);
         self.put_sized(to, value)
@@ -251,19 +269,19 @@ impl Guest {
         name: [i32; 2],
         value: u64,
         length: u32,
-    ) -> Reply {
+    ) -> SyscallResult {
         let value = self.tracee.read(value, size_of::<libc::timeval>().min(length as usize))?;
         self.sockets.set_option(self.handle(descriptor)?, name, &value).map(|()| 0)
     }
 
-    /// Writes a value to a buffer whose size is at `length`, and replaces that by the value's size. It
-    /// does nothing if the buffer is null.
-    fn put_sized(&self, [to, length]: [u64; 2], value: Struct) -> Reply {
+    /// Writes a value to the buffer `to`, and updates the value-result size at `length`. Does nothing if the buffer is
+    /// null.
+    fn put_sized(&self, [to, length]: [u64; 2], value: StructBuilder) -> SyscallResult {
         if to == 0 {
             return Ok(0);
         }
         let room = self.tracee.read_u32(length)? as usize;
         self.tracee.write(to, &value.0[..room.min(value.0.len())])?;
-        self.tracee.put(length, Struct::default().u32(value.0.len() as u32))
+        self.tracee.put(length, StructBuilder::default().u32(value.0.len() as u32))
     }
 }

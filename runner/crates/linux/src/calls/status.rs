@@ -3,8 +3,8 @@
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT};
 use sim_os::{Ino, Kind, Limit, Metadata};
 
-use crate::abi::{PAGE, Struct, int};
-use crate::end::{Reply, fail};
+use crate::abi::{PAGE, StructBuilder, int};
+use crate::end::{SyscallResult, fail};
 use crate::guest::{Guest, USER};
 
 /// The bits of a mode that give the type of a file.
@@ -20,8 +20,8 @@ pub(super) const fn file_type(kind: Kind) -> u32 {
     }
 }
 
-/// Every file belongs to the guest's user, who cannot give it away.
-pub(super) fn chown(owner: u64, group: u64) -> Reply {
+/// All files belong to the guest's user, and changing the owner is not permitted.
+pub(super) fn chown(owner: u64, group: u64) -> SyscallResult {
     let is_kept = |id: u64| [USER, u32::MAX].contains(&(id as u32));
     if is_kept(owner) && is_kept(group) { Ok(0) } else { fail(libc::EPERM) }
 }
@@ -33,7 +33,7 @@ impl Guest {
         path: Option<u64>,
         to: u64,
         flags: i32,
-    ) -> Reply {
+    ) -> SyscallResult {
         let is_empty = |path: u64| path == 0 || self.tracee.read(path, 1).is_ok_and(|it| it == [0]);
         let metadata = match path.filter(|path| flags & AT_EMPTY_PATH == 0 || !is_empty(*path)) {
             Some(address) => {
@@ -48,7 +48,7 @@ impl Guest {
         };
         let Metadata { kind, number, permissions, links, length, modified } = metadata;
         let device = 1;
-        let stat = Struct::default().words([device, number, links]);
+        let stat = StructBuilder::default().words([device, number, links]);
         let stat = stat.u32(file_type(kind) | permissions).u32(USER).u32(USER).pad_to(48);
         let stat = stat.words([length, PAGE, length.next_multiple_of(PAGE) / 512]);
         let stat = stat.time(modified, 1).time(modified, 1).time(modified, 1);
@@ -56,15 +56,16 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn statfs(&mut self, to: u64) -> Reply {
+    pub(super) fn statfs(&mut self, to: u64) -> SyscallResult {
         const EXT4: u64 = 0xef53;
         let (blocks, files) = (self.machine.fs().capacity() / PAGE, Limit::Files.most());
         let (id, longest_name) = (0, 255);
         let fields = [EXT4, PAGE, blocks, blocks, blocks, files, files, id, longest_name, PAGE];
-        self.tracee.put(to, Struct::default().words(fields).pad_to(size_of::<libc::statfs>()))
+        self.tracee
+            .put(to, StructBuilder::default().words(fields).pad_to(size_of::<libc::statfs>()))
     }
 
-    pub(super) fn access(&mut self, directory: u64, path: u64, mode: i32) -> Reply {
+    pub(super) fn access(&mut self, directory: u64, path: u64, mode: i32) -> SyscallResult {
         let ino = self.lookup(directory, path, 0)?;
         let fs = self.machine.fs();
         if mode & libc::W_OK != 0 && !fs.is_writable(ino) {
@@ -74,13 +75,19 @@ impl Guest {
         if mode & !granted == 0 { Ok(0) } else { fail(libc::EACCES) }
     }
 
-    pub(super) fn chmod(&mut self, ino: Ino, mode: u64) -> Reply {
+    pub(super) fn chmod(&mut self, ino: Ino, mode: u64) -> SyscallResult {
         self.machine.fs().set_permissions(ino, mode as u32 & 0o7777)?;
         Ok(0)
     }
 
-    /// Only the time of modification is kept.
-    pub(super) fn set_times(&mut self, directory: u64, path: u64, times: u64, flags: i32) -> Reply {
+    /// Implements `utimensat`. Only the modification time is stored.
+    pub(super) fn set_times(
+        &mut self,
+        directory: u64,
+        path: u64,
+        times: u64,
+        flags: i32,
+    ) -> SyscallResult {
         let ino =
             if path == 0 { self.file(directory)? } else { self.lookup(directory, path, flags)? };
         let nanos = if times == 0 {

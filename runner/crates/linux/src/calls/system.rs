@@ -1,11 +1,11 @@
-//! What a guest can ask about its machine and its process. The answers are the same on every host.
+//! System and process information. The results are the same on every host.
 
 use sim_os::Limit;
 
-use crate::abi::{SECOND, Struct};
+use crate::abi::{SECOND, StructBuilder};
 use crate::address_space::STACK;
 use crate::cpu::PROCESSORS;
-use crate::end::{Reply, fail, unsupported};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::{Guest, USER};
 
 /// The memory that the machine claims to have. Runtimes size their heaps by it.
@@ -16,32 +16,34 @@ const NAME_SIZE: usize = 16;
 
 impl Guest {
     /// Writes zeros unless the pointer is null.
-    pub(super) fn put_zeros(&self, to: u64, length: usize) -> Reply {
-        self.tracee.put(to, Struct::default().pad_to(length))
+    pub(super) fn put_zeros(&self, to: u64, length: usize) -> SyscallResult {
+        self.tracee.put(to, StructBuilder::default().pad_to(length))
     }
 
-    pub(super) fn user_ids(&self, addresses: [u64; 3]) -> Reply {
-        addresses.into_iter().try_fold(0, |_, to| self.tracee.put(to, Struct::default().u32(USER)))
+    pub(super) fn user_ids(&self, addresses: [u64; 3]) -> SyscallResult {
+        addresses
+            .into_iter()
+            .try_fold(0, |_, to| self.tracee.put(to, StructBuilder::default().u32(USER)))
     }
 
-    pub(super) fn affinity(&self, size: u64, to: u64) -> Reply {
+    pub(super) fn affinity(&self, size: u64, to: u64) -> SyscallResult {
         if size == 0 || !size.is_multiple_of(8) {
             return fail(libc::EINVAL);
         }
-        self.tracee.put(to, Struct::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
+        self.tracee.put(to, StructBuilder::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
     }
 
     /// The guest has no capabilities.
-    pub(super) fn capabilities(&self, header: u64, to: u64) -> Reply {
+    pub(super) fn capabilities(&self, header: u64, to: u64) -> SyscallResult {
         const VERSION_3: u32 = 0x2008_0522;
         if self.tracee.read_u32(header)? == VERSION_3 {
             return self.put_zeros(to, 24);
         }
-        self.tracee.put(header, Struct::default().u32(VERSION_3))?;
+        self.tracee.put(header, StructBuilder::default().u32(VERSION_3))?;
         if to == 0 { Ok(0) } else { fail(libc::EINVAL) }
     }
 
-    pub(super) fn resource_limit(&mut self, resource: u32, new: u64, old: u64) -> Reply {
+    pub(super) fn resource_limit(&mut self, resource: u32, new: u64, old: u64) -> SyscallResult {
         let (default, can_change) = match resource as _ {
             libc::RLIMIT_NOFILE => (Limit::Descriptors.most(), true),
             libc::RLIMIT_STACK => (STACK.end - STACK.start, true),
@@ -60,17 +62,17 @@ impl Guest {
                 _ => return unsupported(format!("to limit the resource {resource}")),
             };
         }
-        self.tracee.put(old, Struct::default().words(before))
+        self.tracee.put(old, StructBuilder::default().words(before))
     }
 
-    pub(super) fn prctl(&mut self, option: i32, argument: u64) -> Reply {
+    pub(super) fn prctl(&mut self, option: i32, argument: u64) -> SyscallResult {
         match option {
             libc::PR_SET_NAME => {
                 self.thread_mut().name = self.tracee.read_string(argument)?;
                 Ok(0)
             }
             libc::PR_GET_NAME => {
-                let name = Struct::default().bytes(self.thread().name.as_bytes());
+                let name = StructBuilder::default().bytes(self.thread().name.as_bytes());
                 self.tracee.put(argument, name.pad_to(NAME_SIZE - 1).pad_to(NAME_SIZE))
             }
             // These only affect performance and core dumps.
@@ -91,23 +93,24 @@ impl Guest {
         }
     }
 
-    pub(super) fn uname(&self, to: u64) -> Reply {
+    pub(super) fn uname(&self, to: u64) -> SyscallResult {
         const FIELD: usize = 65;
         let fields = ["Linux", self.options.hostname(), "6.1.0", "#1 SMP", "x86_64", "(none)"];
-        let add = |all: Struct, text: &&str| {
+        let add = |all: StructBuilder, text: &&str| {
             let end = all.0.len() + FIELD;
             all.bytes(text.as_bytes()).pad_to(end - 1).pad_to(end)
         };
-        self.tracee.put(to, fields.iter().fold(Struct::default(), add))
+        self.tracee.put(to, fields.iter().fold(StructBuilder::default(), add))
     }
 
-    pub(super) fn sysinfo(&self, to: u64) -> Reply {
+    pub(super) fn sysinfo(&self, to: u64) -> SyscallResult {
         let (uptime, processes, unit) = (self.clock.monotonic() / SECOND, 1, 1);
-        let info = Struct::default().u64(uptime).pad_to(32).words([MEMORY, MEMORY]).pad_to(80);
+        let info =
+            StructBuilder::default().u64(uptime).pad_to(32).words([MEMORY, MEMORY]).pad_to(80);
         self.tracee.put(to, info.u16(processes).pad_to(104).u32(unit).pad_to(112))
     }
 
-    pub(super) fn getrandom(&mut self, to: u64, length: u64) -> Reply {
+    pub(super) fn getrandom(&mut self, to: u64, length: u64) -> SyscallResult {
         // getrandom(2) documents this as the most that one call returns.
         let bytes = self.machine.random_bytes(length.min((32 << 20) - 1) as usize)?;
         self.tracee.write(to, &bytes)?;

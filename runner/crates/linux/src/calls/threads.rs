@@ -1,11 +1,11 @@
-//! `clone` and `execve`, and the end of a thread.
+//! `clone`, `execve` and thread exit.
 
 use libc::{CLONE_CHILD_CLEARTID, CLONE_CHILD_SETTID, CLONE_PARENT_SETTID, CLONE_SETTLS};
 
 use super::check_flags;
 use super::futex::ANY;
-use crate::abi::{Struct, int};
-use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::abi::{StructBuilder, int};
+use crate::end::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::guest::Guest;
 use crate::thread::{Thread, Wait};
 use crate::tracee::GUEST_END;
@@ -14,7 +14,7 @@ use crate::tracee::GUEST_END;
 const SHARES_EVERYTHING: i32 =
     libc::CLONE_VM | libc::CLONE_FS | libc::CLONE_FILES | libc::CLONE_SIGHAND | libc::CLONE_THREAD;
 
-/// The flags that `fork` and `vfork` stand for.
+/// The `clone` flags equivalent to `fork` and `vfork`.
 pub(super) const FORK: i32 = libc::SIGCHLD;
 pub(super) const VFORK: i32 = FORK | libc::CLONE_VM | libc::CLONE_VFORK;
 
@@ -25,14 +25,14 @@ const OPTIONAL: i32 = CLONE_SETTLS
     | libc::CLONE_SYSVSEM
     | libc::CLONE_DETACHED;
 
-const MOST_THREADS: usize = 1_000;
+const MAX_THREADS: usize = 1_000;
 
 const ARCH_SET_FS: u64 = 0x1002;
 const ARCH_GET_FS: u64 = 0x1003;
 const ARCH_SET_GS: u64 = 0x1001;
 
 impl Guest {
-    pub(super) fn clone_task(&mut self, arguments: [u64; 5]) -> Reply {
+    pub(super) fn clone_task(&mut self, arguments: [u64; 5]) -> SyscallResult {
         let [flags, stack, parent_tid, child_tid, tls] = arguments;
         let has = |flag: i32| int(flags) & flag == flag;
         if let Some(child) = self.thread().call.child {
@@ -41,8 +41,8 @@ impl Guest {
         let kind = [SHARES_EVERYTHING, VFORK, FORK].into_iter().find(|kind| has(*kind));
         let Some(kind) = kind else { return unsupported(format!("with the flags {flags:#x}")) };
         check_flags(int(flags), kind | OPTIONAL)?;
-        if self.threads.len() >= MOST_THREADS {
-            return Err(End::Failed("it exceeded the limit of 1,000 threads".into()).into());
+        if self.threads.len() >= MAX_THREADS {
+            return Err(Termination::Failed("it exceeded the limit of 1,000 threads".into()).into());
         }
         self.last_tid += 1;
         let (tid, parent) = (self.last_tid, self.thread());
@@ -66,44 +66,45 @@ impl Guest {
             _ => None,
         };
         if has(CLONE_PARENT_SETTID) {
-            self.tracee.put(parent_tid, Struct::default().u32(tid))?;
+            self.tracee.put(parent_tid, StructBuilder::default().u32(tid))?;
         }
         if has(CLONE_CHILD_SETTID) {
             process
                 .as_ref()
                 .unwrap_or(&self.process)
                 .tracee
-                .put(child_tid, Struct::default().u32(tid))?;
+                .put(child_tid, StructBuilder::default().u32(tid))?;
         }
         self.other_processes.extend(process.map(|process| (pid, process)));
         self.threads.insert(tid, child);
         self.thread_mut().call.child = Some(tid);
-        if kind == VFORK { Err(Abort::Wait(Wait::Vfork(pid))) } else { Ok(tid.into()) }
+        if kind == VFORK { Err(SyscallError::Wait(Wait::Vfork(pid))) } else { Ok(tid.into()) }
     }
 
-    pub(super) fn exit_thread(&mut self, code: u8) -> Reply {
+    pub(super) fn exit_thread(&mut self, code: u8) -> SyscallResult {
         if self.threads.values().filter(|thread| thread.pid == self.process.pid).count() == 1 {
-            return Err(End::Exited(code).into());
+            return Err(Termination::Exited(code).into());
         }
         // A detached thread may already have unmapped the futex with its stack.
         let futex = self.thread().exit_futex;
         if futex != 0 && self.put_zeros(futex, 4).is_ok() {
             self.wake(futex, ANY, 1, None);
         }
-        Err(Abort::ThreadExit)
+        Err(SyscallError::ThreadExit)
     }
 
-    pub(super) fn set_exit_futex(&mut self, address: u64) -> Reply {
+    pub(super) fn set_exit_futex(&mut self, address: u64) -> SyscallResult {
         self.thread_mut().exit_futex = address;
         Ok(self.current.into())
     }
 
-    pub(super) fn arch_prctl(&mut self, operation: u64, address: u64) -> Reply {
+    pub(super) fn arch_prctl(&mut self, operation: u64, address: u64) -> SyscallResult {
         match operation {
             ARCH_SET_FS => self.thread_mut().registers.fs_base = segment_base(address)?,
             ARCH_SET_GS => self.thread_mut().registers.gs_base = segment_base(address)?,
             ARCH_GET_FS => {
-                self.tracee.put(address, Struct::default().u64(self.thread().registers.fs_base))?;
+                self.tracee
+                    .put(address, StructBuilder::default().u64(self.thread().registers.fs_base))?;
             }
             // The others probe for features, such as shadow stacks, that our processor lacks.
             _ => return fail(libc::EINVAL),
@@ -111,7 +112,7 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn execve(&mut self, path: u64, arguments: u64, environment: u64) -> Reply {
+    pub(super) fn execve(&mut self, path: u64, arguments: u64, environment: u64) -> SyscallResult {
         let (_, path) = self.path(libc::AT_FDCWD as u64, path)?;
         self.execute(&path, self.strings(arguments)?, &self.strings(environment)?)?;
         // The registers are new, but the trace should still name this call.
@@ -120,7 +121,7 @@ impl Guest {
     }
 
     /// Reads an array of strings that ends with a null pointer.
-    fn strings(&self, mut array: u64) -> Reply<Vec<String>> {
+    fn strings(&self, mut array: u64) -> SyscallResult<Vec<String>> {
         let mut strings = Vec::new();
         while array != 0
             && let [address @ 1..=u64::MAX] = self.tracee.read_words(array)?
@@ -132,6 +133,6 @@ impl Guest {
     }
 }
 
-const fn segment_base(address: u64) -> Reply {
+const fn segment_base(address: u64) -> SyscallResult {
     if address < GUEST_END { Ok(address) } else { fail(libc::EPERM) }
 }

@@ -3,8 +3,8 @@
 use sim_core::Time;
 use sim_os::START_DATE;
 
-use crate::abi::{MICROSECOND, SECOND, Struct};
-use crate::end::{Abort, Reply, fail};
+use crate::abi::{MICROSECOND, SECOND, StructBuilder};
+use crate::end::{SyscallError, SyscallResult, fail};
 use crate::guest::Guest;
 use crate::thread::Wait;
 
@@ -36,15 +36,15 @@ impl Clock {
         START_DATE.saturating_add(self.now.wrapping_add(self.wall_offset))
     }
 
-    pub(super) const fn read(&self, clock: i32) -> Reply {
+    pub(super) const fn read(&self, clock: i32) -> SyscallResult {
         match clock {
             libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => Ok(self.date()),
             libc::CLOCK_MONOTONIC
             | libc::CLOCK_MONOTONIC_RAW
             | libc::CLOCK_MONOTONIC_COARSE
             | libc::CLOCK_BOOTTIME => Ok(self.monotonic()),
-            // Processor time is not simulated, so a process or thread has used as much as the run is
-            // old. Negative ids are the clocks of particular processes and threads.
+            // CPU time is not simulated, so these clocks return the time since the run started. Negative IDs are the
+            // CPU clocks of specific processes and threads.
             libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID | ..0 => Ok(self.now),
             _ => fail(libc::EINVAL),
         }
@@ -52,33 +52,35 @@ impl Clock {
 }
 
 impl Guest {
-    pub(super) fn clock_gettime(&self, clock: i32, to: u64) -> Reply {
-        self.tracee.write(to, &Struct::default().time(self.clock.read(clock)?, 1).0).map(|()| 0)
+    pub(super) fn clock_gettime(&self, clock: i32, to: u64) -> SyscallResult {
+        self.tracee
+            .write(to, &StructBuilder::default().time(self.clock.read(clock)?, 1).0)
+            .map(|()| 0)
     }
 
-    pub(super) fn clock_getres(&self, clock: i32, to: u64) -> Reply {
+    pub(super) fn clock_getres(&self, clock: i32, to: u64) -> SyscallResult {
         self.clock.read(clock)?;
-        self.tracee.put(to, Struct::default().time(1, 1))
+        self.tracee.put(to, StructBuilder::default().time(1, 1))
     }
 
-    pub(super) fn gettimeofday(&self, to: u64, zone: u64) -> Reply {
+    pub(super) fn gettimeofday(&self, to: u64, zone: u64) -> SyscallResult {
         self.put_zeros(zone, 8)?;
-        self.tracee.put(to, Struct::default().time(self.clock.date(), MICROSECOND))
+        self.tracee.put(to, StructBuilder::default().time(self.clock.date(), MICROSECOND))
     }
 
-    pub(super) fn time(&self, to: u64) -> Reply {
+    pub(super) fn time(&self, to: u64) -> SyscallResult {
         let seconds = self.clock.date() / SECOND;
-        self.tracee.put(to, Struct::default().u64(seconds)).map(|_| seconds)
+        self.tracee.put(to, StructBuilder::default().u64(seconds)).map(|_| seconds)
     }
 
-    pub(super) fn times(&self, to: u64) -> Reply {
+    pub(super) fn times(&self, to: u64) -> SyscallResult {
         let tick = SECOND / TICKS_PER_SECOND;
-        self.tracee.put(to, Struct::default().words([self.clock.now / tick, 0, 0, 0]))?;
+        self.tracee.put(to, StructBuilder::default().words([self.clock.now / tick, 0, 0, 0]))?;
         Ok(self.clock.monotonic() / tick)
     }
 
-    pub(super) fn getrusage(&self, to: u64) -> Reply {
-        let usage = Struct::default().time(self.clock.now, MICROSECOND);
+    pub(super) fn getrusage(&self, to: u64) -> SyscallResult {
+        let usage = StructBuilder::default().time(self.clock.now, MICROSECOND);
         self.tracee.put(to, usage.pad_to(size_of::<libc::rusage>()))
     }
 
@@ -88,15 +90,17 @@ impl Guest {
         flags: i32,
         request: u64,
         remaining: u64,
-    ) -> Reply {
+    ) -> SyscallResult {
         let now = self.clock.read(clock)?;
         let Some(time) = self.tracee.read_time(request, 1)? else { return fail(libc::EFAULT) };
         let is_absolute = flags & libc::TIMER_ABSTIME != 0;
         let duration = if is_absolute { time.saturating_sub(now) } else { time };
         let result = self.sleep(Wait::Time, Some(duration));
-        if matches!(result, Err(Abort::Errno(libc::EINTR))) && !is_absolute {
-            self.tracee
-                .put(remaining, Struct::default().time(self.time_left().unwrap_or(time), 1))?;
+        if matches!(result, Err(SyscallError::Errno(libc::EINTR))) && !is_absolute {
+            self.tracee.put(
+                remaining,
+                StructBuilder::default().time(self.time_left().unwrap_or(time), 1),
+            )?;
         }
         result.map(|()| 0)
     }

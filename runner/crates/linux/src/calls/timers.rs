@@ -1,14 +1,14 @@
-//! Timers that send signals: that of `alarm` and `setitimer`, and those of `timer_create`.
+//! Timers that send signals: `alarm`, `setitimer` and `timer_create`.
 
 use std::collections::BTreeMap;
 
 use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
-use crate::abi::{MICROSECOND, MILLISECOND, SECOND, Struct, field, int};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{MICROSECOND, MILLISECOND, SECOND, StructBuilder, field, int};
+use crate::end::{SyscallResult, fail, unsupported};
 use crate::guest::Guest;
 
-/// The most timers that a process can create. Linux has such a limit too, `RLIMIT_SIGPENDING`.
-const MOST_TIMERS: usize = 1_000;
+/// The maximum number of timers per process. Linux limits them through `RLIMIT_SIGPENDING`.
+const MAX_TIMERS: usize = 1_000;
 
 /// The timers of a process.
 #[derive(Default)]
@@ -22,20 +22,20 @@ struct Timer {
     countdown: Countdown,
     clock: i32,
     signal: i32,
-    /// The program's own value, which its handler receives.
+    /// User data that is passed to the signal handler.
     value: u64,
 }
 
 #[derive(Default)]
 pub(super) struct Countdown {
-    /// The time at which it expires, unless it is stopped.
+    /// The next expiry time, or `None` if the timer is disarmed.
     pub(super) due: Option<u64>,
     /// The time between later expiries, or 0 if there are none.
     interval: u64,
 }
 
 impl Countdown {
-    /// A countdown that is stopped if the delay is 0.
+    /// Creates a countdown. A delay of 0 disarms it.
     fn new(now: u64, delay: u64, interval: u64) -> Self {
         let due = now.checked_add(delay).filter(|_| delay > 0);
         Self { due, interval: due.map_or(0, |_| interval) }
@@ -45,12 +45,12 @@ impl Countdown {
         self.due.map_or(0, |due| due.saturating_sub(now))
     }
 
-    /// An `itimerspec` if the unit is 1, and an `itimerval` if it is a microsecond.
-    pub(super) fn describe(&self, now: u64, unit: u64) -> Struct {
-        Struct::default().time(self.interval, unit).time(self.left(now), unit)
+    /// Encodes the setting as an `itimerspec` if `unit` is 1, or an `itimerval` if it is a microsecond.
+    pub(super) fn describe(&self, now: u64, unit: u64) -> StructBuilder {
+        StructBuilder::default().time(self.interval, unit).time(self.left(now), unit)
     }
 
-    /// Returns how often it has expired since the last call, and starts its next interval.
+    /// Returns the number of expiries since the last call, and schedules the next one.
     pub(super) fn take_expiries(&mut self, now: u64) -> u64 {
         let Some(late) = self.due.and_then(|due| now.checked_sub(due)) else { return 0 };
         let delay = late.checked_rem(self.interval).map_or(0, |past| self.interval - past);
@@ -83,7 +83,7 @@ impl Timers {
         }
     }
 
-    fn get(&mut self, id: i32) -> Reply<&mut Timer> {
+    fn get(&mut self, id: i32) -> SyscallResult<&mut Timer> {
         self.created.get_mut(&id).map_or(fail(libc::EINVAL), Ok)
     }
 }
@@ -96,7 +96,7 @@ impl Guest {
         ((left + 500 * MILLISECOND) / SECOND).max((left > 0).into())
     }
 
-    pub(super) fn interval_timer(&mut self, which: i32, new: u64, old: u64) -> Reply {
+    pub(super) fn interval_timer(&mut self, which: i32, new: u64, old: u64) -> SyscallResult {
         if which != libc::ITIMER_REAL {
             return unsupported("with a timer of processor time");
         }
@@ -107,7 +107,7 @@ impl Guest {
         self.tracee.put(old, before)
     }
 
-    pub(super) fn create_timer(&mut self, clock: i32, event: u64, to: u64) -> Reply {
+    pub(super) fn create_timer(&mut self, clock: i32, event: u64, to: u64) -> SyscallResult {
         self.clock.read(clock)?;
         if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
             return unsupported(format!("with the clock {clock}"));
@@ -122,7 +122,7 @@ impl Guest {
         if how != libc::SIGEV_SIGNAL || !(1..FIRST_REAL_TIME).contains(&signal) {
             return unsupported("for anything but a standard signal to the process");
         }
-        if self.process.timers.created.len() >= MOST_TIMERS || id == i32::MAX {
+        if self.process.timers.created.len() >= MAX_TIMERS || id == i32::MAX {
             return fail(libc::EAGAIN);
         }
         self.tracee.write(to, &id.to_le_bytes())?;
@@ -132,15 +132,20 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn set_timer(&mut self, id: i32, flags: i32, new: u64, old: u64) -> Reply {
+    pub(super) fn set_timer(&mut self, id: i32, flags: i32, new: u64, old: u64) -> SyscallResult {
         let clock = self.process.timers.get(id)?.clock;
         let new = self.read_countdown(new, clock, flags)?;
         let before = std::mem::replace(&mut self.process.timers.get(id)?.countdown, new);
         self.tracee.put(old, before.describe(self.clock.now, 1))
     }
 
-    /// Reads an `itimerspec`, whose first expiry is a time of this clock with `TIMER_ABSTIME`.
-    pub(super) fn read_countdown(&self, address: u64, clock: i32, flags: i32) -> Reply<Countdown> {
+    /// Reads an `itimerspec`. With `TIMER_ABSTIME`, the first expiry is an absolute time on `clock`.
+    pub(super) fn read_countdown(
+        &self,
+        address: u64,
+        clock: i32,
+        flags: i32,
+    ) -> SyscallResult<Countdown> {
         let Some([interval, mut delay]) = self.read_setting(address, 1)? else {
             return fail(libc::EINVAL);
         };
@@ -151,11 +156,11 @@ impl Guest {
         Ok(Countdown::new(self.clock.now, delay, interval))
     }
 
-    pub(super) fn get_timer(&mut self, id: i32, to: u64) -> Reply {
+    pub(super) fn get_timer(&mut self, id: i32, to: u64) -> SyscallResult {
         self.tracee.put(to, self.process.timers.get(id)?.countdown.describe(self.clock.now, 1))
     }
 
-    pub(super) fn delete_timer(&mut self, id: i32) -> Reply {
+    pub(super) fn delete_timer(&mut self, id: i32) -> SyscallResult {
         self.process.timers.created.remove(&id).map_or(fail(libc::EINVAL), |_| Ok(0))
     }
 
@@ -166,7 +171,7 @@ impl Guest {
     }
 
     /// Reads the interval and the delay of a timer, unless the pointer is null.
-    fn read_setting(&self, address: u64, unit: u64) -> Reply<Option<[u64; 2]>> {
+    fn read_setting(&self, address: u64, unit: u64) -> SyscallResult<Option<[u64; 2]>> {
         let Some(interval) = self.tracee.read_time(address, unit)? else { return Ok(None) };
         Ok(Some([interval, self.tracee.read_time(address + 16, unit)?.unwrap_or(0)]))
     }

@@ -5,8 +5,8 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use libc::{AF_INET, AF_UNIX};
 use sim_os::Ino;
 
-use crate::abi::{Struct, field, int};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{StructBuilder, field, int};
+use crate::end::{SyscallResult, fail, unsupported};
 
 /// Any address and any port.
 pub(super) const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
@@ -14,11 +14,11 @@ pub(super) const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0)
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Address {
     Internet(SocketAddrV4),
-    /// A path with its terminator, an abstract name after a zero, or nothing.
+    /// A NUL-terminated path, an abstract name that starts with NUL, or empty for an unnamed socket.
     Unix(Vec<u8>),
 }
 
-/// What the address of a Unix socket refers to.
+/// A resolved Unix socket address.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum UnixName {
     File(Ino),
@@ -31,7 +31,7 @@ impl Address {
     }
 
     /// Reads a `sockaddr` for a socket of this family.
-    pub(crate) fn decode(family: i32, bytes: &[u8]) -> Reply<Self> {
+    pub(crate) fn decode(family: i32, bytes: &[u8]) -> SyscallResult<Self> {
         let Some((written, rest)) = bytes.split_at_checked(2) else { return fail(libc::EINVAL) };
         match (family, int(field(written, 0, 2)), rest) {
             (_, libc::AF_UNSPEC, _) => unsupported("with AF_UNSPEC"),
@@ -48,13 +48,14 @@ impl Address {
         }
     }
 
-    pub(crate) fn encode(&self) -> Struct {
+    pub(crate) fn encode(&self) -> StructBuilder {
         match self {
             Self::Internet(at) => {
-                let start = Struct::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
+                let start =
+                    StructBuilder::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
                 start.bytes(&at.ip().octets()).pad_to(size_of::<libc::sockaddr_in>())
             }
-            Self::Unix(name) => Struct::default().u16(AF_UNIX as u16).bytes(name),
+            Self::Unix(name) => StructBuilder::default().u16(AF_UNIX as u16).bytes(name),
         }
     }
 }

@@ -8,7 +8,7 @@ use sim_os::{Handle, Machine, Ready};
 
 use super::address::ANY;
 use super::{Address, Protocol, Socket, Sockets, State, UnixName};
-use crate::end::{Reply, fail, unsupported};
+use crate::end::{SyscallResult, fail, unsupported};
 
 /// The ports that `bind` chooses from. The network takes higher ones for outgoing connections.
 const FIRST_FREE_PORT: u16 = 32_768;
@@ -16,7 +16,7 @@ const FREE_PORTS: u16 = 16_384;
 
 /// TCP and UDP.
 impl Sockets {
-    pub(crate) fn bind(&mut self, handle: Handle, mut at: SocketAddrV4) -> Reply<()> {
+    pub(crate) fn bind(&mut self, handle: Handle, mut at: SocketAddrV4) -> SyscallResult<()> {
         self.network.check_local(at.into())?;
         if at.port() == 0 {
             at = self.with_free_port(at)?;
@@ -40,7 +40,7 @@ impl Sockets {
         Ok(())
     }
 
-    fn with_free_port(&mut self, mut at: SocketAddrV4) -> Reply<SocketAddrV4> {
+    fn with_free_port(&mut self, mut at: SocketAddrV4) -> SyscallResult<SocketAddrV4> {
         for _ in 0..FREE_PORTS {
             self.chosen_ports = (self.chosen_ports + 1) % FREE_PORTS;
             at.set_port(FIRST_FREE_PORT + self.chosen_ports);
@@ -62,26 +62,26 @@ impl Sockets {
     }
 
     /// The local address of a socket, which is bound to a free port first if it has none.
-    fn bound_address(&mut self, handle: Handle) -> Reply<SocketAddrV4> {
+    fn bound_address(&mut self, handle: Handle) -> SyscallResult<SocketAddrV4> {
         match self.get(handle)?.local {
             Some(Address::Internet(at)) => Ok(at),
             _ => self.bind(handle, ANY).and_then(|()| self.bound_address(handle)),
         }
     }
 
-    /// The same for a UDP socket, as the network knows it.
-    pub(super) fn udp_binding(&mut self, handle: Handle) -> Reply<Binding> {
+    /// Returns a UDP socket's binding, binding it to a free port first if necessary.
+    pub(super) fn udp_binding(&mut self, handle: Handle) -> SyscallResult<Binding> {
         self.bound_address(handle)?;
         let State::Datagram(binding) = self.get(handle)?.state else { return fail(libc::EINVAL) };
         Ok(binding)
     }
 
-    /// The machine has no route to anything but the nodes.
-    pub(super) fn route(&self, to: SocketAddrV4) -> Reply<Peer> {
+    /// Finds the peer with this address. Only the simulated nodes are reachable.
+    pub(super) fn route(&self, to: SocketAddrV4) -> SyscallResult<Peer> {
         self.network.route(to.into()).or(fail(libc::ENETUNREACH))
     }
 
-    pub(crate) fn listen(&mut self, handle: Handle, backlog: usize) -> Reply<()> {
+    pub(crate) fn listen(&mut self, handle: Handle, backlog: usize) -> SyscallResult<()> {
         let socket = self.get(handle)?;
         let state = match (socket.protocol, &socket.state) {
             (Protocol::Udp | Protocol::UnixDatagram, _) => return fail(libc::EOPNOTSUPP),
@@ -98,7 +98,11 @@ impl Sockets {
         self.set_state(handle, state)
     }
 
-    pub(crate) fn accept(&mut self, machine: &mut Machine, listener: Handle) -> Reply<Handle> {
+    pub(crate) fn accept(
+        &mut self,
+        machine: &mut Machine,
+        listener: Handle,
+    ) -> SyscallResult<Handle> {
         let socket = self.change(listener)?;
         match socket.state {
             State::Listener(binding) => {
@@ -119,7 +123,7 @@ impl Sockets {
         }
     }
 
-    pub(crate) fn connect(&mut self, handle: Handle, to: SocketAddrV4) -> Reply<()> {
+    pub(crate) fn connect(&mut self, handle: Handle, to: SocketAddrV4) -> SyscallResult<()> {
         let socket = self.get(handle)?;
         match socket.state {
             _ if socket.protocol == Protocol::Udp => {
@@ -142,7 +146,7 @@ impl Sockets {
         }
     }
 
-    fn finish_connecting(&mut self, handle: Handle, stream: Stream) -> Reply<()> {
+    fn finish_connecting(&mut self, handle: Handle, stream: Stream) -> SyscallResult<()> {
         let connection = self.network.connection(stream);
         let is_established = connection.is_established();
         if !is_established && !connection.is_read_closed() {
@@ -157,7 +161,7 @@ impl Sockets {
         self.set_state(handle, State::Unconnected).and(error)
     }
 
-    fn set_stream(&mut self, handle: Handle, stream: Stream) -> Reply<()> {
+    fn set_stream(&mut self, handle: Handle, stream: Stream) -> SyscallResult<()> {
         let (local, peer) = (self.network.local_address(stream), self.network.peer_address(stream));
         let socket = self.change(handle)?;
         (socket.local, socket.peer) = (Some(local.into()), Some(peer.into()));
@@ -165,7 +169,7 @@ impl Sockets {
     }
 
     /// The address that `getpeername` reports.
-    pub(crate) fn peer(&self, handle: Handle) -> Reply<&Address> {
+    pub(crate) fn peer(&self, handle: Handle) -> SyscallResult<&Address> {
         let socket = self.get(handle)?;
         match socket.state {
             State::Stream(stream) if !self.network.connection(stream).is_established() => {
@@ -183,7 +187,7 @@ impl Sockets {
         handle: Handle,
         name: UnixName,
         written: Vec<u8>,
-    ) -> Reply<()> {
+    ) -> SyscallResult<()> {
         if *self.unix_names.entry(name).or_insert(handle) != handle {
             return fail(libc::EADDRINUSE);
         }
@@ -196,7 +200,7 @@ impl Sockets {
         machine: &mut Machine,
         handle: Handle,
         to: &UnixName,
-    ) -> Reply<()> {
+    ) -> SyscallResult<()> {
         let Some(&listener) = self.unix_names.get(to) else { return fail(libc::ECONNREFUSED) };
         let socket = self.get(handle)?;
         match (&self.get(listener)?.state, &socket.state) {
@@ -224,7 +228,7 @@ impl Sockets {
         machine: &mut Machine,
         handle: Handle,
         listener: Handle,
-    ) -> Reply<Handle> {
+    ) -> SyscallResult<Handle> {
         let (name, process) = self.get(listener).map(|it| (it.name(), it.process))?;
         let socket = self.change(handle)?;
         let (local, peer) = (Some(name.clone()), Some(socket.name()));

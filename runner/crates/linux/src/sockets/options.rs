@@ -8,21 +8,21 @@ use sim_os::Handle;
 use sim_os::net::{Keepalive, Timeouts};
 
 use super::{Protocol, Sockets, State};
-use crate::abi::{MICROSECOND, SECOND, Struct, field, int};
-use crate::end::{Abort, Reply, fail, unsupported};
+use crate::abi::{MICROSECOND, SECOND, StructBuilder, field, int};
+use crate::end::{SyscallError, SyscallResult, fail, unsupported};
 use crate::guest::USER;
 
 const SO_INCOMING_NAPI_ID: i32 = 56;
 
 /// The level and the number of an option.
-type Name = [i32; 2];
+type OptionName = [i32; 2];
 
 /// The type of an option's value.
 #[derive(Clone, Copy)]
-enum Form {
-    /// An `int` that is 0 by default, and otherwise 1.
+enum OptionType {
+    /// A boolean `int`, which defaults to 0.
     Switch,
-    /// An `int` with a default and a least value.
+    /// An `int` with a default and a minimum.
     Number { default: u64, least: i32 },
     /// The size of a buffer, which Linux doubles.
     Size,
@@ -32,25 +32,29 @@ enum Form {
     Linger,
 }
 
-/// The form of an option that can be set.
-fn form(name: Name) -> Reply<Form> {
+/// Returns the value type of a settable option.
+fn option_type(name: OptionName) -> SyscallResult<OptionType> {
     Ok(match name {
-        [SOL_SOCKET, libc::SO_REUSEADDR | libc::SO_REUSEPORT | libc::SO_KEEPALIVE] => Form::Switch,
-        [SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO] => Form::Time,
-        [SOL_SOCKET, libc::SO_LINGER] => Form::Linger,
-        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => Form::Number { default: 7_200, least: 1 },
-        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => Form::Number { default: 75, least: 1 },
-        [IPPROTO_TCP, libc::TCP_KEEPCNT] => Form::Number { default: 9, least: 1 },
-        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => Form::Number { default: 0, least: 0 },
-        // The others are only remembered. They tune performance, or concern broadcasts, for which
-        // there is no route.
-        [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => Form::Size,
+        [SOL_SOCKET, libc::SO_REUSEADDR | libc::SO_REUSEPORT | libc::SO_KEEPALIVE] => {
+            OptionType::Switch
+        }
+        [SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO] => OptionType::Time,
+        [SOL_SOCKET, libc::SO_LINGER] => OptionType::Linger,
+        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => OptionType::Number { default: 7_200, least: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => OptionType::Number { default: 75, least: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPCNT] => OptionType::Number { default: 9, least: 1 },
+        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => OptionType::Number { default: 0, least: 0 },
+        // The remaining options are stored but have no effect. They tune performance or enable broadcasts, which have
+        // no route.
+        [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => OptionType::Size,
         [SOL_SOCKET, libc::SO_BROADCAST]
-        | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK] => Form::Switch,
+        | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK] => {
+            OptionType::Switch
+        }
         [SOL_SOCKET, libc::SO_PRIORITY]
         | [IPPROTO_IP, libc::IP_TOS]
         | [IPPROTO_TCP, libc::TCP_DEFER_ACCEPT | libc::TCP_FASTOPEN] => {
-            Form::Number { default: 0, least: 0 }
+            OptionType::Number { default: 0, least: 0 }
         }
         [level, option] => return unsupported(format!("with option {option} of level {level}")),
     })
@@ -58,13 +62,13 @@ fn form(name: Name) -> Reply<Form> {
 
 /// The options that have been set on a socket.
 #[derive(Clone, Default)]
-pub(crate) struct SocketOptions(BTreeMap<Name, u64>);
+pub(crate) struct SocketOptions(BTreeMap<OptionName, u64>);
 
 impl SocketOptions {
-    fn value(&self, name: Name) -> u64 {
-        self.0.get(&name).copied().unwrap_or_else(|| match form(name) {
-            Ok(Form::Number { default, .. }) => default,
-            Ok(Form::Size) => 128 << 10,
+    fn value(&self, name: OptionName) -> u64 {
+        self.0.get(&name).copied().unwrap_or_else(|| match option_type(name) {
+            Ok(OptionType::Number { default, .. }) => default,
+            Ok(OptionType::Size) => 128 << 10,
             _ => 0,
         })
     }
@@ -93,9 +97,13 @@ impl SocketOptions {
 }
 
 impl Sockets {
-    pub(crate) fn option(&mut self, handle: Handle, name: Name) -> Reply<Struct> {
+    pub(crate) fn option(
+        &mut self,
+        handle: Handle,
+        name: OptionName,
+    ) -> SyscallResult<StructBuilder> {
         let socket = self.get(handle)?;
-        let (empty, value) = (Struct::default(), socket.options.value(name));
+        let (empty, value) = (StructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
             ([SOL_SOCKET, libc::SO_TYPE], Protocol::Tcp | Protocol::Unix) => libc::SOCK_STREAM,
             ([SOL_SOCKET, libc::SO_TYPE], _) => libc::SOCK_DGRAM,
@@ -112,22 +120,27 @@ impl Sockets {
                 return Ok(empty.u32(socket.process).u32(USER).u32(USER));
             }
             ([SOL_SOCKET, libc::SO_ERROR], _) => match self.take_error(handle) {
-                Err(Abort::Errno(errno)) => errno,
+                Err(SyscallError::Errno(errno)) => errno,
                 other => other.map(|()| 0)?,
             },
             ([IPPROTO_TCP, _], protocol) if protocol != Protocol::Tcp => {
                 return fail(libc::EOPNOTSUPP);
             }
-            _ => match form(name)? {
-                Form::Time => return Ok(empty.time(value, MICROSECOND)),
-                Form::Linger => return Ok(empty.u64(value)),
+            _ => match option_type(name)? {
+                OptionType::Time => return Ok(empty.time(value, MICROSECOND)),
+                OptionType::Linger => return Ok(empty.u64(value)),
                 _ => int(value),
             },
         };
         Ok(empty.u32(number.cast_unsigned()))
     }
 
-    pub(crate) fn set_option(&mut self, handle: Handle, name: Name, bytes: &[u8]) -> Reply<()> {
+    pub(crate) fn set_option(
+        &mut self,
+        handle: Handle,
+        name: OptionName,
+        bytes: &[u8],
+    ) -> SyscallResult<()> {
         /// The default of `net.core.rmem_max` and `wmem_max`.
         const LARGEST_BUFFER: u64 = 212_992;
         let socket = self.change(handle)?;
@@ -145,23 +158,25 @@ impl Sockets {
                 fail(libc::EINVAL)
             }
         };
-        let value = match form(name)? {
-            Form::Switch => read(0, 4)?.min(1),
-            Form::Number { least, .. } if int(read(0, 4)?) < least => return fail(libc::EINVAL),
-            Form::Number { .. } => read(0, 4)?,
-            Form::Size => 2 * read(0, 4)?.min(LARGEST_BUFFER),
-            Form::Time if read(8, 8)? >= SECOND / MICROSECOND => return fail(libc::EDOM),
-            Form::Time => {
+        let value = match option_type(name)? {
+            OptionType::Switch => read(0, 4)?.min(1),
+            OptionType::Number { least, .. } if int(read(0, 4)?) < least => {
+                return fail(libc::EINVAL);
+            }
+            OptionType::Number { .. } => read(0, 4)?,
+            OptionType::Size => 2 * read(0, 4)?.min(LARGEST_BUFFER),
+            OptionType::Time if read(8, 8)? >= SECOND / MICROSECOND => return fail(libc::EDOM),
+            OptionType::Time => {
                 read(0, 8)?.saturating_mul(SECOND).saturating_add(read(8, 8)? * MICROSECOND)
             }
-            Form::Linger => read(0, 4)?.min(1) | read(4, 4)? << 32,
+            OptionType::Linger => read(0, 4)?.min(1) | read(4, 4)? << 32,
         };
         socket.options.0.insert(name, value);
         self.apply_options(handle)
     }
 
     /// Passes the options of a socket on to its connection, if it has one.
-    pub(super) fn apply_options(&mut self, handle: Handle) -> Reply<()> {
+    pub(super) fn apply_options(&mut self, handle: Handle) -> SyscallResult<()> {
         /// A `struct linger` that is switched on, with a time of 0.
         const RESET: u64 = 1;
         let socket = self.get(handle)?;

@@ -5,9 +5,9 @@ use std::net::SocketAddrV4;
 use sim_os::{Handle, Machine, Ready};
 
 use super::{Address, Protocol, Sockets, State};
-use crate::end::{Reply, fail, unsupported};
+use crate::end::{SyscallResult, fail, unsupported};
 
-/// `MSG_WAITALL` waits until the bytes are in the socket's buffer, which always has this much room.
+/// The largest supported `MSG_WAITALL` read. All its bytes must fit in the socket's buffer at once.
 const LONGEST_WAIT_FOR_ALL: usize = 32 << 10;
 
 impl Sockets {
@@ -18,7 +18,7 @@ impl Sockets {
         handle: Handle,
         bytes: &[u8],
         to: Option<SocketAddrV4>,
-    ) -> Reply<usize> {
+    ) -> SyscallResult<usize> {
         let socket = self.change(handle)?;
         match (socket.protocol, &socket.state) {
             (_, State::UnixStream) => Ok(machine.write(handle, bytes)?),
@@ -27,7 +27,7 @@ impl Sockets {
                 while sent < bytes.len() && self.network.connection(stream).can_write() {
                     sent += self.network.write(stream, &bytes[sent..])?;
                 }
-                // A local peer may make room before the next update, which must then be an edge.
+                // Update the readiness now, so that a local peer draining the buffer triggers a new edge.
                 machine.set_readiness(handle, self.readiness(self.get(handle)?), Ready::NONE);
                 Ok(sent)
             }
@@ -51,7 +51,7 @@ impl Sockets {
         handle: Handle,
         most: usize,
         flags: i32,
-    ) -> Reply<Vec<u8>> {
+    ) -> SyscallResult<Vec<u8>> {
         if flags & (libc::MSG_WAITALL | libc::MSG_DONTWAIT) == libc::MSG_WAITALL {
             self.wait_for_all(machine, handle, most)?;
         }
@@ -91,7 +91,12 @@ impl Sockets {
         Ok(bytes)
     }
 
-    fn wait_for_all(&mut self, machine: &Machine, handle: Handle, wanted: usize) -> Reply<()> {
+    fn wait_for_all(
+        &mut self,
+        machine: &Machine,
+        handle: Handle,
+        wanted: usize,
+    ) -> SyscallResult<()> {
         let has_ended = machine.readiness(handle).intersects(Ready::READ_HANG_UP);
         if has_ended
             || machine.flags(handle).nonblocking
@@ -131,7 +136,7 @@ impl Sockets {
         handle: Handle,
         reading: bool,
         writing: bool,
-    ) -> Reply<()> {
+    ) -> SyscallResult<()> {
         match self.get(handle)?.state {
             State::UnixStream => Ok(machine.shut_down(handle, reading, writing)?),
             State::Stream(stream) => {
@@ -153,7 +158,7 @@ impl Sockets {
     }
 
     /// Fails with the pending error of a socket, and clears it.
-    pub(super) fn take_error(&mut self, handle: Handle) -> Reply<()> {
+    pub(super) fn take_error(&mut self, handle: Handle) -> SyscallResult<()> {
         Ok(match self.change(handle)?.state {
             State::Stream(stream) => {
                 self.network.take_error(stream).map_or(Ok(()), |it| Err(it.into()))

@@ -16,7 +16,7 @@ use super::Registers;
 /// The register set of `XSAVE`, from `elf.h`.
 const NT_X86_XSTATE: usize = 0x202;
 
-/// More than any processor needs. With AMX, the state has 11,008 bytes.
+/// An upper bound on the size of the `XSAVE` area. With AMX, it is 11,008 bytes.
 const LARGEST_STATE: usize = 1 << 14;
 
 /// Starts our own executable as a tracee of this thread. It stops before its first instruction, and
@@ -47,7 +47,7 @@ pub(super) const fn zeroed_registers() -> Registers {
     unsafe { std::mem::zeroed() }
 }
 
-/// The address in the description of a fault.
+/// Returns the faulting address.
 pub(super) fn fault_address(info: &libc::siginfo_t) -> u64 {
     // SAFETY: The kernel initialises the whole union, and the pointer is only used as a number.
     unsafe { info.si_addr() as u64 }

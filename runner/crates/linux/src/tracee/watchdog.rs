@@ -19,10 +19,10 @@ use crate::abi::PAGE;
 const INTERVAL: Duration = Duration::from_millis(100);
 
 /// The processor time that a guest may use between two system calls.
-const MOST_TIME: Duration = Duration::from_secs(5);
+const MAX_TIME: Duration = Duration::from_secs(5);
 
 /// The resident memory that a guest may use.
-const MOST_MEMORY_MIB: u64 = 2_048;
+const MAX_MEMORY_MIB: u64 = 2_048;
 
 pub(super) struct Watchdog {
     has_stopped: Arc<AtomicBool>,
@@ -31,7 +31,7 @@ pub(super) struct Watchdog {
 }
 
 impl Watchdog {
-    /// A watchdog for a process that does not run yet.
+    /// Creates an inactive watchdog, for a process that is not running yet.
     pub(super) fn idle() -> Self {
         Self { has_stopped: Arc::default(), thread: None }
     }
@@ -69,15 +69,15 @@ fn watch(pid: Pid, has_stopped: &AtomicBool, end: &Receiver<()>) -> Option<Strin
         if has_stopped.swap(false, Ordering::Relaxed) {
             at_last_stop = used;
         }
-        if used.saturating_sub(at_last_stop) > MOST_TIME {
+        if used.saturating_sub(at_last_stop) > MAX_TIME {
             return Some(format!(
                 "it computed for {} s without a system call; it is in an infinite loop, or spins \
                  while it waits for another thread",
-                MOST_TIME.as_secs()
+                MAX_TIME.as_secs()
             ));
         }
-        if resident_pages(pid).is_some_and(|pages| (pages * PAGE) >> 20 > MOST_MEMORY_MIB) {
-            return Some(format!("it uses more than {} GiB of memory", MOST_MEMORY_MIB >> 10));
+        if resident_pages(pid).is_some_and(|pages| (pages * PAGE) >> 20 > MAX_MEMORY_MIB) {
+            return Some(format!("it uses more than {} GiB of memory", MAX_MEMORY_MIB >> 10));
         }
     }
     None

@@ -1,9 +1,9 @@
-//! The programs in `conformance/` print the same in the simulation as on the real kernel.
+//! Tests that the programs in `conformance/` produce the same output in the simulation as on the real kernel.
 
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, Stdio};
 
-use sim_linux::End;
+use sim_linux::Termination;
 
 use crate::{Options, Program};
 
@@ -11,10 +11,11 @@ fn conforms(name: &str, flags: &[&str]) {
     let program = Program::compile(&format!("conformance/{name}.c"), flags);
     let directory = tempfile::tempdir().expect("a folder can be created");
     let mut command = Command::new(&program.path);
-    let real = command.current_dir(&directory).stdin(Stdio::null()).output().expect("it runs");
+    let real =
+        command.current_dir(&directory).stdin(Stdio::null()).output().expect("the program runs");
     let expected_end = match real.status.signal() {
-        Some(signal) => End::Killed(signal),
-        None => End::Exited(real.status.code().expect("it exited") as u8),
+        Some(signal) => Termination::Killed(signal),
+        None => Termination::Exited(real.status.code().expect("the program was not killed") as u8),
     };
     let output = String::from_utf8_lossy(&real.stdout);
     let expected: Vec<&str> = output.lines().map(str::trim_end).collect();

@@ -1,10 +1,9 @@
-//! Nothing of the host reaches a guest, nothing of a guest reaches the host, and whatever is not
-//! simulated is named.
+//! Tests that guests are isolated from the host, and that unsupported calls are reported by name.
 
 use std::collections::BTreeSet;
 use std::fs;
 
-use sim_linux::{End, Executable};
+use sim_linux::{Executable, Termination};
 
 use crate::{Options, Program, start};
 
@@ -24,7 +23,7 @@ fn a_run_depends_only_on_its_seed() {
     for seed in 0..10 {
         let run = here.simulate(with(&["observe"]), seed);
         assert_eq!(run, elsewhere.simulate(with(&["observe"]), seed));
-        assert_eq!((run.0.len(), run.1), (3, End::Exited(0)));
+        assert_eq!((run.0.len(), run.1), (3, Termination::Exited(0)));
         interleavings.insert(run.0[0].clone());
     }
     assert!(interleavings.len() > 5, "{interleavings:#?}");
@@ -41,7 +40,8 @@ fn what_is_not_simulated_is_named() {
         ("option", "`openat` with the flags 0x200000"),
         ("raw", "`socket` with the address family 2 and the type 3"),
     ] {
-        let expected = End::Unsupported(format!("it called {call}, which is not simulated"));
+        let expected =
+            Termination::Unsupported(format!("it called {call}, which is not simulated"));
         assert_eq!(program.simulate(with(&[action]), 0).1, expected);
     }
     assert_eq!(program.simulate(with(&["probe"]), 0).0, ["Function not implemented"]);
@@ -52,11 +52,17 @@ fn what_is_not_simulated_is_named() {
 fn crashes_and_limits_end_a_guest() {
     let program = program();
     let end = |action| program.simulate(with(&[action]), 0).1;
-    assert_eq!(end("crash"), End::Killed(libc::SIGSEGV));
-    assert_eq!(end("abort"), End::Killed(libc::SIGABRT));
+    assert_eq!(end("crash"), Termination::Killed(libc::SIGSEGV));
+    assert_eq!(end("abort"), Termination::Killed(libc::SIGABRT));
     assert_eq!(end("flood"), sim_os::Limit::LogBytes.into());
-    assert_eq!(end("yield"), End::Exited(0), "a loop that waits by yielding is within the limits");
-    assert!(matches!(end("spin"), End::Unsupported(why) if why.contains("without a system call")));
+    assert_eq!(
+        end("yield"),
+        Termination::Exited(0),
+        "a loop that waits by yielding is within the limits"
+    );
+    assert!(
+        matches!(end("spin"), Termination::Unsupported(why) if why.contains("without a system call"))
+    );
 }
 
 #[test]
@@ -108,7 +114,7 @@ fn a_damaged_executable_is_refused_or_fails() {
     let program = program();
     let intact = fs::read(&program.path).unwrap();
     let mut refused = 0;
-    // The upper bytes of the fields in the file's header and its first program headers.
+    // Corrupt the high bytes of the fields in the ELF header and the first program headers.
     for (offset, byte) in (19..400).step_by(4).flat_map(|offset| [(offset, 0x7f), (offset, 0xff)]) {
         let mut damaged = intact.clone();
         damaged[offset] = byte;

@@ -15,11 +15,11 @@ use std::process::Command;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::Time;
-use sim_linux::{End, Executable, Guest};
+use sim_linux::{Executable, Guest, Termination};
 use sim_os::Effect;
 use tempfile::TempDir;
 
-/// How a program is started.
+/// Options for starting a test program.
 #[derive(Default)]
 struct Options {
     arguments: Vec<String>,
@@ -30,7 +30,7 @@ fn start(
     executable: Executable,
     Options { arguments, image }: Options,
     seed: u64,
-) -> Result<Guest, End> {
+) -> Result<Guest, Termination> {
     let image = executable.image(&image).expect("the paths exist");
     let mut guest =
         Guest::boot(image, sim_linux::Options::default(), &[], ChaCha8Rng::seed_from_u64(seed))?;
@@ -62,13 +62,13 @@ impl Program {
     }
 
     fn start(&self, options: Options, seed: u64) -> Guest {
-        let contents = std::fs::read(&self.path).expect("it was compiled");
-        let executable = Executable::new(&self.path, &contents).expect("it can run");
-        start(executable, options, seed).expect("it starts")
+        let contents = std::fs::read(&self.path).expect("the executable exists");
+        let executable = Executable::new(&self.path, &contents).expect("the executable is valid");
+        start(executable, options, seed).expect("the program starts")
     }
 
-    /// Runs it on a disk that never fails, and returns its output and its end.
-    fn simulate(&self, options: Options, seed: u64) -> (Vec<String>, End) {
+    /// Runs the program on a disk that never fails, and returns its output and how it terminated.
+    fn simulate(&self, options: Options, seed: u64) -> (Vec<String>, Termination) {
         let (mut guest, mut lines, mut now) = (self.start(options, seed), Vec::new(), Time::ZERO);
         loop {
             guest.set_clocks(now, now);
