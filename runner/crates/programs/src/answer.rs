@@ -1,11 +1,11 @@
-//! The reply to a client, checked against the form that the workload asks for.
+//! Parses replies to clients, and validates them against the workload's schema.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use serde_json::Value;
 
-use crate::ask::Ask;
+use crate::operation::Operation;
 use crate::wide;
 
 /// The result of an operation.
@@ -13,21 +13,21 @@ use crate::wide;
 pub enum Answer {
     /// The value that the reply carries; `null` if it is a plain acknowledgement, or if a key does not exist.
     Value(Value),
-    /// The reply does not have the form that its request asks for: why, and its text.
+    /// The reply does not match the schema for its request. Contains the reason and the reply's text.
     ///
     /// The reason is part of the reply, so rewording it would change fingerprints.
     Malformed(String),
 }
 
-/// The meaning of a reply to its client.
-pub(crate) enum Meaning {
+/// How a client interprets a reply.
+pub(crate) enum ReplyOutcome {
     Done(Answer),
-    /// An error by which the operation has certainly had no effect, or perhaps had one.
+    /// A definite error: the operation had no effect. After `Unknown`, it may have had one.
     Refused,
     Unknown,
 }
 
-/// The errors that say that an operation has not happened and never will
+/// The error codes that guarantee that an operation has not taken effect and never will
 /// (<https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md#errors>).
 const DEFINITE: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
@@ -38,9 +38,9 @@ const NO_SUCH_KEY: u64 = 20;
 const ENVELOPE: [&str; 3] = ["type", "in_reply_to", "msg_id"];
 
 impl Answer {
-    /// Reads the body of a reply.
-    pub(crate) fn to(ask: &Ask, body: &str) -> Meaning {
-        let malformed = |why: &str| Meaning::Done(Self::Malformed(format!("{why}: {body}")));
+    /// Parses the body of the reply to a request.
+    pub(crate) fn to(operation: &Operation, body: &str) -> ReplyOutcome {
+        let malformed = |why: &str| ReplyOutcome::Done(Self::Malformed(format!("{why}: {body}")));
         let Ok(Value::Object(mut fields)) = wide::parse(body) else {
             return malformed("the body is no object");
         };
@@ -49,59 +49,61 @@ impl Answer {
             let Some(code) = fields.get("code").and_then(Value::as_u64) else {
                 return malformed("an error needs a whole number as its `code`");
             };
-            // Maelstrom counts this as a failure, but it never crashes a node, so no store of its tests loses a key.
-            if code == NO_SUCH_KEY && matches!(ask, Ask::Read(_)) {
-                return Meaning::Done(Self::Value(Value::Null));
+            // Maelstrom treats this as a failed read, but it never crashes nodes. Here a crash can lose a key, so the
+            // result must be checked.
+            if code == NO_SUCH_KEY && matches!(operation, Operation::Read(_)) {
+                return ReplyOutcome::Done(Self::Value(Value::Null));
             }
-            let is_definite = DEFINITE.contains(&code) || ask.is_read();
-            return if is_definite { Meaning::Refused } else { Meaning::Unknown };
+            let is_definite = DEFINITE.contains(&code) || operation.is_read();
+            return if is_definite { ReplyOutcome::Refused } else { ReplyOutcome::Unknown };
         }
-        let asked = Value::from(ask);
+        let asked = Value::from(operation);
         let expected = format!("{}_ok", asked["type"].as_str().unwrap_or_default());
         if kind != expected {
             return malformed(&format!("the reply should have the type {expected}"));
         }
-        let (field, is_right): (Option<&str>, fn(&Value) -> bool) = match ask {
-            Ask::Echo(_) | Ask::EchoText(_) => (Some("echo"), |_| true),
-            Ask::Generate => (Some("id"), |_| true),
-            Ask::Messages(_) => (Some("messages"), is_list),
-            Ask::Elements(_) => (Some("value"), is_list),
-            Ask::Count(_) => (Some("value"), Value::is_i64),
-            Ask::Send(..) => (Some("offset"), Value::is_u64),
-            Ask::Poll(_) | Ask::Drain(_) => (Some("msgs"), is_polled),
-            Ask::Assign(_) => {
+        let (field, is_right): (Option<&str>, fn(&Value) -> bool) = match operation {
+            Operation::Echo(_) | Operation::EchoText(_) => (Some("echo"), |_| true),
+            Operation::Generate => (Some("id"), |_| true),
+            Operation::Messages(_) => (Some("messages"), is_list),
+            Operation::Elements(_) => (Some("value"), is_list),
+            Operation::Count(_) => (Some("value"), Value::is_i64),
+            Operation::Send(..) => (Some("offset"), Value::is_u64),
+            Operation::Poll(_) | Operation::Drain(_) => (Some("msgs"), is_polled),
+            Operation::Assign(_) => {
                 (Some("offsets"), |it| entries(it).is_some_and(|mut all| all.all(Value::is_u64)))
             }
-            Ask::Read(_) | Ask::ReadExisting(_) => (Some("value"), |_| true),
-            Ask::Txn(_) => (Some("txn"), Value::is_array),
-            Ask::Acquire => (Some("token"), Value::is_u64),
-            Ask::Get(..) => (Some("values"), |it| {
+            Operation::Read(_) | Operation::ReadExisting(_) => (Some("value"), |_| true),
+            Operation::Txn(_) => (Some("txn"), Value::is_array),
+            Operation::Acquire => (Some("token"), Value::is_u64),
+            Operation::Get(..) => (Some("values"), |it| {
                 is_list(it) && it.as_array().into_iter().flatten().all(Value::is_u64)
             }),
-            Ask::Propose(..) => (Some("value"), Value::is_u64),
-            Ask::Release
-            | Ask::Put(..)
-            | Ask::Broadcast(_)
-            | Ask::Insert(_)
-            | Ask::Add(_)
-            | Ask::Commit
-            | Ask::Write(..)
-            | Ask::Cas(..) => (None, |_| true),
+            Operation::Propose(..) => (Some("value"), Value::is_u64),
+            Operation::Release
+            | Operation::Put(..)
+            | Operation::Broadcast(_)
+            | Operation::Insert(_)
+            | Operation::Add(_)
+            | Operation::Commit
+            | Operation::Write(..)
+            | Operation::Cas(..) => (None, |_| true),
         };
         let value = match field.map(|field| (field, fields.remove(field))) {
             None => Value::Null,
-            Some((_, Some(value))) if is_right(&value) => with_empty_lists(ask, value),
+            Some((_, Some(value))) if is_right(&value) => with_empty_lists(operation, value),
             Some((field, Some(_))) => {
                 return malformed(&format!("`{field}` has another form than it should"));
             }
             Some((field, None)) => return malformed(&format!("the reply lacks `{field}`")),
         };
-        // Maelstrom refuses fields that its schema does not name, such as the request's own in an acknowledgement.
-        let is_allowed = |name: &str, other: &Value| match (ask, name) {
+        // Maelstrom rejects fields that are not in its schema, such as request fields copied into an acknowledgement.
+        let is_allowed = |name: &str, other: &Value| match (operation, name) {
             // The exercises' own workloads have no such schema.
-            (Ask::Acquire | Ask::Get(..) | Ask::Propose(..), _) => true,
-            // An empty reference solution without a `workload` cannot tell which of these two reads it received.
-            (Ask::Messages(_) | Ask::Elements(_), "messages" | "value") => {
+            (Operation::Acquire | Operation::Get(..) | Operation::Propose(..), _) => true,
+            // A reference solution with no items and no `workload` cannot tell these two reads apart, so it sends both
+            // fields.
+            (Operation::Messages(_) | Operation::Elements(_), "messages" | "value") => {
                 *other == value && value.as_array().is_some_and(Vec::is_empty)
             }
             _ => ENVELOPE.contains(&name),
@@ -112,7 +114,7 @@ impl Answer {
         if fields.get("msg_id").is_some_and(|id| !id.is_i64() && !id.is_u64()) {
             return malformed("`msg_id` must be an integer, or be left out");
         }
-        Meaning::Done(Self::Value(value))
+        ReplyOutcome::Done(Self::Value(value))
     }
 }
 
@@ -120,21 +122,21 @@ fn entries(value: &Value) -> Option<impl Iterator<Item = &Value>> {
     Some(value.as_object()?.values())
 }
 
-/// Whether it is a list. Go writes an empty one as `null`, and Maelstrom takes it.
+/// Returns whether the value is a list. Go encodes an empty list as `null`, which Maelstrom accepts.
 fn is_list(value: &Value) -> bool {
     value.is_array() || value.is_null()
 }
 
-/// The value of a reply, in which each `null` that stands for a list is an empty one.
-fn with_empty_lists(ask: &Ask, mut value: Value) -> Value {
+/// Replaces `null` with an empty list wherever the reply should contain a list.
+fn with_empty_lists(operation: &Operation, mut value: Value) -> Value {
     let fill = |list: &mut Value| {
         if list.is_null() {
             *list = Value::Array(Vec::new());
         }
     };
-    match ask {
-        Ask::Messages(_) | Ask::Elements(_) | Ask::Get(..) => fill(&mut value),
-        Ask::Poll(_) | Ask::Drain(_) => {
+    match operation {
+        Operation::Messages(_) | Operation::Elements(_) | Operation::Get(..) => fill(&mut value),
+        Operation::Poll(_) | Operation::Drain(_) => {
             if let Some(logs) = value.as_object_mut() {
                 logs.values_mut().for_each(fill);
             }
@@ -144,7 +146,7 @@ fn with_empty_lists(ask: &Ask, mut value: Value) -> Value {
     value
 }
 
-/// Whether it maps keys to lists of an offset and a message each.
+/// Returns whether the value maps keys to lists of `[offset, message]` pairs.
 fn is_polled(value: &Value) -> bool {
     let is_pair = |pair: &Value| pair.as_array().is_some_and(|it| it.len() == 2 && it[0].is_u64());
     let are_pairs =
@@ -171,55 +173,56 @@ impl fmt::Debug for Answer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ask::When;
+    use crate::operation::ReadPhase;
 
-    fn meaning(ask: &Ask, body: &str) -> String {
-        match Answer::to(ask, body) {
-            Meaning::Done(answer) => format!("{answer:?}"),
-            Meaning::Refused => "refused".into(),
-            Meaning::Unknown => "unknown".into(),
+    fn meaning(operation: &Operation, body: &str) -> String {
+        match Answer::to(operation, body) {
+            ReplyOutcome::Done(answer) => format!("{answer:?}"),
+            ReplyOutcome::Refused => "refused".into(),
+            ReplyOutcome::Unknown => "unknown".into(),
         }
     }
 
     #[test]
     fn a_reply_must_have_the_form_of_its_workload() {
-        let messages = Ask::Messages(When::Meanwhile);
+        let messages = Operation::Messages(ReadPhase::Meanwhile);
         assert_eq!(meaning(&messages, r#"{"type":"read_ok","messages":[1,2]}"#), "[1,2]");
-        assert_eq!(meaning(&Ask::Broadcast(1), r#"{"type":"broadcast_ok"}"#), "ok");
+        assert_eq!(meaning(&Operation::Broadcast(1), r#"{"type":"broadcast_ok"}"#), "ok");
         assert_eq!(meaning(&messages, r#"{"type":"read_ok","messages":null}"#), "[]");
         let poll = r#"{"type":"poll_ok","msgs":{"0":null,"1":[[0,7]]}}"#;
-        assert_eq!(meaning(&Ask::Poll(2), poll), r#"{"0":[],"1":[[0,7]]}"#);
-        let repeats = meaning(&Ask::Broadcast(1), r#"{"type":"broadcast_ok","message":1}"#);
+        assert_eq!(meaning(&Operation::Poll(2), poll), r#"{"0":[],"1":[[0,7]]}"#);
+        let repeats = meaning(&Operation::Broadcast(1), r#"{"type":"broadcast_ok","message":1}"#);
         assert!(repeats.starts_with("the reply should have no `message`: "), "{repeats}");
         let lacks = meaning(&messages, r#"{"type":"read_ok","value":[1]}"#);
         assert!(lacks.starts_with("the reply lacks `messages`: "), "{lacks}");
-        let other = meaning(&Ask::Generate, r#"{"type":"echo_ok","id":1}"#);
+        let other = meaning(&Operation::Generate, r#"{"type":"echo_ok","id":1}"#);
         assert!(other.starts_with("the reply should have the type generate_ok"), "{other}");
     }
 
     #[test]
     fn a_reply_has_no_fields_beyond_its_schema() {
-        let generated =
-            |more| meaning(&Ask::Generate, &format!(r#"{{"type":"generate_ok","id":1,{more}}}"#));
+        let generated = |more| {
+            meaning(&Operation::Generate, &format!(r#"{{"type":"generate_ok","id":1,{more}}}"#))
+        };
         assert_eq!(generated(r#""msg_id":4"#), "1");
         assert!(generated(r#""note":1"#).starts_with("the reply should have no `note`: "));
         assert!(generated(r#""msg_id":null"#).starts_with("`msg_id` must be an integer"));
         let both = r#"{"type":"read_ok","messages":[1],"value":[1]}"#;
-        let both = meaning(&Ask::Messages(When::Finally), both);
+        let both = meaning(&Operation::Messages(ReadPhase::Finally), both);
         assert!(both.starts_with("the reply should have no `value`: "), "{both}");
         let get = r#"{"type":"get_ok","values":[1],"context":[2]}"#;
-        assert_eq!(meaning(&Ask::Get(0, When::Finally), get), "[1]");
+        assert_eq!(meaning(&Operation::Get(0, ReadPhase::Finally), get), "[1]");
     }
 
     #[test]
     fn an_error_says_whether_the_operation_may_have_happened() {
-        let cas = Ask::Cas(0, 1, 2);
+        let cas = Operation::Cas(0, 1, 2);
         assert_eq!(meaning(&cas, r#"{"type":"error","code":22}"#), "refused");
         assert_eq!(meaning(&cas, r#"{"type":"error","code":13}"#), "unknown");
-        assert_eq!(meaning(&Ask::Read(0), r#"{"type":"error","code":13}"#), "refused");
+        assert_eq!(meaning(&Operation::Read(0), r#"{"type":"error","code":13}"#), "refused");
         let missing = r#"{"type":"error","code":20}"#;
-        assert_eq!(meaning(&Ask::Read(0), missing), "ok");
-        assert_eq!(meaning(&Ask::ReadExisting(0), missing), "refused");
+        assert_eq!(meaning(&Operation::Read(0), missing), "ok");
+        assert_eq!(meaning(&Operation::ReadExisting(0), missing), "refused");
         assert_eq!(meaning(&cas, missing), "refused");
     }
 }

@@ -1,4 +1,4 @@
-//! The clients of Maelstrom's workloads: one request at a time, to one node, without a retry.
+//! The client for Maelstrom's workloads. It sends one request at a time to one node, and never retries.
 
 use std::collections::BTreeMap;
 
@@ -7,29 +7,29 @@ use sim_core::client::{self, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_core::{NodeId, Protocol, RequestId};
 
-use crate::answer::{Answer, Meaning};
-use crate::ask::Ask;
+use crate::answer::{Answer, ReplyOutcome};
 use crate::node::{Node, Request};
+use crate::operation::Operation;
 use crate::servers::Server;
 
-/// A client. It stays with its node, so that a store which promises something to each session can keep it.
+/// A workload client. It always uses the same node, so that a store can provide session guarantees.
 #[derive(Clone, Debug)]
 pub struct Caller {
     node: NodeId,
     requests: u32,
-    waits: Option<(RequestId, Ask, Request)>,
-    /// The next offset of each log that it polls (all from the beginning if empty), and those that it has processed.
+    waits: Option<(RequestId, Operation, Request)>,
+    /// The next offset to poll in each log. If this is empty, all logs are polled from the start.
     offsets: BTreeMap<u32, u64>,
     processed: BTreeMap<u32, u64>,
-    /// The messages of a `drain` so far.
+    /// The messages collected so far by the current `drain`.
     drained: BTreeMap<String, Vec<Value>>,
-    /// The token of its last grant of the lock.
+    /// The fencing token from the most recent `acquire`.
     token: u64,
-    /// The context of its last `get` of each key.
+    /// The context returned by the most recent `get` of each key.
     contexts: BTreeMap<u32, Value>,
 }
 
-/// The same client for real servers. A second `impl` on the released type would make its users' calls ambiguous.
+/// The workload client for real servers. A second `impl` on the released type would make existing calls ambiguous.
 #[derive(Clone, Debug)]
 pub(crate) struct ServerCaller(Caller);
 
@@ -40,30 +40,30 @@ impl From<Caller> for ServerCaller {
 }
 
 /// A kind of node that serves the workloads.
-trait Served: Protocol<Request = Request, Reply = Request> {
-    type Client: Client<Self, Asked = Ask, Told = Answer>;
+trait WorkloadNode: Protocol<Request = Request, Reply = Request> {
+    type Client: Client<Self, Asked = Operation, Told = Answer>;
 }
 
-/// Makes a type the client of a kind of node, given the field that holds its [`Caller`] unless it is one.
+/// Implements `Client` for a node type. If the client type wraps a [`Caller`], the third argument names that field.
 macro_rules! serves {
     ($node:ty, $client:ty $(, $field:tt)?) => {
-        impl Served for $node {
+        impl WorkloadNode for $node {
             type Client = $client;
         }
 
         impl Client<$node> for $client {
-            type Task = Ask;
-            type Asked = Ask;
+            type Task = Operation;
+            type Asked = Operation;
             type Told = Answer;
-            // A client of a log knows how far it has read, so its requests wait for each other.
+            // A log client tracks its offsets, so its requests must not overlap.
             const OVERLAPS: bool = false;
 
             fn new(setup: &ClientSetup) -> Self {
                 Caller::at_start(setup).into()
             }
 
-            fn next(&mut self, cx: &mut ClientContext<$node, Self>, ask: Ask) {
-                self$(.$field)?.begin(cx, ask);
+            fn next(&mut self, cx: &mut ClientContext<$node, Self>, operation: Operation) {
+                self$(.$field)?.begin(cx, operation);
             }
 
             fn on_answer(
@@ -93,64 +93,73 @@ impl Caller {
         Self { node, requests: 0, waits: None, offsets, processed, drained, token: 0, contexts }
     }
 
-    fn begin<P: Served>(&mut self, cx: &mut ClientContext<P, P::Client>, ask: Ask) {
+    fn begin<P: WorkloadNode>(
+        &mut self,
+        cx: &mut ClientContext<P, P::Client>,
+        operation: Operation,
+    ) {
         let id = RequestId { client: cx.setup().me, number: self.requests + 1 };
-        cx.invoke(id, ask.clone());
-        self.ask(cx, ask);
+        cx.invoke(id, operation.clone());
+        self.operation(cx, operation);
     }
 
-    fn receive<P: Served>(
+    fn receive<P: WorkloadNode>(
         &mut self,
         cx: &mut ClientContext<P, P::Client>,
         id: RequestId,
         answer: client::Answer<Request>,
     ) {
-        let Some((_, ask, request)) = self.waits.take_if(|(waits, ..)| *waits == id) else {
+        let Some((_, operation, request)) = self.waits.take_if(|(waits, ..)| *waits == id) else {
             return;
         };
         match answer {
-            // A service takes no requests of clients: the next node does.
+            // Built-in services do not accept client requests, so try the next node.
             client::Answer::Redirect(_) => {
                 self.node = NodeId((self.node.0 + 1) % cx.setup().nodes);
                 cx.send(self.node, id, request.clone());
-                self.waits = Some((id, ask, request));
+                self.waits = Some((id, operation, request));
             }
             client::Answer::Reply(reply) => {
                 cx.cancel_timer();
-                cx.complete(match Answer::to(&ask, reply.body()) {
-                    Meaning::Done(answer) => {
-                        self.learn(&ask, &answer);
-                        self.keep(&ask, &answer, &reply);
-                        match self.drain(&ask, answer) {
+                cx.complete(match Answer::to(&operation, reply.body()) {
+                    ReplyOutcome::Done(answer) => {
+                        self.learn(&operation, &answer);
+                        self.keep(&operation, &answer, &reply);
+                        match self.drain(&operation, answer) {
                             Some(answer) => Outcome::Ok(answer),
-                            None => return self.ask(cx, ask),
+                            None => return self.operation(cx, operation),
                         }
                     }
-                    Meaning::Refused => Outcome::Refused,
-                    Meaning::Unknown => Outcome::Unknown,
+                    ReplyOutcome::Refused => Outcome::Refused,
+                    ReplyOutcome::Unknown => Outcome::Unknown,
                 });
             }
         }
     }
 
-    fn give_up<P: Served>(&mut self, cx: &mut ClientContext<P, P::Client>) {
-        if let Some((_, ask, _)) = self.waits.take() {
-            cx.complete(if ask.is_read() { Outcome::Refused } else { Outcome::Unknown });
+    fn give_up<P: WorkloadNode>(&mut self, cx: &mut ClientContext<P, P::Client>) {
+        if let Some((_, operation, _)) = self.waits.take() {
+            cx.complete(if operation.is_read() { Outcome::Refused } else { Outcome::Unknown });
         }
     }
 
-    fn ask<P: Served>(&mut self, cx: &mut ClientContext<P, P::Client>, ask: Ask) {
+    fn operation<P: WorkloadNode>(
+        &mut self,
+        cx: &mut ClientContext<P, P::Client>,
+        operation: Operation,
+    ) {
         self.requests += 1;
         let id = RequestId { client: cx.setup().me, number: self.requests };
-        let request = Request::new(&self.body(&ask));
+        let request = Request::new(&self.body(&operation));
         cx.send(self.node, id, request.clone());
         cx.set_timer(cx.setup().timeout);
-        self.waits = Some((id, ask, request));
+        self.waits = Some((id, operation, request));
     }
 
-    /// The answer to an operation, with all messages of a `drain`; `None` if more may be left.
-    fn drain(&mut self, ask: &Ask, answer: Answer) -> Option<Answer> {
-        let (Ask::Drain(_), Answer::Value(Value::Object(logs))) = (ask, &answer) else {
+    /// Accumulates the messages of a `drain`, and returns `None` if another poll is needed. Other replies are returned
+    /// unchanged.
+    fn drain(&mut self, operation: &Operation, answer: Answer) -> Option<Answer> {
+        let (Operation::Drain(_), Answer::Value(Value::Object(logs))) = (operation, &answer) else {
             return Some(answer);
         };
         let mut is_over = true;
@@ -162,44 +171,46 @@ impl Caller {
         is_over.then(|| Answer::Value(json!(std::mem::take(&mut self.drained))))
     }
 
-    /// The request, with the offsets, the token or the context that the client has for it.
-    fn body(&self, ask: &Ask) -> Value {
-        let mut body = Value::from(ask);
-        match ask {
-            Ask::Poll(keys) | Ask::Drain(keys) => {
+    /// Builds the request body, adding the client's offsets, token or context.
+    fn body(&self, operation: &Operation) -> Value {
+        let mut body = Value::from(operation);
+        match operation {
+            Operation::Poll(keys) | Operation::Drain(keys) => {
                 let all: BTreeMap<u32, u64> = (0..*keys).map(|key| (key, 0)).collect();
                 let offsets = if self.offsets.is_empty() { &all } else { &self.offsets };
                 let named = offsets.iter().map(|(key, offset)| (key.to_string(), *offset));
                 body["offsets"] = json!(named.collect::<BTreeMap<_, _>>());
             }
-            Ask::Commit => {
+            Operation::Commit => {
                 let names = self.processed.iter().map(|(key, offset)| (key.to_string(), *offset));
                 body["offsets"] = json!(names.collect::<BTreeMap<_, _>>());
             }
-            Ask::Release => body["token"] = self.token.into(),
-            Ask::Put(key, _) => body["context"] = json!(self.contexts.get(key)),
+            Operation::Release => body["token"] = self.token.into(),
+            Operation::Put(key, _) => body["context"] = json!(self.contexts.get(key)),
             _ => {}
         }
         body
     }
 
-    /// Keeps the part of a reply that a later request returns to the node.
-    fn keep(&mut self, ask: &Ask, answer: &Answer, reply: &Request) {
-        match (ask, answer) {
-            (Ask::Acquire, Answer::Value(token)) => self.token = token.as_u64().unwrap_or_default(),
-            (Ask::Get(key, _), Answer::Value(_)) => {
+    /// Saves the token or context from a reply, for use in a later request.
+    fn keep(&mut self, operation: &Operation, answer: &Answer, reply: &Request) {
+        match (operation, answer) {
+            (Operation::Acquire, Answer::Value(token)) => {
+                self.token = token.as_u64().unwrap_or_default()
+            }
+            (Operation::Get(key, _), Answer::Value(_)) => {
                 self.contexts.insert(*key, reply.value()["context"].take());
             }
             _ => {}
         }
     }
 
-    /// Notes how far it has read.
-    fn learn(&mut self, ask: &Ask, answer: &Answer) {
+    /// Updates the client's log offsets from a reply.
+    fn learn(&mut self, operation: &Operation, answer: &Answer) {
         let Answer::Value(Value::Object(logs)) = answer else { return };
         let logs = logs.iter().filter_map(|(key, value)| Some((key.parse::<u32>().ok()?, value)));
-        match ask {
-            Ask::Poll(_) | Ask::Drain(_) => {
+        match operation {
+            Operation::Poll(_) | Operation::Drain(_) => {
                 for (key, messages) in logs {
                     let last = messages.as_array().and_then(|all| all.last()?[0].as_u64());
                     let Some(last) = last else { continue };
@@ -207,8 +218,8 @@ impl Caller {
                     self.processed.insert(key, last);
                 }
             }
-            Ask::Assign(keys) => {
-                // It goes on where it is, and begins with further keys where others have got to.
+            Operation::Assign(keys) => {
+                // Keep the current offsets, and start new keys at their committed offsets.
                 let committed: BTreeMap<u32, u64> =
                     logs.filter_map(|(key, offset)| Some((key, offset.as_u64()?))).collect();
                 let known =

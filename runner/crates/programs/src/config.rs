@@ -11,7 +11,7 @@ use crate::service::Kind;
 
 /// The settings of a node.
 #[derive(Clone, Debug, Default, Deserialize)]
-#[serde(try_from = "Keys")]
+#[serde(try_from = "RawConfig")]
 pub struct Config {
     /// The path of the program: a Linux executable, a script, or a module built for WASI.
     pub program: Option<Program>,
@@ -32,11 +32,11 @@ pub struct Config {
     pub topology: Option<Topology>,
 }
 
-/// The keys of a config. [`Config`] is released and cannot grow, so later settings are stored in its
-/// [`Program`].
+/// The config as written in a scenario. [`Config`] is released and cannot gain fields, so newer settings are stored in
+/// its [`Program`].
 #[derive(Default, Deserialize)]
-#[serde(deny_unknown_fields, default, rename = "Config")]
-struct Keys {
+#[serde(deny_unknown_fields, default, rename = "Config", expecting = "struct Config")]
+struct RawConfig {
     program: Option<Program>,
     args: Vec<String>,
     runtime: Runtime,
@@ -51,12 +51,13 @@ struct Keys {
     strace: bool,
 }
 
-impl TryFrom<Keys> for Config {
+impl TryFrom<RawConfig> for Config {
     type Error = String;
 
-    fn try_from(keys: Keys) -> Result<Self, String> {
-        let Keys { program, args, runtime, state, service, workload, flaw, topology, .. } = keys;
-        let Keys { env, fsync, image, strace, .. } = keys;
+    fn try_from(keys: RawConfig) -> Result<Self, String> {
+        let RawConfig { program, args, runtime, state, service, workload, flaw, topology, .. } =
+            keys;
+        let RawConfig { env, fsync, image, strace, .. } = keys;
         let options = Options { env, fsync, image, strace };
         let program = match program {
             Some(program) => Some(program.with_options(options)?),
@@ -73,21 +74,21 @@ impl TryFrom<Keys> for Config {
     }
 }
 
-/// The machine that a program runs on.
+/// Settings for the machine that a program runs on.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Options {
     /// The program's environment variables.
     pub(crate) env: BTreeMap<String, String>,
     pub(crate) fsync: Fsync,
-    /// Further files and folders of the host that a Linux program can read.
+    /// Additional host files and directories that a Linux program can read.
     pub(crate) image: Vec<String>,
-    /// The system calls of a Linux program are added to the trace.
+    /// Whether to add a Linux program's system calls to the trace.
     pub(crate) strace: bool,
 }
 
 impl Options {
-    /// Each variable as `NAME=value`. `SIM` tells a program that there is a node `sim`, which
-    /// Maelstrom lacks.
+    /// Returns the environment as `NAME=value` strings. `SIM` tells a program that the special node `sim` exists, which
+    /// it does not in Maelstrom.
     pub(crate) fn environment(&self) -> impl Iterator<Item = String> {
         let own = self.env.iter().map(|(name, value)| format!("{name}={value}"));
         (!self.env.contains_key("SIM")).then(|| "SIM=1".into()).into_iter().chain(own)
@@ -98,10 +99,10 @@ impl Options {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Fsync {
-    /// Its contents and its name.
+    /// The file's contents and its directory entry.
     #[default]
     Ext4,
-    /// Only its contents. Its name needs a sync of the directory.
+    /// Only the file's contents. The directory must be synced separately.
     Posix,
 }
 
@@ -153,7 +154,7 @@ pub enum Topology {
 }
 
 impl Topology {
-    /// The neighbours of a node among so many.
+    /// Returns the neighbours of `node` in a cluster of `nodes` nodes.
     pub(crate) fn neighbours(self, node: usize, nodes: usize) -> Vec<usize> {
         let width = (1..).find(|width| width * width >= nodes).unwrap_or(1);
         let is_beside = |other: usize| {

@@ -1,4 +1,4 @@
-//! The fields around the body of a message, checked as in Maelstrom's `net.clj`.
+//! Message envelopes, validated as in Maelstrom's `net.clj`.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ pub(crate) struct Line<'a> {
 }
 
 impl Line<'_> {
-    /// The number of the request that it answers.
+    /// Returns the `msg_id` of the request that this message replies to.
     pub(crate) fn in_reply_to(&self) -> Option<u32> {
         #[derive(Deserialize)]
         struct Reply {
@@ -28,7 +28,7 @@ impl Line<'_> {
     }
 }
 
-/// Says what is wrong with the envelope of a message. A missing `src` stands for the sender.
+/// Validates the envelope of a message. A missing `src` defaults to the sender.
 pub(crate) fn check(line: &str, exists: impl Fn(&str) -> bool) -> Result<(), String> {
     let fields: BTreeMap<String, &RawValue> =
         serde_json::from_str(line).map_err(|_| "a message must be a JSON object")?;
@@ -45,12 +45,12 @@ pub(crate) fn check(line: &str, exists: impl Fn(&str) -> bool) -> Result<(), Str
     }
 }
 
-/// The client that programs know by this name.
+/// Parses a client name such as `c1`.
 pub(crate) fn client(name: &str) -> Option<ClientId> {
     name.strip_prefix('c')?.parse::<u32>().ok()?.checked_sub(1).map(ClientId)
 }
 
-/// A message as programs read it.
+/// Wraps a body in an envelope, for delivery to a program.
 pub(crate) fn envelope(from: &str, to: &str, body: &str) -> String {
     format!("{{\"src\":\"{from}\",\"dest\":\"{to}\",\"body\":{body}}}")
 }

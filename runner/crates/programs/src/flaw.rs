@@ -1,4 +1,4 @@
-//! The flaws of the reference solutions: mistakes that a workload must find.
+//! Known bugs that can be switched on in the reference solutions. The workloads must detect each of them.
 
 use serde::Deserialize;
 use sim_core::subject::Flaws;

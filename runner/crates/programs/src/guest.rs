@@ -17,12 +17,12 @@ use crate::config::{Config, Fsync, Options};
 use crate::limits::Limit;
 use crate::log::Log;
 use crate::program::Wasm;
-use crate::running::{End, Running};
+use crate::running::{RunningProgram, Termination};
 use crate::wasi::System;
 
 /// The limits that each runtime enforces in its own way.
-const MOST_INSTRUCTIONS: u64 = Limit::Instructions.most();
-const MOST_STACK: usize = Limit::Stack.most() as usize;
+const MAX_INSTRUCTIONS: u64 = Limit::Instructions.most();
+const MAX_STACK: usize = Limit::Stack.most() as usize;
 
 /// The runtime that executes a program. Both runtimes produce the same run, except that they stop
 /// an infinite loop or recursion at different instructions.
@@ -59,36 +59,37 @@ impl TryFrom<String> for Runtime {
 
 /// A running program.
 pub(crate) struct Guest {
-    system: Shared,
+    system: SharedSystem,
     instance: Box<dyn Instance>,
 }
 
-/// The memory and the stack of a program in a runtime.
+/// An instantiated module in one of the runtimes.
 trait Instance {
-    /// Lets the program run until it waits, if the call in which it waited has a result. It is not called after an end.
-    fn go_on(&mut self) -> Result<(), End>;
+    /// Resumes the program if its blocked call has completed, and runs it until it blocks again. Must not be called
+    /// after the program has ended.
+    fn resume(&mut self) -> Result<(), Termination>;
 }
 
-/// The system of a program, which the node and the runtime use in turn. The lock is never contended: wasmtime asks for a
-/// type that other threads could use.
+/// The WASI state, shared between the node and the runtime. The lock is never contended; it only exists because
+/// Wasmtime requires `Send`.
 #[derive(Clone)]
-struct Shared(Arc<Mutex<System>>);
+struct SharedSystem(Arc<Mutex<System>>);
 
-impl Shared {
+impl SharedSystem {
     fn lock(&self) -> MutexGuard<'_, System> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Guest {
-    /// Loads a program on a machine with this disk. It has not run yet.
+    /// Loads a program on a machine with the given disk, without running it yet.
     pub(crate) fn start(
         program: &Wasm,
         config: &Config,
         options: &Options,
         disk: &[Call],
         random: ChaCha8Rng,
-    ) -> Result<Self, End> {
+    ) -> Result<Self, Termination> {
         // Storing directories would add writes to the runs of saved failures, and so change them.
         let settings = Settings {
             sync_covers_names: options.fsync == Fsync::Ext4,
@@ -99,7 +100,7 @@ impl Guest {
         let mut fs = FileSystem::new(packed.files.clone(), settings);
         fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(disk)).map_err(|error| {
             match error {
-                sim_os::Error::Limit(limit) => End::from(limit),
+                sim_os::Error::Limit(limit) => Termination::from(limit),
                 sim_os::Error::Errno(errno) => unreachable!("mounting cannot fail with {errno:?}"),
             }
         })?;
@@ -109,7 +110,7 @@ impl Guest {
         environment.extend(options.environment().chain(packed.environment.iter().cloned()));
         let system =
             System::new(&arguments, &environment, !program.polls, Machine::new(fs, random));
-        let system = Shared(Arc::new(Mutex::new(system)));
+        let system = SharedSystem(Arc::new(Mutex::new(system)));
         let instance = match config.runtime {
             Runtime::Interpreter => program.interpreted.instance(system.clone()),
             #[cfg(feature = "compiler")]
@@ -119,7 +120,7 @@ impl Guest {
     }
 }
 
-impl Running for Guest {
+impl RunningProgram for Guest {
     fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.system.lock().set_clocks(monotonic, wall);
     }
@@ -132,8 +133,8 @@ impl Running for Guest {
         self.system.lock().machine.complete_sync(ticket, is_durable);
     }
 
-    fn run(&mut self) -> Option<End> {
-        self.instance.go_on().err()
+    fn run(&mut self) -> Option<Termination> {
+        self.instance.resume().err()
     }
 
     fn take_effects(&mut self) -> Vec<Effect> {
@@ -149,8 +150,7 @@ impl Running for Guest {
     }
 }
 
-/// The reason for which a runtime stops a program. The runtimes have other words for these, and a failure must read the
-/// same in both.
+/// A runtime-independent trap, so that a failure has the same message in both runtimes.
 #[derive(Clone, Copy)]
 enum Trap {
     Unreachable,
@@ -162,7 +162,7 @@ enum Trap {
     Fuel,
 }
 
-impl From<Trap> for End {
+impl From<Trap> for Termination {
     fn from(trap: Trap) -> Self {
         Self::Failed(match trap {
             Trap::Unreachable => "it aborted: it executed the instruction `unreachable`".into(),

@@ -1,5 +1,5 @@
-//! The properties of the states that programs publish. Each judges the state that a node has at the end of a step, and
-//! only after a step in which the node published one.
+//! Properties of the state that programs publish. They are checked at the end of each step in which a node published
+//! its state.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -13,15 +13,15 @@ use crate::config::Config;
 use crate::node::Node;
 use crate::published::{LEADER, PUBLISHED, State};
 
-/// The name of the node, and the state that it published in this step.
+/// Returns the node's name and state, if it published one in this step.
 fn published<'a>(step: &Step<'a, Node>) -> Option<(&'a str, &'a State)> {
-    let is_news =
+    let is_publication =
         |effect: &Effect<Node>| matches!(effect, Effect::Reached { point } if *point == PUBLISHED);
-    let node = step.state.filter(|_| step.effects.iter().any(is_news))?;
+    let node = step.state.filter(|_| step.effects.iter().any(is_publication))?;
     Some((node.name(), node.state()?))
 }
 
-/// The fields that a property judges.
+/// The fields that a property checks.
 #[derive(Clone, Hash)]
 struct Fields {
     property: &'static str,
@@ -29,7 +29,7 @@ struct Fields {
 }
 
 impl Fields {
-    /// Those that any node's config names.
+    /// Collects the fields listed in any node's config.
     fn of(
         cluster: &Cluster<Config>,
         property: &'static str,
@@ -42,7 +42,7 @@ impl Fields {
         Self { property, names }
     }
 
-    /// A property without fields would hold for every program.
+    /// Fails if no fields are listed, because the property would then hold trivially.
     fn are_named(&self) -> Result<(), String> {
         if !self.names.is_empty() {
             return Ok(());
@@ -54,7 +54,8 @@ impl Fields {
         ))
     }
 
-    /// Each field of a state, or each entry of a field that is a list or an object, by its path. `null` is no value.
+    /// Returns the path and value of each checked field. Lists and objects are expanded into their entries, and `null`
+    /// values are skipped.
     fn entries<'a>(
         &self,
         node: &str,
@@ -78,14 +79,14 @@ impl Fields {
     }
 }
 
-/// No number falls on a node, not even across a crash.
+/// Checks that published numbers never decrease on a node, even across a crash.
 #[derive(Clone, Hash)]
-pub(crate) struct NeverFalls {
+pub(crate) struct NeverDecreases {
     fields: Fields,
     highest: BTreeMap<(NodeId, String), i128>,
 }
 
-impl NeverFalls {
+impl NeverDecreases {
     pub(crate) const NAME: &str = "never_falls";
 
     pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
@@ -94,7 +95,7 @@ impl NeverFalls {
     }
 }
 
-impl Invariant<Node> for NeverFalls {
+impl Invariant<Node> for NeverDecreases {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         self.fields.are_named()?;
         let Some((node, state)) = published(step) else { return Ok(()) };
@@ -115,7 +116,7 @@ impl Invariant<Node> for NeverFalls {
     }
 }
 
-/// All nodes that ever have a value at a place have the same one.
+/// Checks that all values ever published for the same path are equal.
 #[derive(Clone, Hash)]
 pub(crate) struct Agreement {
     fields: Fields,
@@ -150,7 +151,7 @@ impl Invariant<Node> for Agreement {
     }
 }
 
-/// The leader of each term.
+/// Checks that each term has at most one leader.
 #[derive(Clone, Default, Hash)]
 pub(crate) struct OneLeaderPerTerm(BTreeMap<String, String>);
 
@@ -170,12 +171,12 @@ impl Invariant<Node> for OneLeaderPerTerm {
     }
 }
 
-/// One program that is up leads, and stays the only one to the end.
+/// Checks that eventually exactly one running node is the leader, and stays so until the run ends.
 #[derive(Default)]
 pub(crate) struct StableLeader {
-    /// The name of each, and the time from which it leads.
+    /// The current leaders, each with its name and the time at which it became leader.
     leaders: BTreeMap<NodeId, (String, Time)>,
-    /// When a node last ceased to lead.
+    /// The last time that a node stopped being leader.
     deposed: Time,
 }
 
@@ -217,12 +218,12 @@ impl Goal<Node> for StableLeader {
     }
 }
 
-/// All programs that are up have the same values, and keep them to the end.
+/// Checks that all running programs eventually publish the same values, and stay equal until the run ends.
 pub(crate) struct Converged {
     fields: Fields,
-    /// The values of each of these nodes as a text, or why it has none.
+    /// Each running node's name, with its formatted values or the reason why they are missing.
     nodes: BTreeMap<NodeId, (String, Result<String, String>)>,
-    /// The number of nodes that have each.
+    /// The number of nodes that have each distinct set of values.
     counts: BTreeMap<Result<String, String>, usize>,
     since: Option<Time>,
 }
@@ -251,7 +252,7 @@ impl Converged {
         }
     }
 
-    fn judge(&mut self, now: Time) {
+    fn update(&mut self, now: Time) {
         let are_equal = self.counts.len() == 1 && self.counts.keys().all(Result::is_ok);
         let is_met = are_equal && !self.fields.names.is_empty();
         self.since = is_met.then(|| self.since.unwrap_or(now));
@@ -269,19 +270,19 @@ impl Goal<Node> for Converged {
         self.forget(step.node);
         *self.counts.entry(values.clone()).or_default() += 1;
         self.nodes.insert(step.node, (node.name().into(), values));
-        self.judge(step.time);
+        self.update(step.time);
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
         self.forget(node);
-        self.judge(time);
+        self.update(time);
     }
 
     fn met_since(&self) -> Option<Time> {
         self.since
     }
 
-    // Replicas are equal at their start, too.
+    // Being equal once is not enough, because replicas also start out equal.
     fn must_last(&self) -> bool {
         true
     }
@@ -298,13 +299,13 @@ impl Goal<Node> for Converged {
         if let Err(why) = self.fields.are_named() {
             return why;
         }
-        let told = |(node, values): &(String, Result<String, String>)| {
+        let describe = |(node, values): &(String, Result<String, String>)| {
             let (Ok(text) | Err(text)) = values;
             format!("{node} published {text}")
         };
         let mut nodes = self.nodes.values();
         let Some(first) = nodes.next() else { return "no program is up".into() };
         let other = nodes.find(|(_, values)| *values != first.1);
-        [first].into_iter().chain(other).map(told).collect::<Vec<_>>().join("; ")
+        [first].into_iter().chain(other).map(describe).collect::<Vec<_>>().join("; ")
     }
 }

@@ -1,4 +1,4 @@
-//! The limits on the computation and memory of a WASI program. Those on its input and output are in [`sim_os::Limit`].
+//! Limits on a WASI program's computation and memory. The I/O limits are in [`sim_os::Limit`].
 //!
 //! Every limit is a count, so a seed exceeds it at the same point on every machine. Only instructions and the stack are
 //! counted differently by the two runtimes. The manual lists them in `docs/guides/programs.md`.
@@ -9,21 +9,21 @@ use sim_text::words::grouped;
 
 const MIB: u64 = 1 << 20;
 
-/// Something that a program may use only so much of.
+/// A resource whose use is limited.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Limit {
-    // Between two waits.
+    // These are reset whenever the program waits.
     Instructions,
     Calls,
     Yields,
 
-    // At any time.
+    // These apply at all times.
     Memory,
     Stack,
 }
 
 impl Limit {
-    /// The most that is allowed.
+    /// Returns the maximum allowed amount.
     pub(crate) const fn most(self) -> u64 {
         match self {
             // Unit tests run unoptimised, and would take minutes to reach the real values.
@@ -45,7 +45,7 @@ impl Limit {
     }
 }
 
-/// What a program that exceeds the limit did, and the usual cause.
+/// Describes the exceeded limit and its usual cause.
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (count, size) = (grouped(self.most()), format!("{} MiB", grouped(self.most() / MIB)));
@@ -72,7 +72,7 @@ impl fmt::Display for Limit {
 pub(crate) struct Usage([u64; Limit::Yields as usize + 1]);
 
 impl Usage {
-    /// Counts one more towards a limit that applies between two waits.
+    /// Counts one use of a resource whose limit is reset when the program waits.
     pub(crate) const fn add(&mut self, limit: Limit) -> Result<(), Limit> {
         self.0[limit as usize] += 1;
         limit.check(self.0[limit as usize])
@@ -81,9 +81,9 @@ impl Usage {
 
 /// The bytes in all the memories and tables of an instance.
 #[derive(Default)]
-pub(crate) struct Allocated(u64);
+pub(crate) struct MemoryUsage(u64);
 
-impl Allocated {
+impl MemoryUsage {
     /// Whether a memory may grow to `desired` bytes. WebAssembly itself refuses growth beyond the declared maximum or
     /// the address space, and lets the program continue.
     pub(crate) fn grow_memory(

@@ -10,13 +10,13 @@ use sim_os::{Effect, Ticket};
 
 use crate::config::{Fsync, Options};
 use crate::log::Log;
-use crate::running::{End, Running};
+use crate::running::{RunningProgram, Termination};
 
 /// A program that is ready to be started.
 pub(crate) struct Executable(sim_linux::Executable);
 
 impl Executable {
-    /// Prepares a file with these contents, or returns `None` if it is not meant for Linux.
+    /// Loads a program file, or returns `None` if it is not a Linux program.
     pub(crate) fn new(path: &str, contents: &[u8]) -> Option<Result<Self, String>> {
         let file = Path::new(path);
         sim_linux::Executable::recognises(file, contents).then(|| {
@@ -36,14 +36,14 @@ impl Executable {
         options: &Options,
         disk: &[Call],
         random: ChaCha8Rng,
-    ) -> Result<Box<dyn Running>, End> {
+    ) -> Result<Box<dyn RunningProgram>, Termination> {
         let machine = sim_linux::Options {
             hosts: vec![name.into()],
             strict_fsync: options.fsync == Fsync::Posix,
             trace_calls: options.strace,
             ..sim_linux::Options::default()
         };
-        let image = self.0.image(&options.image).map_err(End::Unsupported)?;
+        let image = self.0.image(&options.image).map_err(Termination::Unsupported)?;
         let mut guest = Guest::boot(image, machine, disk, random)?;
         guest.spawn(&Command {
             executable: self.0.clone(),
@@ -61,7 +61,7 @@ struct Process {
     log: Log,
 }
 
-impl Running for Process {
+impl RunningProgram for Process {
     fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.guest.set_clocks(monotonic, wall);
     }
@@ -74,8 +74,8 @@ impl Running for Process {
         self.guest.machine().complete_sync(ticket, is_durable);
     }
 
-    fn run(&mut self) -> Option<End> {
-        self.guest.run().map_or_else(Some, |exit| Some(exit?.end)).map(End::from)
+    fn run(&mut self) -> Option<Termination> {
+        self.guest.run().map_or_else(Some, |exit| Some(exit?.end)).map(Termination::from)
     }
 
     fn take_effects(&mut self) -> Vec<Effect> {
@@ -83,7 +83,8 @@ impl Running for Process {
         for effect in &effects {
             match effect {
                 Effect::Log(line) | Effect::ServerLog(line) => self.log.add(line),
-                // A crash takes several steps, so only a message shows that the program has survived.
+                // A dying program takes several steps to exit, so only an outgoing message proves that it survived a
+                // logged error.
                 Effect::Output(_) => self.log.survived(),
                 Effect::Disk(_) | Effect::Barrier(_) => {}
             }
@@ -100,12 +101,14 @@ impl Running for Process {
     }
 }
 
-impl From<sim_linux::End> for End {
-    fn from(end: sim_linux::End) -> Self {
+impl From<sim_linux::Termination> for Termination {
+    fn from(end: sim_linux::Termination) -> Self {
         match end {
-            sim_linux::End::Exited(code) => Self::Exited(code.into()),
-            sim_linux::End::Killed(_) | sim_linux::End::Failed(_) => Self::Failed(end.to_string()),
-            sim_linux::End::Unsupported(why) => Self::Unsupported(why),
+            sim_linux::Termination::Exited(code) => Self::Exited(code.into()),
+            sim_linux::Termination::Killed(_) | sim_linux::Termination::Failed(_) => {
+                Self::Failed(end.to_string())
+            }
+            sim_linux::Termination::Unsupported(why) => Self::Unsupported(why),
         }
     }
 }

@@ -1,7 +1,8 @@
 //! The lines of a program's log that explain why it ended.
 //!
-//! The last line rarely does: Rust ends a panic with advice on backtraces, Go with a stack frame, and Python may add
-//! warnings while it shuts down. So the lines in which each runtime states the cause are recognised as they are written.
+//! The last line is rarely useful: Rust ends a panic with advice on backtraces, Go ends with a stack frame, and Python
+//! may print warnings while it shuts down. This module therefore recognises each language's error messages as they are
+//! logged.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -9,7 +10,7 @@ use std::fmt;
 /// The number of lines that a failure quotes.
 const QUOTED: usize = 3;
 
-/// How a line starts that gives the cause of a crash.
+/// Prefixes of log lines that state the cause of a crash.
 const CAUSES: [&str; 7] = [
     // Go.
     "panic: ",
@@ -23,7 +24,7 @@ const CAUSES: [&str; 7] = [
     "Fatal Python error: ",
 ];
 
-/// Words in a cause that show a feature which WASI lacks, with an explanation.
+/// Phrases which show that a program needs a feature that WASI lacks, each with an explanation.
 const UNSUPPORTED: [(&str, &str); 4] = [
     ("failed to spawn thread", NO_THREADS),
     ("can't spawn worker thread", NO_THREADS),
@@ -35,26 +36,26 @@ const UNSUPPORTED: [(&str, &str); 4] = [
 ];
 const NO_THREADS: &str = "WASI has no threads; run it as a Linux program instead";
 
-/// What is remembered of a log.
+/// The parts of a program's log that are kept for failure messages.
 #[derive(Clone, Debug)]
 pub(crate) struct Log {
     /// The number of lines that `last` keeps.
     quoted: usize,
     last: VecDeque<String>,
-    /// The latest statement of a cause since the program last waited.
+    /// The most recent error message since the program last waited.
     cause: Vec<String>,
-    within: Within,
+    within: ParseState,
 }
 
-/// The report that the next line continues.
+/// The multi-line error message that is being parsed.
 #[derive(Default, Clone, Debug)]
-enum Within {
+enum ParseState {
     #[default]
     Nothing,
-    /// A panic of Rust, whose message follows its location.
+    /// A Rust panic, whose message follows its location.
     Panic,
-    /// A traceback of Python, with its innermost frame so far, or the one that needs a missing feature. The exception
-    /// follows the frames.
+    /// A Python traceback, which ends with the exception. Holds the innermost frame so far, or the frame that uses an
+    /// unsupported feature.
     Traceback(Option<String>),
 }
 
@@ -65,14 +66,19 @@ impl Default for Log {
 }
 
 impl Log {
-    /// A log of which this many last lines are quoted, unless it states a cause.
+    /// Creates a log that quotes its last `lines` lines if it contains no recognised error.
     pub(crate) const fn quoting(lines: usize) -> Self {
-        Self { quoted: lines, last: VecDeque::new(), cause: Vec::new(), within: Within::Nothing }
+        Self {
+            quoted: lines,
+            last: VecDeque::new(),
+            cause: Vec::new(),
+            within: ParseState::Nothing,
+        }
     }
 
     pub(crate) fn add(&mut self, line: &str) {
         let line = clipped(line);
-        // The stack frames of Java would push its exception out of the last lines.
+        // Skip Java stack frames, which would push the exception out of the quoted lines.
         if line.is_empty() || line.starts_with("\tat ") {
             return;
         }
@@ -83,54 +89,54 @@ impl Log {
         self.last.push_back(line);
     }
 
-    /// The log with a last line that has no line break yet.
+    /// Returns a copy of the log with an unterminated last line appended.
     pub(crate) fn with(&self, line: &str) -> Self {
         let mut log = self.clone();
         log.add(line);
         log
     }
 
-    fn read(&mut self, line: &str) -> Within {
+    fn read(&mut self, line: &str) -> ParseState {
         match std::mem::take(&mut self.within) {
-            Within::Traceback(outer) if line.starts_with("  File ") => {
+            ParseState::Traceback(outer) if line.starts_with("  File ") => {
                 let outer = outer.filter(|outer| unsupported(outer).is_some());
-                Within::Traceback(outer.or_else(|| Some(line.into())))
+                ParseState::Traceback(outer.or_else(|| Some(line.into())))
             }
-            within @ Within::Traceback(_) if line.starts_with(' ') => within,
-            Within::Traceback(frame) => {
+            within @ ParseState::Traceback(_) if line.starts_with(' ') => within,
+            ParseState::Traceback(frame) => {
                 self.cause = frame.into_iter().chain([line.into()]).collect();
-                Within::Nothing
+                ParseState::Nothing
             }
-            Within::Panic if !line.starts_with("note: ") && self.cause.len() < QUOTED => {
+            ParseState::Panic if !line.starts_with("note: ") && self.cause.len() < QUOTED => {
                 self.cause.push(line.into());
-                Within::Panic
+                ParseState::Panic
             }
             _ if line == "Traceback (most recent call last):" => {
                 // An exception in a destructor does not end the program.
                 let is_ignored =
                     self.last.back().is_some_and(|it| it.starts_with("Exception ignored"));
-                if is_ignored { Within::Nothing } else { Within::Traceback(None) }
+                if is_ignored { ParseState::Nothing } else { ParseState::Traceback(None) }
             }
             _ if line.starts_with("thread '") && line.contains(" panicked at ") => {
                 self.cause = vec![line.into()];
-                Within::Panic
+                ParseState::Panic
             }
             _ if CAUSES.iter().any(|start| line.starts_with(start)) => {
                 self.cause = vec![line.into()];
-                Within::Nothing
+                ParseState::Nothing
             }
-            _ => Within::Nothing,
+            _ => ParseState::Nothing,
         }
     }
 
-    /// The program waits, so it has survived whatever it reported.
+    /// Forgets any logged error, because the program has kept running.
     pub(crate) fn survived(&mut self) {
         self.cause.clear();
-        self.within = Within::Nothing;
+        self.within = ParseState::Nothing;
     }
 }
 
-/// The lines to append to a failure; nothing if the log is empty.
+/// Formats the excerpt for a failure message. An empty log produces no output.
 impl fmt::Display for Log {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (heading, mut lines): (_, Vec<&String>) = match self.cause.is_empty() {
@@ -153,7 +159,7 @@ fn unsupported(line: &str) -> Option<&'static str> {
     UNSUPPORTED.iter().find(|(words, _)| line.contains(words)).map(|(_, explanation)| *explanation)
 }
 
-/// The start of a line that a program wrote, short enough to quote.
+/// Truncates a line of program output so that it is short enough to quote.
 pub(crate) fn clipped(line: &str) -> String {
     const LONGEST: usize = 200;
     match line.char_indices().nth(LONGEST) {

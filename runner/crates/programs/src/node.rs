@@ -1,4 +1,4 @@
-//! A node that is a program, or one of the services that programs use.
+//! A node that runs a program, a reference solution or a built-in service.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -14,9 +14,9 @@ use sim_os::{Effect, Ticket};
 use crate::config::Config;
 use crate::envelope::{Line, client, envelope};
 use crate::log::{Log, clipped};
-use crate::published::{PUBLISHED, Published, ROLES, SIM, State};
+use crate::published::{PUBLISHED, ROLES, SIM, SimMessage, State};
 use crate::reference::Reference;
-use crate::running::{End, Running};
+use crate::running::{RunningProgram, Termination};
 use crate::service::{Kind, Service};
 use crate::setup::{self, Setup};
 use crate::wide;
@@ -24,9 +24,10 @@ use crate::wide;
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Message {
-    /// An object in JSON.
+    /// A JSON object.
     body: Rc<str>,
-    /// Its `src`, if that is not the sender: a node that forwards a request as it is lets the receiver reply to the client.
+    /// The `src` field, if it differs from the sender. A node can forward a request unchanged so that the receiver
+    /// replies directly to the client.
     source: Option<Rc<str>>,
 }
 
@@ -49,7 +50,7 @@ impl Message {
         Self { body: body.into(), source: None }
     }
 
-    /// The name of the client and the body with which a program receives this request.
+    /// Returns the client's name and the body to deliver for this request, with `msg_id` added.
     pub(crate) fn sent_as(&self, id: RequestId) -> (String, String) {
         let fields = self.body.strip_suffix('}').expect("a request is an object");
         (format!("c{}", id.client.0 + 1), format!("{fields},\"msg_id\":{}}}", id.number))
@@ -59,13 +60,13 @@ impl Message {
         &self.body
     }
 
-    /// The object that it is.
+    /// Parses the body.
     pub(crate) fn value(&self) -> Value {
         wide::parse(&self.body).unwrap_or_default()
     }
 }
 
-/// Its type, and its other fields.
+/// Shows the message type, followed by the other fields.
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Ok(Value::Object(mut fields)) = wide::parse(&self.body) else {
@@ -81,12 +82,12 @@ impl fmt::Debug for Message {
     }
 }
 
-/// The timer of a node: the program goes on.
+/// The timer that resumes a sleeping program.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Wake;
 
 impl Wake {
-    /// Moves the timer to a deadline, unless it is already `set` for that.
+    /// Sets or cancels the timer if the deadline has changed. `set` tracks the current deadline.
     pub(crate) fn reschedule<P: Protocol<Timer = Self>>(
         cx: &mut Context<P>,
         set: &mut Option<Time>,
@@ -101,18 +102,18 @@ impl Wake {
     }
 }
 
-/// A node.
+/// A node of the `maelstrom` protocol.
 #[derive(Debug)]
 pub struct Node {
     me: NodeId,
-    /// The names by which programs know the nodes: `n0`, `n1`, …, and services by their names.
+    /// The node names that programs see: `n0`, `n1` and so on, or a service name such as `lin-kv`.
     names: Rc<[String]>,
     config: Config,
     process: Process,
     setup: Setup,
     /// The state that the program last published.
     state: Option<State>,
-    /// The files that the last process left, as the calls that create them.
+    /// The files recovered after a restart, as the calls that recreate them.
     found: Vec<Call>,
     /// When the timer wakes the program.
     wakes: Option<Time>,
@@ -121,7 +122,7 @@ pub struct Node {
 #[derive(Debug)]
 enum Process {
     NotStarted,
-    Program(Box<dyn Running>),
+    Program(Box<dyn RunningProgram>),
     Service(Service),
     Reference(Box<Reference>),
 }
@@ -178,7 +179,7 @@ impl Protocol for Node {
         let nodes: Vec<&String> = self.programs().collect();
         self.setup = Setup::new(self.name(), &nodes, self.config.topology);
         let first = self.setup.next(cx.now());
-        self.hear(cx, first);
+        self.deliver(cx, first);
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
@@ -188,13 +189,14 @@ impl Protocol for Node {
         let source = message.source.as_deref().unwrap_or(&self.names[from.index()]).to_owned();
         if let Process::Service(service) = &mut self.process {
             let request = message.value();
-            let choose = |of: usize| usize::try_from(cx.choose(of as u64)).expect("below a usize");
+            let choose =
+                |of: usize| usize::try_from(cx.choose(of as u64)).expect("the bound was a usize");
             let mut reply = service.serve(&source, &request, choose);
             reply["in_reply_to"] = request["msg_id"].clone();
             let (me, reply) = (self.name(), wide::print(&reply));
-            return self.say(cx, &envelope(me, &source, &reply));
+            return self.route(cx, &envelope(me, &source, &reply));
         }
-        self.hear(cx, [(source, message.body().into())]);
+        self.deliver(cx, [(source, message.body().into())]);
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, _: Wake) {
@@ -202,7 +204,7 @@ impl Protocol for Node {
             return reference.timer(cx);
         }
         self.wakes = None;
-        self.hear(cx, []);
+        self.deliver(cx, []);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -213,14 +215,14 @@ impl Protocol for Node {
         }
         let (client, body) = request.sent_as(id);
         let request = self.setup.admit(client, body);
-        self.hear(cx, request);
+        self.deliver(cx, request);
     }
 
     fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
         let Process::Program(guest) = &mut self.process else { return };
         let (DiskDone::Synced(tag) | DiskDone::Failed(tag)) = done;
         guest.complete_sync(Ticket(tag.0), matches!(done, DiskDone::Synced(_)));
-        self.hear(cx, []);
+        self.deliver(cx, []);
     }
 
     fn role(&self) -> &'static str {
@@ -246,39 +248,43 @@ impl Node {
         u32::try_from(place).ok().map(NodeId)
     }
 
-    /// The names of the nodes that are no services.
+    /// Returns the names of all nodes except the built-in services.
     fn programs(&self) -> impl Iterator<Item = &String> {
         let services = [Kind::LinKv, Kind::SeqKv, Kind::LwwKv, Kind::LinTso].map(Kind::name);
         self.names.iter().filter(move |name| !services.contains(&name.as_str()))
     }
 
-    /// Gives the program these messages, each as its sender and its body, and lets it run as far as it can.
-    fn hear(&mut self, cx: &mut Context<Self>, news: impl IntoIterator<Item = (String, String)>) {
-        let mut news: Vec<(String, String)> = news.into_iter().collect();
+    /// Delivers `(sender, body)` messages to the program, and runs it until it blocks.
+    fn deliver(
+        &mut self,
+        cx: &mut Context<Self>,
+        messages: impl IntoIterator<Item = (String, String)>,
+    ) {
+        let mut messages: Vec<(String, String)> = messages.into_iter().collect();
         loop {
             let Process::Program(guest) = &mut self.process else { return };
             guest.set_clocks(cx.now(), cx.wall());
-            for (from, body) in news {
+            for (from, body) in messages {
                 guest.push_input(&envelope(&from, &self.names[self.me.index()], &body));
             }
             let end = guest.run();
             let effects = guest.take_effects();
             let deadline = guest.deadline();
-            effects.into_iter().for_each(|effect| self.carry_out(cx, effect));
+            effects.into_iter().for_each(|effect| self.apply(cx, effect));
             if let Some(end) = end {
                 self.end(&end);
             }
-            news = self.setup.next(cx.now());
-            if news.is_empty() {
+            messages = self.setup.next(cx.now());
+            if messages.is_empty() {
                 return self.wake_at(cx, deadline);
             }
         }
     }
 
-    /// Does what the program did.
-    fn carry_out(&mut self, cx: &mut Context<Self>, effect: Effect) {
+    /// Applies one of the program's effects to the simulation.
+    fn apply(&mut self, cx: &mut Context<Self>, effect: Effect) {
         match effect {
-            Effect::Output(line) => self.say(cx, &line),
+            Effect::Output(line) => self.route(cx, &line),
             Effect::Log(line) | Effect::ServerLog(line) => {
                 tracing::info!(target: "stderr", "{line}")
             }
@@ -287,7 +293,7 @@ impl Node {
         }
     }
 
-    /// Has the node woken when the program wants to go on, or when its reply to the setup is due.
+    /// Sets the timer for the program's own deadline or the handshake timeout, whichever is earlier.
     fn wake_at(&mut self, cx: &mut Context<Self>, deadline: Option<Time>) {
         if let Some(why) = self.setup.overdue(cx.now()) {
             self.fail(&why);
@@ -297,8 +303,8 @@ impl Node {
     }
 
     /// Ends the run because the program has ended.
-    fn end(&mut self, end: &End) -> ! {
-        if let End::Unsupported(why) = end {
+    fn end(&mut self, end: &Termination) -> ! {
+        if let Termination::Unsupported(why) = end {
             fail_node(format!("sim cannot simulate the program on {}: {why}", self.name()));
         }
         self.fail(&end.to_string())
@@ -313,10 +319,10 @@ impl Node {
         fail_node(format!("the program on {} {why}{log}", self.name()))
     }
 
-    /// Sends a line of the program to the node or client that it names.
-    fn say(&mut self, cx: &mut Context<Self>, line: &str) {
+    /// Routes a line of the program's output to its destination.
+    fn route(&mut self, cx: &mut Context<Self>, line: &str) {
         let me = self.name();
-        let said: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
+        let message: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
             fail_node(format!(
                 "{me} wrote a line to standard output that is not a valid message ({}); \
                  write logs to standard error instead: {}",
@@ -327,7 +333,7 @@ impl Node {
         let exists = |name: &str| {
             self.node(name).is_some() || client(name).is_some() || name == setup::CLIENT
         };
-        if said.dest != SIM
+        if message.dest != SIM
             && let Err(why) = crate::envelope::check(line, exists)
         {
             fail_node(format!(
@@ -336,39 +342,39 @@ impl Node {
                 clipped(line)
             ));
         }
-        let body = said.body.get();
-        if let Some(node) = self.node(&said.dest) {
+        let body = message.body.get();
+        if let Some(node) = self.node(&message.dest) {
             let is_other = |source: &String| {
                 source != me && (self.node(source).is_some() || client(source).is_some())
             };
-            let source = said.src.filter(is_other).map(Rc::from);
+            let source = message.src.filter(is_other).map(Rc::from);
             return cx.send(node, Message { body: body.into(), source });
         }
-        if said.dest == SIM {
+        if message.dest == SIM {
             return self.publish(cx, body);
         }
-        if said.dest == setup::CLIENT {
+        if message.dest == setup::CLIENT {
             return self.setup.replied(body).unwrap_or_else(|why| self.fail(&why));
         }
-        let Some(client) = client(&said.dest) else {
-            let (to, line) = (clipped(&said.dest), clipped(line));
+        let Some(client) = client(&message.dest) else {
+            let (to, line) = (clipped(&message.dest), clipped(line));
             fail_node(format!("{me} sent a message to {to:?}, but there is no such node: {line}"))
         };
-        let Some(number) = said.in_reply_to() else {
+        let Some(number) = message.in_reply_to() else {
             fail_node(format!(
                 "{me} replied to {} without `in_reply_to`, the `msg_id` of the request: {}",
-                said.dest,
+                message.dest,
                 clipped(line)
             ))
         };
         cx.reply(RequestId { client, number }, Message::from_text(body));
     }
 
-    /// Takes a message to the node `sim`.
+    /// Handles a message to the special node `sim`.
     fn publish(&mut self, cx: &mut Context<Self>, body: &str) {
-        match Published::read(body) {
-            Ok(Published::Reached(point)) => cx.reached(point),
-            Ok(Published::State(state)) => {
+        match SimMessage::read(body) {
+            Ok(SimMessage::Reached(point)) => cx.reached(point),
+            Ok(SimMessage::State(state)) => {
                 self.state = Some(state);
                 cx.reached(PUBLISHED);
             }

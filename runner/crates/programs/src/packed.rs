@@ -1,5 +1,5 @@
-//! The arguments, variables and files that a program carries in custom sections of its file. So an interpreter, its library
-//! and a script are one program, with one hash.
+//! Arguments, environment variables and files embedded in a module's custom sections. They let an interpreter, its
+//! library and a script form one program with one hash.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use sim_os::{Errno, Image, ImageEntry};
 
-/// Files by their paths below the root, without a slash in front.
+/// The embedded files, indexed by path without a leading slash.
 #[derive(Default)]
 pub(crate) struct PackedFiles(BTreeMap<String, Box<[u8]>>);
 
@@ -20,7 +20,7 @@ impl PackedFiles {
     }
 }
 
-/// A program can create its own files beside these.
+/// Directories are writable, so a program can create files next to the embedded ones.
 impl Image for PackedFiles {
     fn entry(&self, path: &str) -> Option<ImageEntry> {
         let Some(bytes) = self.0.get(path) else {
@@ -43,16 +43,16 @@ impl Image for PackedFiles {
 
 /// The contents of the sections `sim:arg`, `sim:env` and `sim:file:PATH`.
 #[derive(Default)]
-pub(crate) struct Packed {
-    /// They stand before those of the config.
+pub(crate) struct PackedSections {
+    /// These precede the arguments from the config.
     pub(crate) arguments: Vec<String>,
-    /// Each as `NAME=value`.
+    /// Variables in the form `NAME=value`.
     pub(crate) environment: Vec<String>,
     pub(crate) files: Arc<PackedFiles>,
 }
 
-impl Packed {
-    /// Reads the custom sections of a program, each as its name and its contents.
+impl PackedSections {
+    /// Parses a module's custom sections, given as `(name, contents)` pairs.
     pub(crate) fn of<'a>(
         sections: impl Iterator<Item = (&'a str, &'a [u8])>,
     ) -> Result<Self, String> {

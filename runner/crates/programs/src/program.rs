@@ -16,19 +16,19 @@ use crate::guest::compiler;
 use crate::guest::{Guest, interpreter};
 use crate::limits::Limit;
 use crate::linux::Executable;
-use crate::packed::Packed;
-use crate::running::{End, Running};
+use crate::packed::PackedSections;
+use crate::running::{RunningProgram, Termination};
 use crate::wasi::{self, FUNCTIONS};
 
 /// A WASI module, a Linux executable or a script.
 #[derive(Clone)]
 pub struct Program {
-    loaded: Arc<Loaded>,
+    loaded: Arc<LoadedProgram>,
     options: Options,
 }
 
-struct Loaded {
-    /// The file as it is named, and a hash of its contents.
+struct LoadedProgram {
+    /// The path as the user wrote it.
     path: String,
     hash: String,
     code: Code,
@@ -39,26 +39,28 @@ enum Code {
     Linux(Executable),
 }
 
-/// A module for WASI.
+/// A WASI module.
 pub(crate) struct Wasm {
-    /// The name of the file without its folder, so that a run does not depend on where it is.
+    /// The file name without its directory, so that a run does not depend on the file's location.
     pub(crate) name: String,
     pub(crate) interpreted: interpreter::Code,
     #[cfg(feature = "compiler")]
     pub(crate) compiled: compiler::Code,
-    pub(crate) packed: Packed,
-    /// Whether it reads its standard input without waiting. Go does: one read would stop all goroutines.
+    pub(crate) packed: PackedSections,
+    /// Whether the program needs non-blocking standard input. Go does, because a blocking read would stop all
+    /// goroutines.
     pub(crate) polls: bool,
 }
 
-/// The files that were read. A sweep prepares its scenario once, and a replay, a story and a page once more each.
-static READ: LazyLock<Mutex<BTreeMap<String, Arc<Loaded>>>> = LazyLock::new(Mutex::default);
+/// The programs loaded so far, by path. One command may prepare the same scenario several times.
+static READ: LazyLock<Mutex<BTreeMap<String, Arc<LoadedProgram>>>> = LazyLock::new(Mutex::default);
 
 impl Program {
-    /// Reads a program file. `file#hash` is a file with these contents.
+    /// Loads a program file. With the form `file#hash`, the contents must match the hash.
     ///
     /// # Errors
-    /// Why no node can run it and, after a semicolon, what would be right.
+    ///
+    /// Returns the reason why the program cannot run, followed by a semicolon and a suggested fix.
     pub fn read(named: &str) -> Result<Self, String> {
         let (path, hash) = match named.rsplit_once('#') {
             Some((path, hash)) if is_hash(hash) => (path, Some(hash)),
@@ -83,12 +85,12 @@ impl Program {
             Some(executable) => Code::Linux(executable?),
             None => Code::Wasi(Wasm::new(path, &bytes)?),
         };
-        let loaded = Arc::new(Loaded { path: path.into(), hash: found, code });
+        let loaded = Arc::new(LoadedProgram { path: path.into(), hash: found, code });
         read.insert(path.into(), loaded.clone());
         Ok(Self { loaded, options: Options::default() })
     }
 
-    /// The program with these options, if it can run with them.
+    /// Validates the options, and attaches them to the program.
     pub(crate) fn with_options(self, options: Options) -> Result<Self, String> {
         let is_wrong = |(name, value): &(&String, &String)| {
             name.is_empty() || name.contains(['=', '\0']) || value.contains('\0')
@@ -111,14 +113,14 @@ impl Program {
         Ok(Self { options, ..self })
     }
 
-    /// Starts it on the node of this name, which has this disk.
+    /// Starts the program on the named node, with the given disk contents.
     pub(crate) fn start(
         &self,
         node: &str,
         config: &Config,
         disk: &[Call],
         random: ChaCha8Rng,
-    ) -> Result<Box<dyn Running>, End> {
+    ) -> Result<Box<dyn RunningProgram>, Termination> {
         match &self.loaded.code {
             Code::Wasi(wasm) => {
                 Ok(Box::new(Guest::start(wasm, config, &self.options, disk, random)?))
@@ -133,7 +135,7 @@ impl Program {
 impl Wasm {
     fn new(path: &str, bytes: &[u8]) -> Result<Self, String> {
         refuse_others(path, bytes)?;
-        // The interpreter judges the file for both runtimes, so that they take the same programs.
+        // The interpreter validates the module for both runtimes, so that they accept the same programs.
         let interpreted = interpreter::Code::new(bytes).map_err(|error| {
             format!(
                 "{path} is not a WebAssembly module that nodes can run: {error}; rebuild it for \
@@ -142,7 +144,7 @@ impl Wasm {
         })?;
         let module = &interpreted.0;
         let sections = module.custom_sections().map(|section| (section.name(), section.data()));
-        let packed = check_interface(module).and_then(|()| Packed::of(sections));
+        let packed = check_interface(module).and_then(|()| PackedSections::of(sections));
         let packed = packed.map_err(|why| format!("{path} {why}"))?;
         // https://github.com/WebAssembly/tool-conventions/blob/main/ProducersSection.md
         let is_go = |name: &str, data: &[u8]| {
@@ -161,7 +163,7 @@ impl Wasm {
     }
 }
 
-/// Checks that a module exports and imports what a program for WASI does.
+/// Checks that a module has the imports and exports of a WASI command.
 fn check_interface(module: &Module) -> Result<(), String> {
     const PAGE: u64 = 1 << 16;
     let main = module.get_export("_start");
@@ -190,7 +192,7 @@ fn check_interface(module: &Module) -> Result<(), String> {
     }
 }
 
-/// Names the kind of a file that is no WebAssembly module, and how to get one.
+/// Rejects a file that is not a WebAssembly module, explaining what it is and how to build one.
 fn refuse_others(path: &str, bytes: &[u8]) -> Result<(), String> {
     let build = "build it for WASI, for example with `GOOS=wasip1 GOARCH=wasm go build`";
     match bytes {
@@ -209,7 +211,7 @@ fn is_hash(text: &str) -> bool {
     text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// Its path and hash, as a scenario names it.
+/// Formats the program as `path#hash`, which a scenario accepts.
 impl fmt::Display for Program {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}#{}", self.loaded.path, self.loaded.hash)

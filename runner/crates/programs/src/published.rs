@@ -1,4 +1,4 @@
-//! The messages of a program to the node `sim`: its state, and the coverage points that it reaches.
+//! Messages to the special node `sim`, through which a program reports its state and coverage points.
 
 use std::fmt;
 use std::rc::Rc;
@@ -7,18 +7,19 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use sim_core::subject::{Highlights, Point};
 
-/// The name of the receiver. No network lies in between.
+/// The name of the special node. Messages to it bypass the network.
 pub(crate) const SIM: &str = "sim";
 
-/// The point of a node that publishes its state.
+/// The coverage point that a node reaches when it publishes its state.
 pub(crate) const PUBLISHED: &str = "published";
 
 pub(crate) const LEADER: &str = "leader";
 
-/// The values of the field `role`, beginning with the role of a node that has published none.
+/// The allowed values of the `role` field. The first is the default.
 pub(crate) const ROLES: &[&str] = &["node", LEADER, "follower", "candidate"];
 
-/// The coverage points. A scenario is checked before any program runs, so programs cannot name further ones.
+/// The available coverage points. Programs cannot define their own, because a scenario is validated before any program
+/// runs.
 pub(crate) const POINTS: &[Point] = &[
     Point { name: "answered", about: "a node replied to a client" },
     Point {
@@ -40,7 +41,7 @@ pub(crate) const POINTS: &[Point] = &[
 ];
 
 /// A message to `sim`.
-pub(crate) enum Published {
+pub(crate) enum SimMessage {
     State(State),
     Reached(&'static str),
 }
@@ -52,7 +53,7 @@ pub(crate) struct State {
     fields: Rc<Map<String, Value>>,
 }
 
-/// The body of such a message. Libraries add fields of their own, such as `msg_id`.
+/// The body of a message to `sim`. Unknown fields are allowed, because libraries add some, such as `msg_id`.
 #[derive(Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 enum Body {
@@ -60,8 +61,8 @@ enum Body {
     Reached { point: String },
 }
 
-impl Published {
-    /// Reads the body of a message; or says what is wrong with it and, after a semicolon, what would be right.
+impl SimMessage {
+    /// Parses a message body. An error gives the problem, followed by a semicolon and a suggested fix.
     pub(crate) fn read(body: &str) -> Result<Self, String> {
         let body = serde_json::from_str(body).map_err(|error| {
             format!(
@@ -113,7 +114,7 @@ impl State {
         }
     }
 
-    /// A field that a property judges. A state without it is an error, so that a wrong name does not pass.
+    /// Looks up a field for a property. A missing field is an error, so that a misspelt name cannot pass.
     pub(crate) fn field(&self, name: &str) -> Result<&Value, String> {
         self.fields.get(name).ok_or_else(|| {
             let fields: Vec<&str> = self.fields.keys().map(String::as_str).collect();
@@ -136,7 +137,7 @@ impl fmt::Debug for Json<'_> {
     }
 }
 
-/// A field a line, so that a story shows those that changed.
+/// Formats each field separately, so that a trace can show which ones changed.
 impl fmt::Debug for State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut state = f.debug_struct("State");

@@ -9,11 +9,15 @@ use sim_core::RequestId;
 use sim_core::history::{Reading, Value};
 
 use crate::answer::Answer;
-use crate::ask::{Ask, When};
+use crate::operation::{Operation, ReadPhase};
 
-/// An operation with its reply, or `None` if Maelstrom's histories have no such operation.
-pub(crate) fn reading(_: RequestId, ask: &Ask, answer: Option<&Answer>) -> Option<Reading> {
-    let (function, given) = invocation(ask)?;
+/// Converts an operation and its reply, or returns `None` if Maelstrom has no such operation.
+pub(crate) fn reading(
+    _: RequestId,
+    operation: &Operation,
+    answer: Option<&Answer>,
+) -> Option<Reading> {
+    let (function, given) = invocation(operation)?;
     let found = match answer {
         Some(Answer::Value(reply)) => Some(completion(function, &given, reply)),
         _ => None,
@@ -23,35 +27,35 @@ pub(crate) fn reading(_: RequestId, ask: &Ask, answer: Option<&Answer>) -> Optio
     Some(Reading { function, object: None, given, found, declined: false, accesses: None })
 }
 
-/// The function and the value of an invocation.
-fn invocation(ask: &Ask) -> Option<(&'static str, Json)> {
-    let request = Json::from(ask);
-    Some(match ask {
-        Ask::Echo(_) | Ask::EchoText(_) => ("echo", request["echo"].clone()),
-        Ask::Generate => ("generate", Json::Null),
-        Ask::Broadcast(message) => ("broadcast", json!(message)),
-        Ask::Insert(element) => ("add", json!(element)),
-        Ask::Add(delta) => ("add", json!(delta)),
-        Ask::Messages(when) | Ask::Elements(when) | Ask::Count(when) => {
-            (if *when == When::Finally { "final-read" } else { "read" }, Json::Null)
+/// Returns the `:f` and `:value` of an invocation.
+fn invocation(operation: &Operation) -> Option<(&'static str, Json)> {
+    let request = Json::from(operation);
+    Some(match operation {
+        Operation::Echo(_) | Operation::EchoText(_) => ("echo", request["echo"].clone()),
+        Operation::Generate => ("generate", Json::Null),
+        Operation::Broadcast(message) => ("broadcast", json!(message)),
+        Operation::Insert(element) => ("add", json!(element)),
+        Operation::Add(delta) => ("add", json!(delta)),
+        Operation::Messages(when) | Operation::Elements(when) | Operation::Count(when) => {
+            (if *when == ReadPhase::Finally { "final-read" } else { "read" }, Json::Null)
         }
-        Ask::Send(_, message) => ("send", json!([["send", request["key"], message]])),
-        Ask::Poll(_) | Ask::Drain(_) => ("poll", json!([["poll"]])),
-        Ask::Assign(_) => ("assign", request["keys"].clone()),
-        Ask::Read(key) | Ask::ReadExisting(key) => ("read", json!([key, null])),
-        Ask::Write(key, value) => ("write", json!([key, value])),
-        Ask::Cas(key, from, to) => ("cas", json!([key, [from, to]])),
-        Ask::Txn(_) => ("txn", request["txn"].clone()),
-        Ask::Commit
-        | Ask::Acquire
-        | Ask::Release
-        | Ask::Get(..)
-        | Ask::Put(..)
-        | Ask::Propose(..) => return None,
+        Operation::Send(_, message) => ("send", json!([["send", request["key"], message]])),
+        Operation::Poll(_) | Operation::Drain(_) => ("poll", json!([["poll"]])),
+        Operation::Assign(_) => ("assign", request["keys"].clone()),
+        Operation::Read(key) | Operation::ReadExisting(key) => ("read", json!([key, null])),
+        Operation::Write(key, value) => ("write", json!([key, value])),
+        Operation::Cas(key, from, to) => ("cas", json!([key, [from, to]])),
+        Operation::Txn(_) => ("txn", request["txn"].clone()),
+        Operation::Commit
+        | Operation::Acquire
+        | Operation::Release
+        | Operation::Get(..)
+        | Operation::Put(..)
+        | Operation::Propose(..) => return None,
     })
 }
 
-/// The value of a successful completion.
+/// Returns the `:value` of a successful completion.
 fn completion(function: &str, given: &Json, reply: &Json) -> Json {
     match function {
         "echo" => json!({ "type": "echo_ok", "echo": reply }),

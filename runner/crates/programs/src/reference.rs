@@ -1,8 +1,8 @@
-//! Solutions of Maelstrom's workloads, which nodes without a program run: so that a scenario can be tried before there is a
-//! program, and so that it is known that a right one passes.
+//! Reference solutions for Maelstrom's workloads, which run on nodes without a program. They let users try a scenario
+//! before writing a program, and show that a correct implementation passes.
 //!
-//! Broadcasts, sets and counters are *items*, which every node sends to all others until they acknowledge them. Registers,
-//! logs and transactions are served by the first node, to which the others forward their requests.
+//! Broadcasts, set elements and counter updates are *items*, which a node resends to all others until they are
+//! acknowledged. The first node serves registers, logs and transactions, and the others forward such requests to it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +15,10 @@ use crate::flaw::Flaw;
 use crate::node::{Message, Node, Wake};
 use crate::store::Store;
 
-/// The pause after which a node sends again what was not acknowledged.
-const AGAIN: Duration = Duration::from_millis(100);
+/// The interval between retransmissions of unacknowledged items.
+const RESEND_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The file with everything that a node has acknowledged, a line each.
+/// The write-ahead log, with one line per acknowledged change.
 const LOG: &str = "log";
 
 /// The state of a node.
@@ -27,20 +27,20 @@ pub(crate) struct Reference {
     pub(super) me: usize,
     workload: Option<Workload>,
     pub(super) flaw: Option<Flaw>,
-    /// When this process started, and how many identifiers and items it made.
+    /// The start time of this process, which keeps item names unique across restarts.
     pub(super) born: u64,
     pub(super) made: u64,
     pub(super) last_echo: Value,
-    /// The items by their names, and those that each other node has not acknowledged.
+    /// All known items, by name.
     items: BTreeMap<String, Value>,
     untold: Vec<BTreeSet<String>>,
     /// The registers, logs and transactions of the first node.
     store: Store,
-    /// The replies to the requests that changed it, so that a copy of one changes nothing.
+    /// The replies by request ID, used to deduplicate requests.
     served: BTreeMap<String, Value>,
     /// The last value of each key that this node forwarded.
     pub(super) copies: BTreeMap<String, Value>,
-    /// The length of the log.
+    /// The length of the log file in bytes.
     written: usize,
     is_waking: bool,
 }
@@ -69,7 +69,7 @@ impl Reference {
         }
     }
 
-    /// Reads what earlier processes of the node acknowledged.
+    /// Recovers the node's state from its log.
     pub(crate) fn start(&mut self, cx: &mut Context<Node>, files: &Files) {
         self.born = cx.now().as_nanos();
         let log = files.read(LOG).unwrap_or_default();
@@ -77,7 +77,7 @@ impl Reference {
             cx.reached("restarted");
         }
         for line in log.split_inclusive(|byte| *byte == b'\n') {
-            // The end of a line that a crash tore.
+            // Stop at a line that was torn by a crash.
             let Ok(record) = serde_json::from_slice::<Value>(line) else { break };
             self.written += line.len();
             if let Some(name) = record["item"].as_str() {
@@ -101,7 +101,7 @@ impl Reference {
             "generate" => json!({ "id": self.identifier(cx.choose(u64::MAX)) }),
             "broadcast" | "add" => {
                 self.take(cx, None, request.clone());
-                self.tell(cx);
+                self.send_items(cx);
                 json!({})
             }
             "read" if request.get("key").is_none() => self.read(),
@@ -169,22 +169,22 @@ impl Reference {
     pub(crate) fn timer(&mut self, cx: &mut Context<Node>) {
         self.is_waking = false;
         cx.reached("told_again");
-        self.tell(cx);
+        self.send_items(cx);
     }
 
-    /// Takes an item, of a client or of another node, and makes it durable.
-    fn take(&mut self, cx: &mut Context<Node>, told: Option<(&String, NodeId)>, item: Value) {
-        let name = self.name(told.map(|(name, _)| name.as_str()));
+    /// Stores an item from a client or a peer, and makes it durable.
+    fn take(&mut self, cx: &mut Context<Node>, origin: Option<(&String, NodeId)>, item: Value) {
+        let name = self.name(origin.map(|(name, _)| name.as_str()));
         if self.items.contains_key(&name) {
             return;
         }
         self.write(cx, &json!({ "item": name, "is": item }));
-        self.add(name, item, told.map(|(_, from)| from));
+        self.add(name, item, origin.map(|(_, from)| from));
     }
 
     fn add(&mut self, name: String, item: Value, from: Option<NodeId>) {
         for (node, untold) in self.untold.iter_mut().enumerate() {
-            // Only the node that took an item from a client sends it on.
+            // Items received from a peer are not forwarded.
             if node != self.me && from.is_none() {
                 untold.insert(name.clone());
             }
@@ -192,8 +192,8 @@ impl Reference {
         self.items.insert(name, item);
     }
 
-    /// Sends every node what it has not acknowledged.
-    fn tell(&mut self, cx: &mut Context<Node>) {
+    /// Sends each peer the items that it has not acknowledged.
+    fn send_items(&mut self, cx: &mut Context<Node>) {
         for (node, untold) in (0..).map(NodeId).zip(&self.untold) {
             if !untold.is_empty() {
                 let items: BTreeMap<&String, &Value> =
@@ -201,21 +201,21 @@ impl Reference {
                 cx.send(node, Message::new(&json!({ "type": "items", "items": items })));
             }
         }
-        if !self.tells_again() {
+        if !self.resends() {
             self.untold.iter_mut().for_each(BTreeSet::clear);
         }
         self.wake_later(cx);
     }
 
     fn wake_later(&mut self, cx: &mut Context<Node>) {
-        let is_news = self.untold.iter().any(|untold| !untold.is_empty());
-        if is_news && !self.is_waking {
+        let has_pending = self.untold.iter().any(|untold| !untold.is_empty());
+        if has_pending && !self.is_waking {
             self.is_waking = true;
-            cx.set_timer(Wake, AGAIN);
+            cx.set_timer(Wake, RESEND_INTERVAL);
         }
     }
 
-    /// The reply to a read of everything: each workload has another field for it.
+    /// Builds the reply to a `read` of all items. The format depends on the workload.
     fn read(&self) -> Value {
         let fields = |field: &str| -> Vec<Value> {
             self.items.values().filter_map(|item| item.get(field).cloned()).collect()
@@ -227,7 +227,7 @@ impl Reference {
             }
             Some(Workload::Broadcast) => json!({ "messages": fields("message") }),
             Some(Workload::GSet) => json!({ "value": fields("element") }),
-            // The request is the same for a broadcast and a set, so the items show which of them this is.
+            // The broadcast and set workloads use the same request, so infer the workload from the items.
             _ => match (fields("message"), fields("element")) {
                 (messages, elements) if messages.is_empty() == elements.is_empty() => {
                     json!({ "messages": messages, "value": elements })

@@ -1,4 +1,4 @@
-//! What a node needs of a running program, whether that is built for WASI or for Linux.
+//! A node's interface to a running WASI or Linux program.
 
 use std::fmt;
 
@@ -9,32 +9,32 @@ use crate::limits::Limit;
 use crate::log::Log;
 
 /// A program that has been started.
-pub(crate) trait Running: fmt::Debug {
+pub(crate) trait RunningProgram: fmt::Debug {
     /// Sets the node's clocks at the start of a step.
     fn set_clocks(&mut self, monotonic: Time, wall: Time);
 
-    /// Appends a line to its standard input.
+    /// Appends a line to the program's standard input.
     fn push_input(&mut self, line: &str);
 
     /// Reports the result of an [`Effect::Barrier`].
     fn complete_sync(&mut self, ticket: Ticket, is_durable: bool);
 
-    /// Runs it until it waits, and returns its end if it came to one. It is not called after an end.
-    fn run(&mut self) -> Option<End>;
+    /// Runs the program until it blocks, or returns how it terminated. Must not be called after termination.
+    fn run(&mut self) -> Option<Termination>;
 
-    /// What it has done since the last call.
+    /// Returns the program's effects since the last call.
     fn take_effects(&mut self) -> Vec<Effect>;
 
-    /// When it continues without further input.
+    /// Returns the time at which the program resumes if it gets no input.
     fn deadline(&self) -> Option<Time>;
 
-    /// The lines of its log that a failure quotes.
+    /// Returns the log excerpt to quote in a failure.
     fn log(&mut self) -> Log;
 }
 
-/// How a program came to an end.
+/// How a program terminated.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum End {
+pub(crate) enum Termination {
     Exited(u32),
     Failed(String),
     /// The simulation cannot continue, which says nothing about whether the program is correct.
@@ -45,7 +45,7 @@ pub(crate) enum End {
     Unsupported(String),
 }
 
-impl fmt::Display for End {
+impl fmt::Display for Termination {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Exited(code) => write!(f, "exited with code {code}"),
@@ -55,15 +55,15 @@ impl fmt::Display for End {
     }
 }
 
-impl std::error::Error for End {}
+impl std::error::Error for Termination {}
 
-impl From<Limit> for End {
+impl From<Limit> for Termination {
     fn from(limit: Limit) -> Self {
         Self::Failed(limit.to_string())
     }
 }
 
-impl From<sim_os::Limit> for End {
+impl From<sim_os::Limit> for Termination {
     fn from(limit: sim_os::Limit) -> Self {
         Self::Failed(limit.to_string())
     }

@@ -18,14 +18,14 @@ use sim_os::net::Packet;
 
 use self::config::Config;
 pub(crate) use self::node::Server;
-use crate::ask::Ask;
 use crate::client::ServerCaller;
-use crate::{judge, published};
+use crate::operation::Operation;
+use crate::{checks, published};
 
 const READY: &str = "ready";
 const EXITED: &str = "exited";
 
-/// Real servers under the workloads of Maelstrom.
+/// The `linux` protocol, which tests real servers with Maelstrom's workloads.
 pub(crate) struct Servers;
 
 impl Subject for Servers {
@@ -37,9 +37,9 @@ impl Subject for Servers {
         "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Wake"];
-    const OPERATIONS: OperationsOf<Self> = Ask::OPERATIONS;
+    const OPERATIONS: OperationsOf<Self> = Operation::OPERATIONS;
     const ROLES: &'static [&'static str] = published::ROLES;
-    const PROPERTIES: &'static [Property<Self>] = judge::OF_SERVERS;
+    const PROPERTIES: &'static [Property<Self>] = checks::OF_SERVERS;
     const POINTS: &'static [Point] = &[
         Point { name: READY, about: "a server became ready for requests" },
         Point { name: EXITED, about: "a server ended by itself, and is restarted" },

@@ -21,7 +21,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The name by which programs address it.
+    /// Returns the node name that programs use for this service.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::LinKv => "lin-kv",
@@ -37,21 +37,21 @@ impl Kind {
 pub(crate) enum Service {
     LinKv(Store),
     SeqKv(Past),
-    LwwKv { clock: u64, replicas: Vec<Stamped> },
+    LwwKv { clock: u64, replicas: Vec<TimestampedStore> },
     LinTso(u64),
 }
 
-/// Keys and values as JSON texts.
+/// A key-value store whose keys are serialised JSON.
 type Store = BTreeMap<String, Value>;
 
-/// The same with the time of each write.
-type Stamped = BTreeMap<String, (u64, Value)>;
+/// A key-value store that records the timestamp of each write.
+type TimestampedStore = BTreeMap<String, (u64, Value)>;
 
-/// The last states of a store, and the newest that each of its users has seen.
+/// The recent states of a sequentially consistent store, and the newest state that each client has seen.
 #[derive(Clone, Debug)]
 pub(crate) struct Past {
     states: VecDeque<Store>,
-    /// The number of the newest state.
+    /// The version number of the newest state.
     last: usize,
     seen: BTreeMap<String, usize>,
 }
@@ -59,7 +59,7 @@ pub(crate) struct Past {
 /// How many states a sequentially consistent store remembers.
 const REMEMBERED: usize = 32;
 
-/// How many replicas a store has in which the last write wins.
+/// The number of replicas in the last-write-wins store.
 const REPLICAS: usize = 2;
 
 impl Service {
@@ -71,12 +71,14 @@ impl Service {
                 last: 0,
                 seen: BTreeMap::new(),
             }),
-            Kind::LwwKv => Self::LwwKv { clock: 0, replicas: vec![Stamped::new(); REPLICAS] },
+            Kind::LwwKv => {
+                Self::LwwKv { clock: 0, replicas: vec![TimestampedStore::new(); REPLICAS] }
+            }
             Kind::LinTso => Self::LinTso(0),
         }
     }
 
-    /// Serves a request of a node; `choose` draws a number below another one.
+    /// Handles a request. `choose(n)` must return a random number below `n`.
     pub(crate) fn serve(
         &mut self,
         from: &str,
@@ -102,7 +104,7 @@ impl Service {
                     .into_iter()
                     .collect();
                 let reply = access(&mut store, request);
-                // The same value, written again, is the last one too.
+                // A write advances the timestamp even if the value is unchanged.
                 let is_write = reply["type"] == "write_ok" || reply["type"] == "cas_ok";
                 if let Some(value) = store.remove(&key).filter(|_| is_write) {
                     *clock += 1;
@@ -122,8 +124,8 @@ impl Service {
 }
 
 impl Past {
-    /// A read may be of any state since the newest that this user has seen. A write is of the newest, so that all see one
-    /// order of them.
+    /// Handles a request. A read may use any state that is at least as new as the last one this client saw. Writes
+    /// apply to the newest state, so all clients see them in the same order.
     fn access(
         &mut self,
         from: &str,
@@ -139,7 +141,7 @@ impl Past {
             self.seen.insert(from.into(), at);
             return reply;
         }
-        let mut newest = self.states.back().expect("there is a state").clone();
+        let mut newest = self.states.back().expect("the history is never empty").clone();
         let reply = access(&mut newest, request);
         self.states.push_back(newest);
         self.last += 1;
@@ -151,7 +153,7 @@ impl Past {
     }
 }
 
-/// A read, a write or a comparison.
+/// Applies a `read`, `write` or `cas` request.
 fn access(store: &mut Store, request: &Value) -> Value {
     let key = request["key"].to_string();
     let missing = || json!({ "type": "error", "code": 20, "text": "key does not exist" });
@@ -189,7 +191,7 @@ fn unknown(request: &Value) -> Value {
 mod tests {
     use super::*;
 
-    fn says(service: &mut Service, from: &str, request: Value, choice: usize) -> String {
+    fn call(service: &mut Service, from: &str, request: Value, choice: usize) -> String {
         service.serve(from, &request, |of| choice.min(of - 1)).to_string()
     }
 
@@ -204,33 +206,33 @@ mod tests {
     #[test]
     fn a_linearizable_store_compares_and_sets() {
         let mut store = Service::new(Kind::LinKv);
-        let mut says = |request| says(&mut store, "n0", request, 0);
-        assert!(says(read()).contains("\"code\":20"));
+        let mut call = |request| call(&mut store, "n0", request, 0);
+        assert!(call(read()).contains("\"code\":20"));
         let cas = |from: u64| json!({ "type": "cas", "key": "k", "from": from, "to": 2, "create_if_not_exists": true });
-        assert_eq!(says(cas(7)), r#"{"type":"cas_ok"}"#, "it is created");
-        assert!(says(cas(7)).contains("\"code\":22"));
-        assert_eq!(says(read()), r#"{"type":"read_ok","value":2}"#);
+        assert_eq!(call(cas(7)), r#"{"type":"cas_ok"}"#, "it is created");
+        assert!(call(cas(7)).contains("\"code\":22"));
+        assert_eq!(call(read()), r#"{"type":"read_ok","value":2}"#);
     }
 
     #[test]
     fn a_sequential_store_never_goes_back_for_a_user() {
         let mut store = Service::new(Kind::SeqKv);
         for value in 1..=3 {
-            says(&mut store, "n0", write(value), 0);
+            call(&mut store, "n0", write(value), 0);
         }
-        assert!(says(&mut store, "n1", read(), 0).contains("\"code\":20"), "the first state");
-        assert!(says(&mut store, "n1", read(), 2).contains("\"value\":2"));
-        assert!(says(&mut store, "n1", read(), 0).contains("\"value\":2"), "not an earlier one");
-        assert!(says(&mut store, "n0", read(), 0).contains("\"value\":3"), "it wrote that");
+        assert!(call(&mut store, "n1", read(), 0).contains("\"code\":20"), "the first state");
+        assert!(call(&mut store, "n1", read(), 2).contains("\"value\":2"));
+        assert!(call(&mut store, "n1", read(), 0).contains("\"value\":2"), "not an earlier one");
+        assert!(call(&mut store, "n0", read(), 0).contains("\"value\":3"), "it wrote that");
     }
 
     #[test]
     fn replicas_in_which_the_last_write_wins_may_lose_one() {
         let mut store = Service::new(Kind::LwwKv);
-        says(&mut store, "n0", write(1), 0);
-        assert!(says(&mut store, "n0", read(), 1).contains("\"code\":20"), "the other replica");
+        call(&mut store, "n0", write(1), 0);
+        assert!(call(&mut store, "n0", read(), 1).contains("\"code\":20"), "the other replica");
         assert_eq!(
-            says(&mut Service::new(Kind::LinTso), "n0", json!({ "type": "ts" }), 0),
+            call(&mut Service::new(Kind::LinTso), "n0", json!({ "type": "ts" }), 0),
             r#"{"ts":0,"type":"ts_ok"}"#
         );
     }

@@ -1,5 +1,5 @@
-//! The beginning of a process: `init` and `topology`, each after the reply to the last one, and only then the requests of
-//! clients. Programs for Maelstrom rely on that order: Go's library handles the lines that it reads at once in any order.
+//! The start-up handshake. A program gets `init`, then `topology`, and then client requests, each only after replying
+//! to the previous stage. Maelstrom programs rely on this, because Go's library handles messages concurrently.
 
 use std::collections::VecDeque;
 
@@ -8,19 +8,19 @@ use sim_core::{Duration, Time};
 
 use crate::config::Topology;
 
-/// The client that sends these messages.
+/// The client that sends the handshake messages.
 pub(crate) const CLIENT: &str = "c0";
 
-/// The time that a program has for a reply.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// The timeout for each handshake reply.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The messages that a process has not yet answered, and the requests that wait for it.
+/// The unanswered handshake messages, and the client requests that are queued behind them.
 #[derive(Default, Debug)]
 pub(crate) struct Setup {
     open: VecDeque<Value>,
-    /// When the first of these was sent, if it was.
+    /// When the first unanswered message was sent, if it has been.
     sent: Option<Time>,
-    /// Each as its client and its body.
+    /// The queued requests, as `(client, body)` pairs.
     held: Vec<(String, String)>,
 }
 
@@ -38,7 +38,7 @@ impl Setup {
         Self { open: [init].into_iter().chain(topology).collect(), ..Self::default() }
     }
 
-    /// The messages that the program gets now, each as its sender and its body.
+    /// Returns the `(sender, body)` messages that can be delivered now.
     pub(crate) fn next(&mut self, now: Time) -> Vec<(String, String)> {
         match self.open.front() {
             Some(_) if self.sent.is_some() => Vec::new(),
@@ -50,7 +50,7 @@ impl Setup {
         }
     }
 
-    /// Returns a request if the program is ready for it, and keeps it otherwise.
+    /// Returns the request if the handshake is complete, and queues it otherwise.
     pub(crate) fn admit(&mut self, client: String, body: String) -> Option<(String, String)> {
         if self.open.is_empty() {
             return Some((client, body));
@@ -59,7 +59,7 @@ impl Setup {
         None
     }
 
-    /// Takes a message of the program to [`CLIENT`]. Other messages than the reply that is due go nowhere.
+    /// Handles a message from the program to [`CLIENT`]. Anything except the expected reply is ignored.
     pub(crate) fn replied(&mut self, body: &str) -> Result<(), String> {
         let reply: Value = serde_json::from_str(body).unwrap_or_default();
         let is_due = |request: &&Value| request["msg_id"] == reply["in_reply_to"];
@@ -75,16 +75,16 @@ impl Setup {
 
     /// The time by which the next reply is due.
     pub(crate) fn deadline(&self) -> Option<Time> {
-        self.sent.map(|sent| sent + PATIENCE)
+        self.sent.map(|sent| sent + REPLY_TIMEOUT)
     }
 
-    /// Names the reply that is overdue.
+    /// Returns an error message if a reply is overdue.
     pub(crate) fn overdue(&self, now: Time) -> Option<String> {
         let request =
             self.open.front().filter(|_| self.deadline().is_some_and(|due| due <= now))?;
         let (kind, id) = (request["type"].as_str().unwrap_or_default(), &request["msg_id"]);
         Some(format!(
-            "did not reply to `{kind}` within {PATIENCE}; send {CLIENT} a line with the type `{kind}_ok` and `in_reply_to` \
+            "did not reply to `{kind}` within {REPLY_TIMEOUT}; send {CLIENT} a line with the type `{kind}_ok` and `in_reply_to` \
              {id}, and flush standard output"
         ))
     }

@@ -1,4 +1,4 @@
-//! Registers, lists and logs, one request after another: what the first node of a reference solution keeps.
+//! The sequential store of registers, lists and logs that the first node of a reference solution runs.
 
 use std::collections::BTreeMap;
 
@@ -6,13 +6,12 @@ use serde_json::{Value, json};
 
 use crate::flaw::Flaw;
 
-/// The state.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct Store {
     flaw: Option<Flaw>,
     /// Registers and lists by their keys.
     values: BTreeMap<String, Value>,
-    /// The same before the latest transaction.
+    /// The values before the latest transaction.
     before: BTreeMap<String, Value>,
     logs: BTreeMap<String, Vec<Value>>,
     committed: BTreeMap<String, u64>,
@@ -67,7 +66,7 @@ impl Store {
         reply
     }
 
-    /// Carries out the accesses in their order, without another transaction between them.
+    /// Executes a transaction atomically.
     fn transaction(&mut self, accesses: &Value) -> Value {
         let was = self.values.clone();
         let mut done = accesses.clone();
@@ -92,7 +91,7 @@ impl Store {
         done
     }
 
-    /// The messages from these offsets on, at most ten of each log.
+    /// Returns up to ten messages from each log, starting at the given offsets.
     fn poll(&self, offsets: &Value) -> BTreeMap<String, Vec<Value>> {
         let messages = |(key, from): (&String, &Value)| {
             let log = self.logs.get(key)?;

@@ -1,7 +1,7 @@
 //! WASI preview 1 for one process, on a [`Machine`].
 //!
-//! Each function is given the memory of the program and its arguments, so that it depends on no runtime. A call that waits
-//! (for input, a time or the disk) ends the step, and is answered when the simulation gets there: [`System::answer`].
+//! Each function takes the program's memory and arguments, so it is independent of the runtime. A call that blocks on
+//! input, a timer or the disk ends the step, and [`System::answer`] completes it in a later step.
 //!
 //! The interface: <https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md>.
 
@@ -20,37 +20,37 @@ pub(crate) use self::memory::Memory;
 use self::polling::Poll;
 use crate::limits::{Limit, Usage};
 use crate::log::Log;
-pub(crate) use crate::running::End;
+pub(crate) use crate::running::Termination;
 
 /// The name under which programs import the functions.
 pub(crate) const MODULE: &str = "wasi_snapshot_preview1";
 
 /// Why a call does not succeed.
 #[derive(Debug)]
-pub(crate) enum Stop {
+pub(crate) enum StopReason {
     /// The call returns this error.
     Errno(Errno),
-    /// A call waits. It has no effect until it is answered.
-    Waits(Waits),
+    /// The call blocks, and has no effect until it is resumed.
+    Blocked(BlockedCall),
     /// The program ended with this exit code.
     Exits(u32),
-    /// The program is wrong: it did what no simulated program can do.
+    /// The program exceeded a limit or did something that the simulation forbids.
     Fails(String),
 }
 
-impl From<Limit> for Stop {
+impl From<Limit> for StopReason {
     fn from(limit: Limit) -> Self {
         Self::Fails(limit.to_string())
     }
 }
 
-impl From<sim_os::Limit> for Stop {
+impl From<sim_os::Limit> for StopReason {
     fn from(limit: sim_os::Limit) -> Self {
         Self::Fails(limit.to_string())
     }
 }
 
-impl From<sim_os::Error> for Stop {
+impl From<sim_os::Error> for StopReason {
     fn from(error: sim_os::Error) -> Self {
         match error {
             sim_os::Error::Errno(errno) => Self::Errno(errno::number(errno)),
@@ -59,12 +59,13 @@ impl From<sim_os::Error> for Stop {
     }
 }
 
-/// A call that waits.
+/// A blocked system call.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Waits {
-    /// A read of standard input: the list of buffers, their number, and the address of the length.
+pub(crate) enum BlockedCall {
+    /// A read of standard input: the address of the `iovec` array, its length, and the address for the byte count.
     Input([u64; 3]),
-    /// A non-blocking read in a busy loop, which fails when input arrives or at this time, and is then repeated.
+    /// A non-blocking read in a busy loop. It returns `EAGAIN` at this time or when input arrives, and the program then
+    /// retries.
     Retry(Time),
     /// A `poll_oneoff`.
     Poll(Poll),
@@ -72,7 +73,7 @@ pub(crate) enum Waits {
     Disk(Ticket),
 }
 
-impl Waits {
+impl BlockedCall {
     /// Whether input ends the wait.
     fn is_for_input(&self) -> bool {
         match self {
@@ -83,25 +84,25 @@ impl Waits {
     }
 }
 
-/// The time between two readings of a clock in one step. A loop that waits for a time by reading the clock ends.
-const A_READING_NS: u64 = 100;
+/// How far each clock read advances the time, so that a loop that busy-waits on the clock terminates.
+const CLOCK_READ_NS: u64 = 100;
 
 /// The state of WASI for one process.
 pub(crate) struct System {
-    /// The arguments and the environment, each with a zero behind it.
+    /// The arguments and environment variables, as NUL-terminated strings.
     arguments: Vec<Vec<u8>>,
     environment: Vec<Vec<u8>>,
-    /// Since the beginning of the run, by the clocks of the node.
+    /// The node's clocks, in nanoseconds since the start of the run.
     monotonic: u64,
     wall: u64,
     usage: Usage,
-    /// How often in a row it has looked for input in vain.
-    looks: u32,
+    /// The number of consecutive zero-timeout polls that found no input.
+    empty_polls: u32,
     input: Input,
     pub(crate) machine: Machine,
     descriptors: Descriptors,
     log: Log,
-    waits: Option<Waits>,
+    waits: Option<BlockedCall>,
 }
 
 impl System {
@@ -122,7 +123,7 @@ impl System {
             monotonic: 0,
             wall: 0,
             usage: Usage::default(),
-            looks: 0,
+            empty_polls: 0,
             input: Input::new(is_blocking),
             machine,
             descriptors,
@@ -133,7 +134,7 @@ impl System {
 
     /// Sets the clocks at the beginning of a step.
     pub(crate) fn set_clocks(&mut self, monotonic: Time, wall: Time) {
-        // A reading that was ahead of the simulation stays behind later ones.
+        // Clock reads may have advanced the time beyond the simulation's, and it must not go backwards.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
         self.wall = wall.as_nanos();
         self.usage = Usage::default();
@@ -143,10 +144,10 @@ impl System {
     /// Gives the program a line on standard input.
     pub(crate) fn push_input(&mut self, line: &str) {
         self.machine.push_input(line);
-        (self.looks, self.input.empty_reads) = (0, 0);
+        (self.empty_polls, self.input.empty_reads) = (0, 0);
     }
 
-    /// What the program has done since the last call.
+    /// Returns the program's effects since the last call.
     pub(crate) fn take_effects(&mut self) -> Vec<Effect> {
         let effects = self.machine.take_effects();
         for effect in &effects {
@@ -162,97 +163,99 @@ impl System {
         self.log.with(&self.machine.incomplete_log_line())
     }
 
-    /// Carries out a call of the program; `None` if it waits.
+    /// Executes a system call. Returns `None` if it blocks.
     pub(crate) fn call(
         &mut self,
         function: Function,
         memory: &mut Memory<'_>,
         arguments: &[u64],
-    ) -> Result<Option<Errno>, End> {
+    ) -> Result<Option<Errno>, Termination> {
         self.usage.add(Limit::Calls)?;
         function(self, memory, arguments).map(Some).or_else(|stop| self.stop(stop))
     }
 
-    /// The result of the call that waits, if it has one now.
-    pub(crate) fn answer(&mut self, memory: &mut Memory<'_>) -> Result<Option<Errno>, End> {
+    /// Retries the blocked call, and returns its result if it has completed.
+    pub(crate) fn answer(&mut self, memory: &mut Memory<'_>) -> Result<Option<Errno>, Termination> {
         let Some(waits) = self.waits.take() else { return Ok(None) };
-        // The program is not to blame for how often others wake it with messages.
+        // Wake-ups caused by incoming messages do not count towards the program's limit.
         let is_own_doing = !self.has_input() || !waits.is_for_input();
         let answer = match &waits {
-            Waits::Input(buffers) => self.try_read_input(memory, *buffers),
-            Waits::Retry(at) => {
+            BlockedCall::Input(buffers) => self.try_read_input(memory, *buffers),
+            BlockedCall::Retry(at) => {
                 Ok((self.has_input() || at.as_nanos() <= self.monotonic).then_some(AGAIN))
             }
-            Waits::Poll(poll) => self.ready(memory, poll),
-            Waits::Disk(ticket) => match self.machine.finish_sync(*ticket).map_err(Stop::from) {
-                Ok(()) => Ok(Some(OK)),
-                Err(Stop::Errno(errno)) => Ok((errno != AGAIN).then_some(errno)),
-                Err(stop) => Err(stop),
-            },
+            BlockedCall::Poll(poll) => self.ready(memory, poll),
+            BlockedCall::Disk(ticket) => {
+                match self.machine.finish_sync(*ticket).map_err(StopReason::from) {
+                    Ok(()) => Ok(Some(OK)),
+                    Err(StopReason::Errno(errno)) => Ok((errno != AGAIN).then_some(errno)),
+                    Err(stop) => Err(stop),
+                }
+            }
         };
         match answer {
             Ok(Some(answer)) => {
                 self.machine.charge(sim_os::Limit::WakeUps, is_own_doing.into())?;
                 self.log.survived();
-                if !matches!(waits, Waits::Retry(_)) {
+                if !matches!(waits, BlockedCall::Retry(_)) {
                     self.input.empty_reads = 0;
                 }
                 Ok(Some(answer))
             }
-            Ok(None) => self.stop(Stop::Waits(waits)),
+            Ok(None) => self.stop(StopReason::Blocked(waits)),
             Err(stop) => self.stop(stop),
         }
     }
 
-    fn stop(&mut self, stop: Stop) -> Result<Option<Errno>, End> {
+    fn stop(&mut self, stop: StopReason) -> Result<Option<Errno>, Termination> {
         match stop {
-            Stop::Errno(errno) => return Ok(Some(errno)),
-            Stop::Waits(waits) => self.waits = Some(waits),
-            Stop::Exits(code) => return Err(End::Exited(code)),
-            Stop::Fails(why) => return Err(End::Failed(why)),
+            StopReason::Errno(errno) => return Ok(Some(errno)),
+            StopReason::Blocked(waits) => self.waits = Some(waits),
+            StopReason::Exits(code) => return Err(Termination::Exited(code)),
+            StopReason::Fails(why) => return Err(Termination::Failed(why)),
         }
         Ok(None)
     }
 
-    /// The call in which the program waits.
-    pub(crate) const fn waits(&self) -> Option<&Waits> {
+    /// Returns the call in which the program is blocked.
+    pub(crate) const fn waits(&self) -> Option<&BlockedCall> {
         self.waits.as_ref()
     }
 
-    /// When that call has a result without further input.
+    /// Returns the time at which the blocked call completes if no input arrives.
     pub(crate) fn deadline(&self) -> Option<Time> {
         match self.waits.as_ref()? {
-            Waits::Retry(at) => Some(*at),
-            Waits::Poll(poll) => poll.deadline(),
-            Waits::Input(_) | Waits::Disk(_) => None,
+            BlockedCall::Retry(at) => Some(*at),
+            BlockedCall::Poll(poll) => poll.deadline(),
+            BlockedCall::Input(_) | BlockedCall::Disk(_) => None,
         }
     }
 
-    /// Go's `os/signal` waits for a signal in a loop of these, and then never polls its input.
-    fn sched_yield(&mut self) -> Returned {
+    /// Yields are limited because Go's `os/signal` yields in an infinite loop and never polls its input.
+    fn sched_yield(&mut self) -> CallResult {
         self.usage.add(Limit::Yields)?;
         Ok(OK)
     }
 
     fn clock(&mut self, clock: u64) -> Option<u64> {
-        self.monotonic += A_READING_NS;
-        self.wall += A_READING_NS;
+        self.monotonic += CLOCK_READ_NS;
+        self.wall += CLOCK_READ_NS;
         match clock {
             0 => Some(START_DATE + self.wall),
-            // The time that the process has computed is not simulated: it is as old as the run.
+            // CPU time is not simulated, so those clocks return the monotonic time.
             1..=3 => Some(self.monotonic),
             _ => None,
         }
     }
 }
 
-/// The end of a call: its error number, or the reason why the program does not go on.
-pub(crate) type Returned = Result<Errno, Stop>;
+/// The result of a system call: an error number, or the reason why the program stops.
+pub(crate) type CallResult = Result<Errno, StopReason>;
 
-/// A function of the system: it gets its arguments as unsigned numbers.
-pub(crate) type Function = fn(&mut System, &mut Memory<'_>, &[u64]) -> Returned;
+/// The implementation of a WASI function, which receives its arguments as unsigned integers.
+pub(crate) type Function = fn(&mut System, &mut Memory<'_>, &[u64]) -> CallResult;
 
-/// Whether a function returns, with an error number.
+/// Returns whether the named function has a return value.
 pub(crate) fn returns(name: &str) -> bool {
     name != "proc_exit"
 }
@@ -278,9 +281,11 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
         Ok(OK)
     }),
     ("sched_yield", "", |system, _, _| system.sched_yield()),
-    ("proc_exit", "i", |_, _, code| Err(Stop::Exits(u32::try_from(code[0]).unwrap_or(u32::MAX)))),
+    ("proc_exit", "i", |_, _, code| {
+        Err(StopReason::Exits(u32::try_from(code[0]).unwrap_or(u32::MAX)))
+    }),
     ("proc_raise", "i", |_, _, signal| {
-        Err(Stop::Exits(128 + u32::try_from(signal[0]).unwrap_or(0)))
+        Err(StopReason::Exits(128 + u32::try_from(signal[0]).unwrap_or(0)))
     }),
     ("poll_oneoff", "iiii", System::poll_oneoff),
     ("fd_read", "iiii", System::fd_read),
@@ -320,14 +325,14 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
     ("sock_shutdown", "ii", no_socket),
 ];
 
-fn no_socket(_: &mut System, _: &mut Memory<'_>, _: &[u64]) -> Returned {
+fn no_socket(_: &mut System, _: &mut Memory<'_>, _: &[u64]) -> CallResult {
     let why = "it uses a socket; a simulated program must exchange lines of JSON on standard input and \
          output";
-    Err(Stop::Fails(why.into()))
+    Err(StopReason::Fails(why.into()))
 }
 
-/// Copies texts to the second address, and the address of each to the first one.
-fn list(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Returned {
+/// Copies the strings to `at[1]`, and writes an array of pointers to them at `at[0]`.
+fn list(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> CallResult {
     let mut text_at = at[1];
     for (place, text) in (0..).zip(texts) {
         memory.put_u32(at[0] + 4 * place, u32::try_from(text_at).unwrap_or(u32::MAX))?;
@@ -337,8 +342,8 @@ fn list(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Returned {
     Ok(OK)
 }
 
-/// The number of the texts, and their length in all.
-fn sizes(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Returned {
+/// Writes the number of strings to `at[0]`, and their total size to `at[1]`.
+fn sizes(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> CallResult {
     let sizes = [texts.len(), texts.iter().map(Vec::len).sum()];
     for (at, size) in at.iter().zip(sizes) {
         memory.put_u32(*at, u32::try_from(size).unwrap_or(u32::MAX))?;

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-/// The only key of an object that stands for a wide integer. Its value is the digits.
+/// The only key of the object that represents a wide integer. The value is a string of digits.
 const KEY: &str = "$integer";
 
 /// Parses JSON without rounding any integer.
@@ -24,7 +24,7 @@ pub(crate) fn parse(text: &str) -> serde_json::Result<Value> {
     serde_json::from_str(&(wrapped + rest))
 }
 
-/// Writes a value from [`parse`] as JSON, with its wide integers as they were.
+/// Serialises a value from [`parse`], restoring its wide integers.
 pub(crate) fn print(value: &Value) -> String {
     // Quotes inside a string are escaped, so this only matches the start of an object.
     let (start, text) = (format!("{{\"{KEY}\":\""), value.to_string());
@@ -45,7 +45,7 @@ pub(crate) fn digits(value: &Value) -> Option<&str> {
     object.get(KEY)?.as_str().filter(|digits| is_wide(digits))
 }
 
-/// The length of the string or number at the start of a text.
+/// Returns the length of the JSON string or number at the start of `text`.
 fn token_length(text: &[u8]) -> usize {
     if text[0] != b'"' {
         return text.iter().take_while(|it| it.is_ascii_digit() || b"+-.eE".contains(it)).count();

@@ -1,4 +1,5 @@
-//! The compiling runtime, wasmtime. A program runs on a stack of its own, as a future that is pending while a call waits.
+//! The compiling runtime, Wasmtime. Each program runs on its own stack, as a future that is pending while a system call
+//! blocks.
 
 mod cache;
 
@@ -12,19 +13,19 @@ use wasmtime::{
     Val, ValType,
 };
 
-use super::{Instance, MOST_INSTRUCTIONS, MOST_STACK, Shared, Trap};
-use crate::limits::Allocated;
-use crate::wasi::{self, End, FUNCTIONS};
+use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedSystem, Trap};
+use crate::limits::MemoryUsage;
+use crate::wasi::{self, FUNCTIONS, Termination};
 
-/// The functions that programs may import, with the engine of all programs; or why this machine has none.
+/// The linker and engine that all programs share, or an error if Wasmtime does not support this machine.
 static LINKER: LazyLock<Result<Linker<Host>, Error>> = LazyLock::new(|| {
     let mut config = Config::new();
     config.async_support(true).consume_fuel(true);
     // As in the interpreter, the bits of a NaN are the same on every machine.
     config.cranelift_nan_canonicalization(true);
-    // The functions of the system run on the same stack.
-    config.max_wasm_stack(MOST_STACK).async_stack_size(MOST_STACK + (1 << 20));
-    // No message shows a backtrace, and its tables take time to compile.
+    // Leave extra room for the WASI functions, which run on the same stack.
+    config.max_wasm_stack(MAX_STACK).async_stack_size(MAX_STACK + (1 << 20));
+    // Backtraces are never shown, and generating their tables slows down compilation.
     config.wasm_backtrace(false).generate_address_map(false);
     let engine = Engine::new(&config)?;
     let mut linker = Linker::new(&engine);
@@ -39,27 +40,27 @@ static LINKER: LazyLock<Result<Linker<Host>, Error>> = LazyLock::new(|| {
     Ok(linker)
 });
 
-/// A program, which is compiled when the first node runs it: to check a scenario does not take that time.
+/// A module that is compiled lazily when a node first runs it, so that validating a scenario stays fast.
 pub(crate) struct Code {
     bytes: Box<[u8]>,
     compiled: OnceLock<Result<InstancePre<Host>, String>>,
 }
 
-/// Everything that an instance reaches outside of its memory.
+/// The host state of an instance.
 struct Host {
-    system: Shared,
-    allocated: Allocated,
+    system: SharedSystem,
+    allocated: MemoryUsage,
     memory: Option<Memory>,
 }
 
-impl ResourceLimiter for Allocated {
+impl ResourceLimiter for MemoryUsage {
     fn memory_growing(
         &mut self,
         current: usize,
         desired: usize,
         maximum: Option<usize>,
     ) -> Result<bool, Error> {
-        Ok(self.grow_memory(current, desired, maximum).map_err(End::from)?)
+        Ok(self.grow_memory(current, desired, maximum).map_err(Termination::from)?)
     }
 
     fn table_growing(
@@ -68,24 +69,26 @@ impl ResourceLimiter for Allocated {
         desired: usize,
         maximum: Option<usize>,
     ) -> Result<bool, Error> {
-        Ok(self.grow_table(current, desired, maximum).map_err(End::from)?)
+        Ok(self.grow_table(current, desired, maximum).map_err(Termination::from)?)
     }
 }
 
-/// The whole life of a process.
-struct Compiled(Pin<Box<dyn Future<Output = End>>>);
+/// A future that runs the program from start to exit.
+struct CompiledInstance(Pin<Box<dyn Future<Output = Termination>>>);
 
 impl Code {
     pub(crate) fn new(bytes: &[u8]) -> Self {
         Self { bytes: bytes.into(), compiled: OnceLock::new() }
     }
 
-    pub(super) fn instance(&self, system: Shared) -> Box<dyn Instance> {
+    pub(super) fn instance(&self, system: SharedSystem) -> Box<dyn Instance> {
         let compiled = self.compiled.get_or_init(|| self.compile()).clone();
-        Box::new(Compiled(Box::pin(async move {
+        Box::new(CompiledInstance(Box::pin(async move {
             match compiled {
-                Ok(program) => run(program, system).await.map_or_else(ended, |()| End::Exited(0)),
-                Err(why) => End::Failed(why),
+                Ok(program) => {
+                    run(program, system).await.map_or_else(ended, |()| Termination::Exited(0))
+                }
+                Err(why) => Termination::Failed(why),
             }
         })))
     }
@@ -100,8 +103,8 @@ impl Code {
     }
 }
 
-impl Instance for Compiled {
-    fn go_on(&mut self) -> Result<(), End> {
+impl Instance for CompiledInstance {
+    fn resume(&mut self) -> Result<(), Termination> {
         // The simulation knows when a call may have a result, so nothing needs to wake the future.
         match self.0.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
             Poll::Pending => Ok(()),
@@ -110,11 +113,11 @@ impl Instance for Compiled {
     }
 }
 
-async fn run(program: InstancePre<Host>, system: Shared) -> Result<(), Error> {
-    let host = Host { system, allocated: Allocated::default(), memory: None };
+async fn run(program: InstancePre<Host>, system: SharedSystem) -> Result<(), Error> {
+    let host = Host { system, allocated: MemoryUsage::default(), memory: None };
     let mut store = Store::new(program.module().engine(), host);
     store.limiter(|host| &mut host.allocated);
-    store.set_fuel(MOST_INSTRUCTIONS)?;
+    store.set_fuel(MAX_INSTRUCTIONS)?;
     let instance = program.instantiate_async(&mut store).await?;
     store.data_mut().memory = instance.get_memory(&mut store, "memory");
     instance.get_typed_func::<(), ()>(&mut store, "_start")?.call_async(&mut store, ()).await
@@ -126,7 +129,7 @@ async fn call(
     given: &[Val],
     result: &mut [Val],
 ) -> Result<(), Error> {
-    let memory = caller.data().memory.expect("it was there when it was read");
+    let memory = caller.data().memory.expect("the exports were checked when the module was loaded");
     let given: Vec<u64> = given.iter().map(unsigned).collect();
     let (bytes, host) = memory.data_and_store_mut(&mut caller);
     let mut memory = wasi::Memory(bytes);
@@ -142,7 +145,7 @@ async fn call(
                     .map_or(Poll::Pending, Poll::Ready)
             });
             let answer = answer.await?;
-            caller.set_fuel(MOST_INSTRUCTIONS)?;
+            caller.set_fuel(MAX_INSTRUCTIONS)?;
             answer
         }
     };
@@ -154,13 +157,13 @@ fn unsigned(value: &Val) -> u64 {
     match value {
         Val::I32(number) => number.cast_unsigned().into(),
         Val::I64(number) => number.cast_unsigned(),
-        _ => unreachable!("WASI has no other numbers"),
+        _ => unreachable!("WASI arguments are integers"),
     }
 }
 
-fn ended(error: Error) -> End {
+fn ended(error: Error) -> Termination {
     use wasmtime::Trap as Code;
-    End::from(match error.downcast_ref::<Code>() {
+    Termination::from(match error.downcast_ref::<Code>() {
         Some(Code::UnreachableCodeReached) => Trap::Unreachable,
         Some(Code::MemoryOutOfBounds) => Trap::Memory,
         Some(Code::TableOutOfBounds | Code::IndirectCallToNull | Code::BadSignature) => Trap::Call,
@@ -168,6 +171,10 @@ fn ended(error: Error) -> End {
         Some(Code::IntegerOverflow | Code::BadConversionToInteger) => Trap::Overflow,
         Some(Code::StackOverflow) => Trap::Stack,
         Some(Code::OutOfFuel) => Trap::Fuel,
-        _ => return error.downcast().unwrap_or_else(|error| End::Failed(format!("{error:#}"))),
+        _ => {
+            return error
+                .downcast()
+                .unwrap_or_else(|error| Termination::Failed(format!("{error:#}")));
+        }
     })
 }

@@ -1,4 +1,5 @@
-//! The interpreter, wasmi. A call that waits ends with an error, and is resumed with its result.
+//! The interpreting runtime, wasmi. A system call that blocks raises a resumable trap, and is later resumed with its
+//! result.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -9,14 +10,14 @@ use wasmi::{
     ResourceLimiter, ResumableCall, ResumableCallHostTrap, Store, TrapCode, Val, ValType,
 };
 
-use super::{Instance, MOST_INSTRUCTIONS, MOST_STACK, Shared, Trap};
-use crate::limits::Allocated;
-use crate::wasi::{self, End, FUNCTIONS};
+use super::{Instance, MAX_INSTRUCTIONS, MAX_STACK, SharedSystem, Trap};
+use crate::limits::MemoryUsage;
+use crate::wasi::{self, FUNCTIONS, Termination};
 
-/// Only one engine: its programs can share their functions.
+/// All programs use one engine, so that they can share a linker.
 static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
     let mut config = Config::default();
-    // With fuel, a loop without end ends at the same instruction in every run.
+    // Fuel metering stops an infinite loop at the same instruction in every run.
     config.consume_fuel(true).operator_cost(costs());
     // A function is translated by the first run that calls it. If that took fuel, runs would depend on each other.
     config.fuel_cost(CustomFuelCosts {
@@ -24,19 +25,19 @@ static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
         fuel_per_bytes_translated: 0,
         fuel_per_bytes_validated: 0,
     });
-    // Such a function would run before `_start`, where it cannot wait.
+    // A WebAssembly start function would run before `_start`, where it cannot be suspended.
     config.allow_start_fn(false);
-    // The default, a thousand calls, is less than CPython and Go allow. A compiled call takes 16 bytes at least.
-    config.set_max_recursion_depth(MOST_STACK / 16).set_max_stack_height(8 * MOST_STACK);
+    // The default depth of 1,000 is too low for CPython and Go. A compiled stack frame takes at least 16 bytes.
+    config.set_max_recursion_depth(MAX_STACK / 16).set_max_stack_height(8 * MAX_STACK);
     Engine::new(&config)
 });
 
-/// The fuel of one step. A unit is a call, a branch of an `if` or a round of a loop. Judging by their running time, that is
-/// some 25 instructions in CPython and Go. Starting CPython and importing asyncio takes a seventh of this fuel.
-const FUEL: u64 = MOST_INSTRUCTIONS / 25;
+/// The fuel for one step. One unit is a call, an `if` branch or a loop iteration, which corresponds to about 25
+/// instructions in CPython and Go. Starting CPython and importing asyncio uses a seventh of this amount.
+const FUEL: u64 = MAX_INSTRUCTIONS / 25;
 
-/// The common instructions are free. wasmi charges each round of a loop for its whole body, also for the cases of a `switch`
-/// that it skips; the main loop of CPython, or of any long function in Go, would use up all fuel within a fraction of a second.
+/// Makes the common instructions free. wasmi charges each loop iteration for the whole body, including skipped `switch`
+/// cases, so CPython's main loop or a long Go function would otherwise run out of fuel in a fraction of a second.
 fn costs() -> OperatorCost {
     macro_rules! free {
         ($($name:ident)*) => { OperatorCost { $($name: 0,)* ..OperatorCost::default() } };
@@ -61,25 +62,25 @@ static LINKER: LazyLock<Linker<Host>> = LazyLock::new(|| {
         };
         linker
             .func_new(wasi::MODULE, name, signature(name, arguments), call)
-            .expect("each has its own name");
+            .expect("WASI function names are unique");
     }
     linker
 });
 
-/// A valid program.
+/// A validated module.
 pub(crate) struct Code(pub(crate) Module);
 
-/// Everything that an instance reaches outside of its memory.
+/// The host state of an instance.
 struct Host {
-    system: Shared,
-    allocated: Allocated,
+    system: SharedSystem,
+    allocated: MemoryUsage,
     memory: Option<Memory>,
-    /// The end to which the last call or allocation led.
-    end: Option<End>,
+    /// Set if the last system call or allocation terminated the program.
+    end: Option<Termination>,
 }
 
 impl Host {
-    fn deny(&mut self, end: End) -> LimiterError {
+    fn deny(&mut self, end: Termination) -> LimiterError {
         self.end = Some(end);
         LimiterError::ResourceLimiterDeniedAllocation
     }
@@ -106,11 +107,12 @@ impl ResourceLimiter for Host {
         may_grow.map_err(|limit| self.deny(limit.into()))
     }
 
-    /// A program must not see that the machine is short of memory: the run would not be a function of its seed.
+    /// Ends the program if the host runs out of memory. Letting the program see the failure would make the run
+    /// nondeterministic.
     fn memory_grow_failed(&mut self, error: &MemoryError) -> Result<(), LimiterError> {
         let why = "the machine that runs `sim` has no memory left for it; try fewer --jobs";
         match error {
-            MemoryError::OutOfSystemMemory => Err(self.deny(End::Failed(why.into()))),
+            MemoryError::OutOfSystemMemory => Err(self.deny(Termination::Failed(why.into()))),
             _ => Ok(()),
         }
     }
@@ -119,7 +121,7 @@ impl ResourceLimiter for Host {
         1
     }
 
-    // The sizes of tables and memories are limited, and not their number.
+    // Only the total size of tables and memories is limited, not their number.
     fn tables(&self) -> usize {
         usize::MAX
     }
@@ -129,10 +131,10 @@ impl ResourceLimiter for Host {
     }
 }
 
-struct Interpreted {
+struct InterpretedInstance {
     module: Module,
     store: Store<Host>,
-    /// The call in which it waits; `None` before it has begun.
+    /// The blocked system call, or `None` if the program has not started.
     waits: Option<ResumableCallHostTrap>,
 }
 
@@ -141,20 +143,21 @@ impl Code {
         Module::new(&ENGINE, bytes).map(Self)
     }
 
-    pub(super) fn instance(&self, system: Shared) -> Box<dyn Instance> {
-        let host = Host { system, allocated: Allocated::default(), memory: None, end: None };
+    pub(super) fn instance(&self, system: SharedSystem) -> Box<dyn Instance> {
+        let host = Host { system, allocated: MemoryUsage::default(), memory: None, end: None };
         let mut store = Store::new(&ENGINE, host);
         store.limiter(|host| host);
-        Box::new(Interpreted { module: self.0.clone(), store, waits: None })
+        Box::new(InterpretedInstance { module: self.0.clone(), store, waits: None })
     }
 }
 
-impl Instance for Interpreted {
-    fn go_on(&mut self) -> Result<(), End> {
+impl Instance for InterpretedInstance {
+    fn resume(&mut self) -> Result<(), Termination> {
         let call = match self.waits.take() {
             None => self.begin(),
             Some(call) => {
-                let memory = self.store.data().memory.expect("it has begun");
+                let memory =
+                    self.store.data().memory.expect("a blocked program has been instantiated");
                 let (bytes, host) = memory.data_and_store_mut(&mut self.store);
                 let answer = host.system.lock().answer(&mut wasi::Memory(bytes))?;
                 let Some(answer) = answer else {
@@ -173,25 +176,27 @@ impl Instance for Interpreted {
                 self.waits = Some(call);
                 Ok(())
             }
-            (Ok(ResumableCall::Finished), None) => Err(End::Exited(0)),
+            (Ok(ResumableCall::Finished), None) => Err(Termination::Exited(0)),
             (Ok(ResumableCall::OutOfFuel(_)), None) => Err(Trap::Fuel.into()),
             (Err(error), None) => Err(ended(&error)),
         }
     }
 }
 
-impl Interpreted {
+impl InterpretedInstance {
     fn begin(&mut self) -> Result<ResumableCall, Error> {
         let store = &mut self.store;
         store.set_fuel(FUEL)?;
         let instance = LINKER.instantiate_and_start(&mut *store, &self.module)?;
         store.data_mut().memory = instance.get_memory(&*store, "memory");
-        let main = instance.get_func(&*store, "_start").expect("it was there when it was read");
+        let main = instance
+            .get_func(&*store, "_start")
+            .expect("the exports were checked when the module was loaded");
         main.call_resumable(store, &[], &mut [])
     }
 }
 
-/// The type of a function of the system.
+/// Returns the type of a WASI function.
 pub(crate) fn signature(name: &str, arguments: &str) -> FuncType {
     let number = |it| if it == 'I' { ValType::I64 } else { ValType::I32 };
     let arguments: Vec<ValType> = arguments.chars().map(number).collect();
@@ -204,7 +209,7 @@ fn call(
     given: &[Val],
     result: &mut [Val],
 ) -> Result<(), Error> {
-    let memory = caller.data().memory.expect("it was there when it was read");
+    let memory = caller.data().memory.expect("the exports were checked when the module was loaded");
     let given: Vec<u64> = given.iter().map(unsigned).collect();
     let (bytes, host) = memory.data_and_store_mut(&mut caller);
     match host.system.lock().call(function, &mut wasi::Memory(bytes), &given) {
@@ -215,19 +220,19 @@ fn call(
         Ok(None) => {}
         Err(end) => host.end = Some(end),
     }
-    Err(Error::host(Stopped))
+    Err(Error::host(HostInterrupt))
 }
 
 fn unsigned(value: &Val) -> u64 {
     match value {
         Val::I32(number) => number.cast_unsigned().into(),
         Val::I64(number) => number.cast_unsigned(),
-        _ => unreachable!("WASI has no other numbers"),
+        _ => unreachable!("WASI arguments are integers"),
     }
 }
 
-fn ended(error: &Error) -> End {
-    End::from(match error.as_trap_code() {
+fn ended(error: &Error) -> Termination {
+    Termination::from(match error.as_trap_code() {
         Some(TrapCode::UnreachableCodeReached) => Trap::Unreachable,
         Some(TrapCode::MemoryOutOfBounds) => Trap::Memory,
         Some(
@@ -237,17 +242,17 @@ fn ended(error: &Error) -> End {
         Some(TrapCode::IntegerOverflow | TrapCode::BadConversionToInteger) => Trap::Overflow,
         Some(TrapCode::StackOverflow) => Trap::Stack,
         Some(TrapCode::OutOfFuel) => Trap::Fuel,
-        _ => return End::Failed(error.to_string()),
+        _ => return Termination::Failed(error.to_string()),
     })
 }
 
-/// The error by which a function of the system stops the program.
+/// The error that a WASI function raises to suspend or terminate the program.
 #[derive(Debug)]
-struct Stopped;
+struct HostInterrupt;
 
-impl HostError for Stopped {}
+impl HostError for HostInterrupt {}
 
-impl fmt::Display for Stopped {
+impl fmt::Display for HostInterrupt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a system call is blocked or has ended the program")
     }

@@ -1,4 +1,4 @@
-//! Small programs, written as WebAssembly text, in each runtime of the build.
+//! Runs small WebAssembly programs in every available runtime.
 
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::Duration;
@@ -13,8 +13,8 @@ const RUNTIMES: &[Runtime] = &[
     Runtime::Compiler,
 ];
 
-/// A module with the functions that these programs call, and `main` as the body of its main function. The text `hello` is
-/// at 100, with a buffer for it at 0. The packed file `lib/a` has its path at 110.
+/// Builds a module whose `_start` has the body `main`. The string `hello` is at address 100, with an `iovec` for it
+/// at 0. The path of the packed file `lib/a` is at 110.
 fn program(main: &str) -> Program {
     let text = format!(
         r#"(module
@@ -37,22 +37,25 @@ fn program(main: &str) -> Program {
             (func $down (param i32) (if (local.get 0) (then (call $down (i32.sub (local.get 0) (i32.const 1))))))
             (func (export "_start") {main}))"#
     );
-    read(&wat::parse_str(text).expect("it is WebAssembly")).expect("it is a program")
+    read(&wat::parse_str(text).expect("the WebAssembly text is valid"))
+        .expect("the module is a valid program")
 }
 
 fn read(bytes: &[u8]) -> Result<Program, String> {
-    let file = tempfile::NamedTempFile::new().expect("a file");
-    std::fs::write(&file, bytes).expect("it can be written");
+    let file = tempfile::NamedTempFile::new().expect("the file can be created");
+    std::fs::write(&file, bytes).expect("the file can be written");
     Program::read(&file.path().to_string_lossy())
 }
 
-/// The program in each runtime, when it first waits or has ended.
-fn started(main: &str) -> impl Iterator<Item = (Box<dyn Running>, Option<End>)> + use<> {
+/// Runs the program in each runtime until it first blocks or ends.
+fn started(
+    main: &str,
+) -> impl Iterator<Item = (Box<dyn RunningProgram>, Option<Termination>)> + use<> {
     let program = program(main);
     RUNTIMES.iter().map(move |runtime| {
         let config = Config { runtime: *runtime, ..Config::default() };
         let random = ChaCha8Rng::seed_from_u64(1);
-        let mut guest = program.start("n0", &config, &[], random).expect("it starts");
+        let mut guest = program.start("n0", &config, &[], random).expect("the program starts");
         let end = guest.run();
         (guest, end)
     })
@@ -64,11 +67,11 @@ const SAYS_HELLO: &str =
 #[test]
 fn a_program_writes_lines_and_ends() {
     for (mut guest, end) in started(SAYS_HELLO) {
-        assert_eq!(end, Some(End::Exited(0)));
+        assert_eq!(end, Some(Termination::Exited(0)));
         assert_eq!(guest.take_effects(), [Effect::Output("hello".into())]);
     }
     for (_, end) in started("(call $exit (i32.const 3))") {
-        assert_eq!(end, Some(End::Exited(3)));
+        assert_eq!(end, Some(Termination::Exited(3)));
     }
 }
 
@@ -80,15 +83,19 @@ fn a_program_waits_for_a_line() {
         assert_eq!((end, guest.deadline()), (None, None));
         assert_eq!(guest.run(), None, "there is nothing to read");
         guest.push_input("seven");
-        assert_eq!(guest.run(), Some(End::Exited(0)));
-        assert_eq!(guest.take_effects(), [Effect::Output("seven".into())], "it read over hello");
+        assert_eq!(guest.run(), Some(Termination::Exited(0)));
+        assert_eq!(
+            guest.take_effects(),
+            [Effect::Output("seven".into())],
+            "the input overwrote `hello`"
+        );
     }
 }
 
 #[test]
-fn the_count_of_instructions_begins_anew_after_each_wait() {
-    // Each round takes some 60,000 instructions, and all of them several times the limit. No call is as deep as these
-    // in an interpreter with its default stack.
+fn the_instruction_count_resets_after_each_wait() {
+    // Each iteration takes about 60,000 instructions, so the total is several times the limit. The recursion is also
+    // deeper than the interpreter's default stack allows.
     for (mut guest, _) in started(&format!("(loop {READS} (call $down (i32.const 10000)) (br 0))"))
     {
         for _ in 0..100 {
@@ -118,14 +125,14 @@ fn calls_and_yields_are_limited_between_two_waits() {
             assert_eq!(end, None);
             guest.set_clocks(Time::ZERO, Time::ZERO);
             guest.push_input("seven");
-            assert_eq!(guest.run(), Some(End::Exited(0)));
+            assert_eq!(guest.run(), Some(Termination::Exited(0)));
         }
     }
 }
 
 #[test]
 fn skipped_instructions_do_not_count() {
-    // 10,000 rounds, each of which jumps over 2,000 instructions.
+    // 10,000 iterations, each of which skips 2,000 instructions.
     let skipped = "(i32.store (i32.const 904) (i32.load (i32.const 900)))".repeat(500);
     let main = format!(
         "(loop (block (br_if 0 (i32.load (i32.const 0))) {skipped})
@@ -133,13 +140,13 @@ fn skipped_instructions_do_not_count() {
             (br_if 0 (i32.lt_u (i32.load (i32.const 900)) (i32.const 10000))))"
     );
     for (_, end) in started(&main) {
-        assert_eq!(end, Some(End::Exited(0)));
+        assert_eq!(end, Some(Termination::Exited(0)));
     }
 }
 
 #[test]
 fn a_program_sleeps_in_simulated_time() {
-    // A subscription at 200: the monotonic clock, in two seconds.
+    // The subscription at address 200 waits two seconds on the monotonic clock.
     let sleeps = "(i32.store (i32.const 216) (i32.const 1)) (i64.store (i32.const 224) (i64.const 2000000000))
                   (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 1) (i32.const 20)))";
     for (mut guest, end) in started(&format!("{sleeps} {SAYS_HELLO}")) {
@@ -148,13 +155,13 @@ fn a_program_sleeps_in_simulated_time() {
         guest.set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO);
         assert_eq!(guest.run(), None);
         guest.set_clocks(wakes, Time::ZERO);
-        assert_eq!(guest.run(), Some(End::Exited(0)));
+        assert_eq!(guest.run(), Some(Termination::Exited(0)));
     }
 }
 
 #[test]
 fn a_program_that_busy_waits_for_input_lets_time_pass() {
-    // Subscriptions at 200 and 248: no time at all, and standard input. Both have an event when there is input.
+    // The subscription at 200 is a zero timeout, and the one at 248 is standard input. Both fire once there is input.
     let spins = "(i32.store8 (i32.const 256) (i32.const 1))
                  (loop (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 2) (i32.const 20)))
                        (br_if 0 (i32.ne (i32.load (i32.const 20)) (i32.const 2))))";
@@ -165,11 +172,11 @@ fn a_program_that_busy_waits_for_input_lets_time_pass() {
         assert_eq!(guest.run(), None);
         assert_eq!(guest.deadline(), Some(after(2)));
         guest.push_input("seven");
-        assert_eq!(guest.run(), Some(End::Exited(0)), "input does not wait for that time");
+        assert_eq!(guest.run(), Some(Termination::Exited(0)), "input does not wait for that time");
     }
 }
 
-/// Opens the file whose name of five letters is at an address, as descriptor 4; creates it if it is not there.
+/// Returns code that opens or creates a file as descriptor 4. Its five-byte name is at address `at`.
 fn opens(at: u32) -> String {
     format!(
         "(drop (call $open (i32.const 3) (i32.const 0) (i32.const {at}) (i32.const 5) (i32.const 1) (i64.const 0)
@@ -195,7 +202,7 @@ fn a_program_waits_for_its_disk() {
         assert_eq!(guest.take_effects(), calls);
         assert_eq!(guest.run(), None, "the disk has not answered");
         guest.complete_sync(Ticket(1), false);
-        assert_eq!(guest.run(), Some(End::Exited(29)), "the disk failed: EIO");
+        assert_eq!(guest.run(), Some(Termination::Exited(29)), "the disk failed: EIO");
     }
 }
 
@@ -226,7 +233,7 @@ fn a_synchronous_write_returns_when_it_is_durable() {
             assert_eq!(guest.run(), None);
             assert_eq!(guest.take_effects(), durable(6, 2));
             guest.complete_sync(Ticket(2), false);
-            assert_eq!(guest.run(), Some(End::Exited(29)), "the disk failed: EIO");
+            assert_eq!(guest.run(), Some(Termination::Exited(29)), "the disk failed: EIO");
         }
     }
 }
@@ -236,7 +243,7 @@ fn standard_input_can_be_made_non_blocking() {
     let sets = |flags: u32| format!("(drop (call $set_flags (i32.const 0) (i32.const {flags})))");
     let read = "(call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 20))";
     for (_, end) in started(&format!("{} (call $exit {read})", sets(4))) {
-        assert_eq!(end, Some(End::Exited(6)), "EAGAIN");
+        assert_eq!(end, Some(Termination::Exited(6)), "EAGAIN");
     }
     for (guest, end) in started(&format!("{} {} (call $exit {read})", sets(4), sets(0))) {
         assert_eq!((end, guest.deadline()), (None, None), "it blocks again");
@@ -248,7 +255,7 @@ fn standard_input_can_be_made_non_blocking() {
         guest.set_clocks(after(1), Time::ZERO);
         assert_eq!((guest.run(), guest.deadline()), (None, Some(after(2))));
         guest.push_input("seven");
-        assert_eq!(guest.run(), Some(End::Exited(0)));
+        assert_eq!(guest.run(), Some(Termination::Exited(0)));
         assert_eq!(guest.take_effects(), [Effect::Output("seven".into())]);
     }
 }
@@ -260,12 +267,12 @@ fn a_packed_file_can_be_read_and_not_written() {
         started(&format!("{} {reads} {SAYS_HELLO} (call $exit {WRITES})", opens(110)))
     {
         assert_eq!(guest.take_effects(), [Effect::Output("seven".into())]);
-        assert_eq!(end, Some(End::Exited(69)), "EROFS");
+        assert_eq!(end, Some(Termination::Exited(69)), "EROFS");
     }
 }
 
 #[test]
-fn what_no_simulated_program_can_do_is_named() {
+fn traps_and_forbidden_calls_are_reported() {
     for (main, why) in [
         ("(loop $forever (br $forever))", "it exceeded the limit of about 1,000,000 instructions"),
         ("(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))", "it uses a socket"),
@@ -284,7 +291,7 @@ fn what_no_simulated_program_can_do_is_named() {
     ] {
         for (_, end) in started(main) {
             assert!(
-                matches!(&end, Some(End::Failed(it)) if it.starts_with(why)),
+                matches!(&end, Some(Termination::Failed(it)) if it.starts_with(why)),
                 "{main}: {end:?}"
             );
         }
@@ -292,8 +299,8 @@ fn what_no_simulated_program_can_do_is_named() {
 }
 
 #[test]
-fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
-    let refused = |bytes: &[u8]| read(bytes).expect_err("it is none");
+fn an_invalid_module_is_refused_with_the_reason() {
+    let refused = |bytes: &[u8]| read(bytes).expect_err("the file is not a valid program");
     assert!(refused(b"MZ").contains("an executable for Windows or macOS"));
     assert!(refused(b"\x7fELF").contains("x86-64"));
     assert!(refused(b"\0asm\x0d\0\x01\0").contains("a component"));
@@ -317,5 +324,9 @@ fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
         let refused = refused(&wat::parse_str(format!("(module {fields})")).expect("WebAssembly"));
         assert!(refused.contains(why), "{refused}");
     }
-    assert!(Program::read("no such file").expect_err("it is not there").starts_with("cannot read"));
+    assert!(
+        Program::read("no such file")
+            .expect_err("the file does not exist")
+            .starts_with("cannot read")
+    );
 }

@@ -4,9 +4,9 @@ use rand_chacha::ChaCha8Rng;
 use sim_core::files::Call;
 
 use crate::config::Options;
-use crate::running::{End, Running};
+use crate::running::{RunningProgram, Termination};
 
-/// There is no such value here.
+/// Uninhabited, because this platform cannot run Linux programs.
 pub(crate) enum Executable {}
 
 impl Executable {
@@ -30,7 +30,7 @@ impl Executable {
         _: &Options,
         _: &[Call],
         _: ChaCha8Rng,
-    ) -> Result<Box<dyn Running>, End> {
+    ) -> Result<Box<dyn RunningProgram>, Termination> {
         match *self {}
     }
 }

@@ -23,11 +23,11 @@ pub(crate) struct Config {
     pub(super) files: BTreeMap<String, String>,
     /// The environment variables of the server and the client.
     pub(super) env: BTreeMap<String, String>,
-    /// Further variables for the templates.
+    /// Additional template variables.
     pub(super) vars: BTreeMap<String, String>,
-    /// For each role, a regular expression for the log line with which the server takes it.
+    /// For each role, a regular expression for the log line that announces it.
     pub(super) roles: BTreeMap<String, String>,
-    /// The same for coverage points.
+    /// For each coverage point, a regular expression for the log line that reaches it.
     pub(super) points: BTreeMap<String, String>,
     /// The host name, by default `n0` for the first node, `n1` for the second, and so on.
     pub(super) host: Option<String>,
@@ -35,9 +35,9 @@ pub(crate) struct Config {
     pub(super) path: Vec<String>,
     /// The package to recommend if the server is not installed.
     pub(super) package: Option<String>,
-    /// Further files and folders of the host that the node can read.
+    /// Additional host files and directories that the node can read.
     pub(super) image: Vec<String>,
     pub(super) fsync: Fsync,
-    /// System calls are added to the trace.
+    /// Whether to add system calls to the trace.
     pub(super) strace: bool,
 }

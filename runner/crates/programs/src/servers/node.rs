@@ -1,4 +1,4 @@
-//! A machine with a server, as a node of the simulation.
+//! A simulated node that runs a real server.
 
 mod host;
 mod installation;
@@ -24,16 +24,16 @@ use crate::published::ROLES;
 
 /// Why a node cannot run with its settings.
 #[derive(Clone)]
-struct Problem {
+struct ConfigError {
     node: NodeId,
-    /// The key under `config` that it concerns.
+    /// The offending key under `config`.
     key: &'static str,
     what: String,
     fix: String,
 }
 
-impl Problem {
-    /// Makes the run inconclusive, because this is no evidence against the server.
+impl ConfigError {
+    /// Ends the run as inconclusive, because the problem is not the server's fault.
     fn end_run(self) -> ! {
         fail_node(format!("sim cannot simulate this run: {}", self.what))
     }
@@ -41,14 +41,14 @@ impl Problem {
 
 /// Installs the cluster, and refuses the scenario if that fails.
 pub(super) fn review(review: &mut Review<'_, Config>) {
-    if let Err(Problem { node, key, what, fix }) =
+    if let Err(ConfigError { node, key, what, fix }) =
         Installation::of(review.cluster()).and_then(|it| it.check())
     {
         review.remark(node, Finding::Unusable { key, fix }, &what);
     }
 }
 
-/// A node, from a start to the next crash.
+/// A node's state between a start and the next crash.
 pub(crate) struct Server {
     plan: Arc<Plan>,
     /// The contents of the disk, until the machine has booted from them.
@@ -130,22 +130,22 @@ impl Protocol for Server {
 }
 
 impl Server {
-    /// How the server ended, if it did although its disk had reported no error.
+    /// Describes the server's exit, if it exited without a preceding disk error.
     pub(super) fn unexpected_exit(&self) -> Option<&str> {
         self.unexpected_exit.as_deref()
     }
 
     fn step(&mut self, cx: &mut Context<Self>, input: Input) {
         let host = self.host.as_mut().expect("a node starts before it gets other input");
-        // The dates on the disk must not be in the future.
+        // Start the wall clock after the installation, so that timestamps on the disk are not in the future.
         let events =
             host.step(cx.now(), cx.wall() + TIME_LIMIT, input).unwrap_or_else(|it| it.end_run());
         let deadline = host.deadline();
-        events.into_iter().for_each(|event| self.carry_out(cx, event));
+        events.into_iter().for_each(|event| self.apply(cx, event));
         Wake::reschedule(cx, &mut self.wakes, deadline);
     }
 
-    fn carry_out(&mut self, cx: &mut Context<Self>, event: Event) {
+    fn apply(&mut self, cx: &mut Context<Self>, event: Event) {
         match event {
             Event::Send(to, packet) => cx.send(to, packet),
             Event::Write(call) => cx.write(call),

@@ -7,7 +7,7 @@ use sim_core::{Cluster, Context, NodeId, Protocol};
 use super::Config;
 use crate::node::Request;
 
-/// There is no such node here, because every scenario is refused.
+/// Uninhabited, because every scenario is refused on this platform.
 #[derive(Debug)]
 pub(crate) enum Server {}
 

@@ -1,4 +1,4 @@
-//! The error numbers of WASI preview 1, as far as a simulated program meets them
+//! The WASI preview 1 error numbers that a simulated program can encounter
 //! (<https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md#errno>).
 
 /// An error number. Zero is success.
@@ -11,7 +11,7 @@ pub(crate) const INVAL: Errno = number(sim_os::Errno::Inval);
 pub(crate) const NOTDIR: Errno = number(sim_os::Errno::NotDir);
 pub(crate) const NOTSUP: Errno = 58;
 
-/// The number of an error of the machine.
+/// Converts an error of the simulated operating system to its WASI number.
 pub(crate) const fn number(errno: sim_os::Errno) -> Errno {
     use sim_os::Errno::*;
     match errno {

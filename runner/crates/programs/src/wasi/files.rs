@@ -1,10 +1,10 @@
-//! The calls on descriptors and paths, translated to those of the machine.
+//! The WASI functions for file descriptors and paths.
 
 use sim_os::{Flags, Handle, Ino, Kind, Limit, Metadata, OpenOptions, Seek};
 
 use super::errno::{BADF, INVAL, NOTDIR, OK};
 use super::memory::Memory;
-use super::{Returned, Stop, System, Waits};
+use super::{BlockedCall, CallResult, StopReason, System};
 
 /// The first descriptor after the standard streams: the root directory, which is open from the start.
 const ROOT: u64 = 3;
@@ -27,22 +27,22 @@ const WRITE: u64 = 1 << 6;
 
 impl System {
     /// The open file behind a descriptor.
-    pub(super) fn handle(&self, descriptor: u64) -> Result<Handle, Stop> {
+    pub(super) fn handle(&self, descriptor: u64) -> Result<Handle, StopReason> {
         Ok(self.descriptors.get(u32::try_from(descriptor).unwrap_or(u32::MAX))?)
     }
 
-    /// A path, given as a descriptor, an address and a length, with the directory that it starts in.
-    fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(Ino, String), Stop> {
-        let base = self.machine.ino(self.handle(args[0])?).ok_or(Stop::Errno(NOTDIR))?;
+    /// Decodes a path argument (a directory descriptor, an address and a length) into its base directory and text.
+    fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(Ino, String), StopReason> {
+        let base = self.machine.ino(self.handle(args[0])?).ok_or(StopReason::Errno(NOTDIR))?;
         Ok((base, memory.text(args[1], args[2])?))
     }
 
-    fn resolve(&mut self, memory: &Memory<'_>, args: [u64; 3]) -> Result<Ino, Stop> {
+    fn resolve(&mut self, memory: &Memory<'_>, args: [u64; 3]) -> Result<Ino, StopReason> {
         let (base, path) = self.path(memory, &args)?;
         Ok(self.machine.fs().resolve(base, &path, true)?)
     }
 
-    pub(super) fn path_open(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn path_open(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [base, _, at, length, how, rights, _, flags, result] = *args else { return Ok(INVAL) };
         let (base, path) = self.path(memory, &[base, at, length])?;
         let options = OpenOptions {
@@ -69,7 +69,7 @@ impl System {
     }
 
     /// The standard streams stay open, because the simulation needs them.
-    pub(super) fn fd_close(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_close(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
         if args[0] >= ROOT {
             self.descriptors
                 .close(&mut self.machine, u32::try_from(args[0]).unwrap_or(u32::MAX))?;
@@ -77,7 +77,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_read(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_read(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, list, count, length] = *args else { return Ok(INVAL) };
         if descriptor == 0 {
             return self.read_input(memory, [list, count, length]);
@@ -85,7 +85,7 @@ impl System {
         self.read(memory, descriptor, [list, count, length], None)
     }
 
-    pub(super) fn fd_pread(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_pread(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, list, count, offset, length] = *args else { return Ok(INVAL) };
         self.read(memory, descriptor, [list, count, length], Some(offset))
     }
@@ -97,7 +97,7 @@ impl System {
         descriptor: u64,
         [list, count, length]: [u64; 3],
         offset: Option<u64>,
-    ) -> Returned {
+    ) -> CallResult {
         let (handle, buffers) = (self.handle(descriptor)?, memory.buffers(list, count)?);
         let room = buffers.iter().map(|(_, size)| size).sum::<u64>().min(u32::MAX.into());
         let room = usize::try_from(room).unwrap_or(usize::MAX);
@@ -115,12 +115,12 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_write(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_write(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, list, count, length] = *args else { return Ok(INVAL) };
         self.write(memory, descriptor, [list, count, length], None)
     }
 
-    pub(super) fn fd_pwrite(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_pwrite(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, list, count, offset, length] = *args else { return Ok(INVAL) };
         self.write(memory, descriptor, [list, count, length], Some(offset))
     }
@@ -131,7 +131,7 @@ impl System {
         descriptor: u64,
         [list, count, length]: [u64; 3],
         offset: Option<u64>,
-    ) -> Returned {
+    ) -> CallResult {
         let handle = self.handle(descriptor)?;
         let limit = match descriptor {
             1 => Limit::MessageBytes,
@@ -153,7 +153,7 @@ impl System {
         if syncs { self.fd_sync(memory, &[descriptor]) } else { Ok(OK) }
     }
 
-    pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, distance, from, result] = *args else { return Ok(INVAL) };
         let from = match from {
             0 => Seek::Start,
@@ -166,15 +166,15 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_tell(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_tell(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         self.fd_seek(memory, &[args[0], 0, 1, args[1]])
     }
 
-    pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
-        Err(Stop::Waits(Waits::Disk(self.machine.sync(self.handle(args[0])?)?)))
+    pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
+        Err(StopReason::Blocked(BlockedCall::Disk(self.machine.sync(self.handle(args[0])?)?)))
     }
 
-    pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let handle = self.handle(args[0])?;
         let Flags { append, synchronous, .. } = self.machine.flags(handle);
         let is_non_blocking = args[0] == 0 && !self.input.is_blocking();
@@ -183,14 +183,14 @@ impl System {
             + NON_BLOCKING * u64::from(is_non_blocking);
         let kind = u64::from(file_type(self.machine.metadata(handle).kind));
         memory.put_u64(args[1], kind | flags << 16)?;
-        // Every right, so that a C library asks for those that its caller wants.
+        // Report all rights, because the C library only requests rights that the parent directory has.
         memory.put_u64(args[1] + 8, u64::MAX >> 34)?;
         memory.put_u64(args[1] + 16, u64::MAX >> 34)?;
         Ok(OK)
     }
 
     /// As with `F_SETFL` on Linux, only opening a file decides whether its writes are synchronous.
-    pub(super) fn fd_fdstat_set_flags(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_fdstat_set_flags(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
         match args[0] {
             0 => self.input.set_blocking(args[1] & NON_BLOCKING == 0),
             1 | 2 => {}
@@ -199,16 +199,20 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_filestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_filestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         put_filestat(memory, args[1], self.machine.metadata(self.handle(args[0])?))
     }
 
-    pub(super) fn path_filestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn path_filestat_get(
+        &mut self,
+        memory: &mut Memory<'_>,
+        args: &[u64],
+    ) -> CallResult {
         let ino = self.resolve(memory, [args[0], args[2], args[3]])?;
         put_filestat(memory, args[4], self.machine.fs().metadata(ino))
     }
 
-    pub(super) fn fd_filestat_set_size(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_filestat_set_size(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let handle = self.handle(args[0])?;
         if args[1].cast_signed() < 0 {
             return Ok(INVAL);
@@ -217,9 +221,9 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_prestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_prestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         is_root(args[0])?;
-        // A directory, whose name has one byte.
+        // A preopened directory whose name, `/`, is one byte long.
         memory.put_u32(args[1], 0)?;
         memory.put_u32(args[1] + 4, 1)?;
         Ok(OK)
@@ -229,13 +233,13 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         args: &[u64],
-    ) -> Returned {
+    ) -> CallResult {
         is_root(args[0])?;
         memory.put(args[1], b"/")?;
         Ok(OK)
     }
 
-    pub(super) fn fd_readdir(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn fd_readdir(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [descriptor, buffer, room, from, used] = *args else { return Ok(INVAL) };
         let (handle, room) =
             (self.handle(descriptor)?, usize::try_from(room).unwrap_or(usize::MAX));
@@ -250,7 +254,7 @@ impl System {
             written.extend([file_type(entry.kind), 0, 0, 0]);
             written.extend(entry.name.as_bytes());
         }
-        // An entry that is cut off is read again.
+        // If the last entry is truncated, the program reads it again.
         written.truncate(room);
         self.machine.charge(Limit::ReadBytes, written.len() as u64)?;
         memory.put(buffer, &written)?;
@@ -262,7 +266,7 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         args: &[u64],
-    ) -> Returned {
+    ) -> CallResult {
         let (base, path) = self.path(memory, args)?;
         self.machine.fs().create_directory(base, &path, 0o755)?;
         Ok(OK)
@@ -272,25 +276,25 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         args: &[u64],
-    ) -> Returned {
+    ) -> CallResult {
         let (base, path) = self.path(memory, args)?;
         self.machine.fs().remove_directory(base, &path)?;
         Ok(OK)
     }
 
-    pub(super) fn path_unlink_file(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn path_unlink_file(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let (base, path) = self.path(memory, args)?;
         self.machine.fs().remove_file(base, &path)?;
         Ok(OK)
     }
 
-    pub(super) fn path_rename(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn path_rename(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let (from, to) = (self.path(memory, args)?, self.path(memory, &args[3..])?);
         self.machine.fs().rename((from.0, &from.1), (to.0, &to.1), true)?;
         Ok(OK)
     }
 
-    pub(super) fn path_link(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn path_link(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let ino = self.resolve(memory, [args[0], args[2], args[3]])?;
         let (base, path) = self.path(memory, &args[4..])?;
         self.machine.fs().link(ino, base, &path)?;
@@ -298,8 +302,8 @@ impl System {
     }
 }
 
-fn is_root(descriptor: u64) -> Result<(), Stop> {
-    if descriptor == ROOT { Ok(()) } else { Err(Stop::Errno(BADF)) }
+fn is_root(descriptor: u64) -> Result<(), StopReason> {
+    if descriptor == ROOT { Ok(()) } else { Err(StopReason::Errno(BADF)) }
 }
 
 /// The `filetype` of a file. The standard streams are character devices.
@@ -311,7 +315,7 @@ const fn file_type(kind: Kind) -> u8 {
     }
 }
 
-fn put_filestat(memory: &mut Memory<'_>, at: u64, metadata: Metadata) -> Returned {
+fn put_filestat(memory: &mut Memory<'_>, at: u64, metadata: Metadata) -> CallResult {
     let Metadata { kind, number, links, length, modified, .. } = metadata;
     let fields = [0, number, file_type(kind).into(), links, length, modified, modified, modified];
     memory.put(at, &fields.map(u64::to_le_bytes).concat())?;

@@ -1,11 +1,11 @@
-//! What a read of standard input does when there is none.
+//! Blocking and non-blocking reads of standard input.
 
 use sim_core::Time;
 
 use super::errno::{AGAIN, Errno};
 use super::memory::Memory;
-use super::polling::{A_LOOK_NS, MOST_LOOKS};
-use super::{Returned, Stop, System, Waits};
+use super::polling::{BUSY_POLL_NS, MAX_EMPTY_POLLS};
+use super::{BlockedCall, CallResult, StopReason, System};
 
 /// How a process reads its standard input.
 pub(super) struct Input {
@@ -16,11 +16,12 @@ pub(super) struct Input {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mode {
-    /// It waits.
+    /// A read blocks until input arrives.
     Blocking,
-    /// It fails with `EAGAIN`, because the program asked for that.
+    /// A read without input fails with `EAGAIN`, because the program set the non-blocking flag.
     NonBlocking,
-    /// It always fails with `EAGAIN`, and the program's runtime then waits with `poll_oneoff`.
+    /// A read without input fails with `EAGAIN` regardless of that flag, and the language runtime then calls
+    /// `poll_oneoff`.
     Polled,
 }
 
@@ -49,29 +50,29 @@ impl System {
         self.input_length() > 0
     }
 
-    /// Reads what there is; `None` if there is nothing.
+    /// Reads the available input, or returns `None` if there is none.
     pub(super) fn try_read_input(
         &mut self,
         memory: &mut Memory<'_>,
         buffers: [u64; 3],
-    ) -> Result<Option<Errno>, Stop> {
+    ) -> Result<Option<Errno>, StopReason> {
         match self.read(memory, 0, buffers, None) {
-            Err(Stop::Errno(AGAIN)) => Ok(None),
+            Err(StopReason::Errno(AGAIN)) => Ok(None),
             result => result.map(Some),
         }
     }
 
-    /// Without input, it waits or tells the program to try again.
-    pub(super) fn read_input(&mut self, memory: &mut Memory<'_>, buffers: [u64; 3]) -> Returned {
+    /// Reads standard input. If none is available, blocks or returns `EAGAIN` depending on the mode.
+    pub(super) fn read_input(&mut self, memory: &mut Memory<'_>, buffers: [u64; 3]) -> CallResult {
         if let Some(done) = self.try_read_input(memory, buffers)? {
             return Ok(done);
         }
         match self.input.mode {
-            Mode::Blocking => Err(Stop::Waits(Waits::Input(buffers))),
+            Mode::Blocking => Err(StopReason::Blocked(BlockedCall::Input(buffers))),
             // As with a busy loop around `poll_oneoff`, time must pass for input to arrive.
-            Mode::NonBlocking if self.input.empty_reads == MOST_LOOKS => {
-                let at = Time::from_nanos(self.monotonic.saturating_add(A_LOOK_NS));
-                Err(Stop::Waits(Waits::Retry(at)))
+            Mode::NonBlocking if self.input.empty_reads == MAX_EMPTY_POLLS => {
+                let at = Time::from_nanos(self.monotonic.saturating_add(BUSY_POLL_NS));
+                Err(StopReason::Blocked(BlockedCall::Retry(at)))
             }
             Mode::NonBlocking => {
                 self.input.empty_reads += 1;

@@ -1,24 +1,24 @@
-//! `poll_oneoff`: how a program waits for a time, or for input.
+//! `poll_oneoff`, which waits for a timeout or for input.
 
 use sim_core::Time;
 use sim_os::START_DATE;
 
 use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
-use super::{Returned, Stop, System, Waits};
+use super::{BlockedCall, CallResult, StopReason, System};
 
-/// How often a program may look for input in vain, and without a timeout, before it counts as busy-waiting.
-pub(super) const MOST_LOOKS: u32 = 64;
+/// The number of consecutive empty, zero-timeout polls after which a program counts as busy-waiting.
+pub(super) const MAX_EMPTY_POLLS: u32 = 64;
 
-/// The time that each further look takes, unless input arrives. Computing takes no simulated time, so such a loop would
-/// never let the next event happen.
-pub(super) const A_LOOK_NS: u64 = 1_000_000;
+/// The time that each further poll takes, unless input arrives. Computation takes no simulated time, so a busy loop
+/// would otherwise stall the simulation.
+pub(super) const BUSY_POLL_NS: u64 = 1_000_000;
 
-/// A `poll_oneoff` that waits.
+/// A blocked `poll_oneoff` call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Poll {
     subscriptions: Vec<Subscription>,
-    /// The address of the events, and that of their number.
+    /// The addresses at which to write the events and their count.
     events: u64,
     count: u64,
 }
@@ -31,21 +31,21 @@ struct Subscription {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Event {
-    /// A time of the monotonic clock.
+    /// A deadline on the monotonic clock.
     Clock {
         at: u64,
     },
-    /// Input of a file, or room for output.
+    /// A file becoming readable.
     Read {
         file: u64,
     },
     Write,
-    /// A subscription that is wrong.
+    /// An invalid subscription.
     Wrong(Errno),
 }
 
 impl Event {
-    /// Its number in the interface.
+    /// Returns the WASI `eventtype`.
     const fn kind(self) -> u8 {
         match self {
             Self::Clock { .. } | Self::Wrong(_) => 0,
@@ -56,12 +56,12 @@ impl Event {
 }
 
 impl Poll {
-    /// Whether it waits for standard input, among other things.
+    /// Returns whether any subscription is for standard input.
     pub(super) fn is_for_input(&self) -> bool {
         self.subscriptions.iter().any(|it| it.to == Event::Read { file: 0 })
     }
 
-    /// The first time that it waits for.
+    /// Returns the earliest deadline among the subscriptions.
     pub(super) fn deadline(&self) -> Option<Time> {
         let times = self.subscriptions.iter().filter_map(|subscription| match subscription.to {
             Event::Clock { at } => Some(Time::from_nanos(at)),
@@ -72,7 +72,7 @@ impl Poll {
 }
 
 impl System {
-    pub(super) fn poll_oneoff(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
+    pub(super) fn poll_oneoff(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
         let [list, events, number, count] = args else { return Ok(INVAL) };
         if *number == 0 {
             return Ok(INVAL);
@@ -85,32 +85,32 @@ impl System {
         self.slow_down_busy_waiting(&mut poll);
         match self.ready(memory, &poll)? {
             Some(done) => Ok(done),
-            None => Err(Stop::Waits(Waits::Poll(poll))),
+            None => Err(StopReason::Blocked(BlockedCall::Poll(poll))),
         }
     }
 
     fn slow_down_busy_waiting(&mut self, poll: &mut Poll) {
-        let is_in_vain = poll.is_for_input()
+        let is_empty = poll.is_for_input()
             && !self.has_input()
             && poll.deadline().is_some_and(|due| due.as_nanos() <= self.monotonic);
-        self.looks = if is_in_vain { self.looks.saturating_add(1) } else { 0 };
-        if self.looks > MOST_LOOKS {
+        self.empty_polls = if is_empty { self.empty_polls.saturating_add(1) } else { 0 };
+        if self.empty_polls > MAX_EMPTY_POLLS {
             for subscription in &mut poll.subscriptions {
                 if let Event::Clock { at } = &mut subscription.to {
-                    *at = self.monotonic.saturating_add(A_LOOK_NS).max(*at);
+                    *at = self.monotonic.saturating_add(BUSY_POLL_NS).max(*at);
                 }
             }
         }
     }
 
-    fn subscription(&self, memory: &Memory<'_>, at: u64) -> Result<Subscription, Stop> {
+    fn subscription(&self, memory: &Memory<'_>, at: u64) -> Result<Subscription, StopReason> {
         let to = match memory.u8(at + 8)? {
             0 => {
                 let (clock, timeout) = (memory.u32(at + 16)?, memory.u64(at + 24)?);
                 let is_absolute = memory.u16(at + 40)? & 1 == 1;
                 match (clock, is_absolute) {
                     (_, false) => Event::Clock { at: self.monotonic.saturating_add(timeout) },
-                    // Until the wall clock shows a time: as long as that is ahead of it.
+                    // Convert an absolute wall-clock deadline to the monotonic clock.
                     (0, true) => {
                         let ahead = timeout.saturating_sub(START_DATE + self.wall);
                         Event::Clock { at: self.monotonic.saturating_add(ahead) }
@@ -131,7 +131,7 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         poll: &Poll,
-    ) -> Result<Option<Errno>, Stop> {
+    ) -> Result<Option<Errno>, StopReason> {
         const SIZE: u64 = 32;
         let mut count = 0;
         for Subscription { user, to } in &poll.subscriptions {

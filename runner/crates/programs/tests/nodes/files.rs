@@ -1,4 +1,4 @@
-//! What a program finds in its files after a fault.
+//! Tests which file contents survive a fault.
 
 use crate::{sweep, try_sweep};
 
@@ -24,7 +24,7 @@ fn scenario(faults: &str) -> String {
     format!("faults: [{faults}]\nrun: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}")
 }
 
-/// Whether the process after these faults finds the write of the first one.
+/// Returns whether the first process's write is still there after these faults.
 fn survives(faults: &str) -> bool {
     crate::violation(&sweep(&[APPENDS.into()], &scenario(faults))).contains("exited with code 0")
 }

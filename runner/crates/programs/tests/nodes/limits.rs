@@ -6,7 +6,7 @@ use crate::{sweep, violation};
 
 const MIB: u64 = 1 << 20;
 
-/// A message that goes nowhere.
+/// A message that the simulation ignores.
 const MESSAGE: &str = r#"{"dest":"c0","body":{}}"#;
 
 const RUNTIMES: &[&str] = &[
@@ -15,8 +15,8 @@ const RUNTIMES: &[&str] = &[
     "compiler",
 ];
 
-/// A program that runs `main`, and reaches `point_1` a second later. It has 2 MiB of memory, whose second half is one line
-/// with a message. The file `a` is open as descriptor 4.
+/// Builds a program that runs `main`, and reaches `point_1` a second later. The second half of its 2 MiB memory holds
+/// one long message line. The file `a` is open as descriptor 4.
 fn program(main: &str) -> String {
     let reached = r#"{"dest":"sim","body":{"type":"reached","point":"point_1"}}"#;
     let (line, end) = (MIB, 2 * MIB - 1);
@@ -80,7 +80,7 @@ fn write(descriptor: u32, at: u64, length: u64) -> String {
     format!("(call $write (i32.const {descriptor}) (i32.const {at}) (i32.const {length}))")
 }
 
-/// The violation of a program in each runtime, and whether the program got to its end.
+/// Runs a program in each runtime, and returns its violation and whether it finished.
 fn outcomes(main: &str) -> impl Iterator<Item = (String, bool)> {
     RUNTIMES.iter().map(move |runtime| {
         let scenario = format!(
@@ -194,7 +194,7 @@ fn a_hole_takes_no_disk_space() {
 
 #[test]
 fn the_number_of_files_is_limited() {
-    // Names of three characters, from the digits of the counter in base 32. The file `a` counts too.
+    // Build three-character names from the loop counter in base 32. The file `a` also counts towards the limit.
     let digit = |place: u32| {
         format!(
             "(i32.store8 (i32.const {}) (i32.add (i32.const 64)

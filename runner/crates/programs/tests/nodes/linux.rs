@@ -8,16 +8,17 @@ use sim_runner_lib::scenario::Source;
 #[test]
 #[ignore = "needs ptrace"]
 fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("the directory is accessible");
     let script = folder.path().join("links");
-    std::fs::write(&script, "#!/bin/sh\nln -s a b\n").expect("a file");
+    std::fs::write(&script, "#!/bin/sh\nln -s a b\n").expect("the file can be created");
     let text = format!(
         "protocol: maelstrom\nnodes: [n0]\nconfig: {{ program: '{}' }}\n\
          run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_runaway] }}",
         script.display()
     );
     let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
-    let prepared = catalogue.prepare(&Source::new("test.yaml", text)).expect("it is valid");
+    let prepared =
+        catalogue.prepare(&Source::new("test.yaml", text)).expect("the scenario is valid");
     let mut summary = prepared.summary(prepared.seeds(), 1);
     summary.add(&prepared.worker().run(0));
     let verdict = format!("{:?}", summary.verdict());

@@ -1,4 +1,4 @@
-//! Programs, written as WebAssembly text, as the nodes of whole scenarios.
+//! Runs whole scenarios whose nodes are programs written in WebAssembly text.
 
 mod files;
 mod limits;
@@ -16,18 +16,19 @@ use sim_runner_lib::Catalogue;
 use sim_runner_lib::scenario::Source;
 use sim_runner_lib::summary::Summary;
 
-/// A second without clients and faults.
+/// A one-second scenario with no clients or faults.
 const IDLE: &str = "run: { for: 1s, seeds: 0..1 }\nexpect: { always: [no_panic] }";
 
-/// The sweep of a scenario with a node for each program, or the errors in that scenario.
+/// Sweeps a scenario with one node per program, or returns the scenario's errors.
 fn try_sweep(programs: &[String], scenario: &str) -> Result<Summary, String> {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("the directory is accessible");
     let mut text = format!("protocol: maelstrom\n{scenario}\nnodes:\n");
     for (node, program) in programs.iter().enumerate() {
         let file = folder.path().join(format!("{node}.wasm"));
-        std::fs::write(&file, wat::parse_str(program).expect("it is WebAssembly")).expect("a file");
+        std::fs::write(&file, wat::parse_str(program).expect("the WebAssembly text is valid"))
+            .expect("the file can be created");
         writeln!(text, "  - {{ name: n{node}, config: {{ program: '{}' }} }}", file.display())
-            .expect("a string takes all");
+            .expect("writing to a string cannot fail");
     }
     sweep_source(&Source::new("test.yaml", text))
 }
@@ -46,7 +47,7 @@ fn sweep(programs: &[String], scenario: &str) -> Summary {
     try_sweep(programs, scenario).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-/// The first violation of a sweep, as its property and its message; empty if there is none.
+/// Returns the first violation as `property: message`, or an empty string.
 fn violation(summary: &Summary) -> String {
     let first = summary.failures.values().find_map(|failures| failures.lowest.first());
     first.map_or_else(String::new, |it| {
@@ -58,9 +59,9 @@ fn faults(summary: &Summary) -> u64 {
     summary.totals.faults.iter().sum()
 }
 
-/// A program that writes the next of these groups of messages after each read of its input. `$` in a message stands for
-/// the input of that read, which a test can thus see.
-fn player(groups: &[Vec<Value>]) -> String {
+/// Builds a program that writes the next group of messages after each read. `$` in a message is replaced by the input
+/// that was just read, so that a test can inspect it.
+fn scripted_program(groups: &[Vec<Value>]) -> String {
     let (mut data, mut main, mut at) = (String::new(), String::new(), 8192);
     for group in groups {
         main += "(call $hear)";

@@ -1,9 +1,9 @@
-//! The choice of a runtime changes no run.
+//! Tests that both runtimes produce identical runs.
 
 use crate::{IDLE, faults, sweep, try_sweep, violation};
 
-/// Reads its file, and then after each input writes 24 bytes to it, syncs it, and sends them as letters to the node PEER:
-/// random bytes mixed into those of the file, the time, and the bits of a NaN.
+/// Reads its file at start-up. After each input, it writes and syncs 24 bytes, and sends them as letters to the node
+/// PEER. The bytes combine the file's contents, random data, the time and the bits of a NaN.
 const PROGRAM: &str = r#"(module
     (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
     (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
@@ -81,12 +81,12 @@ fn the_compiler_gives_the_runs_of_the_interpreter() {
 fn an_endless_recursion_ends_the_program_and_not_the_simulator() {
     let program =
         r#"(module (memory (export "memory") 1) (func $main (export "_start") (call $main)))"#;
-    let told = violation(&sweep(&[program.into()], IDLE));
-    assert!(told.contains("the program on n0 failed: its stack overflowed"), "{told}");
+    let message = violation(&sweep(&[program.into()], IDLE));
+    assert!(message.contains("the program on n0 failed: its stack overflowed"), "{message}");
 }
 
 #[test]
-fn a_runtime_that_is_not_there_is_refused() {
+fn an_unavailable_runtime_is_refused() {
     let refused =
         |runtime| try_sweep(&programs(), &scenario(runtime, "0..1")).expect_err("an error");
     assert!(refused("jit").contains("there is no runtime `jit`"), "{}", refused("jit"));

@@ -1,4 +1,4 @@
-//! The workloads give the verdicts that Maelstrom gives.
+//! Tests that the workloads reach the same verdicts as Maelstrom.
 
 use std::path::{Path, PathBuf};
 
@@ -7,7 +7,7 @@ use sim_runner_lib::Catalogue;
 use sim_runner_lib::scenario::Source;
 use sim_runner_lib::summary::Summary;
 
-use crate::{init_ok, player, sweep, to, violation};
+use crate::{init_ok, scripted_program, sweep, to, violation};
 
 /// A scenario in which a client sends these requests to n0, one every 100 ms.
 fn script(requests: &[&str], property: &str) -> String {
@@ -28,10 +28,10 @@ fn reply(number: usize, mut body: Value) -> Value {
 /// A program that gives these replies, in order.
 fn replying(bodies: &[Value]) -> String {
     let replies = (1..).zip(bodies).map(|(number, body)| vec![reply(number, body.clone())]);
-    player(&[vec![init_ok()]].into_iter().chain(replies).collect::<Vec<_>>())
+    scripted_program(&[vec![init_ok()]].into_iter().chain(replies).collect::<Vec<_>>())
 }
 
-/// The same program with other text in its messages, of the same length.
+/// Replaces text in a program's messages with other text of the same length.
 fn patched(program: &str, from: &str, to: &str) -> String {
     let escaped = |text: &str| text.bytes().map(|it| format!("\\{it:02x}")).collect::<String>();
     assert!(from.len() == to.len() && program.contains(&escaped(from)));
@@ -65,14 +65,15 @@ fn run(source: &Source) -> Summary {
     summary
 }
 
-/// One seed of a shipped scenario, with this program or else the reference solution.
+/// Runs one seed of a shipped scenario, with the given program or the reference solution.
 fn shipped(name: &str, program: Option<&str>, overrides: &[&str]) -> Summary {
-    let folder = tempfile::tempdir().expect("a folder");
+    let folder = tempfile::tempdir().expect("the directory is accessible");
     let mut overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
     overrides.push("run.seeds=0..1".into());
     if let Some(program) = program {
         let file = folder.path().join("node.wasm");
-        std::fs::write(&file, wat::parse_str(program).expect("it is WebAssembly")).expect("a file");
+        std::fs::write(&file, wat::parse_str(program).expect("the WebAssembly text is valid"))
+            .expect("the file can be created");
         overrides.push(format!("config.program='{}'", file.display()));
     }
     let source = Source::read(scenarios().join(format!("{name}.yaml")));
@@ -148,7 +149,7 @@ fn an_extra_field_is_a_violation() {
 
 #[test]
 fn echo_sends_a_string() {
-    let shows = player(&[vec![init_ok()], vec![to("x", json!("$"))]]);
+    let shows = scripted_program(&[vec![init_ok()], vec![to("x", json!("$"))]]);
     let shown = verdict(&shipped("calm/echo", Some(&shows), &[]));
     assert!(shown.contains(r#""echo":"Please echo 1000001""#), "{shown}");
 }
@@ -173,7 +174,7 @@ fn identifiers_beyond_64_bits_are_compared_exactly() {
 
 #[test]
 fn nodes_start_with_different_clocks() {
-    // Each node replies to its own client, `c#`, with an identifier that spells its clock at the start.
+    // Each node replies to its own client, `c#`, with an identifier that encodes its clock at start-up.
     let generated = json!({ "type": "generate_ok", "id": "@@@@@@@@", "in_reply_to": 1 });
     let clock = r#"(import "wasi_snapshot_preview1" "clock_time_get" (func $clock (param i32 i64 i32) (result i32)))
         (memory"#;
@@ -190,7 +191,7 @@ fn nodes_start_with_different_clocks() {
                 (i32.store8 (local.get $at) (i32.add (i32.load8_u (i32.const 1045)) (i32.const 1)))))
             (local.set $at (i32.add (local.get $at) (i32.const 1)))
             (br_if 0 (i32.lt_u (local.get $at) (i32.const 8500))))"#;
-    let program = player(&[vec![init_ok()], vec![to("c#", generated)]])
+    let program = scripted_program(&[vec![init_ok()], vec![to("c#", generated)]])
         .replace("(memory", clock)
         .replace(r#"(func (export "_start") (call $hear)"#, start);
     assert_verdict(&shipped("calm/unique-ids", Some(&program), &[]), "held");
@@ -201,12 +202,14 @@ fn nodes_start_with_different_clocks() {
 #[test]
 fn every_workload_has_the_services() {
     let asks = to("lin-tso", json!({ "type": "ts", "msg_id": 1 }));
-    let program = player(&[vec![init_ok(), asks], vec![to("x", json!("$"))]]);
+    let program = scripted_program(&[vec![init_ok(), asks], vec![to("x", json!("$"))]]);
     let shown = verdict(&shipped("calm/unique-ids", Some(&program), &["clients.from=1s"]));
     assert!(shown.contains(r#""type":"ts_ok""#), "{shown}");
     for folder in ["", "calm", "crashes", "faults"] {
-        for entry in std::fs::read_dir(scenarios().join(folder)).expect("a folder") {
-            let path = entry.expect("an entry").path();
+        for entry in
+            std::fs::read_dir(scenarios().join(folder)).expect("the directory is accessible")
+        {
+            let path = entry.expect("the entry is readable").path();
             let Ok(text) = std::fs::read_to_string(&path) else { continue };
             for service in ["lin-kv", "seq-kv", "lww-kv", "lin-tso"] {
                 assert!(text.contains(&format!("service: {service}")), "{}", path.display());
@@ -223,7 +226,7 @@ fn nodes_have_ten_seconds_to_converge() {
         let until =
             |end| format!("faults=[{{ partition: 'n0 | {others}', at: 0s, until: {end} }}]");
         assert_verdict(&shipped(workload, None, &[&until("14800ms")]), "held");
-        // The final reads are sent at 15 s. One that is sent during a fault decides nothing.
+        // The final reads are sent at 15 s. A final read during a fault is inconclusive.
         assert_verdict(&shipped(workload, None, &[&until("16s")]), "undecided: the last reads");
     }
 }
@@ -250,7 +253,7 @@ fn the_envelope_names_an_existing_sender_and_nothing_else() {
         let mut message = reply(1, json!({ "type": "generate_ok", "id": 1 }));
         message[field] = value;
         verdict(&sweep(
-            &[player(&[vec![init_ok()], vec![message]])],
+            &[scripted_program(&[vec![init_ok()], vec![message]])],
             &script(&["generate"], "unique_ids"),
         ))
     };
@@ -272,7 +275,8 @@ fn a_service_keeps_integers_beyond_64_bits() {
     let value = "a".repeat(wide.len() - 2);
     let write = to("lin-kv", json!({ "type": "write", "key": 0, "value": value, "msg_id": 1 }));
     let read = to("lin-kv", json!({ "type": "read", "key": 0, "msg_id": 2 }));
-    let program = player(&[vec![init_ok(), write], vec![read], vec![to("x", json!("$"))]]);
+    let program =
+        scripted_program(&[vec![init_ok(), write], vec![read], vec![to("x", json!("$"))]]);
     let program = patched(&program, &format!("\"{value}\""), wide);
     let shown = verdict(&shipped("calm/echo", Some(&program), &["clients.from=1s"]));
     assert!(shown.contains(&format!("\"value\":{wide}")), "{shown}");

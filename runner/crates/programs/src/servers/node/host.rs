@@ -6,11 +6,11 @@ use std::sync::Arc;
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::Call;
 use sim_core::{Duration, NodeId, RequestId, Time};
-use sim_linux::{Command, End, Exit, Guest, Job};
+use sim_linux::{Command, Exit, Guest, Job, Termination};
 use sim_os::net::Packet;
 use sim_os::{Effect, Ticket};
 
-use super::{Plan, Problem};
+use super::{ConfigError, Plan};
 use crate::envelope::{Line, client, envelope};
 use crate::log::{Log, clipped};
 use crate::node::Request;
@@ -23,7 +23,7 @@ const RESTART_DELAY: Duration = Duration::from_secs(1);
 /// The number of lines of a server's log that an error quotes.
 const QUOTED_LINES: usize = 5;
 
-/// Why a host takes a step.
+/// The input that triggers a step.
 pub(super) enum Input {
     /// Run the set-up script, and then start the server.
     SetUp,
@@ -49,7 +49,7 @@ pub(super) enum Event {
     ClientLog(String),
     Reached(&'static str),
     Role(&'static str),
-    /// The server ended by itself, as this report says.
+    /// The server exited unexpectedly. Contains a description.
     Exited(String),
 }
 
@@ -70,11 +70,11 @@ pub(super) struct Host {
     pub(super) phase: Phase,
     guest: Guest,
     server_log: Log,
-    /// The client is only started once it has something to do, because that is expensive.
+    /// The client is started on the first request, because starting it is expensive.
     client: Option<Job>,
     client_log: Log,
     /// The `init` message, and the requests that wait for its reply.
-    greeting: Setup,
+    handshake: Setup,
     has_requests: bool,
     events: Vec<Event>,
 }
@@ -84,7 +84,7 @@ impl Host {
         plan: Arc<Plan>,
         disk: &[Call],
         random: ChaCha8Rng,
-    ) -> Result<Self, Problem> {
+    ) -> Result<Self, ConfigError> {
         let guest = Guest::boot(plan.image.clone(), plan.machine.clone(), disk, random);
         Ok(Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
@@ -92,20 +92,24 @@ impl Host {
             server_log: Log::quoting(QUOTED_LINES),
             client: None,
             client_log: Log::default(),
-            greeting: Setup::new(plan.host(), &plan.machine.hosts.iter().collect::<Vec<_>>(), None),
+            handshake: Setup::new(
+                plan.host(),
+                &plan.machine.hosts.iter().collect::<Vec<_>>(),
+                None,
+            ),
             has_requests: false,
             events: Vec::new(),
             plan,
         })
     }
 
-    /// Handles an input at these times of the node's clocks, and runs the programs.
+    /// Sets the clocks, handles an input, and runs the programs.
     pub(super) fn step(
         &mut self,
         now: Time,
         wall: Time,
         input: Input,
-    ) -> Result<Vec<Event>, Problem> {
+    ) -> Result<Vec<Event>, ConfigError> {
         self.guest.set_clocks(now, wall);
         self.accept(now, input)?;
         let exit = self.guest.run().map_err(|end| not_simulated(&self.plan, &end))?;
@@ -127,7 +131,7 @@ impl Host {
         Ok(std::mem::take(&mut self.events))
     }
 
-    /// The time of its next step, if it gets no other input.
+    /// Returns the time of the host's next step if no input arrives.
     pub(super) fn deadline(&self) -> Option<Time> {
         let restart = if let Phase::RestartsAt(at) = self.phase { Some(at) } else { None };
         self.guest.deadline().into_iter().chain(restart).min()
@@ -142,12 +146,12 @@ impl Host {
         &self.server_log
     }
 
-    /// The files as they would be after a sync of everything.
+    /// Returns a snapshot of the disk, as if all files had been synced.
     pub(super) fn disk(&mut self) -> Vec<Call> {
         self.guest.machine().fs().snapshot()
     }
 
-    fn accept(&mut self, now: Time, input: Input) -> Result<(), Problem> {
+    fn accept(&mut self, now: Time, input: Input) -> Result<(), ConfigError> {
         match input {
             Input::SetUp => match self.spawn(|plan| plan.setup.as_ref())? {
                 Some(_) => self.phase = Phase::SettingUp,
@@ -162,7 +166,7 @@ impl Host {
             Input::Packet(from, packet) => self.guest.on_packet(from, packet),
             Input::Request(id, request) => {
                 let (from, body) = request.sent_as(id);
-                let admitted = self.greeting.admit(from, body);
+                let admitted = self.handshake.admit(from, body);
                 self.send_to_client(admitted);
                 self.has_requests = true;
             }
@@ -173,13 +177,13 @@ impl Host {
         Ok(())
     }
 
-    /// Starts one of the plan's commands, if the node has that one.
-    fn spawn(&mut self, which: fn(&Plan) -> Option<&Command>) -> Result<Option<Job>, Problem> {
+    /// Starts one of the plan's commands, if it is configured.
+    fn spawn(&mut self, which: fn(&Plan) -> Option<&Command>) -> Result<Option<Job>, ConfigError> {
         let job = which(&self.plan).map(|command| self.guest.spawn(command));
         job.transpose().map_err(|end| not_simulated(&self.plan, &end))
     }
 
-    fn start_server(&mut self) -> Result<(), Problem> {
+    fn start_server(&mut self) -> Result<(), ConfigError> {
         self.server_log = Log::quoting(QUOTED_LINES);
         match self.spawn(|plan| plan.server.as_ref())? {
             Some(job) if self.plan.ready.is_some() => self.phase = Phase::Starting(job),
@@ -206,7 +210,7 @@ impl Host {
         };
     }
 
-    fn on_effect(&mut self, effect: Effect) -> Result<(), Problem> {
+    fn on_effect(&mut self, effect: Effect) -> Result<(), ConfigError> {
         match effect {
             Effect::Disk(call) => self.events.push(Event::Write(call)),
             Effect::Barrier(ticket) => self.events.push(Event::Sync(ticket)),
@@ -242,7 +246,7 @@ impl Host {
         let line: Line<'_> = serde_json::from_str(text).map_err(|_| invalid())?;
         self.client_log.survived();
         if line.dest == setup::CLIENT {
-            return self.greeting.replied(line.body.get());
+            return self.handshake.replied(line.body.get());
         }
         let (client, number) = client(&line.dest).zip(line.in_reply_to()).ok_or_else(invalid)?;
         self.events
@@ -250,13 +254,13 @@ impl Host {
         Ok(())
     }
 
-    fn on_exit(&mut self, now: Time, Exit { job, end }: Exit) -> Result<(), Problem> {
+    fn on_exit(&mut self, now: Time, Exit { job, end }: Exit) -> Result<(), ConfigError> {
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
             _ if self.client == Some(job) => {
                 return Err(self.client_problem(&format!("ended: {end}")));
             }
-            Phase::SettingUp if end == End::Exited(0) => self.start_server()?,
+            Phase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
             Phase::SettingUp => {
                 let what = format!("the set-up script on {host} failed: {end}{log}");
                 return Err(self.plan.problem(
@@ -274,13 +278,13 @@ impl Host {
         Ok(())
     }
 
-    /// Once the server is ready, starts the client, greets it, and gives it the requests so far.
-    fn serve_waiting_requests(&mut self, now: Time) -> Result<(), Problem> {
+    /// Once the server is ready, starts and initialises the client, and delivers the queued requests.
+    fn serve_waiting_requests(&mut self, now: Time) -> Result<(), ConfigError> {
         if self.client.is_none() && self.has_requests && self.is_ready() {
             self.client = self.spawn(|plan| plan.client.as_ref())?;
         }
         if self.client.is_some() {
-            let messages = self.greeting.next(now);
+            let messages = self.handshake.next(now);
             self.send_to_client(messages);
         }
         Ok(())
@@ -292,8 +296,8 @@ impl Host {
         }
     }
 
-    /// A problem with the client, given what it did.
-    pub(super) fn client_problem(&self, what: &str) -> Problem {
+    /// Creates an error about the client. `what` describes its misbehaviour.
+    pub(super) fn client_problem(&self, what: &str) -> ConfigError {
         let what = format!("the client on {} {what}{}", self.plan.host(), self.client_log);
         let fix = "check that the client's libraries are installed, and that it answers `init`, `setup` and every \
                    request with one line on standard output";
@@ -301,7 +305,7 @@ impl Host {
     }
 }
 
-fn not_simulated(plan: &Plan, end: &End) -> Problem {
+fn not_simulated(plan: &Plan, end: &Termination) -> ConfigError {
     let what = format!("a program on {} cannot run: {end}", plan.host());
     plan.problem(
         "command",

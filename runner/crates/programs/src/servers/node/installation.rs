@@ -17,12 +17,13 @@ use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_text::inputs;
 
 use super::host::{Event, Host, Input, Phase};
-use super::{Plan, Problem};
+use super::{ConfigError, Plan};
 use crate::log::clipped;
 use crate::node::Request;
 use crate::servers::Config;
 
-/// The simulated time that an installation can take, and the part of it in which it must get ready.
+/// The simulated time allowed for an installation. Servers must be ready within `READY_LIMIT`, and the rest is for
+/// shutdown.
 pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
 const READY_LIMIT: Duration = Duration::from_secs(50);
 
@@ -32,32 +33,32 @@ const LATENCY: Duration = Duration::from_micros(500);
 /// The time after which a `setup` request that failed is sent again.
 const RETRY: Duration = Duration::from_millis(500);
 
-/// Maelstrom's error for a request that a program does not know.
+/// Maelstrom's error code for an unsupported request.
 const NOT_SUPPORTED: u64 = 10;
 
-/// Each node takes several processes of the host, in each run that is in progress.
-const MOST_NODES: usize = 32;
+/// The cluster size is limited because each node uses several host processes in every concurrent run.
+const MAX_NODES: usize = 32;
 
-/// The plans of a cluster, and its disks once they are needed.
+/// The plans of a cluster's nodes, and their lazily installed disks.
 pub(super) struct Installation {
     configs: Vec<Config>,
     plans: Vec<Arc<Plan>>,
-    installed: OnceLock<Result<Installed, Problem>>,
+    installed: OnceLock<Result<InstalledDisks, ConfigError>>,
 }
 
-struct Installed {
+struct InstalledDisks {
     disks: Vec<Vec<Call>>,
     /// The files of the host that the disks depend on.
     inputs: BTreeSet<PathBuf>,
 }
 
 impl Installation {
-    /// The installation of a cluster. It is cached, because `shrink` compiles hundreds of scenarios.
-    pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, Problem> {
+    /// Returns the installation of a cluster. Results are cached, because `shrink` compiles hundreds of scenarios.
+    pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, ConfigError> {
         static KNOWN: Mutex<Vec<Arc<Installation>>> = Mutex::new(Vec::new());
-        if cluster.len() > MOST_NODES {
-            let what = format!("a cluster of real servers can have at most {MOST_NODES} nodes");
-            return Err(Problem {
+        if cluster.len() > MAX_NODES {
+            let what = format!("a cluster of real servers can have at most {MAX_NODES} nodes");
+            return Err(ConfigError {
                 node: NodeId(0),
                 key: "command",
                 what,
@@ -82,31 +83,31 @@ impl Installation {
     }
 
     /// Checks that the cluster can be installed.
-    pub(super) fn check(&self) -> Result<(), Problem> {
+    pub(super) fn check(&self) -> Result<(), ConfigError> {
         self.installed().map(drop)
     }
 
     /// The disk with which a node starts each run.
-    pub(super) fn disk(&self, node: NodeId) -> Result<Vec<Call>, Problem> {
+    pub(super) fn disk(&self, node: NodeId) -> Result<Vec<Call>, ConfigError> {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
         Ok(installed.disks[node.index()].clone())
     }
 
-    fn installed(&self) -> Result<&Installed, Problem> {
+    fn installed(&self) -> Result<&InstalledDisks, ConfigError> {
         let installed = self.installed.get_or_init(|| {
             let (disks, inputs) = inputs::collect(|| Installer::boot(&self.plans)?.install());
-            Ok(Installed { disks: disks?, inputs })
+            Ok(InstalledDisks { disks: disks?, inputs })
         });
-        installed.as_ref().map_err(Problem::clone)
+        installed.as_ref().map_err(ConfigError::clone)
     }
 }
 
-/// The hosts of a cluster on a network and disks that never fail.
+/// Runs a cluster's hosts with a network and disks that never fail.
 struct Installer {
     hosts: Vec<Host>,
     now: Time,
-    /// The inputs that are on their way to each node, by their time and their number.
+    /// The scheduled inputs and their target nodes, ordered by time and sequence number.
     pending: BTreeMap<(Time, u32), (usize, Input)>,
     sent: u32,
     /// The reply to the current `setup` request.
@@ -114,7 +115,7 @@ struct Installer {
 }
 
 impl Installer {
-    fn boot(plans: &[Arc<Plan>]) -> Result<Self, Problem> {
+    fn boot(plans: &[Arc<Plan>]) -> Result<Self, ConfigError> {
         let boot = |(seed, plan): (u64, &Arc<Plan>)| {
             Host::boot(plan.clone(), &plan.files, ChaCha8Rng::seed_from_u64(seed))
         };
@@ -122,7 +123,7 @@ impl Installer {
         Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None })
     }
 
-    fn install(mut self) -> Result<Vec<Vec<Call>>, Problem> {
+    fn install(mut self) -> Result<Vec<Vec<Call>>, ConfigError> {
         let nodes = 0..self.hosts.len();
         nodes.clone().for_each(|node| self.send(node, Duration::ZERO, Input::SetUp));
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;
@@ -142,7 +143,7 @@ impl Installer {
     }
 
     /// Sends `setup` to a client until that succeeds.
-    fn set_up_client(&mut self, node: usize) -> Result<(), Problem> {
+    fn set_up_client(&mut self, node: usize) -> Result<(), ConfigError> {
         let (mut delay, mut last) = (Duration::ZERO, String::new());
         loop {
             let id = RequestId { client: ClientId(0), number: self.sent };
@@ -167,7 +168,7 @@ impl Installer {
     }
 
     /// Runs the hosts until a condition holds, or until `end`.
-    fn run_until(&mut self, end: Time, is_done: fn(&Self) -> bool) -> Result<(), Problem> {
+    fn run_until(&mut self, end: Time, is_done: fn(&Self) -> bool) -> Result<(), ConfigError> {
         while !is_done(self)
             && let Some((at, node, input)) = self.next_input().filter(|(at, ..)| *at < end)
         {
@@ -214,7 +215,7 @@ impl Installer {
     }
 }
 
-fn not_ready(host: &Host) -> Problem {
+fn not_ready(host: &Host) -> ConfigError {
     let (name, log) = (host.plan.host(), host.server_log());
     if host.phase == Phase::SettingUp {
         let what = format!("the set-up script on {name} did not end within {READY_LIMIT}{log}");

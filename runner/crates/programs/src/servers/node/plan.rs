@@ -12,7 +12,7 @@ use sim_core::subject::Subject as _;
 use sim_linux::{Command, Executable, HostImage, Options};
 use sim_os::net::address;
 
-use super::Problem;
+use super::ConfigError;
 use crate::config::Fsync;
 use crate::servers::{Config, EXITED, READY, Servers};
 
@@ -34,8 +34,8 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// The plan of one of the nodes that have these configs.
-    pub(super) fn new(node: NodeId, configs: &[Config]) -> Result<Self, Problem> {
+    /// Builds the plan for one node, given the configs of all nodes.
+    pub(super) fn new(node: NodeId, configs: &[Config]) -> Result<Self, ConfigError> {
         let host = |(index, config): (usize, &Config)| {
             config.host.clone().unwrap_or_else(|| format!("n{index}"))
         };
@@ -87,12 +87,12 @@ impl Plan {
         &self.machine.hosts[self.machine.node as usize]
     }
 
-    pub(super) fn problem(&self, key: &'static str, what: String, fix: &str) -> Problem {
-        Problem { node: NodeId(self.machine.node), key, what, fix: fix.into() }
+    pub(super) fn problem(&self, key: &'static str, what: String, fix: &str) -> ConfigError {
+        ConfigError { node: NodeId(self.machine.node), key, what, fix: fix.into() }
     }
 }
 
-/// Reads the settings of one node.
+/// Builds a [`Plan`] from one node's config.
 struct Planner<'a> {
     node: NodeId,
     config: &'a Config,
@@ -101,7 +101,7 @@ struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    fn new(node: NodeId, config: &'a Config, hosts: &[String]) -> Result<Self, Problem> {
+    fn new(node: NodeId, config: &'a Config, hosts: &[String]) -> Result<Self, ConfigError> {
         let describe =
             |(index, name)| context! { name, index, address => address(NodeId(index)).to_string() };
         let nodes: Vec<Value> = (0..).zip(hosts).map(describe).collect();
@@ -144,17 +144,17 @@ impl<'a> Planner<'a> {
         key: &'static str,
         what: impl Into<String>,
         fix: impl Into<String>,
-    ) -> Problem {
-        Problem { node: self.node, key, what: what.into(), fix: fix.into() }
+    ) -> ConfigError {
+        ConfigError { node: self.node, key, what: what.into(), fix: fix.into() }
     }
 
-    /// A problem from a text that has its suggested fix after a semicolon.
-    fn clause(&self, key: &'static str, text: &str) -> Problem {
+    /// Creates an error from a message of the form `problem; fix`.
+    fn clause(&self, key: &'static str, text: &str) -> ConfigError {
         let (what, fix) = text.rsplit_once("; ").unwrap_or((text, "check the path"));
         self.problem(key, what, fix)
     }
 
-    fn render(&self, key: &'static str, template: &str) -> Result<String, Problem> {
+    fn render(&self, key: &'static str, template: &str) -> Result<String, ConfigError> {
         let text =
             self.templates.render_named_str(key, template, &self.variables).map_err(|error| {
                 let names: Vec<&str> = VARIABLES
@@ -171,8 +171,8 @@ impl<'a> Planner<'a> {
         Ok(text)
     }
 
-    fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, Problem> {
-        // A block of YAML ends with a line break, which no line of a log contains.
+    fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
+        // A YAML block scalar ends with a newline, which would never match a log line.
         Regex::new(self.render(key, template)?.trim_end_matches('\n')).map_err(|error| {
             let what = format!("`{template}` is not a regular expression: {error}");
             self.problem(
@@ -188,7 +188,7 @@ impl<'a> Planner<'a> {
         key: &'static str,
         written: &BTreeMap<String, String>,
         names: &[&'static str],
-    ) -> Result<Vec<(&'static str, Regex)>, Problem> {
+    ) -> Result<Vec<(&'static str, Regex)>, ConfigError> {
         let compile = |(name, pattern): (&String, &String)| {
             let known = names.iter().find(|known| *known == name).ok_or_else(|| {
                 self.problem(
@@ -202,8 +202,8 @@ impl<'a> Planner<'a> {
         written.iter().map(compile).collect()
     }
 
-    /// The read-only files by path, and the calls that put the others on the disk.
-    fn files(&self) -> Result<(BTreeMap<String, String>, Vec<Call>), Problem> {
+    /// Returns the read-only files by path, and the calls that write the other files to the disk.
+    fn files(&self) -> Result<(BTreeMap<String, String>, Vec<Call>), ConfigError> {
         let (mut fixed, mut stored) = (BTreeMap::new(), Vec::new());
         for (path, template) in &self.config.files {
             let is_name = |name: &str| !["", ".", ".."].contains(&name) && !name.contains('\0');
@@ -230,7 +230,7 @@ impl<'a> Planner<'a> {
         Ok((fixed, stored))
     }
 
-    fn server(&self) -> Result<Option<Command>, Problem> {
+    fn server(&self) -> Result<Option<Command>, ConfigError> {
         let Some(template) = &self.config.command else { return Ok(None) };
         let words = shlex::split(&self.render("command", template)?).unwrap_or_default();
         let Some((name, arguments)) = words.split_first() else {
@@ -255,7 +255,7 @@ impl<'a> Planner<'a> {
         self.command(executable, arguments.into(), true).map(Some)
     }
 
-    fn directories(&self) -> Result<Vec<PathBuf>, Problem> {
+    fn directories(&self) -> Result<Vec<PathBuf>, ConfigError> {
         let mut directories = Vec::new();
         for pattern in &self.config.path {
             let found = glob::glob(pattern).map_err(|error| {
@@ -270,7 +270,7 @@ impl<'a> Planner<'a> {
         Ok(directories)
     }
 
-    fn client(&self) -> Result<Option<Command>, Problem> {
+    fn client(&self) -> Result<Option<Command>, ConfigError> {
         let Some(path) = &self.config.client else { return Ok(None) };
         let contents = std::fs::read(path).map_err(|error| {
             self.problem(
@@ -289,7 +289,7 @@ impl<'a> Planner<'a> {
         executable: Executable,
         arguments: Vec<String>,
         is_server: bool,
-    ) -> Result<Command, Problem> {
+    ) -> Result<Command, ConfigError> {
         let variable = |(name, value): (&String, &String)| {
             if name.is_empty() || name.contains(['=', '\0']) {
                 return Err(self.problem(
@@ -301,8 +301,8 @@ impl<'a> Planner<'a> {
             Ok(format!("{name}={}", self.render("env", value)?))
         };
         let mut written = self.config.env.clone();
-        // With more, Go's garbage collector can spin without a system call until another thread has
-        // finished sweeping, and that thread would never get to run.
+        // With a higher value, Go's garbage collector can spin without a system call while it waits for another thread,
+        // which would never get to run.
         written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
         let environment = written.iter().map(variable).collect::<Result<_, _>>()?;
         Ok(Command { executable, arguments, environment, is_server })

@@ -1,4 +1,4 @@
-//! Which reads are final, for the properties about the state at the end of a run.
+//! Decides which reads are final, for properties of the state at the end of a run.
 //!
 //! A correct program may lag behind, so a read is only evidence against it if it began after all writes and faults had
 //! ended and the nodes had time to converge.
@@ -7,26 +7,26 @@ use sim_core::check::Judgement;
 use sim_core::history::Outcome;
 use sim_core::{Duration, Time};
 
-use super::{Done, result};
-use crate::ask::{Ask, When};
+use super::{HistoryEntry, result};
+use crate::operation::{Operation, ReadPhase};
 
-/// The least time that nodes get to converge. The exercises allow this much; Maelstrom allows 10 s.
+/// The minimum time that nodes get to converge. This matches the exercises; Maelstrom allows 10 s.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// When the last fault ended; `None` if a fault lasted until the end of the run.
 pub(super) type FaultsEnded = Option<Time>;
 
-/// Tells whether a read counts as final.
-pub(super) type IsFinal<'a> = &'a dyn Fn(&Done) -> bool;
+/// A predicate for whether a read counts as final.
+pub(super) type FinalReadFilter<'a> = &'a dyn Fn(&HistoryEntry) -> bool;
 
 /// Whether the scenario says that a request is a final read.
-pub(super) const fn is_declared(ask: &Ask) -> bool {
+pub(super) const fn is_declared(operation: &Operation) -> bool {
     matches!(
-        ask,
-        Ask::Messages(When::Finally)
-            | Ask::Elements(When::Finally)
-            | Ask::Count(When::Finally)
-            | Ask::Get(_, When::Finally)
+        operation,
+        Operation::Messages(ReadPhase::Finally)
+            | Operation::Elements(ReadPhase::Finally)
+            | Operation::Count(ReadPhase::Finally)
+            | Operation::Get(_, ReadPhase::Finally)
     )
 }
 
@@ -35,21 +35,24 @@ pub(super) const fn is_declared(ask: &Ask) -> bool {
 /// `check` gets the reads to treat as final. If there are none, it must only report violations that need no final read.
 /// `example` is a final read of this workload, for the suggested fix.
 pub(super) fn check(
-    operations: &[&Done],
+    operations: &[&HistoryEntry],
     faults_ended: FaultsEnded,
     example: &str,
-    check: impl Fn(IsFinal<'_>) -> Judgement,
+    check: impl Fn(FinalReadFilter<'_>) -> Judgement,
 ) -> Judgement {
-    let is_write = |done: &&Done| !done.asked.is_read() && done.outcome != Outcome::Refused;
-    let writes: Vec<&Done> = operations.iter().copied().filter(is_write).collect();
-    let is_read = |done: &Done| {
-        done.asked.is_read() && !matches!(done.asked, Ask::Assign(_)) && result(done).is_some()
+    let is_write =
+        |entry: &&HistoryEntry| !entry.asked.is_read() && entry.outcome != Outcome::Refused;
+    let writes: Vec<&HistoryEntry> = operations.iter().copied().filter(is_write).collect();
+    let is_read = |entry: &HistoryEntry| {
+        entry.asked.is_read()
+            && !matches!(entry.asked, Operation::Assign(_))
+            && result(entry).is_some()
     };
-    let reads = || operations.iter().copied().filter(|done| is_read(done));
-    let unfinished = |read: &Done| {
+    let reads = || operations.iter().copied().filter(|entry| is_read(entry));
+    let unfinished = |read: &HistoryEntry| {
         writes.iter().find(|write| write.ended.is_none_or(|end| end.order > read.invoked.order))
     };
-    let is_settled = |read: &Done| {
+    let is_settled = |read: &HistoryEntry| {
         is_read(read)
             && is_meant_as_final(read, &writes)
             && unfinished(read).is_none()
@@ -61,7 +64,7 @@ pub(super) fn check(
     if matches!(settled, Judgement::Violated(_)) {
         return settled;
     }
-    let declared: Vec<&Done> = reads().filter(|read| is_declared(&read.asked)).collect();
+    let declared: Vec<&HistoryEntry> = reads().filter(|read| is_declared(&read.asked)).collect();
     if let Some((read, write)) = declared.iter().find_map(|read| Some((read, unfinished(read)?))) {
         return Judgement::Unknown(format!(
             "the final read {} `{:?}` began before {} `{:?}` had ended; send it at least {PAUSE} after \
@@ -73,7 +76,7 @@ pub(super) fn check(
         return settled;
     }
     // Any read after the last write can show that the nodes have converged, but not that they never will.
-    let is_late = |read: &Done| {
+    let is_late = |read: &HistoryEntry| {
         is_read(read)
             && (declared.is_empty() || is_declared(&read.asked))
             && unfinished(read).is_none()
@@ -90,18 +93,20 @@ pub(super) fn check(
     }
 }
 
-/// A `drain` has no `finally`: it is meant as final if it reads every log that was written.
-fn is_meant_as_final(read: &Done, writes: &[&Done]) -> bool {
+/// Returns whether a read is intended as final. A `drain` has no `finally` marker, and qualifies if it covers every log
+/// that was written.
+fn is_meant_as_final(read: &HistoryEntry, writes: &[&HistoryEntry]) -> bool {
     match read.asked {
-        Ask::Drain(keys) => {
-            !writes.iter().any(|it| matches!(it.asked, Ask::Send(key, _) if key >= keys))
+        Operation::Drain(keys) => {
+            !writes.iter().any(|it| matches!(it.asked, Operation::Send(key, _) if key >= keys))
         }
         _ => is_declared(&read.asked),
     }
 }
 
-/// The pause starts when a write is acknowledged or, if it never is, when it was sent.
-fn has_had_time(write: &Done, read: &Done) -> bool {
+/// Returns whether [`PAUSE`] passed between a write and a read. It counts from the write's acknowledgement, or else
+/// from its invocation.
+fn has_had_time(write: &HistoryEntry, read: &HistoryEntry) -> bool {
     let acknowledged = write.ended.filter(|_| result(write).is_some());
     acknowledged.unwrap_or(write.invoked).time + PAUSE <= read.invoked.time
 }

@@ -8,24 +8,24 @@ use sim_core::RequestId;
 use sim_core::history::Outcome;
 use sim_histories::Explanation;
 
-use super::finals::IsFinal;
-use super::{Done, described, result};
+use super::finals::FinalReadFilter;
+use super::{HistoryEntry, described, result};
 use crate::answer::Answer;
-use crate::ask::{Access, Ask};
+use crate::operation::{Access, Operation};
 use crate::wide;
 
 /// The result of reading a key that does not exist. `nil` would match any value, as in Knossos.
 pub(super) const NOTHING: &str = "nothing";
 
-/// A history as Jepsen writes it, an event a line, and the operation of each line.
+/// A history in Jepsen's format with one event per line, and a map from lines back to operations.
 #[derive(Default)]
-pub(super) struct Events {
+pub(super) struct JepsenHistory {
     pub(super) text: String,
     lines: Vec<(RequestId, String)>,
 }
 
-impl Events {
-    pub(super) fn of(operations: &[&Done], is_final: IsFinal<'_>) -> Self {
+impl JepsenHistory {
+    pub(super) fn of(operations: &[&HistoryEntry], is_final: FinalReadFilter<'_>) -> Self {
         let mut moments = BTreeMap::new();
         for &operation in operations {
             moments.insert(operation.invoked.order, (operation, false));
@@ -34,7 +34,7 @@ impl Events {
             }
         }
         let mut events = Self::default();
-        // After an unknown outcome a process of Jepsen does nothing any more. Our client goes on, under another number.
+        // Jepsen retires a process after an unknown outcome. Our client continues, so it gets a new process number.
         let mut processes: BTreeMap<u32, u32> = BTreeMap::new();
         let mut next = 0;
         for (operation, is_return) in moments.into_values() {
@@ -58,38 +58,38 @@ impl Events {
                 events.text,
                 "{{:process {process}, :type :{kind}, :f :{function}, :value {value}{last}}}"
             )
-            .expect("a string takes all");
+            .expect("writing to a string cannot fail");
             events.lines.push((operation.id, described(operation)));
         }
         events
     }
 
-    /// Why a promise is broken, with the operations that show it.
+    /// Formats a violation, followed by the operations involved.
     pub(super) fn explained(&self, why: &Explanation) -> String {
         let reasons: Vec<String> = why.because.iter().map(|reason| self.named(reason)).collect();
         let mut text = format!("{}: {}", why.anomaly, reasons.join("\n"));
         for operation in &why.operations {
-            let shown = self.line(operation.line).map_or(&operation.words, |(_, shown)| shown);
-            write!(text, "\n  {shown}").expect("a string takes all");
+            let evidence =
+                self.line(operation.line).map_or(&operation.words, |(_, evidence)| evidence);
+            write!(text, "\n  {evidence}").expect("writing to a string cannot fail");
         }
         text
     }
 
-    /// The operation of a line, counted from one.
+    /// Returns the operation on the given 1-based line.
     fn line(&self, number: u64) -> Option<&(RequestId, String)> {
         self.lines.get(usize::try_from(number).ok()?.checked_sub(1)?)
     }
 
-    /// A sentence about lines of the history, with the operations in their place.
+    /// Replaces references such as `line 3` in a message with request IDs.
     pub(super) fn named(&self, reason: &str) -> String {
         let mut parts = reason.split("line ");
         let mut text = parts.next().unwrap_or_default().to_owned();
         for part in parts {
             let digits = part.bytes().take_while(u8::is_ascii_digit).count();
             match part[..digits].parse().ok().and_then(|number| self.line(number)) {
-                Some((id, _)) => {
-                    write!(text, "{id}{}", &part[digits..]).expect("a string takes all")
-                }
+                Some((id, _)) => write!(text, "{id}{}", &part[digits..])
+                    .expect("writing to a string cannot fail"),
                 None => text.extend(["line ", part]),
             }
         }
@@ -97,48 +97,50 @@ impl Events {
     }
 }
 
-/// The function and the value of an event, in EDN.
-fn words(ask: &Ask, result: Option<&Value>) -> (&'static str, String) {
+/// Returns an event's `:f` and `:value` in EDN.
+fn words(operation: &Operation, result: Option<&Value>) -> (&'static str, String) {
     let result_or_nil = || result.map_or_else(|| "nil".into(), edn);
     let keyed = |key: u32, value: String| format!("[{key} {value}]");
-    match ask {
-        // The checker takes the whole reply, as Maelstrom records it.
-        Ask::Echo(_) | Ask::EchoText(_) => match result {
+    match operation {
+        // The checker expects the whole reply body, as Maelstrom records it.
+        Operation::Echo(_) | Operation::EchoText(_) => match result {
             Some(echo) => ("echo", format!("{{:echo {}}}", edn(echo))),
-            None => ("echo", edn(&Value::from(ask)["echo"])),
+            None => ("echo", edn(&Value::from(operation)["echo"])),
         },
-        Ask::Generate => ("generate", result_or_nil()),
-        Ask::Broadcast(value) => ("broadcast", value.to_string()),
-        Ask::Insert(value) => ("add", value.to_string()),
-        Ask::Add(delta) => ("add", delta.to_string()),
-        Ask::Messages(_) | Ask::Elements(_) | Ask::Count(_) => ("read", result_or_nil()),
-        Ask::Send(key, value) => {
+        Operation::Generate => ("generate", result_or_nil()),
+        Operation::Broadcast(value) => ("broadcast", value.to_string()),
+        Operation::Insert(value) => ("add", value.to_string()),
+        Operation::Add(delta) => ("add", delta.to_string()),
+        Operation::Messages(_) | Operation::Elements(_) | Operation::Count(_) => {
+            ("read", result_or_nil())
+        }
+        Operation::Send(key, value) => {
             let value =
                 result.map_or_else(|| value.to_string(), |offset| format!("[{offset} {value}]"));
             ("send", format!("[[:send \"{key}\" {value}]]"))
         }
-        Ask::Poll(_) | Ask::Drain(_) => (
+        Operation::Poll(_) | Operation::Drain(_) => (
             "poll",
             result.map_or_else(|| "[[:poll]]".into(), |logs| format!("[[:poll {}]]", edn(logs))),
         ),
-        Ask::Assign(keys) => {
+        Operation::Assign(keys) => {
             let keys: Vec<String> = (0..*keys).map(|key| format!("\"{key}\"")).collect();
             ("assign", format!("[{}]", keys.join(" ")))
         }
-        Ask::Read(key) | Ask::ReadExisting(key) => match result {
+        Operation::Read(key) | Operation::ReadExisting(key) => match result {
             Some(Value::Null) => ("read", keyed(*key, NOTHING.into())),
             _ => ("read", keyed(*key, result_or_nil())),
         },
-        Ask::Write(key, value) => ("write", keyed(*key, value.to_string())),
-        Ask::Cas(key, from, to) => ("cas", keyed(*key, format!("[{from} {to}]"))),
-        Ask::Txn(accesses) => ("txn", result.map_or_else(|| transaction(accesses), accessed)),
-        Ask::Commit
-        | Ask::Acquire
-        | Ask::Release
-        | Ask::Get(..)
-        | Ask::Put(..)
-        | Ask::Propose(..) => {
-            unreachable!("no checker of `sim check` is about {ask:?}")
+        Operation::Write(key, value) => ("write", keyed(*key, value.to_string())),
+        Operation::Cas(key, from, to) => ("cas", keyed(*key, format!("[{from} {to}]"))),
+        Operation::Txn(accesses) => ("txn", result.map_or_else(|| transaction(accesses), accessed)),
+        Operation::Commit
+        | Operation::Acquire
+        | Operation::Release
+        | Operation::Get(..)
+        | Operation::Put(..)
+        | Operation::Propose(..) => {
+            unreachable!("no checker of `sim check` is about {operation:?}")
         }
     }
 }
@@ -152,7 +154,7 @@ fn transaction(accesses: &[Access]) -> String {
     format!("[{}]", accesses.iter().map(access).collect::<Vec<_>>().join(" "))
 }
 
-/// A transaction as its reply tells it.
+/// Converts the transaction in a reply to EDN.
 fn accessed(result: &Value) -> String {
     let accesses = result.as_array().map(Vec::as_slice).unwrap_or_default();
     let access = |access: &Value| {
@@ -162,7 +164,7 @@ fn accessed(result: &Value) -> String {
     format!("[{}]", accesses.iter().map(access).collect::<Vec<_>>().join(" "))
 }
 
-/// JSON as EDN.
+/// Converts JSON to EDN.
 fn edn(value: &Value) -> String {
     if let Some(digits) = wide::digits(value) {
         return digits.into();

@@ -1,4 +1,4 @@
-//! The promises of a lock with leases and fencing tokens, as its clients see them.
+//! The client-visible guarantees of a lock with leases and fencing tokens.
 
 use std::collections::BTreeMap;
 
@@ -7,26 +7,26 @@ use sim_core::history::{Moment, Outcome};
 use sim_core::id::ClientId;
 use sim_core::{Duration, Time};
 
-use super::{Done, result, shown};
-use crate::ask::{Ask, LEASE};
+use super::{HistoryEntry, evidence, result};
+use crate::operation::{LEASE, Operation};
 
-/// The time that a server may add to a lease, against the drift of clocks.
+/// The extra time that a server may add to a lease to allow for clock drift.
 const MARGIN: Duration = Duration::from_millis(100);
 
 /// A request for the lock that was not refused, and the release that its client sent next.
 struct Claim<'a> {
-    acquire: &'a Done,
-    release: Option<&'a Done>,
+    acquire: &'a HistoryEntry,
+    release: Option<&'a HistoryEntry>,
 }
 
 impl Claim<'_> {
-    /// The token, and the arrival of the reply.
+    /// Returns the token and the time of the reply, if the lock was granted.
     fn grant(&self) -> Option<(u64, Moment)> {
         result(self.acquire).and_then(Value::as_u64).zip(self.acquire.ended)
     }
 
-    /// The end of the time in which the client may rely on the lock. It cannot know when the server began the lease, so
-    /// it counts from its request (Gray and Cheriton 1989).
+    /// Returns the time until which the client may rely on the lock. The client cannot know when the server started the
+    /// lease, so it counts from its own request (Gray and Cheriton 1989).
     fn safe_until(&self) -> Time {
         let expiry = self.acquire.invoked.time + LEASE;
         self.release.map_or(expiry, |release| expiry.min(release.invoked.time))
@@ -42,17 +42,17 @@ impl Claim<'_> {
 }
 
 /// The claims of each client, in order.
-fn claims(history: &[Done]) -> BTreeMap<ClientId, Vec<Claim<'_>>> {
+fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<Claim<'_>>> {
     let mut claims: BTreeMap<ClientId, Vec<Claim<'_>>> = BTreeMap::new();
-    for done in history {
-        let own = claims.entry(done.id.client).or_default();
-        match (&done.asked, &done.outcome) {
-            (Ask::Acquire, Outcome::Ok(_) | Outcome::Unknown) => {
-                own.push(Claim { acquire: done, release: None });
+    for entry in history {
+        let own = claims.entry(entry.id.client).or_default();
+        match (&entry.asked, &entry.outcome) {
+            (Operation::Acquire, Outcome::Ok(_) | Outcome::Unknown) => {
+                own.push(Claim { acquire: entry, release: None });
             }
-            (Ask::Release, _) => {
+            (Operation::Release, _) => {
                 let open = own.iter_mut().rev().take_while(|claim| claim.release.is_none());
-                open.for_each(|claim| claim.release = Some(done));
+                open.for_each(|claim| claim.release = Some(entry));
             }
             _ => {}
         }
@@ -61,7 +61,7 @@ fn claims(history: &[Done]) -> BTreeMap<ClientId, Vec<Claim<'_>>> {
 }
 
 /// The granted claims with their tokens, in the order of the replies.
-fn grants(history: &[Done]) -> Vec<(Claim<'_>, u64, Moment)> {
+fn grants(history: &[HistoryEntry]) -> Vec<(Claim<'_>, u64, Moment)> {
     let claims = claims(history).into_values().flatten();
     let mut grants: Vec<_> =
         claims.filter_map(|it| it.grant().map(|(token, arrived)| (it, token, arrived))).collect();
@@ -69,8 +69,8 @@ fn grants(history: &[Done]) -> Vec<(Claim<'_>, u64, Moment)> {
     grants
 }
 
-/// No two clients may rely on the lock at one time.
-pub(super) fn one_holder(history: &[Done]) -> Result<(), String> {
+/// Checks that no two clients can rely on the lock at the same time.
+pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
     let mut holder: Option<Claim<'_>> = None;
     for (claim, _, arrived) in grants(history) {
         let until = holder.as_ref().map_or(Time::ZERO, Claim::safe_until);
@@ -86,7 +86,7 @@ pub(super) fn one_holder(history: &[Done]) -> Result<(), String> {
                 new.id.client,
                 arrived.time,
                 old.id.client,
-                shown([old, new])
+                evidence([old, new])
             ));
         }
         if claim.safe_until() > until {
@@ -96,11 +96,11 @@ pub(super) fn one_holder(history: &[Done]) -> Result<(), String> {
     Ok(())
 }
 
-/// A grant has a higher token than each grant that arrived before its request was sent.
-pub(super) fn tokens_rise(history: &[Done]) -> Result<(), String> {
+/// Checks that each grant has a higher token than all grants that completed before it was requested.
+pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), String> {
     let grants = grants(history);
-    // For each grant, the one with the highest token up to it.
-    let mut highest: Vec<(&Done, u64)> = Vec::new();
+    // For each prefix of the grants, the grant with the highest token.
+    let mut highest: Vec<(&HistoryEntry, u64)> = Vec::new();
     for (claim, token, _) in &grants {
         let new = claim.acquire;
         let before = grants.partition_point(|(.., arrived)| arrived.order < new.invoked.order);
@@ -109,7 +109,7 @@ pub(super) fn tokens_rise(history: &[Done]) -> Result<(), String> {
                 "old token: {} received token {token} after {} had received {was}{}",
                 new.id,
                 old.id,
-                shown([*old, new])
+                evidence([*old, new])
             ));
         }
         let earlier = highest.last().copied().filter(|(_, was)| was > token);
@@ -118,11 +118,11 @@ pub(super) fn tokens_rise(history: &[Done]) -> Result<(), String> {
     Ok(())
 }
 
-/// The lock is refused only while another client may hold it.
-pub(super) fn refused_only_if_held(history: &[Done]) -> Result<(), String> {
+/// Checks that the lock is refused only while another client may hold it.
+pub(super) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), String> {
     let claims = claims(history);
     for refused in history {
-        let (Ask::Acquire, Outcome::Refused, Some(ended)) =
+        let (Operation::Acquire, Outcome::Refused, Some(ended)) =
             (&refused.asked, &refused.outcome, refused.ended)
         else {
             continue;
@@ -138,7 +138,7 @@ pub(super) fn refused_only_if_held(history: &[Done]) -> Result<(), String> {
                  it{}",
                 refused.id,
                 refused.invoked.time,
-                shown([refused])
+                evidence([refused])
             ));
         }
     }
@@ -152,36 +152,39 @@ mod tests {
 
     #[test]
     fn a_lock_passes_on_after_its_lease_or_its_release() {
-        let judged = |lines| verdict(one_holder(&history(lines)));
-        assert_eq!(judged("1 0 10 acquire => 1; 2 995 1005 acquire => 2"), "holds");
-        assert_eq!(judged("1 0 10 acquire => 1; 2 980 990 acquire => 2"), "two holders");
+        let verdict_of = |lines| verdict(one_holder(&history(lines)));
+        assert_eq!(verdict_of("1 0 10 acquire => 1; 2 995 1005 acquire => 2"), "holds");
+        assert_eq!(verdict_of("1 0 10 acquire => 1; 2 980 990 acquire => 2"), "two holders");
         let released = "1 0 10 acquire => 1; 1 20 90 release => unknown; 2 30 40 acquire => 2";
-        assert_eq!(judged(released), "holds");
+        assert_eq!(verdict_of(released), "holds");
         let renewed = "1 0 10 acquire => 1; 1 500 510 acquire => 2; 2 1200 1210 acquire => 3";
-        assert_eq!(judged(renewed), "two holders");
-        assert_eq!(judged("1 0 1500 acquire => 1; 2 1100 1110 acquire => 2"), "holds");
+        assert_eq!(verdict_of(renewed), "two holders");
+        assert_eq!(verdict_of("1 0 1500 acquire => 1; 2 1100 1110 acquire => 2"), "holds");
     }
 
     #[test]
     fn only_tokens_of_concurrent_requests_may_arrive_out_of_order() {
-        let judged = |lines| verdict(tokens_rise(&history(lines)));
-        assert_eq!(judged("1 0 1500 acquire => 1; 2 1100 1110 acquire => 2"), "holds");
-        assert_eq!(judged("1 0 10 acquire => 2; 1 20 30 acquire => 2"), "old token");
+        let verdict_of = |lines| verdict(tokens_rise(&history(lines)));
+        assert_eq!(verdict_of("1 0 1500 acquire => 1; 2 1100 1110 acquire => 2"), "holds");
+        assert_eq!(verdict_of("1 0 10 acquire => 2; 1 20 30 acquire => 2"), "old token");
         let late = "1 0 50 acquire => 1; 2 10 20 acquire => 5; 2 60 70 acquire => 3";
-        assert_eq!(judged(late), "old token");
+        assert_eq!(verdict_of(late), "old token");
     }
 
     #[test]
     fn a_free_lock_is_granted() {
-        let judged = |lines| verdict(refused_only_if_held(&history(lines)));
-        assert_eq!(judged("1 0 10 acquire => 1; 2 900 910 acquire => refused"), "holds");
-        assert_eq!(judged("1 0 500 acquire => unknown; 2 1400 1410 acquire => refused"), "holds");
+        let verdict_of = |lines| verdict(refused_only_if_held(&history(lines)));
+        assert_eq!(verdict_of("1 0 10 acquire => 1; 2 900 910 acquire => refused"), "holds");
+        assert_eq!(
+            verdict_of("1 0 500 acquire => unknown; 2 1400 1410 acquire => refused"),
+            "holds"
+        );
         for needless in [
             "1 0 10 acquire => 1; 2 1200 1210 acquire => refused",
             "1 0 10 acquire => 1; 1 20 30 acquire => refused",
             "1 0 10 acquire => 1; 1 20 30 release => null; 2 40 50 acquire => refused",
         ] {
-            assert_eq!(judged(needless), "needless refusal", "{needless}");
+            assert_eq!(verdict_of(needless), "needless refusal", "{needless}");
         }
     }
 }

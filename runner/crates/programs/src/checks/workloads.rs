@@ -5,71 +5,87 @@ use sim_core::check::Judgement;
 use sim_core::history::Outcome;
 use sim_histories::{Consistency, Explanation, Format, Model, Question, Settings, Verdict, Wrong};
 
-use super::events::{Events, NOTHING};
-use super::finals::{self, FaultsEnded, IsFinal};
-use super::{Done, result, successes};
+use super::events::{JepsenHistory, NOTHING};
+use super::finals::{self, FaultsEnded, FinalReadFilter};
+use super::{HistoryEntry, result, successes};
 use crate::answer::Answer;
-use crate::ask::{Access, Ask};
+use crate::operation::{Access, Operation};
 
 /// The anomalies that only a final read can prove.
 const AT_THE_END: [&str; 4] =
     ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
 
-pub(super) fn echoes(history: &[Done]) -> Judgement {
-    let is_about = |ask: &Ask| matches!(ask, Ask::Echo(_) | Ask::EchoText(_));
-    checked(history, is_about, |operations| always(operations, workload("echo")))
+pub(super) fn echoes(history: &[HistoryEntry]) -> Judgement {
+    let is_relevant =
+        |operation: &Operation| matches!(operation, Operation::Echo(_) | Operation::EchoText(_));
+    checked(history, is_relevant, |operations| always(operations, workload("echo")))
 }
 
-pub(super) fn unique_ids(history: &[Done]) -> Judgement {
-    let is_about = |ask: &Ask| matches!(ask, Ask::Generate);
-    checked(history, is_about, |operations| always(operations, workload("unique-ids")))
+pub(super) fn unique_ids(history: &[HistoryEntry]) -> Judgement {
+    let is_relevant = |operation: &Operation| matches!(operation, Operation::Generate);
+    checked(history, is_relevant, |operations| always(operations, workload("unique-ids")))
 }
 
-pub(super) fn all_delivered(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
-    let is_about = |ask: &Ask| matches!(ask, Ask::Broadcast(_) | Ask::Messages(_));
-    checked(history, is_about, |operations| {
+pub(super) fn all_delivered(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+    let is_relevant = |operation: &Operation| {
+        matches!(operation, Operation::Broadcast(_) | Operation::Messages(_))
+    };
+    checked(history, is_relevant, |operations| {
         in_the_end(operations, faults_ended, "broadcast", "messages finally")
     })
 }
 
-pub(super) fn all_elements(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
-    let is_about = |ask: &Ask| matches!(ask, Ask::Insert(_) | Ask::Elements(_));
-    checked(history, is_about, |operations| {
+pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+    let is_relevant =
+        |operation: &Operation| matches!(operation, Operation::Insert(_) | Operation::Elements(_));
+    checked(history, is_relevant, |operations| {
         in_the_end(operations, faults_ended, "g-set", "elements finally")
     })
 }
 
-pub(super) fn right_sum(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
-    let is_about = |ask: &Ask| matches!(ask, Ask::Add(_) | Ask::Count(_));
-    checked(history, is_about, |operations| {
+pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+    let is_relevant =
+        |operation: &Operation| matches!(operation, Operation::Add(_) | Operation::Count(_));
+    checked(history, is_relevant, |operations| {
         in_the_end(operations, faults_ended, "pn-counter", "count finally")
     })
 }
 
-pub(super) fn logs_keep_order(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
-    let is_about = |ask: &Ask| {
-        matches!(ask, Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_) | Ask::Commit)
+pub(super) fn logs_keep_order(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+    let is_relevant = |operation: &Operation| {
+        matches!(
+            operation,
+            Operation::Send(..)
+                | Operation::Poll(_)
+                | Operation::Drain(_)
+                | Operation::Assign(_)
+                | Operation::Commit
+        )
     };
-    checked(history, is_about, |operations| {
+    checked(history, is_relevant, |operations| {
         // A commit has to succeed, but its effect only shows in later polls.
-        let others: Vec<&Done> =
-            operations.iter().copied().filter(|done| done.asked != Ask::Commit).collect();
-        let keys = others.iter().filter_map(|done| match done.asked {
-            Ask::Send(key, _) => Some(u64::from(key) + 1),
+        let others: Vec<&HistoryEntry> =
+            operations.iter().copied().filter(|entry| entry.asked != Operation::Commit).collect();
+        let keys = others.iter().filter_map(|entry| match entry.asked {
+            Operation::Send(key, _) => Some(u64::from(key) + 1),
             _ => None,
         });
         in_the_end(&others, faults_ended, "kafka", &format!("drain {}", keys.max().unwrap_or(1)))
     })
 }
 
-/// A run without `cas` is not Maelstrom's workload but that of the exercises. Their registers start at 0, and their
-/// scripts send writes that are never meant to be acknowledged.
-pub(super) fn linearizable(history: &[Done]) -> Judgement {
-    let is_read = |ask: &Ask| matches!(ask, Ask::Read(_) | Ask::ReadExisting(_));
-    let is_about = |ask: &Ask| is_read(ask) || matches!(ask, Ask::Write(..) | Ask::Cas(..));
-    let has_cas = history.iter().any(|done| matches!(done.asked, Ask::Cas(..)));
+/// Checks linearizability. A run without `cas` is assumed to come from the exercises, whose registers start at 0 and
+/// whose scripts send writes that are never meant to be acknowledged.
+pub(super) fn linearizable(history: &[HistoryEntry]) -> Judgement {
+    let is_read = |operation: &Operation| {
+        matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
+    };
+    let is_relevant = |operation: &Operation| {
+        is_read(operation) || matches!(operation, Operation::Write(..) | Operation::Cas(..))
+    };
+    let has_cas = history.iter().any(|entry| matches!(entry.asked, Operation::Cas(..)));
     let was_read = |value: Value| {
-        history.iter().any(|done| is_read(&done.asked) && result(done) == Some(&value))
+        history.iter().any(|entry| is_read(&entry.asked) && result(entry) == Some(&value))
     };
     let initial = if was_read(Value::Null) {
         NOTHING
@@ -78,30 +94,40 @@ pub(super) fn linearizable(history: &[Done]) -> Judgement {
     } else {
         "nil"
     };
-    let store = Store { model: Model::CasRegister, consistency: None, initial: Some(initial) };
-    let check = |operations: &[&Done]| always(operations, store);
-    if has_cas { checked(history, is_about, check) } else { selected(history, is_about, check) }
+    let spec =
+        Specification { model: Model::CasRegister, consistency: None, initial: Some(initial) };
+    let check = |operations: &[&HistoryEntry]| always(operations, spec);
+    if has_cas {
+        checked(history, is_relevant, check)
+    } else {
+        selected(history, is_relevant, check)
+    }
 }
 
-pub(super) fn isolated(history: &[Done], consistency: Consistency) -> Judgement {
-    // The requests decide the model, because a wrong reply may have any accesses.
+pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Judgement {
+    // Choose the model from the requests, because an incorrect reply could contain any kind of access.
     let has = |is_it: fn(&Access) -> bool| {
-        history.iter().any(|done| matches!(&done.asked, Ask::Txn(all) if all.iter().any(is_it)))
+        history
+            .iter()
+            .any(|entry| matches!(&entry.asked, Operation::Txn(all) if all.iter().any(is_it)))
     };
     let was_read = |value: &dyn Fn(&Value) -> bool| {
-        let replies = history.iter().filter(|done| matches!(done.asked, Ask::Txn(_)));
-        let mut accesses = replies.filter_map(|done| result(done)?.as_array()).flatten();
+        let replies = history.iter().filter(|entry| matches!(entry.asked, Operation::Txn(_)));
+        let mut accesses = replies.filter_map(|entry| result(entry)?.as_array()).flatten();
         accesses.any(|access| access[0] == "r" && value(&access[2]))
     };
     let has_registers = !has(|it| matches!(it, Access::Append(..)))
         && (has(|it| matches!(it, Access::Write(..))) || was_read(&Value::is_number));
-    let store = Store {
+    let spec = Specification {
         model: if has_registers { Model::RwRegister } else { Model::ListAppend },
         consistency: Some(consistency),
         initial: has_registers.then_some("nil"),
     };
-    match checked(history, |ask| matches!(ask, Ask::Txn(_)), |operations| always(operations, store))
-    {
+    match checked(
+        history,
+        |operation| matches!(operation, Operation::Txn(_)),
+        |operations| always(operations, spec),
+    ) {
         // A common mistake, because a map in Go returns 0 for a missing key.
         Judgement::Violated(why) if why.starts_with("garbage read") && was_read(&|it| *it == 0) => {
             Judgement::Violated(format!(
@@ -112,28 +138,28 @@ pub(super) fn isolated(history: &[Done], consistency: Consistency) -> Judgement 
     }
 }
 
-/// What a history is checked against.
+/// The specification that a history is checked against.
 #[derive(Clone, Copy)]
-struct Store {
+struct Specification {
     model: Model,
-    /// By default, the usual one for the model.
+    /// `None` selects the model's default.
     consistency: Option<Consistency>,
     /// The initial value of registers, in EDN. Without it, the checker would guess.
     initial: Option<&'static str>,
 }
 
-fn workload(name: &str) -> Store {
+fn workload(name: &str) -> Specification {
     let model = Model::workload(name).expect("`sim check` has Maelstrom's workloads");
-    Store { model, consistency: None, initial: None }
+    Specification { model, consistency: None, initial: None }
 }
 
 /// Like [`selected`], but every kind of request must have succeeded as well.
 fn checked(
-    history: &[Done],
-    is_about: impl Fn(&Ask) -> bool,
-    check: impl Fn(&[&Done]) -> Judgement,
+    history: &[HistoryEntry],
+    is_relevant: impl Fn(&Operation) -> bool,
+    check: impl Fn(&[&HistoryEntry]) -> Judgement,
 ) -> Judgement {
-    selected(history, is_about, |operations| match check(operations) {
+    selected(history, is_relevant, |operations| match check(operations) {
         violated @ Judgement::Violated(_) => violated,
         other => successes::missing(operations).map_or(other, Judgement::Unknown),
     })
@@ -141,11 +167,12 @@ fn checked(
 
 /// Checks the operations that belong to a workload.
 fn selected(
-    history: &[Done],
-    is_about: impl Fn(&Ask) -> bool,
-    check: impl Fn(&[&Done]) -> Judgement,
+    history: &[HistoryEntry],
+    is_relevant: impl Fn(&Operation) -> bool,
+    check: impl Fn(&[&HistoryEntry]) -> Judgement,
 ) -> Judgement {
-    let operations: Vec<&Done> = history.iter().filter(|done| is_about(&done.asked)).collect();
+    let operations: Vec<&HistoryEntry> =
+        history.iter().filter(|entry| is_relevant(&entry.asked)).collect();
     if history.is_empty() {
         return Judgement::Holds;
     }
@@ -153,30 +180,30 @@ fn selected(
         return Judgement::Unknown("no client sent a request that belongs to this workload".into());
     }
     let malformed =
-        operations.iter().find(|done| matches!(done.outcome, Outcome::Ok(Answer::Malformed(_))));
+        operations.iter().find(|entry| matches!(entry.outcome, Outcome::Ok(Answer::Malformed(_))));
     match (check(&operations), malformed) {
-        (Judgement::Holds | Judgement::Unknown(_), Some(done)) => Judgement::Unknown(format!(
+        (Judgement::Holds | Judgement::Unknown(_), Some(entry)) => Judgement::Unknown(format!(
             "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
-            done.id
+            entry.id
         )),
         (judgement, _) => judgement,
     }
 }
 
 /// Checks a guarantee that needs no final reads.
-fn always(operations: &[&Done], store: Store) -> Judgement {
-    run(operations, store, &|_| false, &|_| true)
+fn always(operations: &[&HistoryEntry], spec: Specification) -> Judgement {
+    run(operations, spec, &|_| false, &|_| true)
 }
 
-/// Checks a workload that has final reads, such as `example`.
+/// Checks a workload that has final reads. `example` is shown in the suggested fix if they are missing.
 fn in_the_end(
-    operations: &[&Done],
+    operations: &[&HistoryEntry],
     faults_ended: FaultsEnded,
     name: &str,
     example: &str,
 ) -> Judgement {
     finals::check(operations, faults_ended, example, |is_final| {
-        let has_final = operations.iter().any(|done| is_final(done));
+        let has_final = operations.iter().any(|entry| is_final(entry));
         let is_proven =
             |why: &Explanation| has_final || !AT_THE_END.contains(&why.anomaly.as_str());
         run(operations, workload(name), is_final, &is_proven)
@@ -185,22 +212,22 @@ fn in_the_end(
 
 /// Runs the checker, and reports the first anomaly that `is_proven` accepts.
 fn run(
-    operations: &[&Done],
-    store: Store,
-    is_final: IsFinal<'_>,
+    operations: &[&HistoryEntry],
+    spec: Specification,
+    is_final: FinalReadFilter<'_>,
     is_proven: &dyn Fn(&Explanation) -> bool,
 ) -> Judgement {
     if operations.is_empty() {
         return Judgement::Unknown("no request could be checked".into());
     }
-    let events = Events::of(operations, is_final);
+    let events = JepsenHistory::of(operations, is_final);
     let check = || -> Result<_, Wrong> {
         let mut history = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen))?;
-        let mut question = Question::of(&history, store.model);
-        question.consistency = store.consistency.unwrap_or(question.consistency);
-        question.initial = store.initial.map(String::from);
+        let mut question = Question::of(&history, spec.model);
+        question.consistency = spec.consistency.unwrap_or(question.consistency);
+        question.initial = spec.initial.map(String::from);
         let mut settings = Settings::from(question);
-        settings.lists_anomalies = store.model.is_eventual();
+        settings.lists_anomalies = spec.model.is_eventual();
         history.check(&settings, &|| true)
     };
     let checked = match check() {
@@ -231,8 +258,8 @@ mod tests {
     use super::super::tests::{NO_FAULTS, history};
     use super::*;
 
-    /// Asserts how the judgement of each history begins.
-    fn assert_all(property: fn(&[Done]) -> Judgement, cases: &[(&str, &str)]) {
+    /// Asserts that the verdict for each history starts with the expected text.
+    fn assert_all(property: fn(&[HistoryEntry]) -> Judgement, cases: &[(&str, &str)]) {
         for (lines, expected) in cases {
             let found = match property(&history(lines)) {
                 Judgement::Holds => "holds".to_owned(),
@@ -391,8 +418,8 @@ mod tests {
     fn a_malformed_reply_is_neither_a_result_nor_a_pass() {
         let mut history = history("1 0 1 generate => 1; 1 2 3 generate => 2; 1 4 5 generate => 3");
         assert_eq!(unique_ids(&history), Judgement::Holds);
-        for done in &mut history[1..] {
-            done.outcome = Outcome::Ok(Answer::Malformed(String::new()));
+        for entry in &mut history[1..] {
+            entry.outcome = Outcome::Ok(Answer::Malformed(String::new()));
         }
         assert!(matches!(unique_ids(&history), Judgement::Unknown(why) if why.contains("c2#2")));
     }

@@ -1,4 +1,4 @@
-//! The promises of the workloads. Those of Maelstrom's are judged by the checkers of `sim check`.
+//! The properties of the workloads. Maelstrom's workloads use the same checkers as `sim check`.
 
 mod events;
 mod finals;
@@ -10,17 +10,17 @@ mod workloads;
 
 use serde_json::Value;
 use sim_core::check::{Judge, Judgement};
-use sim_core::history::{History, Operation, Outcome};
+use sim_core::history::{History, Outcome};
 use sim_core::subject::{Check, Property};
 use sim_histories::Consistency;
 
 use crate::Maelstrom;
 use crate::answer::Answer;
-use crate::ask::Ask;
-use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm, StableLeader};
+use crate::invariants::{Agreement, Converged, NeverDecreases, OneLeaderPerTerm, StableLeader};
+use crate::operation::Operation;
 use crate::servers::{Servers, StaysUp};
 
-/// The properties of all workloads, followed by a subject's own. A scenario names those of its workload.
+/// Expands to the properties of all workloads, followed by the given extra properties.
 macro_rules! with_workloads {
     ($($own:expr),* $(,)?) => { &[
         Property::of_the_history(
@@ -123,9 +123,9 @@ pub(crate) const OF_SERVERS: &[Property<Servers>] =
 /// The properties of programs, which include those of their published states.
 pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
     Property {
-        name: NeverFalls::NAME,
+        name: NeverDecreases::NAME,
         about: "the published numbers listed in `config.state` never decrease on a node",
-        check: Check::Invariant(|cluster| Box::new(NeverFalls::new(cluster))),
+        check: Check::Invariant(|cluster| Box::new(NeverDecreases::new(cluster))),
     },
     Property {
         name: Agreement::NAME,
@@ -147,40 +147,40 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
     },
 ];
 
-/// An operation of a history.
-type Done = Operation<Ask, Answer>;
+/// An operation recorded in a history.
+type HistoryEntry = sim_core::history::Operation<Operation, Answer>;
 
-/// A checker that is a function of the history.
-struct By<F>(F);
+/// Adapts a function to the checker trait.
+struct FnChecker<F>(F);
 
-impl<F: Fn(&History<Ask, Answer>) -> Judgement> Judge<Ask, Answer> for By<F> {
-    fn judge(&mut self, history: &History<Ask, Answer>) -> Judgement {
+impl<F: Fn(&History<Operation, Answer>) -> Judgement> Judge<Operation, Answer> for FnChecker<F> {
+    fn judge(&mut self, history: &History<Operation, Answer>) -> Judgement {
         self.0(history)
     }
 }
 
-type Boxed = Box<dyn Judge<Ask, Answer>>;
+type BoxedChecker = Box<dyn Judge<Operation, Answer>>;
 
-fn checker(check: impl Fn(&History<Ask, Answer>) -> Judgement + 'static) -> Boxed {
-    Box::new(By(check))
+fn checker(check: impl Fn(&History<Operation, Answer>) -> Judgement + 'static) -> BoxedChecker {
+    Box::new(FnChecker(check))
 }
 
-/// Judges by a rule that returns the violation.
-fn by(rule: fn(&[Done]) -> Result<(), String>) -> Boxed {
+/// Creates a checker from a function that returns a violation as an error.
+fn by(rule: fn(&[HistoryEntry]) -> Result<(), String>) -> BoxedChecker {
     checker(move |history| judgement(rule(history.operations())))
 }
 
-/// Checks by a function that may also be undecided.
-fn check(property: fn(&[Done]) -> Judgement) -> Boxed {
+/// Creates a checker from a function whose result may be inconclusive.
+fn check(property: fn(&[HistoryEntry]) -> Judgement) -> BoxedChecker {
     checker(move |history| property(history.operations()))
 }
 
-/// Checks a property that relies on final reads.
-fn final_state(property: fn(&[Done], finals::FaultsEnded) -> Judgement) -> Boxed {
+/// Creates a checker for a property that relies on final reads.
+fn final_state(property: fn(&[HistoryEntry], finals::FaultsEnded) -> Judgement) -> BoxedChecker {
     checker(move |history| property(history.operations(), history.faults_ended()))
 }
 
-fn transactions(consistency: Consistency) -> Boxed {
+fn transactions(consistency: Consistency) -> BoxedChecker {
     checker(move |history| workloads::isolated(history.operations(), consistency))
 }
 
@@ -188,33 +188,35 @@ fn judgement(result: Result<(), String>) -> Judgement {
     result.err().map_or(Judgement::Holds, Judgement::Violated)
 }
 
-/// The value of a reply that is well formed.
-const fn result(done: &Done) -> Option<&Value> {
-    match &done.outcome {
+/// Returns the operation's result, if it got a well-formed reply.
+const fn result(entry: &HistoryEntry) -> Option<&Value> {
+    match &entry.outcome {
         Outcome::Ok(Answer::Value(value)) => Some(value),
         _ => None,
     }
 }
 
-/// An operation with its outcome: `c1#3 acquire: 7`.
-fn described(done: &Done) -> String {
-    match (&done.asked, result(done)) {
-        (Ask::Read(_), Some(Value::Null)) => {
-            format!("{} {:?}: the key does not exist", done.id, done.asked)
+/// Formats an operation with its outcome, such as `c1#3 acquire: 7`.
+fn described(entry: &HistoryEntry) -> String {
+    match (&entry.asked, result(entry)) {
+        (Operation::Read(_), Some(Value::Null)) => {
+            format!("{} {:?}: the key does not exist", entry.id, entry.asked)
         }
-        _ => format!("{} {:?}: {}", done.id, done.asked, done.outcome),
+        _ => format!("{} {:?}: {}", entry.id, entry.asked, entry.outcome),
     }
 }
 
-/// The operations that show a violation, each on a line below its message.
-fn shown<'a>(operations: impl IntoIterator<Item = &'a Done>) -> String {
-    operations.into_iter().map(|done| format!("\n  {}", described(done))).collect()
+/// Formats the evidence for a violation, with one operation per line.
+fn evidence<'a>(operations: impl IntoIterator<Item = &'a HistoryEntry>) -> String {
+    operations.into_iter().map(|entry| format!("\n  {}", described(entry))).collect()
 }
 
-/// Every reply has the form of its workload.
-fn well_formed(history: &[Done]) -> Result<(), String> {
-    history.iter().try_for_each(|done| match &done.outcome {
-        Outcome::Ok(Answer::Malformed(why)) => Err(format!("{} {:?}: {why}", done.id, done.asked)),
+/// Checks that every reply matches its workload's schema.
+fn well_formed(history: &[HistoryEntry]) -> Result<(), String> {
+    history.iter().try_for_each(|entry| match &entry.outcome {
+        Outcome::Ok(Answer::Malformed(why)) => {
+            Err(format!("{} {:?}: {why}", entry.id, entry.asked))
+        }
         _ => Ok(()),
     })
 }
@@ -229,8 +231,9 @@ mod tests {
 
     pub(super) const NO_FAULTS: finals::FaultsEnded = Some(Time::ZERO);
 
-    /// Operations in the order of their beginnings, each as `CLIENT FROM UNTIL REQUEST => RESULT` with milliseconds.
-    pub(super) fn history(lines: &str) -> Vec<Done> {
+    /// Parses operations of the form `CLIENT FROM UNTIL REQUEST => RESULT`, in invocation order. Times are in
+    /// milliseconds.
+    pub(super) fn history(lines: &str) -> Vec<HistoryEntry> {
         let operation = |(number, line): (u32, &str)| {
             let (request, result) = line.trim().split_once(" => ").unwrap();
             let words: Vec<&str> = request.splitn(4, ' ').collect();
@@ -238,9 +241,9 @@ mod tests {
                 let order = word.parse().unwrap();
                 Moment { time: Time::ZERO + Duration::from_millis(order), order }
             };
-            Done {
+            HistoryEntry {
                 id: RequestId { client: ClientId(words[0].parse().unwrap()), number },
-                asked: (Ask::OPERATIONS.parse)(words[3], &|_| None).unwrap(),
+                asked: (Operation::OPERATIONS.parse)(words[3], &|_| None).unwrap(),
                 invoked: moment(words[1]),
                 ended: Some(moment(words[2])),
                 outcome: match result {
@@ -253,8 +256,8 @@ mod tests {
         (1..).zip(lines.split(';')).map(operation).collect()
     }
 
-    /// The anomaly, or `holds`.
-    pub(super) fn verdict(judged: Result<(), String>) -> String {
-        judged.map_or_else(|why| why.split(':').next().unwrap().into(), |()| "holds".into())
+    /// Returns the name of the anomaly, or `holds`.
+    pub(super) fn verdict(verdict_of: Result<(), String>) -> String {
+        verdict_of.map_or_else(|why| why.split(':').next().unwrap().into(), |()| "holds".into())
     }
 }

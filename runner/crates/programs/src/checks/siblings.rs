@@ -1,0 +1,213 @@
+//! The guarantees of a store that keeps concurrent values as siblings (DeCandia et al. 2007, §4.4). A put transitively
+//! supersedes the values that its client last read for the key.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+use sim_core::check::Judgement;
+use sim_core::history::Outcome;
+use sim_core::id::ClientId;
+
+use super::finals::{self, FaultsEnded, FinalReadFilter};
+use super::{HistoryEntry, evidence, judgement, result};
+use crate::operation::Operation;
+
+/// The puts in a history, indexed by key and value, each with the values that its client had read.
+struct Puts<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>);
+
+/// Returns the key and the values of a successful get.
+fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
+    let Operation::Get(key, _) = entry.asked else { return None };
+    Some((key, result(entry)?.as_array()?.iter().filter_map(Value::as_u64).collect()))
+}
+
+/// Checks a rule that depends on which gets are final.
+fn in_the_end(
+    history: &[HistoryEntry],
+    faults_ended: FaultsEnded,
+    rule: fn(&[HistoryEntry], FinalReadFilter<'_>) -> Result<(), String>,
+) -> Judgement {
+    let is_relevant =
+        |entry: &&HistoryEntry| matches!(entry.asked, Operation::Get(..) | Operation::Put(..));
+    let operations: Vec<&HistoryEntry> = history.iter().filter(is_relevant).collect();
+    finals::check(&operations, faults_ended, "get 0 finally", |is_final| {
+        judgement(rule(history, is_final))
+    })
+}
+
+impl<'a> Puts<'a> {
+    fn of(history: &'a [HistoryEntry]) -> Self {
+        let (mut puts, mut last_read) = (BTreeMap::new(), BTreeMap::new());
+        for entry in history.iter().filter(|entry| !matches!(entry.outcome, Outcome::Refused)) {
+            if let Some((key, values)) = read(entry) {
+                last_read.insert((entry.id.client, key), values);
+            } else if let Operation::Put(key, value) = entry.asked {
+                let seen = last_read.get(&(entry.id.client, key)).cloned().unwrap_or_default();
+                puts.insert((key, value), (entry, seen));
+            }
+        }
+        Self(puts)
+    }
+
+    fn put(&self, key: u32, value: u64) -> Option<&'a HistoryEntry> {
+        self.0.get(&(key, value)).map(|(put, _)| *put)
+    }
+
+    /// Returns the values that `values` transitively supersede, following only puts invoked at or after `since`.
+    fn superseded(&self, key: u32, values: &[u64], since: u64) -> BTreeSet<u64> {
+        let (mut found, mut open) = (BTreeSet::new(), values.to_vec());
+        while let Some(value) = open.pop() {
+            let put = self.0.get(&(key, value)).filter(|(put, _)| put.invoked.order >= since);
+            open.extend(put.into_iter().flat_map(|(_, seen)| seen).filter(|it| found.insert(**it)));
+        }
+        found
+    }
+}
+
+/// Checks that a get returns each acknowledged put of its own client, or a value that supersedes it. A final get must
+/// do so for the puts of all clients.
+pub(super) fn no_lost_write(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+    if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
+        in_the_end(history, faults_ended, returns_puts)
+    } else {
+        judgement(returns_puts(history, &|_| false))
+    }
+}
+
+fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
+    let puts = Puts::of(history);
+    // `all` holds the acknowledged puts of each key. `own` holds each client's puts since its last get of the key.
+    let mut all: BTreeMap<u32, Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
+    let mut own: BTreeMap<(ClientId, u32), Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
+    for entry in history {
+        if let (Operation::Put(key, value), Some(_)) = (&entry.asked, result(entry)) {
+            all.entry(*key).or_default().push((entry, *value));
+            own.entry((entry.id.client, *key)).or_default().push((entry, *value));
+        }
+        let Some((key, values)) = read(entry) else { continue };
+        let own = own.remove(&(entry.id.client, key)).unwrap_or_default();
+        let due = all.get(&key).filter(|_| is_final(entry)).unwrap_or(&own);
+        let Some((oldest, _)) = due.first() else { continue };
+        let superseded = puts.superseded(key, &values, oldest.invoked.order);
+        let is_lost = |value: &u64| !values.contains(value) && !superseded.contains(value);
+        if let Some((put, value)) = due.iter().find(|(_, value)| is_lost(value)) {
+            return Err(format!(
+                "lost write: {} returns neither {value} nor a value that supersedes it{}",
+                entry.id,
+                evidence([*put, entry])
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that a get returns only values that were written, without duplicates, and that none of them supersedes
+/// another.
+pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
+    let puts = Puts::of(history);
+    for (get, (key, values)) in history.iter().filter_map(|entry| Some((entry, read(entry)?))) {
+        let mut siblings = BTreeMap::new();
+        for &value in &values {
+            let wrong = match puts.put(key, value).map(|put| siblings.insert(value, put)) {
+                None => "unknown value",
+                Some(Some(_)) => "repeated value",
+                Some(None) => continue,
+            };
+            return Err(format!("{wrong}: {} returns {value}{}", get.id, evidence([get])));
+        }
+        let since = siblings.values().map(|put| put.invoked.order).min().unwrap_or_default();
+        for (value, newer) in &siblings {
+            let superseded = puts.superseded(key, &[*value], since);
+            if let Some((stale, older)) = siblings.iter().find(|(it, _)| superseded.contains(it)) {
+                return Err(format!(
+                    "stale sibling: {} returns {stale} together with {value}, which supersedes \
+                     it{}",
+                    get.id,
+                    evidence([*older, *newer, get])
+                ));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Checks that all final gets of a key return the same values.
+pub(super) fn same_siblings(history: &[HistoryEntry], faults_ended: FaultsEnded) -> Judgement {
+    in_the_end(history, faults_ended, gets_agree)
+}
+
+fn gets_agree(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
+    let mut first = BTreeMap::new();
+    for get in history.iter().filter(|entry| is_final(entry)) {
+        let Some((key, values)) = read(get) else { continue };
+        let values = BTreeSet::from_iter(values);
+        let (other, expected) = first.entry(key).or_insert_with(|| (get, values.clone()));
+        if *expected != values {
+            return Err(format!(
+                "replicas differ: {} and {} return different values for key {key}{}",
+                other.id,
+                get.id,
+                evidence([*other, get])
+            ));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::{NO_FAULTS, history, verdict};
+    use super::*;
+
+    fn outcome(judgement: Judgement) -> String {
+        match judgement {
+            Judgement::Holds => verdict(Ok(())),
+            Judgement::Violated(why) => verdict(Err(why)),
+            Judgement::Unknown(_) => "unknown".into(),
+        }
+    }
+
+    /// 8 supersedes 7, and 9 supersedes 8; 5 is concurrent to all of them.
+    fn after_four_puts(get: &str) -> Vec<HistoryEntry> {
+        history(&format!(
+            "1 0 1 put 0 7 => null; 1 2 3 get 0 => [7]; 1 4 5 put 0 8 => null; 2 6 7 get 0 => [8]; \
+             2 8 9 put 0 9 => null; 3 10 11 put 0 5 => null; {get}"
+        ))
+    }
+
+    #[test]
+    fn a_put_stays_until_a_client_that_read_it_puts_another() {
+        let verdict_of = |get| outcome(no_lost_write(&after_four_puts(get), NO_FAULTS));
+        assert_eq!(verdict_of("4 20 21 get 0 finally => [5,9]"), "holds");
+        assert_eq!(verdict_of("4 2000 2001 get 0 finally => [5]"), "lost write");
+        assert_eq!(verdict_of("4 20 21 get 0 finally => [5]"), "unknown", "it is too early");
+        assert_eq!(verdict_of("4 2000 2001 get 0 finally => [5,8]"), "lost write");
+        assert_eq!(verdict_of("4 20 21 get 0 => []"), "holds", "another replica may be behind");
+        assert_eq!(verdict_of("3 20 21 get 0 => [9]"), "lost write", "its own put");
+    }
+
+    #[test]
+    fn siblings_are_concurrent() {
+        let verdict_of = |get| verdict(no_stale_sibling(&after_four_puts(get)));
+        assert_eq!(verdict_of("4 20 21 get 0 => [5,9]"), "holds");
+        assert_eq!(verdict_of("4 20 21 get 0 => [7,9]"), "stale sibling");
+        assert_eq!(verdict_of("4 20 21 get 0 => [9,9]"), "repeated value");
+        assert_eq!(verdict_of("4 20 21 get 1 => [9]"), "unknown value");
+    }
+
+    #[test]
+    fn replicas_end_with_the_same_siblings_in_any_order() {
+        let verdict_of = |lines| outcome(same_siblings(&history(lines), NO_FAULTS));
+        assert_eq!(
+            verdict_of("1 0 1 get 0 finally => [5,9]; 2 2 3 get 0 finally => [9,5]"),
+            "holds"
+        );
+        assert_eq!(
+            verdict_of("1 0 1 get 0 finally => [5,9]; 2 2 3 get 0 finally => [9]"),
+            "replicas differ"
+        );
+        let early =
+            "1 0 1 get 0 finally => []; 1 2 3 put 0 9 => null; 2 2000 2001 get 0 finally => [9]";
+        assert_eq!(verdict_of(early), "unknown");
+    }
+}
