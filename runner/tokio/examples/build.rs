@@ -1,4 +1,4 @@
-//! Generates the code of the gRPC services. `protox` reads their descriptions, so no `protoc` is needed.
+//! Generates code for the gRPC services. `protox` parses the `.proto` files, so `protoc` is not needed.
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     for file in ["proto/store.proto", "proto/greeter.proto"] {

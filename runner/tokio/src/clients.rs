@@ -1,7 +1,7 @@
-//! The clients of a scenario. A node takes their requests and sends them to the service, in the service's own protocol.
+//! Forwards the requests of a scenario's clients to the service, using the service's own protocol.
 //!
-//! So the history of a run has the requests and replies of the clients, and properties such as
-//! [`linearizable`](sim_core::check::linearizable) judge the replies of the service.
+//! The service's replies are recorded in the run's history, where properties such as
+//! [`linearizable`](sim_core::check::linearizable) check them.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -14,14 +14,14 @@ use sim_core::{NodeId, RequestId};
 
 use crate::task::spawn_local;
 
-/// The reply to a request, once there is one.
-type Known<R> = Rc<RefCell<Option<R>>>;
+/// Holds the reply to a request once it has arrived.
+type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 
-/// Lets a node send the requests of the scenario's clients to the service. Every node of a program calls this; `at` names
-/// the node that sends, the same for all requests of a client.
+/// Forwards client requests to the service. Every node must call this function. `at` selects the forwarding node, and
+/// must return the same node for all requests of one client.
 ///
-/// The output of `send` goes to the client. `None` is a request whose fate is unknown, for instance after a timeout: its
-/// client gets no reply. A client that asks again does not send its request again.
+/// The output of `send` becomes the reply. `None` means that the outcome is unknown, for example after a timeout, and
+/// the client gets no reply. Client retries are deduplicated, so each request is sent at most once.
 ///
 /// ```
 /// # use sim_core::NodeId;
@@ -64,7 +64,7 @@ type Known<R> = Rc<RefCell<Option<R>>>;
 ///         clients::answer(&node, |_| CLIENT, |_, number| async move { double(number).await.ok() });
 ///         if node.me() == CLIENT { std::future::pending().await } else { serve().await }
 ///     };
-///     sim_tokio::run(node.clone(), &["service", "client"], program).await.expect("it listens");
+///     sim_tokio::run(node.clone(), &["service", "client"], program).await.expect("the server is listening");
 /// }
 /// # }
 /// ```
@@ -79,7 +79,7 @@ pub fn answer<A, F>(
     let node = node.clone();
     spawn_local(async move {
         // The last request of each client, with its reply if there is one.
-        let mut last: BTreeMap<ClientId, (u32, Known<A::Reply>)> = BTreeMap::new();
+        let mut last: BTreeMap<ClientId, (u32, ReplySlot<A::Reply>)> = BTreeMap::new();
         loop {
             let (id, request) = node.request().await;
             if at(id) != node.me() {
@@ -89,7 +89,7 @@ pub fn answer<A, F>(
             if let Some((number, reply)) = last.get(&id.client)
                 && id.number <= *number
             {
-                // The client asks again. If that was overtaken by its next request, it has its reply.
+                // This is a retry. If the client has since sent a newer request, it no longer needs the reply.
                 if id.number == *number {
                     reply.borrow().iter().for_each(|reply| node.reply(id, reply.clone()));
                 }
@@ -98,7 +98,7 @@ pub fn answer<A, F>(
             let reply = Rc::default();
             let is_first = last.insert(id.client, (id.number, Rc::clone(&reply))).is_none();
             if is_first && node.has_crashed() {
-                // An earlier process may have sent it already.
+                // The node may already have sent this request before it crashed.
                 continue;
             }
             let (node, output) = (node.clone(), send(id, request));

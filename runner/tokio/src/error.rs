@@ -1,10 +1,10 @@
-//! The errors of the simulated operating system, as those of the standard library.
+//! Converts errors of the simulated operating system to [`io::Error`].
 
 use std::io::{self, ErrorKind};
 
 use sim_os::{Errno, Error};
 
-/// The error that the standard library would report for this one.
+/// Returns the `io::Error` that the standard library would report in the same situation.
 pub(crate) fn io_error(error: impl Into<Error>) -> io::Error {
     let errno = match error.into() {
         Error::Errno(errno) => errno,

@@ -19,10 +19,10 @@ use std::{fmt, thread};
 
 use sim_core::check::fail_node;
 use sim_core::process::host::{Caveat, Host};
-use sim_tokio_system::{Address, DETECTS_ESCAPES, Escape, Fatal, print_error, terminate};
+use sim_tokio_system::{Address, DETECTS_ESCAPES, Escape, FatalCall, print_error, terminate};
 
 pub(crate) use self::blocking::block_on;
-pub(crate) use self::message::Kind;
+pub(crate) use self::message::EscapeKind;
 use crate::kernel::with;
 
 /// Lets this node write the real file or directory tree at `path`, until the node restarts.
@@ -31,10 +31,10 @@ use crate::kernel::with;
 /// them.
 ///
 /// # Panics
-/// Outside of a node.
+/// If called outside a node.
 pub fn allow_path(path: impl AsRef<Path>) {
     let path = normalised(path.as_ref());
-    // Open files are known by their paths without symbolic links.
+    // Writes to open files are reported with canonical paths, so allow that form too.
     let resolved = path.ancestors().find_map(|existing| {
         Some(existing.canonicalize().ok()?.join(path.strip_prefix(existing).ok()?))
     });
@@ -45,7 +45,7 @@ pub fn allow_path(path: impl AsRef<Path>) {
 /// Overrides the feature `strict` for this node, until it restarts.
 ///
 /// # Panics
-/// Outside of a node.
+/// If called outside a node.
 pub fn set_strict(is_strict: bool) {
     with(|kernel| kernel.guard.is_strict.set(is_strict));
 }
@@ -53,22 +53,23 @@ pub fn set_strict(is_strict: bool) {
 /// Whether any node has started a real thread, for which a blocking call might be waiting. Threads outlive their runs.
 static HAS_THREADS: AtomicBool = AtomicBool::new(false);
 
-/// This many sleeps without an `.await` are an endless loop.
-const MOST_SLEEPS: u32 = 10_000;
+/// A task that sleeps this many times without an `.await` is assumed to be in an infinite loop.
+const MAX_SLEEPS: u32 = 10_000;
 
 /// The exit code of an inconclusive verdict.
 const INCONCLUSIVE: i32 = 3;
 
 thread_local! {
-    static LATEST_RUN: RefCell<Option<Rc<Run>>> = const { RefCell::new(None) };
+    static LATEST_RUN: RefCell<Option<Rc<RunEscapes>>> = const { RefCell::new(None) };
 }
 
-/// What the nodes of one run have done outside the simulation.
+/// The escapes recorded across all nodes of one run.
 #[derive(Default)]
-struct Run {
+struct RunEscapes {
     host: Option<Rc<Host>>,
-    /// The first call of each kind. Only that one is described, because finding the caller is slow.
-    first: RefCell<BTreeMap<Kind, String>>,
+    /// A description of the first escape of each kind. Later ones are not described, because capturing a backtrace is
+    /// slow.
+    first: RefCell<BTreeMap<EscapeKind, String>>,
     /// The nodes that have written real files.
     writers: RefCell<BTreeSet<String>>,
     read: RefCell<BTreeSet<PathBuf>>,
@@ -76,7 +77,7 @@ struct Run {
     has_read_back: Cell<bool>,
 }
 
-impl Run {
+impl RunEscapes {
     fn current() -> Rc<Self> {
         let Some(host) = Host::current() else { return Rc::default() };
         LATEST_RUN.with_borrow_mut(|latest| {
@@ -99,16 +100,16 @@ const fn warning(text: String) -> Caveat {
     Caveat { text, can_hide_violation: false, can_cause_violation: false }
 }
 
-/// The payload that unwinds a task whose node cannot continue.
-struct Stopped;
+/// The panic payload used to unwind a task whose node cannot continue.
+struct StopTask;
 
-/// Watches the calls of one node's process.
-pub(crate) struct Guard {
-    run: Rc<Run>,
+/// Detects and reports the escapes of one node's process.
+pub(crate) struct EscapeMonitor {
+    run: Rc<RunEscapes>,
     node: String,
     is_strict: Cell<bool>,
     allowed: RefCell<Vec<PathBuf>>,
-    /// Why the run must end. A function of C cannot unwind, so this waits until the task yields.
+    /// The reason to end the run. C functions cannot unwind, so the run only ends when the task next yields.
     refusal: RefCell<Option<String>>,
     /// Output that is not in the trace yet.
     output: RefCell<Vec<u8>>,
@@ -117,14 +118,14 @@ pub(crate) struct Guard {
     has_ended: Cell<bool>,
 }
 
-impl Guard {
+impl EscapeMonitor {
     pub(crate) fn new(node: String) -> Self {
-        let run = Run::current();
+        let run = RunEscapes::current();
         if !DETECTS_ESCAPES && run.host.is_some() {
             run.report(warning(message::UNDETECTED.into()));
         }
         if run.writers.borrow().contains(&node) {
-            let first = &run.first.borrow()[&Kind::File];
+            let first = &run.first.borrow()[&EscapeKind::File];
             let text = format!("a crash could not affect a node's files: {first}");
             run.report(Caveat { can_hide_violation: true, ..warning(text) });
         }
@@ -163,27 +164,27 @@ impl Guard {
             }
             Escape::Write(path) => self.allows_write(function, path),
             Escape::Bind(at @ Address::Internet(address)) if address.port() != 0 => {
-                allows(Kind::Listener, &format_args!(" for {at}"))
+                allows(EscapeKind::Listener, &format_args!(" for {at}"))
             }
             Escape::Bind(address) | Escape::Send(address) => {
-                allows(Kind::Socket, &format_args!(" for {address}"))
+                allows(EscapeKind::Socket, &format_args!(" for {address}"))
             }
             Escape::Thread => {
-                let is_allowed = allows(Kind::Thread, &"");
+                let is_allowed = allows(EscapeKind::Thread, &"");
                 HAS_THREADS.fetch_or(is_allowed, Ordering::Relaxed);
                 is_allowed
             }
             Escape::Process(Some(program)) => {
-                allows(Kind::Process, &format_args!(" for {program:?}"))
+                allows(EscapeKind::Process, &format_args!(" for {program:?}"))
             }
-            Escape::Process(None) => allows(Kind::Process, &""),
+            Escape::Process(None) => allows(EscapeKind::Process, &""),
             Escape::Sleep => {
                 self.sleeps.set(self.sleeps.get() + 1);
-                if self.sleeps.get() > MOST_SLEEPS {
-                    let call = format_args!("`{function}` {MOST_SLEEPS} times without yielding");
-                    self.terminate(&Kind::Blocking.describe(&self.node, call));
+                if self.sleeps.get() > MAX_SLEEPS {
+                    let call = format_args!("`{function}` {MAX_SLEEPS} times without yielding");
+                    self.terminate(&EscapeKind::Blocking.describe(&self.node, call));
                 }
-                allows(Kind::Blocking, &"") && self.may_wait_for_thread()
+                allows(EscapeKind::Blocking, &"") && self.may_wait_for_thread()
             }
             _ => unreachable!("every kind of escape is listed"),
         }
@@ -201,7 +202,8 @@ impl Guard {
         if is_stream || self.allowed.borrow().iter().any(|allowed| whole.starts_with(allowed)) {
             return true;
         }
-        let is_allowed = self.allows_kind(Kind::File, format_args!("`{function}` for {path:?}"));
+        let is_allowed =
+            self.allows_kind(EscapeKind::File, format_args!("`{function}` for {path:?}"));
         if is_allowed && !self.has_ended.get() {
             self.run.writers.borrow_mut().insert(self.node.clone());
             self.track(whole, &self.run.written, &self.run.read);
@@ -209,7 +211,8 @@ impl Guard {
         is_allowed
     }
 
-    /// Adds a path to `set`. A file that is both read and written carries data from one run into another.
+    /// Adds a path to `set`, and reports it if it is also in `other`. A file that is both read and written can leak
+    /// data between runs.
     fn track(
         &self,
         path: PathBuf,
@@ -217,7 +220,7 @@ impl Guard {
         other: &RefCell<BTreeSet<PathBuf>>,
     ) {
         if other.borrow().contains(&path) && !self.run.has_read_back.replace(true) {
-            let first = &self.run.first.borrow()[&Kind::File];
+            let first = &self.run.first.borrow()[&EscapeKind::File];
             let text = format!("the service reads files that other runs write too: {first}");
             self.run.report(Caveat { can_cause_violation: true, ..warning(text) });
         }
@@ -225,7 +228,7 @@ impl Guard {
     }
 
     /// Reports a call of this kind, and returns whether it may go ahead.
-    pub(crate) fn allows_kind(&self, kind: Kind, call: fmt::Arguments<'_>) -> bool {
+    pub(crate) fn allows_kind(&self, kind: EscapeKind, call: fmt::Arguments<'_>) -> bool {
         if self.has_ended.get() {
             return !self.is_strict.get();
         }
@@ -238,7 +241,7 @@ impl Guard {
             self.note(format_args!("{text}"));
             self.run.first.borrow_mut().insert(kind, text.clone());
             // Network faults do not reach a real port, and parallel runs compete for it.
-            let is_port = kind == Kind::Listener;
+            let is_port = kind == EscapeKind::Listener;
             self.run.report(Caveat {
                 text,
                 can_hide_violation: is_port,
@@ -257,7 +260,7 @@ impl Guard {
     }
 
     pub(crate) fn takes_output(&self, bytes: &[u8]) -> bool {
-        // The message of a panic is not the service's output.
+        // A panic message should not be captured as service output.
         let takes = self.host().is_some_and(|host| host.captures_output)
             && (self.has_ended.get() || !thread::panicking());
         if takes && !self.has_ended.get() {
@@ -280,22 +283,22 @@ impl Guard {
         if thread::panicking() || self.has_ended.replace(true) {
             return;
         }
-        let text = Kind::Exit.describe(&self.node, format_args!("`exit({code})`"));
+        let text = EscapeKind::Exit.describe(&self.node, format_args!("`exit({code})`"));
         self.flush_output();
         self.note(format_args!("the process exits with code {code}"));
         self.run.report(warning(text));
         halt();
-        resume_unwind(Box::new(Stopped));
+        resume_unwind(Box::new(StopTask));
     }
 
-    /// Runs the destructors of a task that a crash has ended.
+    /// Runs the destructors of a task that was killed by a crash.
     pub(crate) fn clean_up(&self, destructors: impl FnOnce()) {
         let before = self.has_ended.replace(true);
         destructors();
         self.has_ended.set(before);
     }
 
-    /// Ends the run if a call of the task that has just yielded was refused.
+    /// Called after each poll. Ends the run if the task made a call that was refused.
     pub(crate) fn after_poll(&self) {
         self.sleeps.set(0);
         self.flush_output();
@@ -304,7 +307,8 @@ impl Guard {
         }
     }
 
-    /// Handles a panic of a task, which is often the result of a refused call. Returns if the process has exited.
+    /// Handles a task's panic, which is often caused by a refused call. Resumes the panic unless the process has
+    /// exited.
     pub(crate) fn after_panic(&self, panic: Box<dyn Any + Send>) {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
@@ -317,18 +321,19 @@ impl Guard {
         }
     }
 
-    pub(crate) fn fail(&self, call: Fatal) {
-        // These last words usually say what went wrong. They include those of the standard library.
+    pub(crate) fn fail(&self, call: FatalCall) {
+        // The buffered output usually explains the failure, and includes messages from the standard library.
         if let Ok(output) = self.output.try_borrow() {
             print_error(&String::from_utf8_lossy(&output));
         }
         match call {
-            Fatal::Blocked(time) => {
+            FatalCall::Blocked(time) => {
                 let call = format_args!("`futex` and waited for {time:?} of real time");
-                self.terminate(&Kind::Blocking.describe(&self.node, call))
+                self.terminate(&EscapeKind::Blocking.describe(&self.node, call))
             }
-            Fatal::Exit(code) => self
-                .terminate(&Kind::FatalExit.describe(&self.node, format_args!("`exit({code})`"))),
+            FatalCall::Exit(code) => self.terminate(
+                &EscapeKind::FatalExit.describe(&self.node, format_args!("`exit({code})`")),
+            ),
             _ => {
                 print_error(&format!("node {} aborted the process{}\n", self.node, self.in_seed()))
             }
@@ -350,7 +355,7 @@ impl Guard {
     }
 }
 
-/// An absolute path without `..`, so that a prefix means containment.
+/// Makes a path absolute and removes `..`, so that a prefix check tests containment.
 fn normalised(path: &Path) -> PathBuf {
     let mut result = PathBuf::new();
     for component in std::path::absolute(path).as_deref().unwrap_or(path).components() {

@@ -1,11 +1,11 @@
 //! Files on the simulated disk of the node.
 //!
-//! A crash keeps what was synced, and of the rest any part: see [`sim_core::files`]. `File::sync_all` makes the contents
-//! of a file durable, and the same call on a directory the names of all files.
-//! [`set_sync_covers_names`] selects the more forgiving behaviour of ext4 instead.
+//! A crash preserves synced data and may lose any unsynced data; see [`sim_core::files`]. `File::sync_all` makes a
+//! file's contents durable. Calling it on a directory makes all file names durable. [`set_sync_covers_names`] selects
+//! the more forgiving behaviour of ext4 instead.
 //!
-//! At its first start a node has an empty disk, with the directories `/` and `/tmp`. Relative paths begin at `/`. There
-//! are no symbolic links, owners or permissions.
+//! A new disk contains only the directories `/` and `/tmp`. Relative paths are resolved from `/`. There are no symbolic
+//! links, owners or permissions.
 
 mod blocking;
 mod directory;
@@ -38,7 +38,7 @@ pub fn set_sync_covers_names(covers: bool) {
     with(|kernel| kernel.files(|machine| machine.fs().set_sync_covers_names(covers)));
 }
 
-/// The contents of a file.
+/// Reads the entire contents of a file.
 ///
 /// # Errors
 /// `NotFound`, or `IsADirectory`.
@@ -50,25 +50,25 @@ pub async fn read(path: impl AsRef<Path>) -> io::Result<Vec<u8>> {
     })
 }
 
-/// The contents of a file, as text.
+/// Reads the entire contents of a file as a string.
 ///
 /// # Errors
-/// `NotFound`, or `InvalidData` if they are not UTF-8.
+/// `NotFound`, or `InvalidData` if the contents are not UTF-8.
 pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
     String::from_utf8(read(path).await?)
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-/// Replaces the contents of a file. They are not durable after this.
+/// Replaces the contents of a file, without syncing it.
 ///
 /// # Errors
-/// `NotFound` if its directory does not exist.
+/// `NotFound` if the parent directory does not exist.
 pub async fn write(path: impl AsRef<Path>, contents: impl AsRef<[u8]>) -> io::Result<()> {
     use tokio::io::AsyncWriteExt;
     File::create(path).await?.write_all(contents.as_ref()).await
 }
 
-/// Copies the contents of a file, and returns their length.
+/// Copies a file, and returns the number of bytes copied.
 ///
 /// # Errors
 /// `NotFound`.
@@ -78,7 +78,7 @@ pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u6
     Ok(contents.len() as u64)
 }
 
-/// Renames a file or directory, and replaces one of the new name.
+/// Renames a file or directory, replacing the destination if it exists.
 ///
 /// # Errors
 /// `NotFound`, `IsADirectory`, `NotADirectory` or `DirectoryNotEmpty`, as on Linux.
@@ -89,7 +89,7 @@ pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<
     on_disk(format_args!("renaming {from:?} to {to:?}"), |machine| rename(machine.fs()))
 }
 
-/// Removes a file. An open file can still be used.
+/// Removes a file. Handles that are already open remain usable.
 ///
 /// # Errors
 /// `NotFound`, or `IsADirectory`.
@@ -98,7 +98,7 @@ pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| machine.fs().remove_file(Ino::ROOT, path))
 }
 
-/// The path from the root, without `.` and `..`.
+/// Returns the absolute form of a path, with `.` and `..` resolved.
 ///
 /// # Errors
 /// `NotFound`.
@@ -116,7 +116,7 @@ pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     Ok(whole)
 }
 
-/// Gives a file another name.
+/// Creates a hard link.
 ///
 /// # Errors
 /// `NotFound`, `AlreadyExists`, or `PermissionDenied` for a directory.
@@ -125,10 +125,10 @@ pub async fn hard_link(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io
     at(link.as_ref(), |machine, path| machine.fs().link(ino, Ino::ROOT, path))
 }
 
-/// Refuses: a simulated disk has no symbolic links.
+/// Unsupported: the simulated disk has no symbolic links.
 ///
 /// # Errors
-/// Always.
+/// Always fails.
 pub async fn symlink(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::Result<()> {
     let (original, link) = (original.as_ref(), link.as_ref());
     let text =
@@ -136,7 +136,7 @@ pub async fn symlink(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::
     Err(io::Error::new(io::ErrorKind::Unsupported, text))
 }
 
-/// The target of a symbolic link.
+/// Reads the target of a symbolic link.
 ///
 /// # Errors
 /// Always `NotFound` or `InvalidInput`, because a simulated disk has no symbolic links.

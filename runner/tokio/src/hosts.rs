@@ -1,4 +1,5 @@
-//! Hosts that a test writes as closures. The names are those of turmoil, so its tests run here with other imports.
+//! Simulations whose hosts are closures. The API mirrors turmoil's, so porting a turmoil test mostly means changing
+//! imports.
 //!
 //! ```
 //! use std::time::Duration;
@@ -49,7 +50,7 @@ use sim_tokio_system::on_new_thread;
 
 use crate::net::Packet;
 
-/// The result of a host's software.
+/// The result returned by a host or client.
 pub type Result<T = (), E = Box<dyn std::error::Error>> = std::result::Result<T, E>;
 
 /// The settings of a [`Sim`].
@@ -69,7 +70,8 @@ impl Default for Builder {
 }
 
 impl Builder {
-    /// Ten simulated seconds with seed 0, up to 100 ms from host to host, and 1 ms to 5 ms for an fsync.
+    /// Creates the default settings: ten simulated seconds, seed 0, up to 100 ms of network latency, and 1 to 5 ms per
+    /// fsync.
     #[must_use]
     pub const fn new() -> Self {
         Self {
@@ -81,34 +83,34 @@ impl Builder {
         }
     }
 
-    /// The source of all randomness.
+    /// Sets the seed from which all randomness is derived.
     pub const fn rng_seed(&mut self, seed: u64) -> &mut Self {
         self.seed = seed;
         self
     }
 
-    /// The simulated time in which all clients must finish.
+    /// Sets the simulated time within which all clients must finish.
     pub const fn simulation_duration(&mut self, length: Duration) -> &mut Self {
         self.length = length;
         self
     }
 
-    /// The least latency of a packet.
+    /// Sets the minimum packet latency.
     pub const fn min_message_latency(&mut self, latency: Duration) -> &mut Self {
         self.latency.start = latency;
         self
     }
 
-    /// The greatest latency of a packet.
+    /// Sets the maximum packet latency.
     pub const fn max_message_latency(&mut self, latency: Duration) -> &mut Self {
         self.latency.end = latency;
         self
     }
 
-    /// The share of packets that are lost, from 0 to 1. TCP sends them again.
+    /// Sets the fraction of packets that are lost, from 0 to 1. TCP retransmits lost packets.
     ///
     /// # Panics
-    /// If it is no share.
+    /// If the fraction is not between 0 and 1.
     pub fn fail_rate(&mut self, share: f64) -> &mut Self {
         assert!(
             (0.0..=1.0).contains(&share),
@@ -118,14 +120,14 @@ impl Builder {
         self
     }
 
-    /// The latency of an fsync. With none, the requests that arrive while a host waits for its disk cannot race with
-    /// the one that waits.
+    /// Sets the fsync latency. A latency of zero hides races in which a request arrives while another is waiting for
+    /// the disk.
     pub const fn fsync(&mut self, latency: Range<Duration>) -> &mut Self {
         self.fsync = latency;
         self
     }
 
-    /// A simulation without hosts.
+    /// Creates a simulation with no hosts yet.
     #[must_use]
     pub fn build(&self) -> Sim {
         Sim {
@@ -138,19 +140,19 @@ impl Builder {
     }
 }
 
-type Job = Pin<Box<dyn Future<Output = Result>>>;
+type HostFuture = Pin<Box<dyn Future<Output = Result>>>;
 
-/// A simulation of some hosts.
+/// A simulation of a set of hosts.
 pub struct Sim {
     settings: Builder,
-    hosts: Vec<(String, Software)>,
-    faults: Vec<(Range<Duration>, Planned)>,
+    hosts: Vec<(String, HostFactory)>,
+    faults: Vec<(Range<Duration>, PlannedFault)>,
     progress: Rc<RefCell<Progress>>,
     fingerprint: u64,
 }
 
-/// A fault whose hosts may not be known yet.
-enum Planned {
+/// A fault that refers to hosts by name, because they may be added later.
+enum PlannedFault {
     Crash(String),
     Partition(String, String),
 }
@@ -163,16 +165,16 @@ struct Progress {
 }
 
 impl Sim {
-    /// A host that runs until the clients have finished. After a crash its closure is called again.
+    /// Adds a host that runs until all clients have finished. `software` is called again after each restart.
     pub fn host<F, S>(&mut self, name: &str, software: S)
     where
         F: Future<Output = Result> + 'static,
         S: Fn() -> F + 'static,
     {
-        self.hosts.push((name.to_owned(), Software(Rc::new(move || Box::pin(software())))));
+        self.hosts.push((name.to_owned(), HostFactory(Rc::new(move || Box::pin(software())))));
     }
 
-    /// A host that must finish.
+    /// Adds a client: a host that must finish for the simulation to succeed.
     pub fn client<F: Future<Output = Result> + 'static>(&mut self, name: &str, software: F) {
         self.progress.borrow_mut().running.push(name.to_owned());
         let (progress, own) = (Rc::clone(&self.progress), name.to_owned());
@@ -181,21 +183,21 @@ impl Sim {
             progress.borrow_mut().running.retain(|name| *name != own);
             Ok(())
         }));
-        // A future cannot begin again, so a client that crashes never finishes.
+        // A future cannot be restarted, so a client that crashes never finishes.
         self.host(name, move || {
             let software = software.take();
             async { if let Some(software) = software { software.await } else { Ok(()) } }
         });
     }
 
-    /// Lets no packet pass between two hosts in this time.
+    /// Drops all packets between two hosts during the given period.
     pub fn partition(&mut self, one: &str, other: &str, during: Range<Duration>) {
-        self.faults.push((during, Planned::Partition(one.to_owned(), other.to_owned())));
+        self.faults.push((during, PlannedFault::Partition(one.to_owned(), other.to_owned())));
     }
 
-    /// Crashes a host at the beginning of this time, and restarts it at the end. Its unsynced files are lost.
+    /// Crashes a host at the start of the period, and restarts it at the end. Unsynced writes are lost.
     pub fn crash(&mut self, host: &str, during: Range<Duration>) {
-        self.faults.push((during, Planned::Crash(host.to_owned())));
+        self.faults.push((during, PlannedFault::Crash(host.to_owned())));
     }
 
     /// Runs until all clients have finished.
@@ -215,7 +217,7 @@ impl Sim {
         world.faults =
             self.faults.iter().map(|(during, planned)| self.fault(during, planned)).collect();
         let names: Rc<[String]> = self.hosts.iter().map(|(name, _)| name.clone()).collect();
-        let config = |(_, software): &(String, Software)| Config {
+        let config = |(_, software): &(String, HostFactory)| Config {
             names: Rc::clone(&names),
             software: software.clone(),
             progress: Rc::clone(&self.progress),
@@ -237,13 +239,14 @@ impl Sim {
         result.unwrap_or_else(|panic| resume_unwind(panic))
     }
 
-    /// The hash over all events of [`run`](Self::run). It is the same in every run of a seed, in debug and in release.
+    /// Returns a hash of all events in the last [`run`](Self::run). For a given seed, it is the same in debug and
+    /// release builds.
     #[must_use]
     pub const fn fingerprint(&self) -> u64 {
         self.fingerprint
     }
 
-    fn finish(&self, run: &mut Simulation<Process<Hosts>>) -> Result {
+    fn finish(&self, run: &mut Simulation<Process<HostProgram>>) -> Result {
         loop {
             let mut progress = self.progress.borrow_mut();
             if let Some(error) = progress.error.take() {
@@ -266,15 +269,17 @@ impl Sim {
         })
     }
 
-    fn fault(&self, during: &Range<Duration>, planned: &Planned) -> Fault {
+    fn fault(&self, during: &Range<Duration>, planned: &PlannedFault) -> Fault {
         let seat = |host: &String| {
             let place = self.hosts.iter().position(|(name, _)| name == host);
             Seat(place.unwrap_or_else(|| panic!("a fault refers to the unknown host {host:?}"))
                 as u32)
         };
         let kind = match planned {
-            Planned::Crash(host) => FaultKind::Crash { seats: vec![seat(host)], mid_step: false },
-            Planned::Partition(one, other) => {
+            PlannedFault::Crash(host) => {
+                FaultKind::Crash { seats: vec![seat(host)], mid_step: false }
+            }
+            PlannedFault::Partition(one, other) => {
                 let groups = [one, other].map(|host| vec![Endpoint::Seat(seat(host))]).into();
                 FaultKind::Partition { groups }
             }
@@ -302,16 +307,16 @@ fn at(since: Duration) -> Time {
     Time::ZERO.saturating_add(simulated(since))
 }
 
-/// The program of every host.
-struct Hosts;
+/// The program that every host runs.
+struct HostProgram;
 
 #[derive(Clone)]
-struct Software(Rc<dyn Fn() -> Job>);
+struct HostFactory(Rc<dyn Fn() -> HostFuture>);
 
 #[derive(Clone)]
 struct Config {
     names: Rc<[String]>,
-    software: Software,
+    software: HostFactory,
     progress: Rc<RefCell<Progress>>,
 }
 
@@ -321,7 +326,7 @@ impl fmt::Debug for Config {
     }
 }
 
-impl Program for Hosts {
+impl Program for HostProgram {
     type Config = Config;
     type Message = Packet;
     type Request = Never;

@@ -1,4 +1,4 @@
-//! Traits and helpers of tokio, which need no runtime, and the standard streams of the process.
+//! Re-exports tokio's I/O traits and utilities, and simulates the standard streams.
 
 use std::io::Write as _;
 use std::pin::Pin;
@@ -7,11 +7,11 @@ use std::task::{Context, Poll};
 #[doc(no_inline)]
 pub use tokio::io::*;
 
-/// The standard input of a node: it has ended.
+/// A node's standard input, which is always at end of file.
 #[derive(Debug)]
 pub struct Stdin(());
 
-/// The standard input of a node.
+/// Returns the node's standard input.
 #[must_use]
 pub const fn stdin() -> Stdin {
     Stdin(())

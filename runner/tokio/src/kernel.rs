@@ -1,7 +1,7 @@
 //! The operating system of a node, as its service sees it: timers, and the sockets and files of [`sim_os`].
 //!
-//! The types of tokio can be sent between threads, and the node's handle cannot. So a socket or a sleep is a number here,
-//! and every call finds the kernel of the node that runs through a variable of the thread.
+//! tokio's types are `Send`, but the node's handle is not. Sockets and sleeps therefore only hold an index, and every
+//! call finds the running node's kernel through a thread-local variable.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -23,26 +23,26 @@ use sim_core::{Duration, NodeId, Time};
 use sim_os::net::Network;
 use slab::Slab;
 
-use crate::escape::Guard;
+use crate::escape::EscapeMonitor;
 use crate::net::{Driver, Packet, TcpStream, interrupts};
-use crate::system::Answers;
+use crate::system::LibcState;
 use crate::task::Id;
-use crate::task::delay::{Delays, Suspension};
+use crate::task::delay::{Delays, TaskDelay};
 
 thread_local! {
-    /// The kernel of the node that runs.
+    /// The kernel of the running node.
     static CURRENT: RefCell<Option<Rc<Kernel>>> = const { RefCell::new(None) };
-    /// Whether a node runs. Unlike `CURRENT`, this can be read in a signal handler or an allocator.
+    /// Whether a node is running. Unlike `CURRENT`, this is safe to read in a signal handler or an allocator.
     static IS_IN_NODE: Cell<bool> = const { Cell::new(false) };
-    /// How many this thread has booted.
+    /// The number of kernels that this thread has booted.
     static BOOTED: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Runs a program that was written for tokio as this node, until it returns. Tasks that it spawned go on after that.
+/// Runs a tokio program on this node until it returns. Tasks that the program spawned keep running afterwards.
 ///
-/// `hosts` names the nodes in their order, so that the program can connect to `"server:80"`. Without a name, a node has
-/// its [`address`](crate::address). The files of [`fs`](crate::fs) are those that earlier processes of this node left, so
-/// nothing else may call [`Node::recover`], [`Node::receive`] or [`Node::write`].
+/// `hosts` gives the nodes' host names in order, so that the program can connect to `"server:80"`. Every node is also
+/// reachable by its [`address`](crate::address). This function takes over the node's disk and messages, so nothing else
+/// may call [`Node::recover`], [`Node::receive`] or [`Node::write`].
 pub async fn run<A, F>(node: Node<A>, hosts: &[&str], program: F) -> F::Output
 where
     A: Program<Message = Packet, Record = Call>,
@@ -50,27 +50,27 @@ where
 {
     let kernel = Kernel::boot(&node, hosts);
     drop(node.spawn(interrupts(node.clone(), Rc::clone(&kernel))));
-    Within::new(kernel, None, program).await
+    WithKernel::new(kernel, None, program).await
 }
 
-/// A node as the kernel uses it, whatever its program.
-pub(crate) trait Machine {
+/// The operations of a [`Node`] that the kernel needs, with the program's type erased.
+pub(crate) trait DynNode {
     fn me(&self) -> NodeId;
     /// The monotonic clock and the wall clock.
     fn clocks(&self) -> (Time, Time);
     fn send(&self, to: NodeId, packet: Packet);
-    fn sleep_until(&self, end: Time) -> Waiting<()>;
+    fn sleep_until(&self, end: Time) -> BoxedFuture<()>;
     fn spawn(&self, task: Pin<Box<dyn Future<Output = ()>>>);
     fn write(&self, call: Call);
-    fn sync(&self) -> Waiting<Result<(), DiskFailed>>;
+    fn sync(&self) -> BoxedFuture<Result<(), DiskFailed>>;
     fn flush(&self);
     fn halt(&self);
     fn task_delay(&self, drawn: Duration) -> Duration;
 }
 
-pub(crate) type Waiting<T> = Box<dyn Future<Output = T> + Unpin>;
+pub(crate) type BoxedFuture<T> = Box<dyn Future<Output = T> + Unpin>;
 
-impl<A: Program<Message = Packet, Record = Call>> Machine for Node<A> {
+impl<A: Program<Message = Packet, Record = Call>> DynNode for Node<A> {
     fn me(&self) -> NodeId {
         Self::me(self)
     }
@@ -80,7 +80,7 @@ impl<A: Program<Message = Packet, Record = Call>> Machine for Node<A> {
     fn send(&self, to: NodeId, packet: Packet) {
         Self::send(self, to, packet);
     }
-    fn sleep_until(&self, end: Time) -> Waiting<()> {
+    fn sleep_until(&self, end: Time) -> BoxedFuture<()> {
         Box::new(Self::sleep_until(self, end))
     }
     fn spawn(&self, task: Pin<Box<dyn Future<Output = ()>>>) {
@@ -89,7 +89,7 @@ impl<A: Program<Message = Packet, Record = Call>> Machine for Node<A> {
     fn write(&self, call: Call) {
         Self::write(self, call);
     }
-    fn sync(&self) -> Waiting<Result<(), DiskFailed>> {
+    fn sync(&self) -> BoxedFuture<Result<(), DiskFailed>> {
         Box::new(Self::sync(self))
     }
     fn flush(&self) {
@@ -105,27 +105,27 @@ impl<A: Program<Message = Packet, Record = Call>> Machine for Node<A> {
 }
 
 pub(crate) struct Kernel {
-    /// No other kernel of this thread has it.
+    /// Unique among the kernels of this thread.
     number: u64,
-    pub(crate) machine: Box<dyn Machine>,
-    pub(crate) sleeps: RefCell<Slab<Waiting<()>>>,
-    pub(crate) syncs: RefCell<Slab<Waiting<Result<(), DiskFailed>>>>,
+    pub(crate) machine: Box<dyn DynNode>,
+    pub(crate) sleeps: RefCell<Slab<BoxedFuture<()>>>,
+    pub(crate) syncs: RefCell<Slab<BoxedFuture<Result<(), DiskFailed>>>>,
     pub(crate) driver: Driver,
-    /// Streams that a library has as sockets of the standard library: see `TcpStream::into_std`.
+    /// Streams that have been exchanged for placeholder sockets; see `TcpStream::into_std`.
     #[cfg(unix)]
     pub(crate) lent: RefCell<BTreeMap<RawFd, TcpStream>>,
-    /// Its files. The rest of that machine, such as pipes, is not used.
+    /// The node's file system. Other features of the machine, such as pipes, are not used.
     pub(crate) files: RefCell<sim_os::Machine>,
-    pub(crate) answers: Answers,
-    pub(crate) guard: Guard,
+    pub(crate) libc_state: LibcState,
+    pub(crate) guard: EscapeMonitor,
     pub(crate) delays: Delays,
-    /// How many tasks were spawned.
+    /// The number of tasks spawned so far.
     pub(crate) spawned: Cell<u64>,
-    /// How many of them have not ended.
+    /// The number of spawned tasks that have not finished.
     pub(crate) alive: Cell<usize>,
-    /// The task that runs, if it was spawned.
+    /// The running task, or `None` for the main task.
     pub(crate) task: Cell<Option<Id>>,
-    /// Decides what the seed decides without a draw of the engine.
+    /// The key for random choices that bypass the engine's generator.
     key: Key,
     drawn: Cell<u64>,
 }
@@ -140,9 +140,10 @@ impl Kernel {
         let salt = node.choose(u64::MAX);
         let nodes = 1 + node.peers().len() as u32;
         let disk: Vec<Call> = node.recover().records().collect();
-        let answers = Answers::new(content(&(salt, "answers")), (node.now(), node.wall()));
+        let libc_state = LibcState::new(content(&(salt, "answers")), (node.now(), node.wall()));
         let name = hosts.get(node.me().index()).map(|name| format!("`{name}`"));
-        let guard = Guard::new(name.unwrap_or_else(|| crate::address(node.me()).to_string()));
+        let guard =
+            EscapeMonitor::new(name.unwrap_or_else(|| crate::address(node.me()).to_string()));
         let has_delays = guard.host().is_some_and(|host| host.delays_tasks);
         Rc::new(Self {
             guard,
@@ -154,8 +155,8 @@ impl Kernel {
             driver: Driver::new(Network::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
             lent: RefCell::default(),
-            files: RefCell::new(crate::fs::mount(&disk, answers.first_date())),
-            answers,
+            files: RefCell::new(crate::fs::mount(&disk, libc_state.first_date())),
+            libc_state,
             spawned: Cell::new(0),
             alive: Cell::new(0),
             task: Cell::new(None),
@@ -166,10 +167,10 @@ impl Kernel {
 
     /// Returns the monotonic time at which the running task was polled. Time does not advance during a poll.
     pub(crate) fn now(&self) -> Time {
-        self.answers.now()
+        self.libc_state.now()
     }
 
-    /// A number below `of`. It depends on the moment and not on earlier draws, so a run that shrinks keeps the others.
+    /// Returns a random number below `of`, derived from the current time and the number of earlier draws modulo 64.
     #[inline]
     fn choose(&self, of: u64) -> u64 {
         self.drawn.set(self.drawn.get().wrapping_add(1));
@@ -178,7 +179,7 @@ impl Kernel {
     }
 }
 
-/// Calls the kernel of the node that runs.
+/// Calls `act` with the running node's kernel. Panics outside a node.
 #[inline]
 pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
     // Cloning the `Rc` is cheaper than moving a large result out through the closures of `try_with`.
@@ -188,10 +189,10 @@ pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
     ))
 }
 
-/// The same; nothing happens outside of a node.
+/// Like [`with`], but returns `None` outside a node.
 #[inline]
 pub(crate) fn try_with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> Option<T> {
-    // A thread that ends still reads clocks, in the destructors of its variables.
+    // Thread-local destructors may read the clock after `CURRENT` has been destroyed.
     CURRENT.try_with(|current| current.borrow().as_ref().map(act)).ok().flatten()
 }
 
@@ -199,7 +200,7 @@ pub(crate) fn is_in_node() -> bool {
     IS_IN_NODE.get()
 }
 
-/// Something that a kernel owns: the program has only its number.
+/// A `Send` reference to a resource that a kernel owns.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Handle {
     kernel: u64,
@@ -211,7 +212,7 @@ impl Handle {
         Self { kernel: kernel.number, slot }
     }
 
-    /// Calls the kernel that owns it.
+    /// Calls `act` with the owning kernel and the slot. Panics if another kernel is running.
     #[inline]
     pub(crate) fn with<T>(self, act: impl FnOnce(&Rc<Kernel>, usize) -> T) -> T {
         with(|kernel| {
@@ -225,7 +226,7 @@ impl Handle {
         })
     }
 
-    /// For destructors: nothing happens when the node is gone.
+    /// Like [`Self::with`], but does nothing unless the owning kernel is running. For use in destructors.
     pub(crate) fn release(self, act: impl FnOnce(&Rc<Kernel>, usize)) {
         try_with(|kernel| {
             if kernel.number == self.kernel {
@@ -235,7 +236,7 @@ impl Handle {
     }
 }
 
-/// The branch of a `select!` that is tried first.
+/// Chooses the branch of a `select!` to poll first.
 #[doc(hidden)]
 #[must_use]
 #[inline]
@@ -244,36 +245,36 @@ pub fn first_branch(branches: usize) -> usize {
 }
 
 pin_project! {
-    /// A future that finds its kernel whenever it runs, and also when a crash drops it.
-    pub(crate) struct Within<F> {
+    /// Wraps a future so that its kernel is current whenever it is polled or dropped.
+    pub(crate) struct WithKernel<F> {
         kernel: Rc<Kernel>,
         task: Option<Id>,
-        suspension: Suspension,
+        suspension: TaskDelay,
         #[pin]
         future: Option<F>,
     }
 
-    impl<F> PinnedDrop for Within<F> {
+    impl<F> PinnedDrop for WithKernel<F> {
         fn drop(this: Pin<&mut Self>) {
             let mut this = this.project();
-            let _entered = Entered::new(this.kernel);
+            let _entered = KernelGuard::new(this.kernel);
             this.kernel.guard.clean_up(|| this.future.set(None));
         }
     }
 }
 
-impl<F> Within<F> {
+impl<F> WithKernel<F> {
     pub(crate) fn new(kernel: Rc<Kernel>, task: Option<Id>, future: F) -> Self {
-        Self { kernel, task, suspension: Suspension::default(), future: Some(future) }
+        Self { kernel, task, suspension: TaskDelay::default(), future: Some(future) }
     }
 }
 
-impl<F: Future> Future for Within<F> {
+impl<F: Future> Future for WithKernel<F> {
     type Output = F::Output;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<F::Output> {
         let mut this = self.project();
-        let _entered = Entered::new(this.kernel);
+        let _entered = KernelGuard::new(this.kernel);
         let kernel = &**this.kernel;
         let poll = |cx: &mut Context<'_>| {
             let polled =
@@ -299,21 +300,22 @@ impl<F: Future> Future for Within<F> {
     }
 }
 
-/// While it lives, the thread runs this kernel's node.
-struct Entered(Option<Rc<Kernel>>);
+/// Makes a kernel the current one until this guard is dropped.
+struct KernelGuard(Option<Rc<Kernel>>);
 
-impl Entered {
+impl KernelGuard {
     fn new(kernel: &Rc<Kernel>) -> Self {
-        kernel.answers.set_clocks(kernel.machine.clocks());
+        kernel.libc_state.set_clocks(kernel.machine.clocks());
         IS_IN_NODE.set(true);
         Self(CURRENT.replace(Some(Rc::clone(kernel))))
     }
 }
 
-impl Drop for Entered {
+impl Drop for KernelGuard {
     fn drop(&mut self) {
         IS_IN_NODE.set(self.0.is_some());
-        // The kernel that is left may be dropped here, and its program reads clocks.
+        // Dropping the outgoing kernel can run code that reads the clock, so `CURRENT` must not be borrowed at that
+        // point.
         drop(CURRENT.replace(self.0.take()));
     }
 }

@@ -1,8 +1,8 @@
 //! The API of tokio on the simulated network, disk and clock of [`sim_core`].
 //!
-//! A service written for tokio becomes the program of a node, as it is: [`run`] starts it, and everything below that
-//! calls tokio finds this crate. Its bytes travel as [`Packet`]s, so partitions, loss, crashes, schedules, shrinking and
-//! stories work as for every protocol.
+//! An unmodified tokio service can run as a node: [`run`] starts it, and all its calls to tokio go to this crate
+//! instead. Network traffic is sent as [`Packet`]s, so partitions, loss, crashes, schedules, shrinking and traces work
+//! as for any other protocol.
 //!
 //! ```
 //! use sim_core::files::Call;
@@ -48,14 +48,14 @@
 //!             node.publish(String::from_utf8_lossy(&answer).into());
 //!             Ok(())
 //!         };
-//!         sim_tokio::run(node.clone(), &["server", "client"], program).await.expect("no fault strikes");
+//!         sim_tokio::run(node.clone(), &["server", "client"], program).await.expect("the run has no faults");
 //!     }
 //! }
 //!
 //! let calm = World::calm(2, Time::from_nanos(1_000_000_000));
 //! let mut run = Simulation::<Process<Echo>>::new(Setup::new(1, calm, Cluster::new(vec![(); 2])));
 //! run.run();
-//! assert_eq!(*run.process(Seat(1)).expect("it is up").state(), "hello");
+//! assert_eq!(*run.process(Seat(1)).expect("the node is running").state(), "hello");
 //! ```
 //!
 //! # Real and simulated parts
@@ -100,7 +100,7 @@ pub use self::task::spawn;
 
 #[doc(hidden)]
 pub mod private {
-    //! Names to which the macros expand.
+    //! Items used by macro expansions.
     pub use std::future::{Future, IntoFuture, poll_fn};
     pub use std::pin::pin;
     pub use std::task::Poll;

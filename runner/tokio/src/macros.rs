@@ -1,7 +1,7 @@
-//! `select!`, whose order the seed decides, `join!` and `try_join!`.
+//! The `select!`, `join!` and `try_join!` macros.
 
-/// Waits for several futures, and runs the handler of the first that is ready and matches its pattern. As in tokio; the
-/// seed decides which branch is tried first, unless it begins with `biased;`.
+/// Waits for several futures, and runs the handler of the first one that is ready and matches its pattern, as in tokio.
+/// The seed decides which branch is polled first, unless the body starts with `biased;`.
 ///
 /// ```
 /// # use std::future::{pending, ready};
@@ -19,11 +19,11 @@
 /// #     true
 /// # }
 /// ```
-// Each recursion names the variables of one more branch, which the hygiene of macros keeps apart:
-// `{ future output enabled: pattern = expression, if condition => handler }`.
+// Each recursion step declares the variables of one more branch, and macro hygiene keeps them distinct. A parsed branch
+// has the form `{ future output enabled: pattern = expression, if condition => handler }`.
 #[macro_export]
 macro_rules! select {
-    // Every branch is read.
+    // All branches have been parsed.
     (@read $start:ident [$({ $future:ident $output:ident $enabled:ident: $pattern:pat = $expression:expr, if $condition:expr => $handler:expr })+] else => $otherwise:expr $(,)?) => {{
         $(let mut $output = None;)+
         {
@@ -36,7 +36,7 @@ macro_rules! select {
             $crate::private::poll_fn(|cx| {
                 let first = $crate::select!(@$start [$(stringify!($future)),+].len());
                 let mut is_pending = false;
-                // From the first branch to the last, then those before it.
+                // Poll the branches starting at `first`, wrapping around.
                 for is_before in [false, true] {
                     let mut place = 0;
                     $(
@@ -83,7 +83,7 @@ macro_rules! select {
     (@read $start:ident [$($branches:tt)+]) => {
         $crate::select!(@read $start [$($branches)+] else => panic!("all branches are disabled and there is no else branch"))
     };
-    // The head of a branch, then its handler, which needs no comma behind a block.
+    // Parse the head of a branch and then its handler. The comma after a block is optional.
     (@read $start:ident [$($branches:tt)*] $pattern:pat = $expression:expr, if $condition:expr => $($rest:tt)+) => {
         $crate::select!(@handler $start [$($branches)*] { future output enabled: $pattern = $expression, if $condition } $($rest)+)
     };
@@ -109,7 +109,7 @@ macro_rules! select {
     ($($branches:tt)+) => { $crate::select!(@read random [] $($branches)+) };
 }
 
-/// Waits for several futures, and returns their outputs. As in tokio; the first is always polled first.
+/// Waits for several futures and returns their outputs, as in tokio. The futures are always polled in order.
 ///
 /// ```
 /// # futures_util::FutureExt::now_or_never(async {

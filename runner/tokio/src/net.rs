@@ -1,8 +1,8 @@
 //! TCP and UDP between the nodes of a simulation.
 //!
-//! Each node has the [`address`] `10.0.0.1`, `10.0.0.2` and so on, and the name that [`run`](crate::run) gives it. A TCP
-//! stream is what TCP makes of the simulated network: loss and reordering cost time and never bytes, a partition looks
-//! like silence, a restarted node answers old streams with a reset, and a reader that does not read stops the writer.
+//! Each node has an [`address`] (`10.0.0.1`, `10.0.0.2` and so on) and the host name passed to [`run`](crate::run).
+//! Streams behave like real TCP: packet loss and reordering only cause delays, a partition looks like silence, a
+//! restarted node resets its old connections, and a slow reader eventually blocks the writer.
 
 mod driver;
 mod options;
@@ -34,7 +34,7 @@ pub mod unix;
 /// #   const DISK: Medium<Call> = Medium::FILES;
 /// #   async fn run(node: Node<Self>) {}
 ///
-///     // For `Subject::MESSAGES = Packet::KINDS`: traps and counters know these kinds.
+///     // For `Subject::MESSAGES = Packet::KINDS`: fault triggers and counters can then refer to these kinds.
 ///     fn kind(packet: &Packet) -> Kind {
 ///         packet.kind()
 ///     }
@@ -52,7 +52,7 @@ pub use self::stream::TcpStream;
 pub use self::udp::UdpSocket;
 #[cfg(unix)]
 pub use self::unix::{UnixListener, UnixSocket, UnixStream};
-/// That of the real tokio, so that libraries compile. In a simulation it panics.
+/// Re-exported from the real tokio so that libraries compile. Using it in a simulation panics.
 #[cfg(unix)]
 #[doc(no_inline)]
 pub use tokio::net::UnixDatagram;

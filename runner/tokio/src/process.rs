@@ -1,4 +1,4 @@
-//! Other programs: a node can start none, and each attempt says so.
+//! Child processes. These types let libraries compile, but spawning a process always fails.
 
 use std::ffi::OsStr;
 use std::io;
@@ -6,10 +6,10 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{ExitStatus, Output, Stdio};
 
-use crate::escape::Kind;
+use crate::escape::EscapeKind;
 use crate::kernel::try_with;
 
-/// A command that would start a program.
+/// A process builder that can be configured but not run.
 #[derive(Debug)]
 pub struct Command {
     std: std::process::Command,
@@ -19,7 +19,7 @@ pub struct Command {
 fn refuse<T>(command: &std::process::Command) -> io::Result<T> {
     let program = command.get_program();
     let call = format_args!("`Command::spawn` for {program:?}");
-    try_with(|kernel| kernel.guard.allows_kind(Kind::Process, call));
+    try_with(|kernel| kernel.guard.allows_kind(EscapeKind::Process, call));
     let text = format!(
         "a simulated node cannot start {:?}: child processes are not supported",
         command.get_program()
@@ -28,24 +28,24 @@ fn refuse<T>(command: &std::process::Command) -> io::Result<T> {
 }
 
 impl Command {
-    /// A command for this program.
+    /// Creates a command for the given program.
     #[must_use]
     pub fn new<S: AsRef<OsStr>>(program: S) -> Self {
         std::process::Command::new(program).into()
     }
 
-    /// The command of the standard library.
+    /// Returns a reference to the underlying `std` command.
     #[must_use]
     pub const fn as_std(&self) -> &std::process::Command {
         &self.std
     }
 
-    /// The command of the standard library.
+    /// Returns a mutable reference to the underlying `std` command.
     pub const fn as_std_mut(&mut self) -> &mut std::process::Command {
         &mut self.std
     }
 
-    /// The command of the standard library.
+    /// Returns the underlying `std` command.
     #[must_use]
     pub fn into_std(self) -> std::process::Command {
         self.std
@@ -63,13 +63,13 @@ impl Command {
         self
     }
 
-    /// Sets a variable.
+    /// Sets an environment variable.
     pub fn env<K: AsRef<OsStr>, V: AsRef<OsStr>>(&mut self, key: K, value: V) -> &mut Self {
         self.std.env(key, value);
         self
     }
 
-    /// Sets variables.
+    /// Sets several environment variables.
     pub fn envs<I: IntoIterator<Item = (K, V)>, K: AsRef<OsStr>, V: AsRef<OsStr>>(
         &mut self,
         variables: I,
@@ -78,19 +78,19 @@ impl Command {
         self
     }
 
-    /// Removes a variable.
+    /// Removes an environment variable.
     pub fn env_remove<K: AsRef<OsStr>>(&mut self, key: K) -> &mut Self {
         self.std.env_remove(key);
         self
     }
 
-    /// Removes all variables.
+    /// Removes all environment variables.
     pub fn env_clear(&mut self) -> &mut Self {
         self.std.env_clear();
         self
     }
 
-    /// Sets the directory.
+    /// Sets the working directory.
     pub fn current_dir<P: AsRef<Path>>(&mut self, directory: P) -> &mut Self {
         self.std.current_dir(directory);
         self
@@ -114,7 +114,7 @@ impl Command {
         self
     }
 
-    /// Has no effect: there is no program to end.
+    /// Records the setting, which has no effect in a simulation.
     pub const fn kill_on_drop(&mut self, kills: bool) -> &mut Self {
         self.kills_on_drop = kills;
         self
@@ -126,19 +126,19 @@ impl Command {
         self.kills_on_drop
     }
 
-    /// Sets the name that the program sees as its own.
+    /// Sets the program's `argv[0]`.
     pub fn arg0<S: AsRef<OsStr>>(&mut self, name: S) -> &mut Self {
         self.std.arg0(name);
         self
     }
 
-    /// Sets the user.
+    /// Sets the user ID.
     pub fn uid(&mut self, id: u32) -> &mut Self {
         self.std.uid(id);
         self
     }
 
-    /// Sets the group.
+    /// Sets the group ID.
     pub fn gid(&mut self, id: u32) -> &mut Self {
         self.std.gid(id);
         self
@@ -150,27 +150,27 @@ impl Command {
         self
     }
 
-    /// Refuses.
+    /// Unsupported: a node cannot start processes.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     pub fn spawn(&mut self) -> io::Result<Child> {
         refuse(&self.std)
     }
 
-    /// Refuses.
+    /// Unsupported: a node cannot start processes.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn status(&mut self) -> io::Result<ExitStatus> {
         refuse(&self.std)
     }
 
-    /// Refuses.
+    /// Unsupported: a node cannot start processes.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn output(&mut self) -> io::Result<Output> {
         refuse(&self.std)
@@ -183,63 +183,63 @@ impl From<std::process::Command> for Command {
     }
 }
 
-/// A program that was started: there is none.
+/// A child process. No value of this type can exist in a simulation.
 #[derive(Debug)]
 pub struct Child {
-    /// Its standard input.
+    /// The child's standard input.
     pub stdin: Option<ChildStdin>,
-    /// Its standard output.
+    /// The child's standard output.
     pub stdout: Option<ChildStdout>,
-    /// Its standard error.
+    /// The child's standard error.
     pub stderr: Option<ChildStderr>,
     never: std::convert::Infallible,
 }
 
 impl Child {
-    /// The number of its process.
+    /// Returns the process ID.
     #[must_use]
     pub const fn id(&self) -> Option<u32> {
         match self.never {}
     }
 
-    /// Ends it.
+    /// Kills the child without waiting for it.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn start_kill(&mut self) -> io::Result<()> {
         match self.never {}
     }
 
-    /// Ends it, and waits for its end.
+    /// Kills the child, and waits for it to exit.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn kill(&mut self) -> io::Result<()> {
         match self.never {}
     }
 
-    /// Waits for its end.
+    /// Waits for the child to exit.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn wait(&mut self) -> io::Result<ExitStatus> {
         match self.never {}
     }
 
-    /// Whether it has ended.
+    /// Returns the exit status if the child has exited.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn try_wait(&mut self) -> io::Result<Option<ExitStatus>> {
         match self.never {}
     }
 
-    /// Waits for its end, and returns what it has written.
+    /// Waits for the child to exit, and collects its output.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn wait_with_output(self) -> io::Result<Output> {
         match self.never {}

@@ -1,4 +1,4 @@
-//! Runtimes: a node is one, and has no other.
+//! Runtimes. Each node has exactly one, and all types in this module refer to it.
 
 use std::fmt;
 use std::future::Future;
@@ -8,29 +8,29 @@ use std::time::Duration;
 use crate::kernel::{is_in_node, try_with, with};
 use crate::task::{JoinHandle, spawn, spawn_blocking, spawn_local};
 
-/// The runtime of the node that runs.
+/// A handle to the running node's runtime.
 #[derive(Clone, Debug)]
 pub struct Handle(());
 
 impl Handle {
-    /// The runtime of this node.
+    /// Returns a handle to the running node's runtime.
     ///
     /// # Panics
-    /// Outside of a node.
+    /// If called outside a node.
     #[must_use]
     pub fn current() -> Self {
         Self::try_current().unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// The runtime of this node.
+    /// Returns a handle to the running node's runtime.
     ///
     /// # Errors
-    /// Outside of a node.
+    /// If called outside a node.
     pub fn try_current() -> Result<Self, TryCurrentError> {
         try_with(|_| Self(())).ok_or(TryCurrentError(()))
     }
 
-    /// As [`spawn`].
+    /// See [`spawn`].
     pub fn spawn<F>(&self, future: F) -> JoinHandle<F::Output>
     where
         F: Future + Send + 'static,
@@ -39,7 +39,7 @@ impl Handle {
         spawn(future)
     }
 
-    /// As [`spawn_blocking`].
+    /// See [`spawn_blocking`].
     pub fn spawn_blocking<F, T>(&self, work: F) -> JoinHandle<T>
     where
         F: FnOnce() -> T + Send + 'static,
@@ -48,8 +48,8 @@ impl Handle {
         spawn_blocking(work)
     }
 
-    /// The kind of the runtime: one thread runs all nodes. Libraries ask for this before
-    /// [`block_in_place`](crate::task::block_in_place), which works here, so the answer is the other one.
+    /// Always returns `MultiThread`, although one thread runs all nodes. Libraries check the flavour before calling
+    /// [`block_in_place`](crate::task::block_in_place), which is supported here.
     #[must_use]
     pub const fn runtime_flavor(&self) -> RuntimeFlavor {
         RuntimeFlavor::MultiThread
@@ -61,7 +61,7 @@ impl Handle {
         Id(with(|kernel| kernel.machine.me().0 + 1))
     }
 
-    /// The name of the runtime. That of a node has none.
+    /// Always returns `None`, because a node's runtime has no name.
     #[must_use]
     pub const fn name(&self) -> Option<&str> {
         None
@@ -73,16 +73,16 @@ impl Handle {
         RuntimeMetrics(())
     }
 
-    /// Does nothing: the node is always entered.
+    /// Does nothing, because code in a node is always inside its runtime.
     #[must_use]
     pub const fn enter(&self) -> EnterGuard<'_> {
         EnterGuard(std::marker::PhantomData)
     }
 
-    /// Returns the output of a future that is ready at once. If it has to wait, the run is inconclusive.
+    /// Runs a future that is ready immediately. If the future has to wait, the run is inconclusive.
     ///
     /// # Panics
-    /// Outside of a node.
+    /// If called outside a node.
     pub fn block_on<F: Future>(&self, future: F) -> F::Output {
         block_on(future)
     }
@@ -97,11 +97,11 @@ fn block_on<F: Future>(future: F) -> F::Output {
     crate::escape::block_on("block_on", future)
 }
 
-/// Does nothing.
+/// The guard returned by [`Handle::enter`]. Dropping it has no effect.
 #[derive(Debug)]
 pub struct EnterGuard<'a>(std::marker::PhantomData<&'a ()>);
 
-/// There is no node here.
+/// The error returned by [`Handle::try_current`] outside a node.
 #[derive(Debug)]
 pub struct TryCurrentError(());
 
@@ -127,13 +127,13 @@ impl TryCurrentError {
     }
 }
 
-/// Whether an error means that the runtime has shut down. That of a node never does.
+/// Always returns `false`, because a node's runtime never shuts down.
 #[must_use]
 pub const fn is_rt_shutdown_err(_: &io::Error) -> bool {
     false
 }
 
-/// The index of the current worker. A node has one.
+/// Returns the index of the current worker, which is always 0 inside a node.
 #[must_use]
 pub fn worker_index() -> Option<usize> {
     is_in_node().then_some(0)
@@ -160,7 +160,7 @@ impl RuntimeMetrics {
         with(|kernel| kernel.alive.get())
     }
 
-    /// One.
+    /// Always returns 1.
     #[must_use]
     pub const fn num_workers(&self) -> usize {
         1
@@ -196,33 +196,32 @@ macro_rules! runtimes {
         $(
             #[doc = $about]
             ///
-            /// A node has one runtime, so this is another name for it: its tasks are those of the node, and go on when it is
-            /// dropped.
+            /// This is only a handle to the node's single runtime, so its tasks keep running after it is dropped.
             #[derive(Debug)]
             pub struct $type(Handle);
 
             impl $type {
-                /// The runtime of the node.
+                /// Returns the node's runtime.
                 ///
                 /// # Errors
-                /// None.
+                /// Never fails.
                 pub const fn new() -> io::Result<Self> {
                     Ok(Self(Handle(())))
                 }
 
-                /// As [`Handle::metrics`].
+                /// See [`Handle::metrics`].
                 #[must_use]
                 pub const fn metrics(&self) -> RuntimeMetrics {
                     self.0.metrics()
                 }
 
-                /// Its handle.
+                /// Returns a handle to the runtime.
                 #[must_use]
                 pub const fn handle(&self) -> &Handle {
                     &self.0
                 }
 
-                /// As [`spawn_blocking`].
+                /// See [`spawn_blocking`].
                 pub fn spawn_blocking<F, T>(&self, work: F) -> JoinHandle<T>
                 where
                     F: FnOnce() -> T + Send + 'static,
@@ -231,16 +230,16 @@ macro_rules! runtimes {
                     spawn_blocking(work)
                 }
 
-                /// Does nothing: the node is always entered.
+                /// Does nothing, because code in a node is always inside its runtime.
                 #[must_use]
                 pub const fn enter(&self) -> EnterGuard<'_> {
                     self.0.enter()
                 }
 
-                /// Returns the output of a future that is ready at once. If it has to wait, the run is inconclusive.
+                /// Runs a future that is ready immediately. If the future has to wait, the run is inconclusive.
                 ///
                 /// # Panics
-                /// Outside of a node.
+                /// If called outside a node.
                 pub fn block_on<F: Future>(&self, future: F) -> F::Output {
                     block_on(future)
                 }
@@ -257,7 +256,7 @@ macro_rules! runtimes {
 runtimes!(Runtime "A runtime.", LocalRuntime "A runtime for tasks that are not `Send`.");
 
 impl Runtime {
-    /// As [`spawn`].
+    /// See [`spawn`].
     pub fn spawn<F>(&self, future: F) -> JoinHandle<F::Output>
     where
         F: Future + Send + 'static,
@@ -268,7 +267,7 @@ impl Runtime {
 }
 
 impl LocalRuntime {
-    /// As [`spawn_local`].
+    /// See [`spawn_local`].
     pub fn spawn_local<F: Future<Output: 'static> + 'static>(
         &self,
         future: F,
@@ -277,7 +276,7 @@ impl LocalRuntime {
     }
 }
 
-/// The options of a [`LocalRuntime`]: there are none.
+/// Options for a [`LocalRuntime`]. There are currently none.
 #[derive(Default, Debug)]
 #[non_exhaustive]
 pub struct LocalOptions {}
@@ -292,35 +291,35 @@ pub enum RuntimeFlavor {
     MultiThread,
 }
 
-/// Makes a [`Runtime`]. No setting has an effect.
+/// Builds a [`Runtime`]. All settings are ignored.
 #[derive(Debug)]
 pub struct Builder(());
 
 impl Builder {
-    /// A builder.
+    /// Creates a builder. The flavour is ignored.
     #[must_use]
     pub const fn new_current_thread() -> Self {
         Self(())
     }
 
-    /// A builder.
+    /// Creates a builder. The flavour is ignored.
     #[must_use]
     pub const fn new_multi_thread() -> Self {
         Self(())
     }
 
-    /// The runtime of the node.
+    /// Returns the node's runtime.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn build(&mut self) -> io::Result<Runtime> {
         Runtime::new()
     }
 
-    /// The runtime of the node.
+    /// Returns the node's runtime.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::needless_pass_by_value, reason = "as in tokio")]
     pub const fn build_local(&mut self, options: LocalOptions) -> io::Result<LocalRuntime> {
         let LocalOptions {} = options;

@@ -1,12 +1,12 @@
-//! Signals: none ever arrives. A crash of the scenario ends a process without one.
+//! Signals, which never arrive in a simulation. A crash ends a process without signalling it.
 
-/// Waits for Ctrl-C, for ever.
-#[expect(clippy::missing_errors_doc, reason = "there is none")]
+/// Waits for Ctrl-C, and so never completes.
+#[expect(clippy::missing_errors_doc, reason = "this function never fails")]
 pub async fn ctrl_c() -> std::io::Result<()> {
     std::future::pending().await
 }
 
-/// Signals of Unix.
+/// Unix signals.
 pub mod unix {
     use std::task::{Context, Poll};
 
@@ -42,13 +42,13 @@ pub mod unix {
     );
 
     impl SignalKind {
-        /// The signal of this number.
+        /// Creates a signal kind from its number.
         #[must_use]
         pub const fn from_raw(number: i32) -> Self {
             Self(number)
         }
 
-        /// The number of the signal.
+        /// Returns the signal's number.
         #[must_use]
         pub const fn as_raw_value(&self) -> i32 {
             self.0
@@ -67,18 +67,18 @@ pub mod unix {
         }
     }
 
-    /// The signals of a kind.
+    /// A listener for one kind of signal.
     #[derive(Debug)]
     pub struct Signal(());
 
     /// Listens for signals.
-    #[expect(clippy::missing_errors_doc, reason = "there is none")]
+    #[expect(clippy::missing_errors_doc, reason = "this function never fails")]
     pub fn signal(_: SignalKind) -> std::io::Result<Signal> {
         Ok(Signal(()))
     }
 
     impl Signal {
-        /// Waits for the next signal, for ever.
+        /// Waits for the next signal, and so never completes.
         pub async fn recv(&mut self) -> Option<()> {
             std::future::pending().await
         }

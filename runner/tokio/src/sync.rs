@@ -1,9 +1,9 @@
-//! The locks and channels of tokio.
+//! tokio's locks and channels.
 //!
-//! They need no runtime, so these are the real ones. Locks, semaphores and `mpsc` channels are wrapped, so that the seed can
-//! [delay](crate::task::set_delays) a task that would not have to wait.
+//! These need no runtime, so the real implementations are used. Locks, semaphores and `mpsc` channels are wrapped so
+//! that the seed can [delay](crate::task::set_delays) a task even when the operation is uncontended.
 
-/// Defines methods that call those of the wrapped value.
+/// Defines methods that delegate to the wrapped value.
 macro_rules! forward {
     () => {};
     (fn $name:ident(&self $(, $argument:ident: $type:ty)*) $(-> $returns:ty)?; $($rest:tt)*) => {
@@ -20,7 +20,7 @@ macro_rules! forward {
     };
 }
 
-/// Implements traits like the wrapped value.
+/// Implements traits by delegating to the wrapped value.
 macro_rules! transparent {
     ($generics:tt $type:ty => $target:ty: $($name:ident),+) => {
         $(transparent!(@$name $generics $type, $target);)+

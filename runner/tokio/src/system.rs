@@ -1,6 +1,6 @@
-//! The answers of a node to what its program asks the operating system for: time, random bytes and names of hosts.
+//! Simulates the system clock, random bytes and name resolution for the running node.
 //!
-//! The standard library and other crates ask through `libc`, and know nothing of the node: see [`sim_tokio_system`].
+//! The standard library and other crates get these from `libc`, where [`sim_tokio_system`] intercepts the calls.
 
 use std::cell::Cell;
 use std::net::{IpAddr, Ipv4Addr};
@@ -9,50 +9,50 @@ use std::time::{Duration, SystemTime};
 use sim_core::Time;
 use sim_core::process::give_threads;
 use sim_core::rng::Key;
-use sim_tokio_system::{Clock, Escape, Fatal, System, answer_with, on_new_thread};
+use sim_tokio_system::{Clock, Escape, FatalCall, System, answer_with, on_new_thread};
 
 use crate::kernel::{is_in_node, try_with};
 
 /// The wall clock at the beginning of every run: 1 January 2026, 0:00 UTC.
 const DATE: Duration = Duration::from_secs(1_767_225_600);
-/// The monotonic clock at the beginning of every run. It is that of a machine that has been up for some days, because
-/// libraries take moments before the beginning.
+/// The monotonic clock at the start of every run. It is several days, because libraries subtract durations from the
+/// current instant.
 const UPTIME: Duration = Duration::from_secs(1_000_000);
 
-/// So many readings in one step mean a loop that waits for a later time.
-const PATIENCE: u32 = 100_000;
-/// The time that passes then with each reading.
+/// A program that reads the clock this many times in one step is assumed to be busy-waiting.
+const BUSY_WAIT_READS: u32 = 100_000;
+/// How far each further clock read advances the time while a program is busy-waiting.
 const STEP: Duration = Duration::from_micros(1);
 
 thread_local! {
-    /// Whether the clocks show the beginning of the run.
+    /// Makes clock reads return the start of the run; see [`beginning`].
     static IS_BEGINNING: Cell<bool> = const { Cell::new(false) };
 }
 
-/// The clocks and the random bytes of a node, as the operating system would give them.
+/// The clocks and the random number source that a node's program sees through `libc`.
 #[derive(Default)]
-pub(crate) struct Answers {
-    /// Two processes get different bytes.
+pub(crate) struct LibcState {
+    /// Gives each process different random bytes.
     salt: u64,
     /// The wall clock at the beginning of the process.
     began: Time,
     /// The monotonic clock and the wall clock.
     now: Cell<(Time, Time)>,
-    /// How many random bytes were drawn at this moment, in groups of eight.
+    /// The number of 8-byte words drawn at the current time.
     drawn: Cell<u64>,
     readings: Cell<u32>,
-    /// The time that passed in loops that waited for it.
+    /// The extra time added by busy-waiting and by skipped sleeps.
     waited: Cell<Duration>,
 }
 
-impl Answers {
+impl LibcState {
     pub(crate) fn new(salt: u64, now: (Time, Time)) -> Self {
-        answer_with(&Nodes);
+        answer_with(&Interceptor);
         give_threads(on_new_thread);
         Self { salt, began: now.1, now: Cell::new(now), ..Self::default() }
     }
 
-    /// The readings of the monotonic clock and of the wall clock in this step.
+    /// Sets the monotonic clock and the wall clock for this step.
     pub(crate) fn set_clocks(&self, now: (Time, Time)) {
         if self.now.replace(now) != now {
             self.drawn.set(0);
@@ -60,12 +60,12 @@ impl Answers {
         }
     }
 
-    /// The wall clock, for the times of files. This does not count as a reading by the program.
+    /// Returns the wall clock for file timestamps, without counting as a clock read by the program.
     pub(crate) fn date(&self) -> SystemTime {
         SystemTime::UNIX_EPOCH + self.time(Clock::Wall)
     }
 
-    /// The time at which the process began.
+    /// Returns the wall-clock time at which the process started.
     pub(crate) fn first_date(&self) -> SystemTime {
         SystemTime::UNIX_EPOCH + DATE + Duration::from_nanos(self.began.as_nanos())
     }
@@ -77,7 +77,7 @@ impl Answers {
     fn clock(&self, clock: Clock) -> Duration {
         let readings = self.readings.get().saturating_add(1);
         self.readings.set(readings);
-        if readings > PATIENCE {
+        if readings > BUSY_WAIT_READS {
             self.waited.set(self.waited.get() + STEP);
         }
         self.time(clock)
@@ -92,7 +92,8 @@ impl Answers {
         began + Duration::from_nanos(since.as_nanos()) + self.waited.get()
     }
 
-    /// They depend on the moment and not on earlier draws, so a run that shrinks keeps the others.
+    /// Returns random bytes. They do not depend on draws at earlier times, so shrinking a run leaves later values
+    /// unchanged.
     fn random(&self) -> [u8; 8] {
         let drawn = self.drawn.get();
         self.drawn.set(drawn + 1);
@@ -101,24 +102,24 @@ impl Answers {
     }
 }
 
-/// The node that runs on the thread that asks. Outside of a node the real system answers.
-struct Nodes;
+/// Routes intercepted calls to the node running on the calling thread. Outside a node, calls go to the real system.
+struct Interceptor;
 
-impl System for Nodes {
+impl System for Interceptor {
     fn clock(&self, clock: Clock) -> Option<Duration> {
         if IS_BEGINNING.get() {
             return Some(UPTIME);
         }
-        try_with(|kernel| kernel.answers.clock(clock))
+        try_with(|kernel| kernel.libc_state.clock(clock))
     }
 
     fn random(&self) -> Option<[u8; 8]> {
-        try_with(|kernel| kernel.answers.random())
+        try_with(|kernel| kernel.libc_state.random())
     }
 
     fn addresses(&self, host: &str) -> Option<Vec<Ipv4Addr>> {
         try_with(|kernel| {
-            // A program that resolves a name has no call to the network under way.
+            // The borrow should succeed, because names are never resolved during a network operation.
             let network = kernel.driver.network.try_borrow();
             let addresses = network.ok().and_then(|network| network.lookup(host)).into_iter();
             let v4 = |address| match address {
@@ -138,7 +139,7 @@ impl System for Nodes {
     }
 
     fn skip(&self, time: Duration) {
-        try_with(|kernel| kernel.answers.waited.update(|waited| waited + time.min(UPTIME)));
+        try_with(|kernel| kernel.libc_state.waited.update(|waited| waited + time.min(UPTIME)));
     }
 
     fn takes_output(&self, bytes: &[u8]) -> bool {
@@ -149,15 +150,15 @@ impl System for Nodes {
         try_with(|kernel| kernel.guard.exit(code, || kernel.machine.halt()));
     }
 
-    fn fail(&self, call: Fatal) {
+    fn fail(&self, call: FatalCall) {
         try_with(|kernel| kernel.guard.fail(call));
     }
 }
 
-/// The beginning of every run, on the clock of the standard library.
-#[expect(clippy::disallowed_methods, reason = "the simulation answers it")]
+/// Returns the `std` instant at which every run starts.
+#[expect(clippy::disallowed_methods, reason = "the simulation intercepts this call")]
 pub(crate) fn beginning() -> std::time::Instant {
-    answer_with(&Nodes);
+    answer_with(&Interceptor);
     IS_BEGINNING.set(true);
     let beginning = std::time::Instant::now();
     IS_BEGINNING.set(false);

@@ -1,4 +1,4 @@
-//! Tasks of a node. They run one at a time, in the order in which they were woken, unless the seed [delays](set_delays) one.
+//! Tasks. A node runs them one at a time in wake-up order, unless the seed [delays](set_delays) one.
 
 pub(crate) mod delay;
 mod join_set;
@@ -20,10 +20,10 @@ pub use self::delay::set_delays;
 pub use self::join_set::JoinSet;
 pub use self::local::{AccessError, LocalKey};
 pub use self::local_set::{LocalEnterGuard, LocalSet};
-use self::output::{Reader, Slot};
-use crate::kernel::{Within, try_with, with};
+use self::output::{Slot, SlotReader};
+use crate::kernel::{WithKernel, try_with, with};
 
-/// The number of a task: no other of its process has it.
+/// A task ID, unique within the node's process.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Id(u64);
 
@@ -33,22 +33,22 @@ impl fmt::Display for Id {
     }
 }
 
-/// The number of the task that runs.
+/// Returns the ID of the running task.
 ///
 /// # Panics
-/// Outside of a task that was spawned.
+/// If called outside a spawned task.
 #[must_use]
 pub fn id() -> Id {
     try_id().expect("a task ID is only available inside a spawned task")
 }
 
-/// The number of the task that runs, if it was spawned.
+/// Returns the ID of the running task, or `None` outside a spawned task.
 #[must_use]
 pub fn try_id() -> Option<Id> {
     try_with(|kernel| kernel.task.get()).flatten()
 }
 
-/// Runs a future beside the one that calls this.
+/// Spawns a new task.
 pub fn spawn<F>(future: F) -> JoinHandle<F::Output>
 where
     F: Future + Send + 'static,
@@ -57,7 +57,7 @@ where
     start(future)
 }
 
-/// Runs a future beside the one that calls this. It need not be `Send`, so it may use the node's own handle.
+/// Spawns a task that need not be `Send`, and so can use the node's handle.
 pub fn spawn_local<F>(future: F) -> JoinHandle<F::Output>
 where
     F: Future + 'static,
@@ -66,7 +66,7 @@ where
     start(future)
 }
 
-/// Runs a closure as a task. No simulated time passes in it, and it must not wait for another task.
+/// Runs a closure as a task. The closure takes no simulated time, and must not block on another task.
 pub fn spawn_blocking<F, T>(work: F) -> JoinHandle<T>
 where
     F: FnOnce() -> T + Send + 'static,
@@ -75,12 +75,12 @@ where
     start(async { work() })
 }
 
-/// Calls a closure. No simulated time passes in it, and it must not wait for another task.
+/// Calls a closure directly. The closure takes no simulated time, and must not block on another task.
 pub fn block_in_place<F: FnOnce() -> T, T>(work: F) -> T {
     work()
 }
 
-/// Lets every other task run that is ready.
+/// Yields to all other tasks that are ready.
 pub async fn yield_now() {
     let mut has_yielded = false;
     std::future::poll_fn(|cx| {
@@ -98,21 +98,26 @@ fn start<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::Outpu
         let id = Id(kernel.spawned.get() + 1);
         kernel.spawned.set(id.0);
         kernel.alive.update(|alive| alive + 1);
-        let control =
-            Arc::new(Control { id, is_aborted: AtomicBool::new(false), state: Mutex::default() });
+        let control = Arc::new(TaskControl {
+            id,
+            is_aborted: AtomicBool::new(false),
+            state: Mutex::default(),
+        });
         let result = Arc::new(Mutex::new(None));
-        let handle =
-            JoinHandle { control: Arc::clone(&control), result: Reader::new(Arc::clone(&result)) };
-        let job = Job { control, result, is_known: false, future: Some(future) };
-        let task = Within::new(Rc::clone(kernel), Some(id), job);
+        let handle = JoinHandle {
+            control: Arc::clone(&control),
+            result: SlotReader::new(Arc::clone(&result)),
+        };
+        let job = SpawnedTask { control, result, has_stored_waker: false, future: Some(future) };
+        let task = WithKernel::new(Rc::clone(kernel), Some(id), job);
         kernel.machine.spawn(Box::pin(task));
         handle
     })
 }
 
-/// Shared by a task and its handles.
+/// State shared between a task and its handles.
 #[derive(Debug)]
-struct Control {
+struct TaskControl {
     id: Id,
     is_aborted: AtomicBool,
     state: Mutex<State>,
@@ -125,7 +130,7 @@ struct State {
     joins: Option<Waker>,
 }
 
-impl Control {
+impl TaskControl {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -138,23 +143,23 @@ impl Control {
 }
 
 pin_project! {
-    /// A task with its handles.
-    struct Job<F: Future> {
-        control: Arc<Control>,
+    /// Runs a spawned future, and passes its result to the join handle.
+    struct SpawnedTask<F: Future> {
+        control: Arc<TaskControl>,
         result: Arc<Slot<Result<F::Output, JoinError>>>,
-        // Whether its handles can wake it.
-        is_known: bool,
+        // Whether the task's waker has been stored in `control`.
+        has_stored_waker: bool,
         #[pin]
         future: Option<F>,
     }
 }
 
-impl<F: Future> Future for Job<F> {
+impl<F: Future> Future for SpawnedTask<F> {
     type Output = ();
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         let mut this = self.project();
-        if !std::mem::replace(this.is_known, true) {
+        if !std::mem::replace(this.has_stored_waker, true) {
             this.control.state().task = Some(cx.waker().clone());
         }
         let result = if this.control.is_aborted.load(Ordering::Relaxed) {
@@ -176,31 +181,31 @@ impl<F: Future> Future for Job<F> {
     }
 }
 
-/// A task that was spawned. It resolves to what the task returns. A task whose handle is dropped runs on.
+/// A handle that resolves to a task's output. Dropping the handle detaches the task.
 pub struct JoinHandle<T> {
-    control: Arc<Control>,
-    result: Reader<Result<T, JoinError>>,
+    control: Arc<TaskControl>,
+    result: SlotReader<Result<T, JoinError>>,
 }
 
 impl<T> JoinHandle<T> {
-    /// Drops the task at its `.await`, unless it has returned.
+    /// Cancels the task at its current `.await`, unless it has finished.
     pub fn abort(&self) {
         self.control.abort();
     }
 
-    /// Whether the task has returned.
+    /// Returns whether the task has finished.
     #[must_use]
     pub fn is_finished(&self) -> bool {
         self.control.state().is_finished
     }
 
-    /// A handle that can only abort.
+    /// Returns a handle that can abort the task but not await it.
     #[must_use]
     pub fn abort_handle(&self) -> AbortHandle {
         AbortHandle(Arc::clone(&self.control))
     }
 
-    /// The number of the task.
+    /// Returns the task's ID.
     #[must_use]
     pub fn id(&self) -> Id {
         self.control.id
@@ -227,66 +232,66 @@ impl<T> fmt::Debug for JoinHandle<T> {
     }
 }
 
-/// Aborts a task.
+/// A handle for aborting a task.
 #[derive(Clone, Debug)]
-pub struct AbortHandle(Arc<Control>);
+pub struct AbortHandle(Arc<TaskControl>);
 
 impl AbortHandle {
-    /// Drops the task at its `.await`, unless it has returned.
+    /// Cancels the task at its current `.await`, unless it has finished.
     pub fn abort(&self) {
         self.0.abort();
     }
 
-    /// Whether the task has returned.
+    /// Returns whether the task has finished.
     #[must_use]
     pub fn is_finished(&self) -> bool {
         self.0.state().is_finished
     }
 
-    /// The number of the task.
+    /// Returns the task's ID.
     #[must_use]
     pub fn id(&self) -> Id {
         self.0.id
     }
 }
 
-/// A task was aborted. A panic never arrives here: it ends the run, as a violation.
+/// The error for a task that was aborted. A panic is not reported this way: it ends the run with a violation.
 #[derive(Debug)]
 pub struct JoinError {
     id: Id,
 }
 
 impl JoinError {
-    /// Whether the task was aborted: always.
+    /// Always returns `true`, because cancellation is the only cause in a simulation.
     #[must_use]
     pub const fn is_cancelled(&self) -> bool {
         true
     }
 
-    /// Whether the task panicked: never.
+    /// Always returns `false`, because a panic ends the run.
     #[must_use]
     pub const fn is_panic(&self) -> bool {
         false
     }
 
-    /// The payload of a panic: there is none.
+    /// Exists for compatibility with tokio. There is never a panic payload to return.
     ///
     /// # Panics
-    /// Always.
+    /// Always panics.
     #[must_use]
     pub fn into_panic(self) -> Box<dyn std::any::Any + Send + 'static> {
         panic!("`JoinError` reason is not a panic.")
     }
 
-    /// The payload of a panic: there is none.
+    /// Exists for compatibility with tokio. There is never a panic payload to return.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     pub const fn try_into_panic(self) -> Result<Box<dyn std::any::Any + Send + 'static>, Self> {
         Err(self)
     }
 
-    /// The number of the task.
+    /// Returns the task's ID.
     #[must_use]
     pub const fn id(&self) -> Id {
         self.id
@@ -310,16 +315,16 @@ impl From<JoinError> for std::io::Error {
 pub use coop::{Unconstrained, consume_budget, unconstrained};
 
 pub mod futures {
-    //! Futures of tasks.
+    //! Task-related future types.
     pub use super::local::TaskLocalFuture;
 }
 
 pub mod coop {
-    //! Budgets of tasks. A task of a simulation has no budget: it runs until it waits.
+    //! Cooperative scheduling. Simulated tasks have no budget, and run until they wait.
 
     use super::{Context, Future, Poll};
 
-    /// Whether the task may go on: always.
+    /// Always returns `true`.
     #[must_use]
     pub const fn has_budget_remaining() -> bool {
         true
@@ -328,12 +333,12 @@ pub mod coop {
     /// Does nothing.
     pub async fn consume_budget() {}
 
-    /// The future as it is.
+    /// Returns the future unchanged.
     pub const fn unconstrained<F: Future>(future: F) -> F {
         future
     }
 
-    /// The future as it is.
+    /// Returns the future unchanged.
     pub const fn cooperative<F: Future>(future: F) -> F {
         future
     }
@@ -344,7 +349,7 @@ pub mod coop {
     /// The result of [`cooperative`].
     pub type Coop<F> = F;
 
-    /// Gives back the budget when it is dropped.
+    /// The guard returned by [`poll_proceed`]. Dropping it has no effect.
     #[derive(Debug)]
     pub struct RestoreOnPending(());
 

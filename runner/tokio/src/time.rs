@@ -16,70 +16,70 @@ use crate::kernel::{Handle, try_with, with};
 use crate::system::beginning;
 use crate::task::delay::is_delayed;
 
-/// The beginning of every run, on the clock of the standard library.
+/// The `std` instant at which every run starts.
 static START: LazyLock<std::time::Instant> = LazyLock::new(beginning);
 
-/// The smallest time that a sleep can take.
+/// The resolution of tokio's timers.
 const TICK: Duration = Duration::from_millis(1);
 
-/// For ever, as tokio has it.
-const FAR: Duration = Duration::from_secs(86_400 * 365 * 30);
+/// The duration that tokio uses to mean "forever".
+const FAR_FUTURE: Duration = Duration::from_secs(86_400 * 365 * 30);
 
-/// A moment on the clock of the node.
+/// A point in time on the node's monotonic clock.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Instant(std::time::Instant);
 
 impl Instant {
-    /// The present, by the node's monotonic clock. Outside of a node, the beginning of the run.
+    /// Returns the current time. Outside a node, returns the start of the run.
     #[must_use]
     pub fn now() -> Self {
         let since = try_with(|kernel| kernel.now().as_nanos()).unwrap_or(0);
         Self(*START + Duration::from_nanos(since))
     }
 
-    /// Takes over a moment of the standard library. One that was read from the real clock means nothing here.
+    /// Converts from a `std` instant. An instant read from the real clock is meaningless in a simulation.
     #[must_use]
     pub const fn from_std(std: std::time::Instant) -> Self {
         Self(std)
     }
 
-    /// The same moment for the standard library.
+    /// Converts to a `std` instant.
     #[must_use]
     pub const fn into_std(self) -> std::time::Instant {
         self.0
     }
 
-    /// The time since an earlier moment; zero if it is later.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is later.
     #[must_use]
     pub fn duration_since(&self, earlier: Self) -> Duration {
         self.0.saturating_duration_since(earlier.0)
     }
 
-    /// The time since an earlier moment, if it is earlier.
+    /// Returns the time elapsed since `earlier`, or `None` if `earlier` is later.
     #[must_use]
     pub fn checked_duration_since(&self, earlier: Self) -> Option<Duration> {
         self.0.checked_duration_since(earlier.0)
     }
 
-    /// The time since an earlier moment; zero if it is later.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is later.
     #[must_use]
     pub fn saturating_duration_since(&self, earlier: Self) -> Duration {
         self.duration_since(earlier)
     }
 
-    /// The time since this moment.
+    /// Returns the time elapsed since this instant.
     #[must_use]
     pub fn elapsed(&self) -> Duration {
         Self::now().duration_since(*self)
     }
 
-    /// A later moment, if there is one.
+    /// Adds a duration, returning `None` on overflow.
     #[must_use]
     pub fn checked_add(&self, duration: Duration) -> Option<Self> {
         self.0.checked_add(duration).map(Self)
     }
 
-    /// An earlier moment, if there is one.
+    /// Subtracts a duration, returning `None` on overflow.
     #[must_use]
     pub fn checked_sub(&self, duration: Duration) -> Option<Self> {
         self.0.checked_sub(duration).map(Self)
@@ -87,10 +87,10 @@ impl Instant {
 
     fn after(duration: Duration) -> Self {
         let now = Self::now();
-        now.checked_add(duration).unwrap_or_else(|| now + FAR)
+        now.checked_add(duration).unwrap_or_else(|| now + FAR_FUTURE)
     }
 
-    /// The time at which a sleep until this moment ends: tokio counts in whole milliseconds.
+    /// Converts to simulated time, rounding up to a whole millisecond as tokio's timers do.
     fn tick(self) -> Time {
         let since = self.0.saturating_duration_since(*START).as_nanos();
         let rounded = u64::try_from(since)
@@ -145,39 +145,39 @@ impl SubAssign<Duration> for Instant {
     }
 }
 
-/// A wait for a moment: see [`sleep`].
+/// The future returned by [`sleep`] and [`sleep_until`].
 #[derive(Debug)]
 #[must_use = "this future does nothing unless it is awaited"]
 pub struct Sleep {
     deadline: Instant,
-    /// The sleep of the node, once it has begun.
-    began: Option<Handle>,
+    /// The kernel's timer, which is registered on the first poll.
+    timer: Option<Handle>,
 }
 
-/// Waits so long.
+/// Waits until `duration` has elapsed.
 pub fn sleep(duration: Duration) -> Sleep {
     sleep_until(Instant::after(duration))
 }
 
-/// Waits until a moment.
+/// Waits until `deadline` is reached.
 pub const fn sleep_until(deadline: Instant) -> Sleep {
-    Sleep { deadline, began: None }
+    Sleep { deadline, timer: None }
 }
 
 impl Sleep {
-    /// The moment at which it ends.
+    /// Returns the instant at which the sleep completes.
     #[must_use]
     pub const fn deadline(&self) -> Instant {
         self.deadline
     }
 
-    /// Whether it has ended.
+    /// Returns whether the deadline has been reached.
     #[must_use]
     pub fn is_elapsed(&self) -> bool {
         self.deadline <= Instant::now()
     }
 
-    /// Lets it end at another moment.
+    /// Changes the deadline.
     pub fn reset(self: Pin<&mut Self>, deadline: Instant) {
         let this = self.get_mut();
         this.end();
@@ -185,8 +185,8 @@ impl Sleep {
     }
 
     fn end(&mut self) {
-        if let Some(began) = self.began.take() {
-            began.release(|kernel, slot| drop(kernel.sleeps.borrow_mut().try_remove(slot)));
+        if let Some(timer) = self.timer.take() {
+            timer.release(|kernel, slot| drop(kernel.sleeps.borrow_mut().try_remove(slot)));
         }
     }
 }
@@ -196,16 +196,16 @@ impl Future for Sleep {
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         let this = self.get_mut();
-        let began = match this.began {
-            Some(began) => began,
+        let timer = match this.timer {
+            Some(timer) => timer,
             None if this.is_elapsed() => return Poll::Ready(()),
             None => with(|kernel| {
                 let sleep = kernel.machine.sleep_until(this.deadline.tick());
                 Handle::new(kernel, kernel.sleeps.borrow_mut().insert(sleep))
             }),
         };
-        this.began = Some(began);
-        began.with(|kernel, slot| Pin::new(&mut kernel.sleeps.borrow_mut()[slot]).poll(cx))
+        this.timer = Some(timer);
+        timer.with(|kernel, slot| Pin::new(&mut kernel.sleeps.borrow_mut()[slot]).poll(cx))
     }
 }
 
@@ -226,28 +226,28 @@ pin_project! {
     }
 }
 
-/// The output of a future, or an error if that takes longer. Then the future is dropped.
+/// Requires a future to complete within `duration`. Otherwise, returns an error and drops the future.
 pub fn timeout<F: IntoFuture>(duration: Duration, future: F) -> Timeout<F::IntoFuture> {
     timeout_at(Instant::after(duration), future)
 }
 
-/// The output of a future, or an error if it is not ready at this moment.
+/// Requires a future to complete by `deadline`. Otherwise, returns an error and drops the future.
 pub fn timeout_at<F: IntoFuture>(deadline: Instant, future: F) -> Timeout<F::IntoFuture> {
     Timeout { future: future.into_future(), limit: sleep_until(deadline) }
 }
 
 impl<F> Timeout<F> {
-    /// The future.
+    /// Returns a reference to the inner future.
     pub const fn get_ref(&self) -> &F {
         &self.future
     }
 
-    /// The future.
+    /// Returns a mutable reference to the inner future.
     pub const fn get_mut(&mut self) -> &mut F {
         &mut self.future
     }
 
-    /// The future, without a limit.
+    /// Returns the inner future, removing the timeout.
     pub fn into_inner(self) -> F {
         self.future
     }
@@ -271,19 +271,19 @@ impl<F: Future> Future for Timeout<F> {
 /// The behaviour of an [`Interval`] whose tick was missed.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum MissedTickBehavior {
-    /// Ticks without a pause until it has caught up.
+    /// Ticks as fast as possible until the interval has caught up.
     #[default]
     Burst,
-    /// Ticks at once, and then a period after that.
+    /// Ticks immediately, and schedules the next tick one period later.
     Delay,
-    /// Ticks at once, and then when the next tick would have been.
+    /// Ticks immediately, and then continues on the original schedule.
     Skip,
 }
 
-/// A tick that is not later than this was not missed: as in tokio.
-const PUNCTUAL: Duration = Duration::from_millis(5);
+/// As in tokio, a tick only counts as missed if it is more than this late.
+const MISSED_TICK_THRESHOLD: Duration = Duration::from_millis(5);
 
-/// Ticks once a period: see [`interval`].
+/// A periodic timer; see [`interval`].
 #[derive(Debug)]
 pub struct Interval {
     next: Sleep,
@@ -291,7 +291,7 @@ pub struct Interval {
     missed: MissedTickBehavior,
 }
 
-/// Ticks at once, and then once a period.
+/// Creates an interval that ticks immediately, and then every `period`.
 ///
 /// # Panics
 /// If the period is zero.
@@ -300,7 +300,7 @@ pub fn interval(period: Duration) -> Interval {
     interval_at(Instant::now(), period)
 }
 
-/// Ticks at this moment, and then once a period.
+/// Creates an interval that ticks at `start`, and then every `period`.
 ///
 /// # Panics
 /// If the period is zero.
@@ -311,7 +311,7 @@ pub fn interval_at(start: Instant, period: Duration) -> Interval {
 }
 
 impl Interval {
-    /// Waits for the next tick, and returns the moment for which it was planned.
+    /// Waits for the next tick, and returns the instant for which it was scheduled.
     pub async fn tick(&mut self) -> Instant {
         poll_fn(|cx| self.poll_tick(cx)).await
     }
@@ -324,7 +324,7 @@ impl Interval {
         let (planned, now) = (self.next.deadline(), Instant::now());
         let next = planned + self.period;
         let next = match self.missed {
-            _ if now <= planned + PUNCTUAL => next,
+            _ if now <= planned + MISSED_TICK_THRESHOLD => next,
             MissedTickBehavior::Burst => next,
             MissedTickBehavior::Delay => now + self.period,
             MissedTickBehavior::Skip => {
@@ -337,33 +337,33 @@ impl Interval {
         Poll::Ready(planned)
     }
 
-    /// Lets the next tick come a period from now.
+    /// Schedules the next tick one period from now.
     pub fn reset(&mut self) {
         self.reset_after(self.period);
     }
 
-    /// Lets the next tick come at once.
+    /// Makes the next tick complete immediately.
     pub fn reset_immediately(&mut self) {
         self.reset_at(Instant::now());
     }
 
-    /// Lets the next tick come after this time.
+    /// Schedules the next tick after the given duration.
     pub fn reset_after(&mut self, after: Duration) {
         self.reset_at(Instant::after(after));
     }
 
-    /// Lets the next tick come at this moment.
+    /// Schedules the next tick at `deadline`.
     pub fn reset_at(&mut self, deadline: Instant) {
         Pin::new(&mut self.next).reset(deadline);
     }
 
-    /// The behaviour when a tick was missed.
+    /// Returns how missed ticks are handled.
     #[must_use]
     pub const fn missed_tick_behavior(&self) -> MissedTickBehavior {
         self.missed
     }
 
-    /// Changes the behaviour when a tick was missed.
+    /// Sets how missed ticks are handled.
     pub const fn set_missed_tick_behavior(&mut self, missed: MissedTickBehavior) {
         self.missed = missed;
     }
@@ -381,16 +381,16 @@ pub const fn pause() {}
 /// Does nothing: see [`pause`].
 pub const fn resume() {}
 
-/// Waits so long.
+/// Sleeps for `duration`.
 pub async fn advance(duration: Duration) {
     sleep(duration).await;
 }
 
 pub mod error {
-    //! Errors of time.
+    //! Time-related errors.
     use super::fmt;
 
-    /// An error of a timer. There is none in a simulation.
+    /// A timer error, which never occurs in a simulation.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum Error {}
 
@@ -422,7 +422,7 @@ pub mod error {
 
     impl std::error::Error for Error {}
 
-    /// A [`timeout`](super::timeout) is over.
+    /// The error returned when a [`timeout`](super::timeout) expires.
     #[derive(PartialEq, Eq, Debug)]
     pub struct Elapsed(pub(super) ());
 

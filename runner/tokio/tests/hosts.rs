@@ -1,4 +1,4 @@
-//! Simulations of hosts: their errors, crashes and races.
+//! Tests errors, crashes and races in simulations built with `sim_tokio::hosts`.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -65,7 +65,8 @@ fn a_crash_loses_the_files_that_were_not_synced() {
     sim.run().expect("the server listens after its crash");
 }
 
-/// Adds one to a counter, whose new value is durable before it counts: two requests may read the same old one.
+/// Increments a counter, but only stores the new value after a sync. Two requests can therefore read the same old
+/// value.
 async fn add(mut stream: TcpStream, count: Arc<AtomicU8>) -> Result {
     let new = count.load(Ordering::Relaxed) + 1;
     let mut file = tokio::fs::File::create("count").await?;
@@ -75,7 +76,7 @@ async fn add(mut stream: TcpStream, count: Arc<AtomicU8>) -> Result {
     Ok(stream.write_all(&[new]).await?)
 }
 
-/// How many of 50 seeds lose one of two additions.
+/// Counts the seeds, out of 50, in which one of two increments is lost.
 fn lost_additions(settings: &mut Builder) -> usize {
     let mut loses = |seed| {
         let mut sim = settings.rng_seed(seed).build();
@@ -84,7 +85,7 @@ fn lost_additions(settings: &mut Builder) -> usize {
             loop {
                 let (stream, _) = listener.accept().await?;
                 let count = Arc::clone(&count);
-                tokio::spawn(async { add(stream, count).await.expect("the disk is well") });
+                tokio::spawn(async { add(stream, count).await.expect("the disk does not fail") });
             }
         });
         let sum = Arc::new(AtomicU8::new(0));
@@ -103,7 +104,7 @@ fn lost_additions(settings: &mut Builder) -> usize {
 }
 
 #[test]
-fn a_race_during_a_sync_shows_without_a_setting() {
+fn a_race_during_a_sync_is_found_by_default() {
     let lost = lost_additions(Builder::new().max_message_latency(Duration::from_millis(10)));
     assert!(lost >= 5, "{lost} of 50 seeds lose an addition");
     let mut without = Builder::new();

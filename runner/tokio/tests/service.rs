@@ -1,5 +1,5 @@
-//! Programs written for tokio on the simulated network and disk: streams under faults, what the program sees of a
-//! partition and a crash, back-pressure, tasks, time, files, and determinism.
+//! Tests tokio programs on the simulated network and disk: streams under faults, back-pressure, tasks, time, files and
+//! determinism.
 
 mod recorded;
 
@@ -23,23 +23,23 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::time::{Instant, sleep, timeout};
 
-type Running = Pin<Box<dyn Future<Output = ()>>>;
+type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 type Log = Vec<String>;
 
-/// A program that a test writes as a closure.
-struct Test;
+/// Runs the function that a test passes as the node's config.
+struct TestProgram;
 
 #[derive(Clone, Copy)]
-struct Act(fn(Node<Test>) -> Running);
+struct NodeFn(fn(Node<TestProgram>) -> BoxedFuture);
 
-impl fmt::Debug for Act {
+impl fmt::Debug for NodeFn {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Act")
+        f.write_str("NodeFn")
     }
 }
 
-impl Program for Test {
-    type Config = Act;
+impl Program for TestProgram {
+    type Config = NodeFn;
     type Message = Packet;
     type Request = Never;
     type Reply = Never;
@@ -53,7 +53,7 @@ impl Program for Test {
     }
 }
 
-type Run = Simulation<Process<Test>>;
+type Run = Simulation<Process<TestProgram>>;
 
 const fn ms(length: u64) -> Duration {
     Duration::from_millis(length)
@@ -67,37 +67,40 @@ fn at(length: u64) -> Time {
     Time::ZERO + ms(length)
 }
 
-/// Two nodes whose messages take up to 5 ms, for so many milliseconds.
+/// Returns an environment with two nodes and up to 5 ms of latency, which ends after `end` milliseconds.
 fn world(end: u64) -> World {
     let mut world = World::calm(2, at(end));
     world.network.link.latency = (ms(1)..=ms(5)).into();
     world
 }
 
-fn play(
+fn simulate(
     seed: u64,
     world: World,
-    server: fn(Node<Test>) -> Running,
-    client: fn(Node<Test>) -> Running,
+    server: fn(Node<TestProgram>) -> BoxedFuture,
+    client: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> Run {
-    let mut run =
-        Simulation::new(Setup::new(seed, world, Cluster::new(vec![Act(server), Act(client)])));
+    let mut run = Simulation::new(Setup::new(
+        seed,
+        world,
+        Cluster::new(vec![NodeFn(server), NodeFn(client)]),
+    ));
     run.run();
     assert_eq!(run.violation(), None, "seed {seed}");
     run
 }
 
-/// The notes of a node.
+/// Returns the lines that a node has logged.
 fn log(run: &Run, seat: u32) -> Log {
-    run.process(Seat(seat)).expect("it is up").state().clone()
+    run.process(Seat(seat)).expect("the node is running").state().clone()
 }
 
-fn note(node: &Node<Test>, what: impl fmt::Display) {
+fn note(node: &Node<TestProgram>, what: impl fmt::Display) {
     let now = node.now().as_nanos() / 1_000_000;
     node.update(|log| log.push(format!("{now} {what}")));
 }
 
-fn idle(_: Node<Test>) -> Running {
+fn idle(_: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async {})
 }
 
@@ -108,12 +111,12 @@ fn pattern(at: usize) -> u8 {
 
 const LENGTH: usize = 300_000;
 
-/// Reads the pattern and notes whether it came whole.
-fn reads_the_pattern(node: Node<Test>) -> Running {
+/// Reads and verifies the pattern, and logs how much arrived.
+fn reads_the_pattern(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
-        let listener = TcpListener::bind("0.0.0.0:80").await.expect("it is free");
+        let listener = TcpListener::bind("0.0.0.0:80").await.expect("the port is free");
         loop {
-            let (mut stream, _) = listener.accept().await.expect("it listens");
+            let (mut stream, _) = listener.accept().await.expect("the server is listening");
             let (mut read, mut bytes) = (0, [0; 5_000]);
             let end = loop {
                 match stream.read(&mut bytes).await {
@@ -130,9 +133,9 @@ fn reads_the_pattern(node: Node<Test>) -> Running {
     })
 }
 
-fn writes_the_pattern(node: Node<Test>) -> Running {
+fn writes_the_pattern(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
-        let mut stream = TcpStream::connect("server:80").await.expect("it listens");
+        let mut stream = TcpStream::connect("server:80").await.expect("the server is listening");
         let (mut at, mut size) = (0, 1);
         while at < LENGTH {
             size = size * 7 % 40_009;
@@ -161,7 +164,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
             until: Some(at(2_000)),
             kind: FaultKind::Partition { groups },
         });
-        let run = play(seed, world, reads_the_pattern, writes_the_pattern);
+        let run = simulate(seed, world, reads_the_pattern, writes_the_pattern);
         assert!(log(&run, 0)[0].ends_with("300000 end"), "{:?}", log(&run, 0));
         fingerprints.insert(run.fingerprint());
     }
@@ -174,7 +177,7 @@ fn a_restarted_node_resets_the_streams_of_its_predecessor() {
     let mut world = world(60_000);
     let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
     world.faults.push(Fault { at: at(15), until: Some(at(500)), kind: crash });
-    let run = play(3, world, reads_the_pattern, writes_the_pattern);
+    let run = simulate(3, world, reads_the_pattern, writes_the_pattern);
     let end = &log(&run, 1)[0];
     assert!(end.ends_with("connection reset"), "{end}");
     assert_recorded("stream/crash", [run.fingerprint()]);
@@ -182,53 +185,59 @@ fn a_restarted_node_resets_the_streams_of_its_predecessor() {
 
 #[test]
 fn the_program_sees_what_tcp_would_show_it() {
-    let server = |node: Node<Test>| -> Running {
+    let server = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let listener = TcpListener::bind("10.0.0.1:80").await.expect("it is free");
+            let listener = TcpListener::bind("10.0.0.1:80").await.expect("the port is free");
             let taken = TcpListener::bind("0.0.0.0:80").await.expect_err("the port is taken");
             assert_eq!(taken.kind(), ErrorKind::AddrInUse);
-            let (mut stream, from) = listener.accept().await.expect("it listens");
-            assert_eq!(from, stream.peer_addr().expect("it is connected"));
-            // Half open: the client has ended, and still reads.
+            let (mut stream, from) = listener.accept().await.expect("the server is listening");
+            assert_eq!(from, stream.peer_addr().expect("the socket is connected"));
+            // The connection is half-closed: the client has finished writing, but can still read.
             let mut text = String::new();
-            stream.read_to_string(&mut text).await.expect("it ends");
-            stream.write_all(text.to_uppercase().as_bytes()).await.expect("it reads");
+            stream.read_to_string(&mut text).await.expect("the stream ends cleanly");
+            stream
+                .write_all(text.to_uppercase().as_bytes())
+                .await
+                .expect("the client is still reading");
             note(&node, text);
         })
     };
-    let client = |node: Node<Test>| -> Running {
+    let client = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
             let refused = TcpStream::connect("server:81").await.expect_err("nothing listens");
             assert_eq!(refused.kind(), ErrorKind::ConnectionRefused);
             let unknown = TcpStream::connect("sever:80").await.expect_err("there is no such host");
             assert_eq!(unknown.to_string(), "unknown host \"sever\": the nodes are server, client");
-            let nowhere = TcpStream::connect("192.0.2.1:80").await.expect_err("it is no node");
+            let nowhere =
+                TcpStream::connect("192.0.2.1:80").await.expect_err("no node has this address");
             assert_eq!(nowhere.kind(), ErrorKind::HostUnreachable);
-            let (mut reads, mut writes) =
-                TcpStream::connect("server:80").await.expect("it listens").into_split();
-            writes.write_all(b"hello").await.expect("it is open");
+            let (mut reads, mut writes) = TcpStream::connect("server:80")
+                .await
+                .expect("the server is listening")
+                .into_split();
+            writes.write_all(b"hello").await.expect("the handle is open");
             drop(writes);
             let mut text = String::new();
-            reads.read_to_string(&mut text).await.expect("it ends");
+            reads.read_to_string(&mut text).await.expect("the stream ends cleanly");
             note(&node, text);
         })
     };
-    let run = play(1, world(60_000), server, client);
+    let run = simulate(1, world(60_000), server, client);
     assert!(log(&run, 0)[0].ends_with("hello") && log(&run, 1)[0].ends_with("HELLO"));
 }
 
 #[test]
 fn a_reader_that_does_not_read_stops_the_writer() {
-    let server = |node: Node<Test>| -> Running {
+    let server = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let listener = TcpListener::bind("0.0.0.0:80").await.expect("it is free");
-            let (mut stream, _) = listener.accept().await.expect("it listens");
+            let listener = TcpListener::bind("0.0.0.0:80").await.expect("the port is free");
+            let (mut stream, _) = listener.accept().await.expect("the server is listening");
             sleep(std_ms(10_000)).await;
             let read = tokio::io::copy(&mut stream, &mut tokio::io::sink()).await;
-            note(&node, read.expect("it ends"));
+            note(&node, read.expect("the stream ends cleanly"));
         })
     };
-    let run = play(1, world(60_000), server, writes_the_pattern);
+    let run = simulate(1, world(60_000), server, writes_the_pattern);
     let written: u64 =
         log(&run, 1)[0].split(' ').next().and_then(|at| at.parse().ok()).expect("a time");
     assert!(written >= 10_000, "it wrote all within {written} ms");
@@ -237,67 +246,71 @@ fn a_reader_that_does_not_read_stops_the_writer() {
 
 #[test]
 fn a_node_talks_to_itself_without_the_network() {
-    let server = |node: Node<Test>| -> Running {
+    let server = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let listener = TcpListener::bind("127.0.0.1:0").await.expect("it is free");
-            let at = listener.local_addr().expect("it is bound");
+            let listener = TcpListener::bind("127.0.0.1:0").await.expect("the port is free");
+            let at = listener.local_addr().expect("the socket is bound");
             let echo = tokio::spawn(async move {
-                let (stream, _) = listener.accept().await.expect("it listens");
+                let (stream, _) = listener.accept().await.expect("the server is listening");
                 let (mut reads, mut writes) = tokio::io::split(stream);
-                tokio::io::copy(&mut reads, &mut writes).await.expect("it ends")
+                tokio::io::copy(&mut reads, &mut writes).await.expect("the stream ends cleanly")
             });
-            let mut stream = TcpStream::connect(at).await.expect("it listens");
-            stream.write_all(b"hello").await.expect("it is open");
-            stream.shutdown().await.expect("it is open");
+            let mut stream = TcpStream::connect(at).await.expect("the server is listening");
+            stream.write_all(b"hello").await.expect("the handle is open");
+            stream.shutdown().await.expect("the handle is open");
             let mut text = String::new();
-            stream.read_to_string(&mut text).await.expect("it ends");
-            note(&node, format!("{text} {}", echo.await.expect("it returns")));
+            stream.read_to_string(&mut text).await.expect("the stream ends cleanly");
+            note(&node, format!("{text} {}", echo.await.expect("the task completes")));
         })
     };
-    let run = play(1, world(1_000), server, idle);
+    let run = simulate(1, world(1_000), server, idle);
     assert_eq!(log(&run, 0), ["0 hello 5"]);
 }
 
 #[test]
-fn a_listener_of_the_loopback_address_hears_no_other_node() {
-    let server = |_: Node<Test>| -> Running {
+fn a_loopback_listener_refuses_other_nodes() {
+    let server = |_: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let inside = TcpListener::bind("127.0.0.1:80").await.expect("it is free");
-            let outside = TcpListener::bind("10.0.0.1:80").await.expect("it is another address");
+            let inside = TcpListener::bind("127.0.0.1:80").await.expect("the port is free");
+            let outside =
+                TcpListener::bind("10.0.0.1:80").await.expect("the two addresses do not overlap");
             drop(outside);
-            inside.accept().await.expect("it listens");
+            inside.accept().await.expect("the server is listening");
         })
     };
-    let client = |node: Node<Test>| -> Running {
+    let client = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
             sleep(std_ms(10)).await;
-            let refused = TcpStream::connect("server:80").await.expect_err("nothing hears it");
+            let refused = TcpStream::connect("server:80")
+                .await
+                .expect_err("the listener only accepts local connections");
             note(&node, refused.kind());
         })
     };
-    let run = play(1, world(1_000), server, client);
+    let run = simulate(1, world(1_000), server, client);
     assert!(log(&run, 1)[0].ends_with("connection refused"), "{:?}", log(&run, 1));
 }
 
-/// TCP keeps no bounds, so a program that takes one read for one message is wrong.
+/// TCP does not preserve message boundaries, so a program must not assume one read per message.
 #[test]
 fn a_message_may_arrive_in_several_reads() {
-    let server = |node: Node<Test>| -> Running {
+    let server = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let listener = TcpListener::bind("0.0.0.0:80").await.expect("it is free");
-            let (mut stream, _) = listener.accept().await.expect("it listens");
+            let listener = TcpListener::bind("0.0.0.0:80").await.expect("the port is free");
+            let (mut stream, _) = listener.accept().await.expect("the server is listening");
             let mut bytes = [0; 100];
             for _ in 0..100 {
-                let length = stream.read(&mut bytes).await.expect("it is open");
-                stream.read_exact(&mut bytes[length..]).await.expect("it is open");
-                stream.write_all(b"x").await.expect("it is open");
+                let length = stream.read(&mut bytes).await.expect("the handle is open");
+                stream.read_exact(&mut bytes[length..]).await.expect("the handle is open");
+                stream.write_all(b"x").await.expect("the handle is open");
                 note(&node, length);
             }
         })
     };
-    let client = |_: Node<Test>| -> Running {
+    let client = |_: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let mut stream = TcpStream::connect("server:80").await.expect("it listens");
+            let mut stream =
+                TcpStream::connect("server:80").await.expect("the server is listening");
             while stream.write_all(&[7; 100]).await.is_ok() {
                 if stream.read_u8().await.is_err() {
                     return;
@@ -305,43 +318,43 @@ fn a_message_may_arrive_in_several_reads() {
             }
         })
     };
-    let notes = log(&play(1, world(60_000), server, client), 0);
+    let notes = log(&simulate(1, world(60_000), server, client), 0);
     let parts = notes.iter().filter(|note| !note.ends_with(" 100")).count();
     assert!((3..30).contains(&parts), "{parts} of 100 messages came in parts");
 }
 
 #[test]
 fn datagrams_arrive_from_the_connected_peer_alone() {
-    let server = |node: Node<Test>| -> Running {
+    let server = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let socket = UdpSocket::bind("0.0.0.0:53").await.expect("it is free");
+            let socket = UdpSocket::bind("0.0.0.0:53").await.expect("the port is free");
             let mut bytes = [0; 3];
-            let (length, from) = socket.recv_from(&mut bytes).await.expect("it is open");
-            socket.send_to(&bytes[..length], from).await.expect("it is a node");
+            let (length, from) = socket.recv_from(&mut bytes).await.expect("the handle is open");
+            socket.send_to(&bytes[..length], from).await.expect("the address belongs to a node");
             note(&node, String::from_utf8_lossy(&bytes));
         })
     };
-    let client = |node: Node<Test>| -> Running {
+    let client = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
-            let socket = UdpSocket::bind("0.0.0.0:0").await.expect("there are ports");
-            socket.connect("server:53").await.expect("it is a node");
-            let me = socket.local_addr().expect("it is bound");
-            let other = UdpSocket::bind("0.0.0.0:0").await.expect("there are ports");
-            other.send_to(b"no", me).await.expect("it is this node");
-            socket.send(b"hello").await.expect("it is connected");
+            let socket = UdpSocket::bind("0.0.0.0:0").await.expect("a port is free");
+            socket.connect("server:53").await.expect("the address belongs to a node");
+            let me = socket.local_addr().expect("the socket is bound");
+            let other = UdpSocket::bind("0.0.0.0:0").await.expect("a port is free");
+            other.send_to(b"no", me).await.expect("the address is local");
+            socket.send(b"hello").await.expect("the socket is connected");
             let mut bytes = [0; 9];
-            let length = socket.recv(&mut bytes).await.expect("it is open");
+            let length = socket.recv(&mut bytes).await.expect("the handle is open");
             note(&node, String::from_utf8_lossy(&bytes[..length]));
         })
     };
-    let run = play(1, world(1_000), server, client);
+    let run = simulate(1, world(1_000), server, client);
     assert!(log(&run, 1)[0].ends_with("hel"), "{:?}", log(&run, 1));
     assert_recorded("datagrams", [run.fingerprint()]);
 }
 
 #[test]
-fn time_tasks_and_select_are_those_of_the_node() {
-    let program = |node: Node<Test>| -> Running {
+fn time_tasks_and_select_are_simulated() {
+    let program = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
             let start = Instant::now();
             assert!(timeout(std_ms(20), std::future::pending::<()>()).await.is_err());
@@ -359,11 +372,21 @@ fn time_tasks_and_select_are_those_of_the_node() {
                 });
             }
             let endless = tasks.spawn(std::future::pending());
-            assert_eq!(tasks.join_next().await.expect("a task").expect("it returned"), 10);
+            assert_eq!(
+                tasks.join_next().await.expect("the set is not empty").expect("the task completes"),
+                10
+            );
             endless.abort();
-            assert!(tasks.join_next().await.expect("a task").expect_err("aborted").is_cancelled());
+            assert!(
+                tasks
+                    .join_next()
+                    .await
+                    .expect("the set is not empty")
+                    .expect_err("aborted")
+                    .is_cancelled()
+            );
             assert_eq!(tasks.join_all().await, [20, 30]);
-            // Two branches that are always ready: the seed decides, and each comes first at times.
+            // Both branches are always ready, so the seed should choose each of them some of the time.
             let (mut left, mut right) = (0, 0);
             for _ in 0..100 {
                 tokio::select! {
@@ -377,35 +400,35 @@ fn time_tasks_and_select_are_those_of_the_node() {
         })
     };
     let lefts: Vec<Log> =
-        [1, 1, 2, 3, 4].map(|seed| log(&play(seed, world(1_000), program, idle), 0)).into();
+        [1, 1, 2, 3, 4].map(|seed| log(&simulate(seed, world(1_000), program, idle), 0)).into();
     assert_eq!(lefts[0], lefts[1]);
     assert!(lefts.iter().any(|log| *log != lefts[0]), "the seed decides: {lefts:?}");
 }
 
 #[test]
 fn a_crash_keeps_the_files_that_were_synced() {
-    let program = |node: Node<Test>| -> Running {
+    let program = |node: Node<TestProgram>| -> BoxedFuture {
         Box::pin(async move {
             if let Ok(text) = fs::read_to_string("data/kept").await {
-                let names = fs::read_dir("data").await.expect("it is there").next_entry().await;
-                assert_eq!(names.expect("it is there").expect("a file").file_name(), "kept");
+                let names = fs::read_dir("data").await.expect("the path exists").next_entry().await;
+                assert_eq!(names.expect("the path exists").expect("a file").file_name(), "kept");
                 return note(
                     &node,
                     format!("{text} {}", fs::try_exists("data/lost").await.expect("a path")),
                 );
             }
-            fs::create_dir_all("data").await.expect("it can be made");
-            let mut new = fs::File::create("data/new").await.expect("it can be made");
-            new.write_all(b"hello").await.expect("it is open");
-            new.sync_all().await.expect("the disk is well");
-            fs::rename("data/new", "data/kept").await.expect("it exists");
+            fs::create_dir_all("data").await.expect("the path can be created");
+            let mut new = fs::File::create("data/new").await.expect("the path can be created");
+            new.write_all(b"hello").await.expect("the handle is open");
+            new.sync_all().await.expect("the disk does not fail");
+            fs::rename("data/new", "data/kept").await.expect("the path exists");
             fs::File::open("data")
                 .await
                 .expect("a directory")
                 .sync_all()
                 .await
-                .expect("the disk is well");
-            fs::write("data/lost", "never synced").await.expect("it can be made");
+                .expect("the disk does not fail");
+            fs::write("data/lost", "never synced").await.expect("the path can be created");
             std::future::pending().await
         })
     };
@@ -413,37 +436,37 @@ fn a_crash_keeps_the_files_that_were_synced() {
     world.disk.lose_unsynced = Chance::from_percent(100);
     let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
     world.faults.push(Fault { at: at(500), until: Some(at(600)), kind: crash });
-    let run = play(1, world, program, idle);
+    let run = simulate(1, world, program, idle);
     assert_eq!(log(&run, 0), ["600 hello false"]);
     assert_recorded("files/crash", [run.fingerprint()]);
 }
 
-/// Notes the contents of the file `a`, which the first process writes with `O_SYNC` and the second appends to without.
-fn writes_with_o_sync(node: Node<Test>) -> Running {
+/// Logs the contents of the file `a`, and appends to it. Only a write to the empty file uses `O_SYNC`.
+fn writes_with_o_sync(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
         let found = fs::read_to_string("a").await.unwrap_or_default();
         note(&node, &found);
         let flags = if found.is_empty() { libc::O_SYNC } else { 0 };
         let mut options = fs::OpenOptions::new();
         let file = options.append(true).create(true).custom_flags(flags).open("a").await;
-        let mut file = file.expect("it can be made");
-        file.write_all(b"x").await.expect("it is open");
-        file.flush().await.expect("the disk is well");
+        let mut file = file.expect("the path can be created");
+        file.write_all(b"x").await.expect("the handle is open");
+        file.flush().await.expect("the disk does not fail");
         std::future::pending().await
     })
 }
 
 #[test]
 fn o_sync_makes_a_write_durable_and_a_kill_loses_nothing() {
-    let ext4 = |node: Node<Test>| -> Running {
+    let ext4 = |node: Node<TestProgram>| -> BoxedFuture {
         fs::set_sync_covers_names(true);
         writes_with_o_sync(node)
     };
-    let found = |program: fn(Node<Test>) -> Running, kind: FaultKind| {
+    let found = |program: fn(Node<TestProgram>) -> BoxedFuture, kind: FaultKind| {
         let mut world = world(1_000);
         let fault = |start| Fault { at: at(start), until: Some(at(start + 1)), kind: kind.clone() };
         world.faults.extend([100, 200].map(fault));
-        log(&play(1, world, program, idle), 0)
+        log(&simulate(1, world, program, idle), 0)
     };
     let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
     assert_eq!(found(ext4, crash.clone()), ["201 x"]);

@@ -1,6 +1,6 @@
-//! Time, random bytes and names, which a program asks the operating system for and the simulation answers.
+//! Tests the interception of the system clock, random bytes and name resolution.
 
-#[expect(clippy::disallowed_types, reason = "that is the point")]
+#[expect(clippy::disallowed_types, reason = "the test checks that this is intercepted")]
 use std::collections::HashMap;
 use std::net::ToSocketAddrs;
 use std::sync::{Arc, Mutex};
@@ -12,9 +12,13 @@ use tokio::time::sleep;
 
 type Notes = Arc<Mutex<Vec<String>>>;
 
-/// Asks for everything by the standard library alone, as a service does.
-#[expect(clippy::disallowed_methods, clippy::disallowed_types, reason = "that is the point")]
-async fn ask(notes: Notes) -> sim_tokio::hosts::Result {
+/// Uses clocks, a hash map and name resolution through the standard library, as a service would.
+#[expect(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "the test checks that this is intercepted"
+)]
+async fn query_system(notes: Notes) -> sim_tokio::hosts::Result {
     let (begin, date) = (Instant::now(), SystemTime::now());
     sleep(Duration::from_millis(1_500)).await;
     let order: HashMap<u32, ()> = (0..20).map(|number| (number, ())).collect();
@@ -31,11 +35,11 @@ async fn ask(notes: Notes) -> sim_tokio::hosts::Result {
     Ok(())
 }
 
-fn play(seed: u64) -> Vec<String> {
+fn simulate(seed: u64) -> Vec<String> {
     let notes = Notes::default();
     let mut sim = Builder::new().rng_seed(seed).build();
-    sim.client("one", ask(Arc::clone(&notes)));
-    sim.client("two", ask(Arc::clone(&notes)));
+    sim.client("one", query_system(Arc::clone(&notes)));
+    sim.client("two", query_system(Arc::clone(&notes)));
     sim.run().expect("both finish");
     notes.lock().expect("no host panicked").clone()
 }
@@ -43,25 +47,26 @@ fn play(seed: u64) -> Vec<String> {
 #[test]
 #[cfg_attr(not(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos")), ignore)]
 fn time_hash_maps_and_names_follow_the_seed() {
-    let first = play(1);
+    let first = simulate(1);
     assert!(first[0].starts_with("1.5s 1.5s 1767225600s ["), "{first:?}");
     assert!(first[0].ends_with("] [10.0.0.2:80]"), "{first:?}");
-    assert_eq!(play(1), first);
-    assert_ne!(play(2), first, "another seed has another order");
+    assert_eq!(simulate(1), first);
+    assert_ne!(simulate(2), first, "another seed has another order");
 }
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "that is the point")]
+#[expect(clippy::disallowed_methods, reason = "the test checks that this is intercepted")]
 fn the_rest_of_the_process_has_the_real_clock() {
-    play(1);
-    let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is later");
-    // No simulated date, which is the beginning of a year.
+    simulate(1);
+    let since =
+        SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("the time is after 1970");
+    // The date must not be the simulated one, 1 January 2026.
     assert_ne!(since.as_secs(), 1_767_225_600);
 }
 
-/// A loop that only waits for the clock would never end if no time passed in it.
+/// Busy-waiting on the clock would never finish if reading it did not advance time.
 #[test]
-#[expect(clippy::disallowed_methods, reason = "that is the point")]
+#[expect(clippy::disallowed_methods, reason = "the test checks that this is intercepted")]
 fn a_loop_that_waits_for_the_clock_ends() {
     let mut sim = Builder::new().build();
     sim.client("one", async {
@@ -69,5 +74,5 @@ fn a_loop_that_waits_for_the_clock_ends() {
         while begin.elapsed() < Duration::from_millis(3) {}
         Ok(())
     });
-    sim.run().expect("it finishes");
+    sim.run().expect("the client finishes");
 }

@@ -1,7 +1,7 @@
-//! Small programs that run on tokio and on sim-tokio, and must note the same on both.
+//! Small programs that must produce the same output on tokio and on sim-tokio.
 //!
-//! `cargo test` in this folder runs them on sim-tokio, and in `real/` on the published tokio. Both compare the notes with
-//! `notes.txt`, which `BLESS=1 cargo test` in `real/` writes: tokio is right by definition.
+//! `cargo test` runs them on sim-tokio in this folder, and on the real tokio in `real/`. Both compare the output with
+//! `notes.txt`. The real tokio is the reference: `BLESS=1 cargo test` in `real/` regenerates that file.
 
 mod files;
 mod select;
@@ -19,37 +19,37 @@ use std::sync::{Arc, Mutex};
 
 /// The observations of a program, line by line.
 #[derive(Clone, Default)]
-pub struct Notes(Arc<Mutex<Vec<String>>>);
+pub struct OutputLog(Arc<Mutex<Vec<String>>>);
 
-impl Notes {
+impl OutputLog {
     /// Adds a line.
     pub fn add(&self, line: impl Display) {
-        self.0.lock().expect("no program panics in here").push(line.to_string());
+        self.0.lock().expect("the lock is not poisoned").push(line.to_string());
     }
 }
 
-impl Display for Notes {
+impl Display for OutputLog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0
             .lock()
-            .expect("no program panics in here")
+            .expect("the lock is not poisoned")
             .iter()
             .try_for_each(|line| writeln!(f, "  {line}"))
     }
 }
 
-type Running = Pin<Box<dyn Future<Output = ()>>>;
+type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
-/// A program, with the name under which its notes are kept. Those about time and files need no network, so tokio can run
-/// them on a paused clock, which makes them exact.
+/// A named test program. Programs that do not use the network run on tokio with a paused clock, so their timing is
+/// exact.
 pub struct Program {
     pub name: &'static str,
-    pub run: fn(Notes) -> Running,
+    pub run: fn(OutputLog) -> BoxedFuture,
 }
 
 macro_rules! programs {
     ($($module:ident: $($name:ident),+;)+) => {
-        /// All of them.
+        /// All conformance programs.
         pub const PROGRAMS: &[Program] = &[$($(Program {
             name: concat!(stringify!($module), "/", stringify!($name)),
             run: |notes| Box::pin($module::$name(notes)),
@@ -67,5 +67,5 @@ programs! {
     unix: pairs;
 }
 
-/// The notes that tokio gives.
+/// The output of the programs on the real tokio.
 pub const EXPECTED: &str = include_str!("../notes.txt");

@@ -6,9 +6,9 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
-use crate::Notes;
+use crate::OutputLog;
 
-pub(crate) async fn every_form(notes: Notes) {
+pub(crate) async fn every_form(notes: OutputLog) {
     let first = tokio::select! {
         number = ready(1) => number,
         _ = pending::<()>() => 2,
@@ -28,10 +28,10 @@ pub(crate) async fn every_form(notes: Notes) {
     notes.add(format!("{first} {second} {third} {fourth} {failed:?}"));
 }
 
-pub(crate) async fn conditions_and_else(notes: Notes) {
+pub(crate) async fn conditions_and_else(notes: OutputLog) {
     let (sender, mut receiver) = mpsc::channel(4);
     for number in 0..4 {
-        sender.send(number).await.expect("the receiver lives");
+        sender.send(number).await.expect("the receiver is open");
     }
     drop(sender);
     let mut is_open = true;
@@ -46,12 +46,12 @@ pub(crate) async fn conditions_and_else(notes: Notes) {
 }
 
 /// A branch that is not taken keeps its message for the next round.
-pub(crate) async fn loses_nothing(notes: Notes) {
+pub(crate) async fn loses_nothing(notes: OutputLog) {
     let (left, mut lefts) = mpsc::unbounded_channel();
     let (right, mut rights) = mpsc::unbounded_channel();
     for number in 0..10 {
-        left.send(number).expect("the receiver lives");
-        right.send(number).expect("the receiver lives");
+        left.send(number).expect("the receiver is open");
+        right.send(number).expect("the receiver is open");
     }
     drop((left, right));
     let (mut from_left, mut from_right) = (Vec::new(), Vec::new());

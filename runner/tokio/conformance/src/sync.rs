@@ -8,9 +8,9 @@ use tokio::sync::{
 };
 use tokio::time::Instant;
 
-use crate::Notes;
+use crate::OutputLog;
 
-pub(crate) async fn sends_with_a_timeout(notes: Notes) {
+pub(crate) async fn sends_with_a_timeout(notes: OutputLog) {
     let (start, (sender, mut receiver)) = (Instant::now(), mpsc::channel(1));
     for value in 1..=3 {
         if value == 3 {
@@ -22,7 +22,7 @@ pub(crate) async fn sends_with_a_timeout(notes: Notes) {
     notes.add(format!("{:?} {:?}", receiver.recv().await, receiver.recv().await));
 }
 
-pub(crate) async fn guards_know_their_locks(notes: Notes) {
+pub(crate) async fn guards_know_their_locks(notes: OutputLog) {
     let mutex: Arc<Mutex<[u8]>> = Arc::new(Mutex::new([1, 2]));
     let guard = Arc::clone(&mutex).lock_owned().await;
     notes.add(format!("{guard:?} {mutex:?} {}", Arc::strong_count(&mutex)));
@@ -34,7 +34,8 @@ pub(crate) async fn guards_know_their_locks(notes: Notes) {
     let lock = OwnedRwLockReadGuard::rwlock(&guard);
     notes.add(format!("{:?} {}", lock.try_read(), lock.try_write().is_err()));
 
-    let mut permit = Arc::new(Semaphore::new(5)).acquire_many_owned(3).await.expect("it is open");
+    let mut permit =
+        Arc::new(Semaphore::new(5)).acquire_many_owned(3).await.expect("the semaphore is open");
     drop(permit.split(1));
     notes.add(permit.semaphore().available_permits());
 }

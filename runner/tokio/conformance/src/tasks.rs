@@ -1,13 +1,13 @@
-//! Tasks, and sets of them.
+//! Tasks and task sets.
 
 use std::time::Duration;
 
 use tokio::task::{self, JoinSet, LocalSet};
 use tokio::time::sleep;
 
-use crate::Notes;
+use crate::OutputLog;
 
-pub(crate) async fn join_sets(notes: Notes) {
+pub(crate) async fn join_sets(notes: OutputLog) {
     let mut tasks = JoinSet::new();
     for length in [30, 10, 20] {
         tasks.spawn(async move {
@@ -15,31 +15,33 @@ pub(crate) async fn join_sets(notes: Notes) {
             length
         });
     }
-    let (id, first) = tasks.join_next_with_id().await.expect("a task").expect("it returned");
+    let (id, first) =
+        tasks.join_next_with_id().await.expect("the set is not empty").expect("the task completes");
     notes.add(first);
     let endless = tasks.spawn(std::future::pending());
     notes.add(id != endless.id());
     endless.abort();
-    let aborted = tasks.join_next().await.expect("a task").expect_err("it was aborted");
+    let aborted =
+        tasks.join_next().await.expect("the set is not empty").expect_err("the task was aborted");
     notes.add(format!("{} {}", aborted.is_cancelled(), aborted.id() == endless.id()));
     notes.add(tasks.try_join_next().is_none());
     notes.add(format!("{:?}", tasks.join_all().await.len()));
 }
 
-pub(crate) async fn ends_and_aborts(notes: Notes) {
+pub(crate) async fn ends_and_aborts(notes: OutputLog) {
     let task = tokio::spawn(async { task::id() });
     let id = task.id();
-    notes.add(task.await.expect("it returned") == id);
+    notes.add(task.await.expect("the task completes") == id);
     let task = tokio::spawn(async {
         sleep(Duration::from_secs(5)).await;
     });
     task.abort();
-    notes.add(format!("{}", task.await.expect_err("it was aborted").is_cancelled()));
-    notes.add(task::spawn_blocking(|| 7).await.expect("it returned"));
+    notes.add(format!("{}", task.await.expect_err("the task was aborted").is_cancelled()));
+    notes.add(task::spawn_blocking(|| 7).await.expect("the task completes"));
 }
 
-/// A set that is awaited ends when its tasks have.
-pub(crate) async fn local_sets(notes: Notes) {
+/// Awaiting a `LocalSet` completes once all its tasks have finished.
+pub(crate) async fn local_sets(notes: OutputLog) {
     let set = LocalSet::new();
     let inside = notes.clone();
     set.spawn_local(async move {
@@ -50,7 +52,7 @@ pub(crate) async fn local_sets(notes: Notes) {
     notes.add("after");
 }
 
-pub(crate) async fn live_tasks(notes: Notes) {
+pub(crate) async fn live_tasks(notes: OutputLog) {
     /// This only compiles if the handle is covariant.
     fn shorten<'a>(task: task::JoinHandle<&'static str>) -> task::JoinHandle<&'a str> {
         task
@@ -58,6 +60,6 @@ pub(crate) async fn live_tasks(notes: Notes) {
     let metrics = tokio::runtime::Handle::current().metrics();
     let task = shorten(tokio::spawn(async { "done" }));
     notes.add(metrics.num_alive_tasks());
-    notes.add(task.await.expect("it returned"));
+    notes.add(task.await.expect("the task completes"));
     notes.add(metrics.num_alive_tasks());
 }

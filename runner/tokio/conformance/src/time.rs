@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use tokio::time::{interval, sleep, timeout, Instant, MissedTickBehavior};
 
-use crate::Notes;
+use crate::OutputLog;
 
 const fn ms(length: u64) -> Duration {
     Duration::from_millis(length)
 }
 
-pub(crate) async fn intervals_that_were_missed(notes: Notes) {
+pub(crate) async fn intervals_that_were_missed(notes: OutputLog) {
     use MissedTickBehavior::{Burst, Delay, Skip};
     for behavior in [Burst, Delay, Skip] {
         for work in [3, 60, 260, 410] {
@@ -29,7 +29,7 @@ pub(crate) async fn intervals_that_were_missed(notes: Notes) {
     }
 }
 
-pub(crate) async fn timeouts(notes: Notes) {
+pub(crate) async fn timeouts(notes: OutputLog) {
     let start = Instant::now();
     let over = timeout(ms(20), std::future::pending::<()>()).await;
     notes.add(format!("{over:?} after {:?}", start.elapsed()));
@@ -37,7 +37,7 @@ pub(crate) async fn timeouts(notes: Notes) {
     notes.add(format!("{ready:?}"));
 }
 
-pub(crate) async fn whole_milliseconds(notes: Notes) {
+pub(crate) async fn whole_milliseconds(notes: OutputLog) {
     let start = Instant::now();
     sleep(Duration::from_micros(100)).await;
     notes.add(start.elapsed() >= ms(1));

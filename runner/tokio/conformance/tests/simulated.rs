@@ -1,19 +1,19 @@
-//! The programs on sim-tokio.
+//! Runs the conformance programs on sim-tokio.
 
 use std::fmt::Write;
 use std::time::Duration;
 
-use programs::{Notes, EXPECTED, PROGRAMS};
+use programs::{OutputLog, EXPECTED, PROGRAMS};
 use sim_tokio::hosts::Builder;
 
 #[test]
-fn every_program_notes_what_it_notes_on_tokio() {
+fn output_matches_the_real_tokio() {
     let mut all = String::new();
     for program in PROGRAMS {
         for seed in 0..10 {
             let minute = Duration::from_secs(60);
             let mut sim = Builder::new().rng_seed(seed).simulation_duration(minute).build();
-            let notes = Notes::default();
+            let notes = OutputLog::default();
             let running = notes.clone();
             sim.client("program", async move {
                 (program.run)(running).await;
@@ -23,7 +23,7 @@ fn every_program_notes_what_it_notes_on_tokio() {
             let notes = format!("{}\n{notes}", program.name);
             assert!(EXPECTED.contains(&notes), "seed {seed} notes\n{notes}and tokio\n{EXPECTED}");
             if seed == 0 {
-                write!(all, "{notes}").expect("it is a string");
+                write!(all, "{notes}").expect("writing to a string cannot fail");
             }
         }
     }

@@ -1,4 +1,4 @@
-//! The verdicts on services that leave the simulation or have races between tasks.
+//! Tests the verdicts for services that escape the simulation or have races between tasks.
 
 #![cfg(all(target_os = "linux", target_env = "gnu"))]
 

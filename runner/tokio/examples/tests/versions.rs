@@ -1,4 +1,4 @@
-//! A new simulation uses the versions of its service, and only the simulated tokio.
+//! Tests that a generated simulation crate uses its service's dependency versions, and only the simulated tokio.
 
 use std::fs;
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! The workloads as programs of [`sim_core::process`].
+//! The benchmark workloads, written with [`sim_core::process`].
 
 use sim_core::chance::Delay;
 use sim_core::process::{Either, Node, Process, Program, race};

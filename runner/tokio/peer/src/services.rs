@@ -1,5 +1,5 @@
-//! The workloads as services that use UDP sockets, timers and `select!` of tokio. `run_*` are all that differs from a
-//! production program.
+//! The benchmark workloads, written with tokio's UDP sockets, timers and `select!`. Only the `run_*` functions differ
+//! from a production program.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -60,16 +60,16 @@ async fn send(socket: &UdpSocket, to: SocketAddr, message: Message) {
     for (place, word) in bytes.chunks_exact_mut(8).zip(words) {
         place.copy_from_slice(&word.to_le_bytes());
     }
-    socket.send_to(&bytes, to).await.expect("it is a node");
+    socket.send_to(&bytes, to).await.expect("the address belongs to a node");
 }
 
 async fn receive(socket: &UdpSocket) -> (Message, SocketAddr) {
     let mut bytes = [0; 32];
-    let (_, from) = socket.recv_from(&mut bytes).await.expect("it is open");
+    let (_, from) = socket.recv_from(&mut bytes).await.expect("the handle is open");
     let mut words = bytes
         .chunks_exact(8)
-        .map(|word| u64::from_le_bytes(word.try_into().expect("it has eight bytes")));
-    let mut next = || words.next().expect("there are four");
+        .map(|word| u64::from_le_bytes(word.try_into().expect("each chunk has eight bytes")));
+    let mut next = || words.next().expect("a message has four words");
     (Message { kind: next(), term: next(), seq: next(), body: next() }, from)
 }
 

@@ -1,4 +1,4 @@
-//! Key-value stores on published software, each a program that sweeps it.
+//! Shared code for the example key-value stores that are built on published crates.
 
 use std::fmt::Debug;
 use std::future::Future;
@@ -17,21 +17,21 @@ use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
 use sim_tokio::Packet;
 
-/// A key-value store on published software.
+/// A key-value store built on a published crate.
 pub trait Store: Sized + 'static {
-    /// A mistake in the use of the software, which a sweep must find.
+    /// A deliberate misuse of the crate, which a sweep must detect.
     type Flaw: Copy + Debug + DeserializeOwned + Send + Sync;
 
     const NAME: &'static str;
     const OPERATIONS: Operations<Command, Command, Output> = kv::OPERATIONS;
     const FLAWS: &'static [Flaw];
 
-    /// The program of a node.
-    fn run(node: Node<Simulated<Self>>) -> impl Future<Output = ()> + 'static;
+    /// Runs one node.
+    fn run(node: Node<SimulatedStore<Self>>) -> impl Future<Output = ()> + 'static;
 }
 
-/// The store as a subject of scenarios.
-pub struct Simulated<S>(PhantomData<S>);
+/// Adapts a [`Store`] so that scenarios can run it.
+pub struct SimulatedStore<S>(PhantomData<S>);
 
 /// The keys that a scenario can set under `config:`.
 #[derive(Clone, Debug, Deserialize)]
@@ -46,7 +46,7 @@ impl<F> Default for Config<F> {
     }
 }
 
-impl<S: Store> Program for Simulated<S> {
+impl<S: Store> Program for SimulatedStore<S> {
     type Config = Config<S::Flaw>;
     type Message = Packet;
     type Request = Command;
@@ -64,7 +64,7 @@ impl<S: Store> Program for Simulated<S> {
     }
 }
 
-impl<S: Store> Subject for Simulated<S> {
+impl<S: Store> Subject for SimulatedStore<S> {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -79,14 +79,14 @@ impl<S: Store> Subject for Simulated<S> {
     const FLAWS: &'static [Flaw] = S::FLAWS;
 }
 
-/// The command `sim` for this store.
+/// Runs the `sim` command line with this store as the only protocol.
 pub fn main<S: Store>() -> ExitCode {
-    sim_runner::main(Catalogue::empty().with::<Simulated<S>>())
+    sim_runner::main(Catalogue::empty().with::<SimulatedStore<S>>())
 }
 
-/// Panics unless a scenario of this folder passes.
+/// Panics unless the scenario passes. Its path is relative to this package.
 #[track_caller]
 pub fn assert_passes<S: Store>(scenario: &str, set: &[&str]) {
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join(scenario);
-    sim_runner::assert_passes(&Catalogue::empty().with::<Simulated<S>>(), scenario, set);
+    sim_runner::assert_passes(&Catalogue::empty().with::<SimulatedStore<S>>(), scenario, set);
 }

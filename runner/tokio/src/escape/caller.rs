@@ -4,11 +4,11 @@ use std::backtrace::Backtrace;
 
 use sim_tokio_system::unobserved;
 
-/// The crates that only pass a call on.
+/// Crates that only forward calls, and so are never reported as the caller.
 const PLUMBING: [&str; 7] =
     ["std", "core", "alloc", "__rustc", "tokio", "sim_tokio", "sim_tokio_system"];
 
-/// The innermost crates on this thread's stack, as the subject of a sentence.
+/// Names the innermost crates on this thread's stack, in a phrase that can start an error message.
 pub(super) fn caller() -> String {
     let backtrace = unobserved(|| Backtrace::force_capture().to_string());
     match crates(&backtrace)[..] {
@@ -18,14 +18,14 @@ pub(super) fn caller() -> String {
     }
 }
 
-/// The crates in the frames of the running task, from the innermost. Stable Rust only offers a backtrace as text.
+/// Lists the crates in the running task's stack frames, innermost first. Stable Rust only exposes backtraces as text.
 fn crates(backtrace: &str) -> Vec<&str> {
     let functions = backtrace.lines().filter_map(|line| {
         let (number, function) = line.trim_start().split_once(": ")?;
         number.parse::<u32>().is_ok().then_some(function)
     });
     let names = functions
-        .take_while(|function| !function.starts_with("<sim_tokio::kernel::Within"))
+        .take_while(|function| !function.starts_with("<sim_tokio::kernel::WithKernel"))
         .filter_map(|function| function.split_once("::")?.0.rsplit(['<', '&', ' ', '(']).next());
     let mut crates = Vec::new();
     for name in names.take_while(|name| *name != "sim_core") {
@@ -48,7 +48,7 @@ mod tests {
             2: <&mut store::Log as std::io::Write>::write
             3: store::put
             4: <F as shop::Handler>::call::{{closure}}
-            5: <sim_tokio::kernel::Within<F> as core::future::future::Future>::poll
+            5: <sim_tokio::kernel::WithKernel<F> as core::future::future::Future>::poll
             6: simulation::main";
         assert_eq!(crates(backtrace), ["store", "shop"]);
         assert!(crates("0: <unknown>").is_empty());

@@ -13,7 +13,7 @@ pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `Uni
 
 /// A way of leaving the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Kind {
+pub(crate) enum EscapeKind {
     File,
     Listener,
     Socket,
@@ -24,7 +24,7 @@ pub(crate) enum Kind {
     FatalExit,
 }
 
-impl Kind {
+impl EscapeKind {
     /// Describes the call that this thread is making.
     pub(super) fn describe(self, node: &str, call: fmt::Arguments<'_>) -> String {
         let (action, fix) = match self {

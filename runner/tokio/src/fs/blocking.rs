@@ -1,28 +1,28 @@
-//! Files for code that blocks.
+//! A synchronous file API.
 
 use std::io::{self, Read as _};
 use std::path::Path;
 
 use sim_os::{FileSystem, Flags, Ino, OpenOptions};
 
-use super::disk::Open;
+use super::disk::OpenFile;
 
-/// A file for code that blocks, such as the storage of an embedded database.
+/// A file with a synchronous API, for code such as the storage backend of an embedded database.
 ///
-/// A call returns at once, and no time passes for the program. But after [`sync`](Self::sync) its node stands still until
-/// the disk has finished, so its replies and messages leave later. A crash may fall between any two calls.
+/// Calls return immediately, and the program sees no time pass. However, [`sync`](Self::sync) stalls the node until the
+/// disk has finished, which delays later replies and messages. A crash can occur between any two calls.
 #[derive(Debug)]
-pub struct BlockingFile(Open);
+pub struct BlockingFile(OpenFile);
 
 impl BlockingFile {
-    /// Opens a file, and creates it if it does not exist. Then its name is durable too.
+    /// Opens a file. If it does not exist, creates it and makes its directory entry durable.
     ///
     /// # Errors
-    /// `NotFound` if its directory does not exist, `IsADirectory`, or `InvalidInput` if the path is not UTF-8.
+    /// `NotFound` if the parent directory does not exist, `IsADirectory`, or `InvalidInput` if the path is not UTF-8.
     pub fn open(path: impl AsRef<Path>) -> io::Result<Self> {
         let flags = Flags { read: true, write: true, ..Flags::default() };
         let open = |create| {
-            Open::new(path.as_ref(), OpenOptions { flags, create, ..OpenOptions::default() })
+            OpenFile::new(path.as_ref(), OpenOptions { flags, create, ..OpenOptions::default() })
         };
         match open(None) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -34,23 +34,23 @@ impl BlockingFile {
         }
     }
 
-    /// Requests a sync, and stops the node until the disk has finished it.
+    /// Requests a sync, and stalls the node until it completes.
     fn flush(&self, sync: fn(&mut FileSystem, Ino) -> sim_os::Result<()>) {
-        self.0.inode(sync).expect("only a limit can make that fail");
+        self.0.inode(sync).expect("a service has no resource limits");
         self.0.owner.with(|kernel, _| kernel.machine.flush());
     }
 
-    /// Its length in bytes.
+    /// Returns the file's length in bytes.
     #[must_use]
     #[expect(clippy::len_without_is_empty, reason = "as the metadata of the standard library")]
     pub fn len(&self) -> u64 {
         self.0.inode(|fs, ino| fs.metadata(ino).length)
     }
 
-    /// Reads the bytes at an offset.
+    /// Fills `into` with the bytes at offset `at`.
     ///
     /// # Errors
-    /// `UnexpectedEof` if there are fewer.
+    /// `UnexpectedEof` if the file ends first.
     pub fn read_exact_at(&self, into: &mut [u8], at: u64) -> io::Result<()> {
         self.0
             .call(|machine, file| machine.read_at(file, at, into.len()))?
@@ -66,7 +66,7 @@ impl BlockingFile {
         self.0.call(|machine, file| machine.write_at(file, at, bytes)).expect(TOO_LONG);
     }
 
-    /// Cuts the file, or extends it with zeros.
+    /// Truncates the file, or extends it with zeros.
     ///
     /// # Panics
     /// If the file would be longer than 16 TiB.
@@ -74,7 +74,7 @@ impl BlockingFile {
         self.0.call(|machine, file| machine.truncate(file, length)).expect(TOO_LONG);
     }
 
-    /// Makes the contents durable. If the disk refuses, the process ends.
+    /// Makes the contents durable. A disk error terminates the node's process.
     pub fn sync(&self) {
         self.flush(FileSystem::sync);
     }

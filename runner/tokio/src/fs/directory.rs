@@ -10,18 +10,18 @@ use sim_os::{Errno, Error, FileSystem, Ino, Kind};
 use super::disk::at;
 use super::{FileType, Metadata, metadata};
 
-/// Creates a directory. Its name is durable once a directory was synced.
+/// Creates a directory. The new entry becomes durable at the next directory sync.
 ///
 /// # Errors
-/// `AlreadyExists`, or `NotFound` if the one above does not exist.
+/// `AlreadyExists`, or `NotFound` if the parent does not exist.
 pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| machine.fs().create_directory(Ino::ROOT, path, 0o755))
 }
 
-/// Creates a directory, and those above it that do not exist.
+/// Creates a directory and all of its missing parents.
 ///
 /// # Errors
-/// `AlreadyExists` if it is a file, `NotADirectory` if one above it is.
+/// `AlreadyExists` if the path is a file, or `NotADirectory` if a parent is a file.
 pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
     at(path.as_ref(), |machine, path| {
         let fs = machine.fs();
@@ -69,20 +69,20 @@ fn entries(fs: &mut FileSystem, directory: Ino) -> sim_os::Result<Vec<sim_os::Di
     Ok(fs.list(directory)?.split_off(2))
 }
 
-/// Creates directories.
+/// A builder for creating directories.
 #[derive(Default, Debug)]
 pub struct DirBuilder {
     recursive: bool,
 }
 
 impl DirBuilder {
-    /// As [`create_dir`] does.
+    /// Creates a non-recursive builder.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// As [`create_dir_all`] does.
+    /// Sets whether missing parents are created, as by [`create_dir_all`].
     pub const fn recursive(&mut self, recursive: bool) -> &mut Self {
         self.recursive = recursive;
         self
@@ -97,13 +97,13 @@ impl DirBuilder {
     /// Creates a directory.
     ///
     /// # Errors
-    /// As [`create_dir`] or [`create_dir_all`].
+    /// See [`create_dir`] or [`create_dir_all`].
     pub async fn create(&self, path: impl AsRef<Path>) -> io::Result<()> {
         if self.recursive { create_dir_all(path).await } else { create_dir(path).await }
     }
 }
 
-/// The files and directories in a directory, in the order of their names.
+/// Lists the entries of a directory, sorted by name.
 ///
 /// # Errors
 /// `NotFound` or `NotADirectory`.
@@ -126,10 +126,10 @@ pub async fn read_dir(path: impl AsRef<Path>) -> io::Result<ReadDir> {
 pub struct ReadDir(VecDeque<DirEntry>);
 
 impl ReadDir {
-    /// The next entry.
+    /// Returns the next entry.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn next_entry(&mut self) -> io::Result<Option<DirEntry>> {
         Ok(self.0.pop_front())
@@ -141,7 +141,7 @@ impl ReadDir {
     }
 }
 
-/// A file or directory in a directory.
+/// A directory entry.
 #[derive(Debug)]
 pub struct DirEntry {
     name: String,
@@ -151,34 +151,34 @@ pub struct DirEntry {
 }
 
 impl DirEntry {
-    /// Its path.
+    /// Returns the entry's full path.
     #[must_use]
     pub fn path(&self) -> PathBuf {
         self.path.clone()
     }
 
-    /// Its name in the directory.
+    /// Returns the entry's file name.
     #[must_use]
     pub fn file_name(&self) -> std::ffi::OsString {
         self.name.clone().into()
     }
 
-    /// The number of its inode.
+    /// Returns the entry's inode number.
     #[must_use]
     pub const fn ino(&self) -> u64 {
         self.number
     }
 
-    /// Its kind.
+    /// Returns the entry's file type.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn file_type(&self) -> io::Result<FileType> {
         metadata::file_type(self.kind)
     }
 
-    /// Kind, length and time.
+    /// Returns the entry's metadata.
     ///
     /// # Errors
     /// `NotFound` if it was removed.

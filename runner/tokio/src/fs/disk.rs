@@ -13,7 +13,7 @@ use sim_os::{Builtin, Effect, EmptyImage, Errno, FileSystem, Ino, Machine, OpenO
 use crate::error::io_error;
 use crate::kernel::{Handle, Kernel, with};
 
-/// A machine with the files of this disk, all of which were modified at this date.
+/// Mounts the recovered files, and sets their modification time to `date`.
 pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
     let settings =
         Settings { sync_covers_names: false, stores_directories: true, is_limited: false };
@@ -25,17 +25,17 @@ pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
     Machine::new(fs, ChaCha8Rng::seed_from_u64(0))
 }
 
-/// A date in nanoseconds since 1970. Like a real file system, it clamps dates that it cannot store.
+/// Converts a date to nanoseconds since 1970. Out-of-range dates are clamped, as on a real file system.
 pub(super) fn nanos(date: SystemTime) -> u64 {
     let since = date.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_nanos()).unwrap_or(u64::MAX)
 }
 
 impl Kernel {
-    /// Calls the file system, and passes the changes that result to the disk.
+    /// Runs a file system operation, and forwards the resulting writes to the disk.
     pub(super) fn files<T>(&self, operation: impl FnOnce(&mut Machine) -> T) -> T {
         let mut machine = self.files.borrow_mut();
-        machine.fs().set_date(nanos(self.answers.date()));
+        machine.fs().set_date(nanos(self.libc_state.date()));
         let result = operation(&mut machine);
         for effect in machine.take_effects() {
             match effect {
@@ -47,7 +47,7 @@ impl Kernel {
     }
 }
 
-/// A path as the file system takes it.
+/// Converts a path to the UTF-8 string that the file system expects.
 pub(super) fn text(path: &Path) -> io::Result<&str> {
     path.to_str().ok_or_else(|| io::ErrorKind::InvalidInput.into())
 }
@@ -61,7 +61,7 @@ pub(super) fn at<T>(
     on_disk(format_args!("{path:?}"), |machine| operation(machine, path))
 }
 
-/// Applies an operation. An error describes it, and points out that it is not about the real disk.
+/// Runs a file system operation. Errors include `what`, and make clear that they concern the simulated disk.
 pub(super) fn on_disk<T>(
     what: fmt::Arguments<'_>,
     operation: impl FnOnce(&mut Machine) -> sim_os::Result<T>,
@@ -74,13 +74,13 @@ pub(super) fn on_disk<T>(
 
 /// A reference to an open file or directory.
 #[derive(Debug)]
-pub(super) struct Open {
+pub(super) struct OpenFile {
     pub(super) owner: Handle,
     file: sim_os::Handle,
     ino: Ino,
 }
 
-impl Open {
+impl OpenFile {
     pub(super) fn new(path: &Path, options: OpenOptions) -> io::Result<Self> {
         let owner = with(|kernel| Handle::new(kernel, 0));
         at(path, |machine, path| {
@@ -97,20 +97,20 @@ impl Open {
         self.owner.with(|kernel, _| kernel.files(|it| operation(it, self.file))).map_err(io_error)
     }
 
-    /// Applies an operation to its inode.
+    /// Applies an operation to the file's inode.
     pub(super) fn inode<T>(&self, operation: impl FnOnce(&mut FileSystem, Ino) -> T) -> T {
         self.owner.with(|kernel, _| kernel.files(|machine| operation(machine.fs(), self.ino)))
     }
 }
 
-impl Clone for Open {
+impl Clone for OpenFile {
     fn clone(&self) -> Self {
         self.owner.with(|kernel, _| kernel.files.borrow_mut().retain(self.file));
         Self { ..*self }
     }
 }
 
-impl Drop for Open {
+impl Drop for OpenFile {
     fn drop(&mut self) {
         self.owner.release(|kernel, _| kernel.files.borrow_mut().release(self.file));
     }

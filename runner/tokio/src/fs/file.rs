@@ -9,7 +9,7 @@ use std::time::SystemTime;
 use sim_os::{FileSystem, Seek};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf, SeekFrom};
 
-use super::disk::{Open, nanos};
+use super::disk::{OpenFile, nanos};
 use super::metadata::convert;
 use super::{Metadata, OpenOptions, set_permissions};
 use crate::error::io_error;
@@ -18,17 +18,17 @@ use crate::kernel::Handle;
 /// An open file.
 #[derive(Debug)]
 pub struct File {
-    open: Open,
-    /// The sync of the last write to a file with `O_SYNC`. As in tokio, the next write or flush waits for it.
-    syncing: Option<Syncing>,
+    open: OpenFile,
+    /// The pending sync of the last write, if the file has `O_SYNC`. As in tokio, the next write or flush waits for it.
+    syncing: Option<PendingSync>,
 }
 
 impl File {
-    pub(super) const fn new(open: Open) -> Self {
+    pub(super) const fn new(open: OpenFile) -> Self {
         Self { open, syncing: None }
     }
 
-    /// Opens a file to read it. A directory can be opened to sync it.
+    /// Opens a file for reading. A directory can also be opened, in order to sync it.
     ///
     /// # Errors
     /// `NotFound`.
@@ -36,54 +36,54 @@ impl File {
         OpenOptions::new().read(true).open(path).await
     }
 
-    /// Opens a file to write it, empty.
+    /// Opens a file for writing, creating or truncating it.
     ///
     /// # Errors
-    /// `NotFound` if its directory does not exist.
+    /// `NotFound` if the parent directory does not exist.
     pub async fn create(path: impl AsRef<Path>) -> io::Result<Self> {
         OpenOptions::new().write(true).create(true).truncate(true).open(path).await
     }
 
-    /// Opens a new file to read and write it.
+    /// Creates a new file for reading and writing.
     ///
     /// # Errors
-    /// `AlreadyExists`, or `NotFound` if its directory does not exist.
+    /// `AlreadyExists`, or `NotFound` if the parent directory does not exist.
     pub async fn create_new(path: impl AsRef<Path>) -> io::Result<Self> {
         OpenOptions::new().read(true).write(true).create_new(true).open(path).await
     }
 
-    /// The options for opening a file.
+    /// Returns a blank set of [`OpenOptions`].
     #[must_use]
     pub const fn options() -> OpenOptions {
         OpenOptions::new()
     }
 
-    fn start_sync(&self) -> io::Result<Syncing> {
+    fn start_sync(&self) -> io::Result<PendingSync> {
         self.open.inode(FileSystem::sync).map_err(io_error)?;
-        // The wait is boxed and not `Send`, so the kernel keeps it, as it keeps sleeps.
+        // The future is not `Send`, so it is stored in the kernel and accessed through a handle.
         Ok(self.open.owner.with(|kernel, _| {
             let done = kernel.machine.sync();
-            Syncing(Handle::new(kernel, kernel.syncs.borrow_mut().insert(done)))
+            PendingSync(Handle::new(kernel, kernel.syncs.borrow_mut().insert(done)))
         }))
     }
 
-    /// Makes the contents durable; those of a directory are the names of all files.
+    /// Makes the file's contents durable. For a directory, makes all file names durable.
     ///
     /// # Errors
-    /// If the disk refuses. Earlier writes may be lost, and a second call does not bring them back.
+    /// If the disk fails. Earlier writes may then be lost, even if a second call succeeds.
     pub async fn sync_all(&self) -> io::Result<()> {
         self.start_sync()?.await
     }
 
-    /// As [`sync_all`](Self::sync_all).
+    /// See [`sync_all`](Self::sync_all).
     ///
     /// # Errors
-    /// As [`sync_all`](Self::sync_all).
+    /// See [`sync_all`](Self::sync_all).
     pub async fn sync_data(&self) -> io::Result<()> {
         self.sync_all().await
     }
 
-    /// Cuts the file, or extends it with zeros.
+    /// Truncates the file, or extends it with zeros.
     ///
     /// # Errors
     /// `InvalidInput` if it is not open for writing, or `FileTooLarge` beyond 16 TiB.
@@ -92,28 +92,28 @@ impl File {
         self.open.call(|machine, file| machine.truncate(file, length))
     }
 
-    /// Kind and length of the file.
+    /// Returns the file's metadata.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn metadata(&self) -> io::Result<Metadata> {
         convert(self.open.inode(|fs, ino| fs.metadata(ino)))
     }
 
-    /// A second handle of the same open file: both read and write at one place.
+    /// Creates a second handle to the same open file. Both handles share one position.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn try_clone(&self) -> io::Result<Self> {
         Ok(Self::new(self.open.clone()))
     }
 
-    /// Refuses: a file of the standard library is on the real disk.
+    /// Unsupported, because a `std::fs::File` is on the real disk.
     ///
     /// # Panics
-    /// Always.
+    /// Always panics.
     #[must_use]
     pub fn from_std(file: std::fs::File) -> Self {
         drop(file);
@@ -122,19 +122,19 @@ impl File {
         )
     }
 
-    /// Refuses: a file of the standard library would be on the real disk.
+    /// Unsupported, because a `std::fs::File` would be on the real disk.
     ///
     /// # Panics
-    /// Always.
+    /// Always panics.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn into_std(self) -> std::fs::File {
         panic!("a std::fs::File would use the real disk: keep using tokio::fs::File instead")
     }
 
-    /// Refuses, as [`into_std`](Self::into_std).
+    /// Unsupported, like [`into_std`](Self::into_std).
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     pub const fn try_into_std(self) -> Result<std::fs::File, Self> {
         Err(self)
     }
@@ -142,30 +142,30 @@ impl File {
     /// Has no effect: there are no permissions.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn set_permissions(&self, permissions: std::fs::Permissions) -> io::Result<()> {
         set_permissions("/", permissions).await
     }
 
-    /// Sets the time of the last write.
+    /// Sets the modification time.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn set_modified(&self, time: SystemTime) -> io::Result<()> {
         self.open.inode(|fs, ino| fs.set_modified(ino, Some(nanos(time)))).map_err(io_error)
     }
 
-    /// Sets the time of the last write, if `times` has one.
+    /// Sets the modification time, if `times` contains one.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn set_times(&self, times: FileTimes) -> io::Result<()> {
         let Some(time) = times.modified else { return Ok(()) };
         self.set_modified(time).await
     }
 
-    /// The largest read or write: any.
+    /// Returns the maximum size of one read or write, which is unlimited.
     #[must_use]
     pub const fn max_buf_size(&self) -> usize {
         usize::MAX
@@ -188,7 +188,7 @@ pub struct FileTimes {
 }
 
 impl FileTimes {
-    /// Leaves all times as they are.
+    /// Creates a value that leaves all timestamps unchanged.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -200,7 +200,7 @@ impl FileTimes {
         self
     }
 
-    /// Sets the time of the last write.
+    /// Sets the modification time.
     #[must_use]
     pub const fn set_modified(self, time: SystemTime) -> Self {
         Self { modified: Some(time) }
@@ -208,9 +208,9 @@ impl FileTimes {
 }
 
 #[derive(Debug)]
-struct Syncing(Handle);
+struct PendingSync(Handle);
 
-impl Future for Syncing {
+impl Future for PendingSync {
     type Output = io::Result<()>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -220,7 +220,7 @@ impl Future for Syncing {
     }
 }
 
-impl Drop for Syncing {
+impl Drop for PendingSync {
     fn drop(&mut self) {
         self.0.release(|kernel, slot| drop(kernel.syncs.borrow_mut().try_remove(slot)));
     }

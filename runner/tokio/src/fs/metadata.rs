@@ -1,4 +1,4 @@
-//! Kind, length and time of a file without its contents.
+//! File metadata: type, length and modification time.
 
 #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
 #[path = "metadata/portable.rs"]
@@ -32,7 +32,7 @@ pub(super) fn file_type(kind: Kind) -> io::Result<FileType> {
     Ok(platform::create(0, (kind != Kind::Directory).then_some(0), Duration::ZERO)?.file_type())
 }
 
-/// Kind and length of a file or directory.
+/// Returns the metadata of a file or directory.
 ///
 /// # Errors
 /// `NotFound`.
@@ -44,7 +44,7 @@ pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     .and_then(convert)
 }
 
-/// As [`metadata`]: there are no symbolic links.
+/// Same as [`metadata`], because there are no symbolic links.
 ///
 /// # Errors
 /// `NotFound`.
@@ -52,7 +52,7 @@ pub async fn symlink_metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     metadata(path).await
 }
 
-/// Whether there is such a file or directory.
+/// Returns whether a file or directory exists at this path.
 ///
 /// # Errors
 /// `InvalidInput` if the path is not UTF-8.

@@ -1,4 +1,4 @@
-//! How a file is opened.
+//! Options for opening files.
 
 use std::io;
 use std::path::Path;
@@ -6,9 +6,9 @@ use std::path::Path;
 use sim_os::Flags;
 
 use super::File;
-use super::disk::Open;
+use super::disk::OpenFile;
 
-/// How a file is opened.
+/// Options that control how a file is opened.
 #[derive(Clone, Default, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "as in the standard library")]
 pub struct OpenOptions {
@@ -22,7 +22,7 @@ pub struct OpenOptions {
 }
 
 impl OpenOptions {
-    /// None of them.
+    /// Creates a set of options that are all disabled.
     #[must_use]
     pub const fn new() -> Self {
         Self {
@@ -39,7 +39,7 @@ impl OpenOptions {
     /// Opens the file.
     ///
     /// # Errors
-    /// `NotFound`, `AlreadyExists`, `IsADirectory` if a directory is opened to write it, or `InvalidInput` if the path is
+    /// `NotFound`, `AlreadyExists`, `IsADirectory` if a directory is opened for writing, or `InvalidInput` if the path is
     /// not UTF-8 or the options contradict each other.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
@@ -60,7 +60,7 @@ impl OpenOptions {
             truncate: self.truncate,
             ..sim_os::OpenOptions::default()
         };
-        Open::new(path.as_ref(), options).map(File::new)
+        OpenFile::new(path.as_ref(), options).map(File::new)
     }
 
     /// Has no effect: there are no permissions.

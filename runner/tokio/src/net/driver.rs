@@ -1,4 +1,4 @@
-//! Connects the network stack of [`sim_os`] to the node's messages and timers, and to the tasks that wait.
+//! Connects the network stack of [`sim_os`] to the node's messages, timers and waiting tasks.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -15,9 +15,9 @@ use sim_os::Errno;
 use sim_os::net::{Event, Network, Packet, Socket};
 
 use crate::error::io_error;
-use crate::kernel::{Kernel, Waiting};
+use crate::kernel::{BoxedFuture, Kernel};
 
-/// The network of a node, and the tasks that wait for it.
+/// A node's network stack, and the tasks that are waiting on its sockets.
 pub(crate) struct Driver {
     pub(crate) network: RefCell<Network>,
     /// The tasks that wait for each socket, by [`Direction`].
@@ -26,7 +26,7 @@ pub(crate) struct Driver {
     interrupts: RefCell<Option<(Waker, Option<Time>)>>,
 }
 
-/// What a task waits for a socket to allow.
+/// The kind of readiness that a task is waiting for.
 #[derive(Clone, Copy)]
 pub(super) enum Direction {
     Read,
@@ -61,7 +61,7 @@ impl Driver {
 }
 
 impl Kernel {
-    /// Calls the network on behalf of the program.
+    /// Runs a network operation for the program, and wakes [`interrupts`] if that gives it new work.
     #[inline]
     pub(super) fn net<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
         let mut network = self.driver.network.borrow_mut();
@@ -74,7 +74,7 @@ impl Kernel {
         result
     }
 
-    /// Attempts an operation on a socket. If it has to wait, the task is woken when it is worth another attempt.
+    /// Attempts a socket operation. If it would block, registers the task to be woken when the socket may be ready.
     #[inline]
     pub(super) fn poll_net<T>(
         &self,
@@ -91,7 +91,7 @@ impl Kernel {
         }
     }
 
-    /// Calls the network, and carries out the events that result.
+    /// Runs a network operation, and handles the resulting events.
     #[inline]
     fn drive<T>(
         &self,
@@ -119,18 +119,18 @@ impl Kernel {
     }
 }
 
-/// The result of waiting for a condition, as an operation for [`Kernel::poll_net`].
+/// Converts a readiness condition to the result that [`Kernel::poll_net`] expects.
 pub(super) fn wait_unless(is_ready: bool) -> sim_os::Result<()> {
     if is_ready { Ok(()) } else { Err(Errno::Again.into()) }
 }
 
-/// Gives the network its packets and fires its timer, as interrupts would.
+/// A background task that delivers incoming packets to the network stack and fires its timer.
 pub(crate) async fn interrupts<A>(node: Node<A>, kernel: Rc<Kernel>)
 where
     A: Program<Message = Packet, Record = Call>,
 {
     let mut packet = node.receive();
-    let mut armed: Option<(Time, Waiting<()>)> = None;
+    let mut armed: Option<(Time, BoxedFuture<()>)> = None;
     let mut has_yielded = false;
     poll_fn(move |cx| {
         let (network, now) = (&mut *kernel.driver.network.borrow_mut(), node.now());
@@ -144,12 +144,12 @@ where
                 kernel.drive(network, now, Network::deliver_local_packet);
                 continue;
             }
-            has_yielded = !has_yielded && network.has_news();
+            has_yielded = !has_yielded && network.has_pending_acks();
             if has_yielded {
                 cx.waker().wake_by_ref();
                 return Poll::Pending;
             }
-            if network.has_news() {
+            if network.has_pending_acks() {
                 network.plan_timer();
             }
             let timer = network.timer();

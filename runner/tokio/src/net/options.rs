@@ -10,7 +10,7 @@ macro_rules! options {
     ($socket:ty: $($name:ident $set:ident: $type:ty = $value:expr),+ $(,)?) => {
         impl $socket {
             $(
-                /// The value on a real machine. It has no effect in a simulation.
+                /// Returns a fixed default. This option is not simulated.
                 pub const fn $name(&self) -> io::Result<$type> {
                     Ok($value)
                 }
@@ -56,7 +56,7 @@ impl TcpSocket {
 macro_rules! devices {
     ($($socket:ty),+) => {
         $(impl $socket {
-            /// The interface that the socket is restricted to: none.
+            /// Always returns `None`, because sockets are never bound to a device.
             pub const fn device(&self) -> io::Result<Option<Vec<u8>>> {
                 Ok(None)
             }
@@ -74,7 +74,7 @@ macro_rules! multicast {
     ($($name:ident($group:ty, $interface:ty)),+) => {
         impl UdpSocket {
             $(
-                /// Fails with `Unsupported`, because a datagram goes to one node.
+                /// Fails with `Unsupported`, because multicast is not simulated.
                 pub fn $name(&self, _: $group, _: $interface) -> io::Result<()> {
                     let text = "the simulation does not support multicast: send to each node separately";
                     Err(io::Error::new(io::ErrorKind::Unsupported, text))

@@ -38,12 +38,13 @@ conversions!(std::net::TcpListener => TcpListener, std::net::UdpSocket => UdpSoc
 macro_rules! direct_io {
     ($($socket:ty),+) => {
         $(impl $socket {
-            /// Calls a closure that uses the descriptor, which is connected to nothing.
+            /// Calls the closure. The socket's raw descriptor is only an unconnected placeholder.
             pub fn try_io<R>(&self, _: Interest, act: impl FnOnce() -> io::Result<R>) -> io::Result<R> {
                 act()
             }
 
-            /// The same, once the socket is ready. If the closure would block, this fails with `Unsupported`.
+            /// Calls the closure once the socket is ready. Fails with `Unsupported` if the closure returns
+            /// `WouldBlock`.
             pub async fn async_io<R>(
                 &self,
                 interest: Interest,

@@ -1,4 +1,4 @@
-//! Names, addresses and nodes.
+//! Resolves host names and addresses to nodes.
 
 use std::future::Future;
 use std::io;
@@ -9,7 +9,7 @@ use sim_os::net::{Network, Peer, address};
 
 use crate::kernel::with;
 
-/// The peer at an address.
+/// Finds the peer with this address.
 pub(super) fn route(network: &Network, to: SocketAddr) -> io::Result<Peer> {
     network.route(to).map_err(|_| {
         let last = address(NodeId(network.nodes() - 1));
@@ -18,7 +18,7 @@ pub(super) fn route(network: &Network, to: SocketAddr) -> io::Result<Peer> {
     })
 }
 
-/// Checks that an address belongs to the node that runs.
+/// Checks that an address belongs to the running node.
 pub(super) fn check_local(at: SocketAddr) -> io::Result<()> {
     with(|kernel| {
         kernel.driver.network.borrow().check_local(at).map_err(|_| {
@@ -36,16 +36,17 @@ fn lookup(network: &Network, host: &str) -> io::Result<IpAddr> {
     })
 }
 
-/// Something that names socket addresses: an address, or a host and a port.
+/// A value that can be resolved to socket addresses, such as a host name and a port.
 pub trait ToSocketAddrs {
-    /// The addresses.
+    /// Resolves the value to all of its addresses.
     ///
     /// # Errors
     /// If no node has this name.
     #[doc(hidden)]
     fn resolve(&self) -> io::Result<Vec<SocketAddr>>;
 
-    /// The first address. A socket address needs no memory for it, and datagrams ask for each.
+    /// Resolves the value to its first address. This is called for every datagram, so address types override it to
+    /// avoid allocating.
     ///
     /// # Errors
     /// If no node has this name.
@@ -55,7 +56,7 @@ pub trait ToSocketAddrs {
     }
 }
 
-/// The addresses of a host and port.
+/// Resolves a host name and port to socket addresses.
 pub fn lookup_host<T: ToSocketAddrs>(
     host: T,
 ) -> impl Future<Output = io::Result<impl Iterator<Item = SocketAddr>>> {

@@ -1,4 +1,4 @@
-//! Sockets before there is a stream.
+//! TCP listeners and unconnected sockets.
 
 use std::future::poll_fn;
 use std::io;
@@ -13,7 +13,7 @@ use super::stream::TcpStream;
 use crate::error::io_error;
 use crate::kernel::{Handle, with};
 
-/// How many connections wait for `accept`, unless a program says otherwise: as in tokio.
+/// The default listen backlog, as in tokio.
 const BACKLOG: u32 = 1_024;
 
 /// A socket that accepts connections.
@@ -25,10 +25,10 @@ pub struct TcpListener {
 }
 
 impl TcpListener {
-    /// Listens at this address of the node. Port 0 takes any.
+    /// Listens on a local address. Port 0 selects a free port.
     ///
     /// # Errors
-    /// `AddrInUse`, or `AddrNotAvailable` if it is no address of this node.
+    /// `AddrInUse`, or `AddrNotAvailable` if the address is not local.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn bind<A: ToSocketAddrs>(at: A) -> io::Result<Self> {
         Self::listen(at.first()?, BACKLOG)
@@ -44,10 +44,10 @@ impl TcpListener {
         })
     }
 
-    /// Refuses: a listener of the standard library has opened a port of the real machine.
+    /// Unsupported, because a `std::net::TcpListener` uses the real network.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     pub fn from_std(listener: std::net::TcpListener) -> io::Result<Self> {
         drop(listener);
         let text = "a std::net::TcpListener uses the real network: use tokio::net::TcpListener::bind \
@@ -55,19 +55,19 @@ impl TcpListener {
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
-    /// Refuses: a listener of the standard library would be on the real machine.
+    /// Unsupported, because a `std::net::TcpListener` would use the real network.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     pub fn into_std(self) -> io::Result<std::net::TcpListener> {
         let text = "a std::net::TcpListener would use the real network";
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
-    /// The number of routers that a packet may pass: 64.
+    /// Returns the IP time-to-live, which is always 64.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn ttl(&self) -> io::Result<u32> {
         Ok(64)
     }
@@ -75,7 +75,7 @@ impl TcpListener {
     /// Has no effect: there are no routers.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn set_ttl(&self, _: u32) -> io::Result<()> {
         Ok(())
     }
@@ -83,7 +83,7 @@ impl TcpListener {
     /// Waits for a connection.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn accept(&self) -> io::Result<(TcpStream, SocketAddr)> {
         poll_fn(|cx| self.poll_accept(cx)).await
     }
@@ -94,10 +94,10 @@ impl TcpListener {
         Poll::Ready(stream.peer_addr().map(|peer| (stream, peer)))
     }
 
-    /// The address on which it listens.
+    /// Returns the address that the listener is bound to.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.at)
     }
@@ -109,40 +109,41 @@ impl Drop for TcpListener {
     }
 }
 
-/// A TCP socket that neither listens nor is connected.
+/// A TCP socket that is not yet listening or connected.
 #[derive(Debug, Default)]
 pub struct TcpSocket {
     at: OnceLock<SocketAddr>,
 }
 
 impl TcpSocket {
-    /// A socket for IPv4.
+    /// Creates an IPv4 socket.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn new_v4() -> io::Result<Self> {
         Ok(Self::default())
     }
 
-    /// A socket for IPv6.
+    /// Creates an IPv6 socket.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn new_v6() -> io::Result<Self> {
         Ok(Self::default())
     }
 
-    /// A socket in place of a real one, which is closed. HTTP clients create that to set its options.
+    /// Closes a real socket, and returns a simulated one instead. HTTP clients create real sockets in order to set
+    /// options.
     #[must_use]
     pub fn from_std_stream(stream: std::net::TcpStream) -> Self {
         drop(stream);
         Self::default()
     }
 
-    /// Chooses the local address.
+    /// Binds the socket to a local address.
     ///
     /// # Errors
-    /// `AddrNotAvailable` if it is no address of this node, `InvalidInput` if it has one.
+    /// `AddrNotAvailable` if the address is not local, or `InvalidInput` if the socket is already bound.
     pub fn bind(&self, at: SocketAddr) -> io::Result<()> {
         check_local(at)?;
         self.at.set(at).map_err(|_| io::ErrorKind::InvalidInput.into())
@@ -151,12 +152,12 @@ impl TcpSocket {
     /// Opens a connection.
     ///
     /// # Errors
-    /// As [`TcpStream::connect`].
+    /// See [`TcpStream::connect`].
     pub async fn connect(self, to: SocketAddr) -> io::Result<TcpStream> {
         TcpStream::connect_from(self.at.get().map_or(0, SocketAddr::port), to).await
     }
 
-    /// Accepts connections, of which so many wait.
+    /// Starts listening, with room for `backlog` pending connections.
     ///
     /// # Errors
     /// `AddrInUse`.
@@ -164,18 +165,18 @@ impl TcpSocket {
         TcpListener::listen(self.local_addr()?, backlog)
     }
 
-    /// The address that was chosen.
+    /// Returns the address that the socket is bound to.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.at.get().copied().unwrap_or_else(|| SocketAddr::from(([0, 0, 0, 0], 0))))
     }
 
-    /// The error of the socket: none.
+    /// Always returns `None`, because an unconnected socket has no pending error.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn take_error(&self) -> io::Result<Option<io::Error>> {
         Ok(None)
     }

@@ -59,10 +59,10 @@ impl TcpStream {
         stream.take_error()?.map_or(Ok(stream), Err)
     }
 
-    /// Two streams of this node that are connected to each other.
+    /// Creates a connected pair of local streams.
     #[cfg(unix)]
     pub(super) fn pair() -> io::Result<(Self, Self)> {
-        /// No program can listen here, because a path has no zero bytes.
+        /// This cannot collide with a program's socket, because real paths contain no NUL bytes.
         const PATH: &str = "pair\0";
         let connect = |network: &mut Network| -> sim_os::Result<[Stream; 2]> {
             let listener = network.listen_at_path(PATH)?;
@@ -107,50 +107,50 @@ impl TcpStream {
         self.call(|network, id| condition(network.connection(id)))
     }
 
-    /// The address of this end.
+    /// Returns the local address.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.call(|network, id| network.local_address(id)))
     }
 
-    /// The address of the other end.
+    /// Returns the peer's address.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.call(|network, id| network.peer_address(id)))
     }
 
-    /// Takes the error that ended the connection, if one did and the program has not read it.
+    /// Returns and clears the connection's pending error, if any.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
         Ok(self.call(Network::take_error).map(io_error))
     }
 
-    /// Waits until there is something to read, the end or an error.
+    /// Waits until data, EOF or an error can be read.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn readable(&self) -> io::Result<()> {
         poll_fn(|cx| self.poll_read_ready(cx)).await
     }
 
-    /// Waits until there is room to write, or an error.
+    /// Waits until the stream is writable or has an error.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn writable(&self) -> io::Result<()> {
         poll_fn(|cx| self.poll_write_ready(cx)).await
     }
 
-    /// Waits until one of these is possible.
+    /// Waits for any of the requested readiness states.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
         poll_fn(|cx| {
             let mut ready = Ready::EMPTY;
@@ -169,71 +169,71 @@ impl TcpStream {
         .await
     }
 
-    /// Polls for something to read.
+    /// Polls for read readiness.
     pub fn poll_read_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.poll(cx, Direction::Read, |network, id| wait_unless(network.connection(id).can_read()))
     }
 
-    /// Polls for room to write.
+    /// Polls for write readiness.
     pub fn poll_write_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.poll(cx, Direction::Write, |network, id| {
             wait_unless(network.connection(id).can_write())
         })
     }
 
-    /// Reads what is there.
+    /// Reads available data without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is nothing.
+    /// `WouldBlock` if no data is available.
     pub fn try_read(&self, into: &mut [u8]) -> io::Result<usize> {
         let mut into = ReadBuf::new(into);
-        at_once(self.read(&mut Context::from_waker(Waker::noop()), &mut into))?;
+        without_waiting(self.read(&mut Context::from_waker(Waker::noop()), &mut into))?;
         Ok(into.filled().len())
     }
 
-    /// Reads what is there into several buffers.
+    /// Reads available data into the first non-empty buffer, without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is nothing.
+    /// `WouldBlock` if no data is available.
     pub fn try_read_vectored(&self, into: &mut [io::IoSliceMut<'_>]) -> io::Result<usize> {
         let first = into.iter_mut().find(|buffer| !buffer.is_empty());
         first.map_or(Ok(0), |buffer| self.try_read(buffer))
     }
 
-    /// Reads what is there behind the contents of a buffer.
+    /// Appends available data to a buffer, without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is nothing.
+    /// `WouldBlock` if no data is available.
     pub fn try_read_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         try_into(into, |bytes| self.try_read(bytes))
     }
 
-    /// Writes if there is room.
+    /// Writes data without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
-        at_once(self.write(&mut Context::from_waker(Waker::noop()), bytes))
+        without_waiting(self.write(&mut Context::from_waker(Waker::noop()), bytes))
     }
 
-    /// Writes several buffers if there is room.
+    /// Writes several buffers without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
         self.try_write(&joined(buffers))
     }
 
-    /// Copies what could be read next, and leaves it there.
+    /// Reads data without removing it from the receive buffer.
     ///
     /// # Errors
-    /// That of the connection.
+    /// If the connection is broken.
     pub async fn peek(&self, into: &mut [u8]) -> io::Result<usize> {
         let mut into = ReadBuf::new(into);
         poll_fn(|cx| self.poll_peek(cx, &mut into)).await
     }
 
-    /// Polls for something to peek at.
+    /// Polls for data without removing it from the receive buffer.
     pub fn poll_peek(
         &self,
         cx: &mut Context<'_>,
@@ -262,52 +262,52 @@ impl TcpStream {
         self.call(Network::shut_down);
     }
 
-    /// Whether small writes are sent at once: always.
+    /// Always returns `true`, because Nagle's algorithm is not simulated.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn nodelay(&self) -> io::Result<bool> {
         Ok(true)
     }
 
-    /// Small writes are sent at once, whatever this says.
+    /// Has no effect: small writes are always sent immediately.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn set_nodelay(&self, _: bool) -> io::Result<()> {
         Ok(())
     }
 
-    /// Zero, if closing the stream throws away the bytes that are not sent.
+    /// Returns a zero duration if closing the stream discards unsent data, and `None` otherwise.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn linger(&self) -> io::Result<Option<Duration>> {
         Ok(self.is(Connection::resets_on_close).then_some(Duration::ZERO))
     }
 
-    /// With zero, closing the stream throws away the bytes that are not sent, and resets the connection. No other time has
-    /// an effect: closing never waits.
+    /// Sets `SO_LINGER`. With a zero duration, closing the stream discards unsent data and resets the connection. Other
+    /// durations have no effect, because closing never blocks.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn set_linger(&self, time: Option<Duration>) -> io::Result<()> {
         self.call(|network, id| network.set_resets_on_close(id, time == Some(Duration::ZERO)));
         Ok(())
     }
 
-    /// As [`set_linger`](Self::set_linger) with zero.
+    /// Calls [`set_linger`](Self::set_linger) with a zero duration.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn set_zero_linger(&self) -> io::Result<()> {
         self.set_linger(Some(Duration::ZERO))
     }
 
-    /// The number of routers that a packet may pass: 64.
+    /// Returns the IP time-to-live, which is always 64.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn ttl(&self) -> io::Result<u32> {
         Ok(64)
     }
@@ -315,16 +315,16 @@ impl TcpStream {
     /// Has no effect: there are no routers.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn set_ttl(&self, _: u32) -> io::Result<()> {
         Ok(())
     }
 
-    /// A socket of the standard library in place of this stream, for libraries that set options through one. It is
-    /// connected to nothing; [`from_std`](Self::from_std) gives the stream back.
+    /// Exchanges the stream for an unconnected placeholder socket, for libraries that set options through `std`.
+    /// [`from_std`](Self::from_std) recovers the stream.
     ///
     /// # Errors
-    /// If the system has no socket left.
+    /// If the placeholder socket cannot be created.
     #[cfg(unix)]
     pub fn into_std(self) -> io::Result<std::net::TcpStream> {
         let socket = Socket::new(Domain::IPV4, Type::STREAM, None)?;
@@ -333,10 +333,10 @@ impl TcpStream {
         Ok(stream)
     }
 
-    /// The stream that became this socket in [`into_std`](Self::into_std).
+    /// Recovers a stream that was passed to [`into_std`](Self::into_std).
     ///
     /// # Errors
-    /// `Unsupported` for any other: it is on the real network.
+    /// `Unsupported` for any other socket, because it would use the real network.
     #[cfg(unix)]
     pub fn from_std(stream: std::net::TcpStream) -> io::Result<Self> {
         let lent = with(|kernel| kernel.lent.borrow_mut().remove(&stream.as_raw_fd()));
@@ -346,12 +346,12 @@ impl TcpStream {
         })
     }
 
-    /// Two halves that borrow the stream.
+    /// Splits the stream into borrowed read and write halves.
     pub const fn split(&mut self) -> (ReadHalf<'_>, WriteHalf<'_>) {
         (ReadHalf(self), WriteHalf(self))
     }
 
-    /// Two halves that own the stream. The other end reads the end when the second is dropped.
+    /// Splits the stream into owned read and write halves. Dropping the write half sends EOF to the peer.
     #[must_use]
     pub fn into_split(self) -> (OwnedReadHalf, OwnedWriteHalf) {
         let stream = Arc::new(self);
@@ -359,27 +359,27 @@ impl TcpStream {
     }
 }
 
-/// All bytes of several buffers.
+/// Concatenates the buffers.
 fn joined(buffers: &[io::IoSlice<'_>]) -> Vec<u8> {
     buffers.iter().flat_map(|buffer| buffer.iter().copied()).collect()
 }
 
-/// Reads at most this much into a buffer without a bound.
-const ROOM: usize = 64 << 10;
+/// The maximum size of one read into a growable buffer.
+const MAX_READ: usize = 64 << 10;
 
-/// Reads behind the contents of a buffer.
+/// Calls `read`, and appends the data to a buffer.
 pub(super) fn try_into<B: BufMut>(
     into: &mut B,
     read: impl FnOnce(&mut [u8]) -> io::Result<usize>,
 ) -> io::Result<usize> {
-    let mut bytes = vec![0; into.remaining_mut().min(ROOM)];
+    let mut bytes = vec![0; into.remaining_mut().min(MAX_READ)];
     let length = read(&mut bytes)?;
     into.put_slice(&bytes[..length]);
     Ok(length)
 }
 
-/// The result of an attempt that does not wait.
-pub(super) fn at_once<T>(polled: Poll<io::Result<T>>) -> io::Result<T> {
+/// Converts `Pending` to a `WouldBlock` error.
+pub(super) fn without_waiting<T>(polled: Poll<io::Result<T>>) -> io::Result<T> {
     match polled {
         Poll::Ready(result) => result,
         Poll::Pending => Err(io::ErrorKind::WouldBlock.into()),
@@ -392,23 +392,23 @@ impl Drop for TcpStream {
     }
 }
 
-/// The half of a stream from which is read.
+/// The borrowed read half of a stream.
 #[derive(Debug)]
 pub struct ReadHalf<'a>(&'a TcpStream);
 
-/// The half of a stream to which is written.
+/// The borrowed write half of a stream.
 #[derive(Debug)]
 pub struct WriteHalf<'a>(&'a TcpStream);
 
-/// The half of a stream from which is read.
+/// The owned read half of a stream.
 #[derive(Debug)]
 pub struct OwnedReadHalf(Arc<TcpStream>);
 
-/// The half of a stream to which is written. The other end reads the end when it is dropped.
+/// The owned write half of a stream. Dropping it sends EOF to the peer.
 #[derive(Debug)]
 pub struct OwnedWriteHalf(Option<Arc<TcpStream>>);
 
-/// Two halves of different streams.
+/// The error returned when reuniting halves of different streams.
 #[derive(Debug)]
 pub struct ReuniteError(pub OwnedReadHalf, pub OwnedWriteHalf);
 
@@ -421,10 +421,10 @@ impl fmt::Display for ReuniteError {
 impl std::error::Error for ReuniteError {}
 
 impl OwnedReadHalf {
-    /// The stream of both halves.
+    /// Reunites the two halves into the original stream.
     ///
     /// # Errors
-    /// If they are of different streams.
+    /// If the halves belong to different streams.
     pub fn reunite(self, other: OwnedWriteHalf) -> Result<TcpStream, ReuniteError> {
         let mut other = other;
         match other.0.take() {
@@ -441,15 +441,15 @@ impl OwnedReadHalf {
 }
 
 impl OwnedWriteHalf {
-    /// The stream of both halves.
+    /// Reunites the two halves into the original stream.
     ///
     /// # Errors
-    /// If they are of different streams.
+    /// If the halves belong to different streams.
     pub fn reunite(self, other: OwnedReadHalf) -> Result<TcpStream, ReuniteError> {
         other.reunite(self)
     }
 
-    /// Drops it, and lets the other end wait for more.
+    /// Drops the write half without sending EOF.
     pub fn forget(mut self) {
         self.0 = None;
     }
@@ -523,18 +523,18 @@ macro_rules! writes {
 macro_rules! halves {
     ($($type:ty),+) => {
         $(impl $type {
-            /// The address of this end.
+            /// Returns the local address.
             ///
             /// # Errors
-            /// None.
+            /// Never fails.
             pub fn local_addr(&self) -> io::Result<SocketAddr> {
                 self.stream().local_addr()
             }
 
-            /// The address of the other end.
+            /// Returns the peer's address.
             ///
             /// # Errors
-            /// None.
+            /// Never fails.
             pub fn peer_addr(&self) -> io::Result<SocketAddr> {
                 self.stream().peer_addr()
             }
@@ -545,55 +545,55 @@ macro_rules! halves {
 macro_rules! reading_halves {
     ($($type:ty),+) => {
         $(impl $type {
-            /// As [`TcpStream::ready`].
+            /// See [`TcpStream::ready`].
             ///
             /// # Errors
-            /// None.
+            /// Never fails.
             pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
                 self.stream().ready(interest).await
             }
 
-            /// As [`TcpStream::readable`].
+            /// See [`TcpStream::readable`].
             ///
             /// # Errors
-            /// None.
+            /// Never fails.
             pub async fn readable(&self) -> io::Result<()> {
                 self.stream().readable().await
             }
 
-            /// As [`TcpStream::try_read`].
+            /// See [`TcpStream::try_read`].
             ///
             /// # Errors
-            /// `WouldBlock` if there is nothing.
+            /// `WouldBlock` if no data is available.
             pub fn try_read(&self, into: &mut [u8]) -> io::Result<usize> {
                 self.stream().try_read(into)
             }
 
-            /// As [`TcpStream::try_read_vectored`].
+            /// See [`TcpStream::try_read_vectored`].
             ///
             /// # Errors
-            /// `WouldBlock` if there is nothing.
+            /// `WouldBlock` if no data is available.
             pub fn try_read_vectored(&self, into: &mut [io::IoSliceMut<'_>]) -> io::Result<usize> {
                 self.stream().try_read_vectored(into)
             }
 
-            /// As [`TcpStream::try_read_buf`].
+            /// See [`TcpStream::try_read_buf`].
             ///
             /// # Errors
-            /// `WouldBlock` if there is nothing.
+            /// `WouldBlock` if no data is available.
             pub fn try_read_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
                 self.stream().try_read_buf(into)
             }
 
-            /// As [`TcpStream::peek`].
+            /// See [`TcpStream::peek`].
             ///
             /// # Errors
-            /// That of the connection.
+            /// If the connection is broken.
             pub async fn peek(&mut self, into: &mut [u8]) -> io::Result<usize> {
                 self.stream().peek(into).await
             }
 
-            /// As [`TcpStream::poll_peek`].
+            /// See [`TcpStream::poll_peek`].
             pub fn poll_peek(
                 &mut self,
                 cx: &mut Context<'_>,
@@ -607,34 +607,34 @@ macro_rules! reading_halves {
 macro_rules! writing_halves {
     ($($type:ty),+) => {
         $(impl $type {
-            /// As [`TcpStream::ready`].
+            /// See [`TcpStream::ready`].
             ///
             /// # Errors
-            /// None.
+            /// Never fails.
             pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
                 self.stream().ready(interest).await
             }
 
-            /// As [`TcpStream::writable`].
+            /// See [`TcpStream::writable`].
             ///
             /// # Errors
-            /// None.
+            /// Never fails.
             pub async fn writable(&self) -> io::Result<()> {
                 self.stream().writable().await
             }
 
-            /// As [`TcpStream::try_write`].
+            /// See [`TcpStream::try_write`].
             ///
             /// # Errors
-            /// `WouldBlock` if there is no room.
+            /// `WouldBlock` if the send buffer is full.
             pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
                 self.stream().try_write(bytes)
             }
 
-            /// As [`TcpStream::try_write_vectored`].
+            /// See [`TcpStream::try_write_vectored`].
             ///
             /// # Errors
-            /// `WouldBlock` if there is no room.
+            /// `WouldBlock` if the send buffer is full.
             pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
                 self.stream().try_write_vectored(buffers)
             }
@@ -642,13 +642,13 @@ macro_rules! writing_halves {
     };
 }
 
-/// The stream of a half.
-trait OfStream: AsRef<TcpStream> {
+/// Gives uniform access to the underlying stream.
+trait AsStream: AsRef<TcpStream> {
     fn stream(&self) -> &TcpStream {
         self.as_ref()
     }
 }
-impl<T: AsRef<TcpStream>> OfStream for T {}
+impl<T: AsRef<TcpStream>> AsStream for T {}
 
 reads!(TcpStream, ReadHalf<'_>, OwnedReadHalf);
 writes!(TcpStream, WriteHalf<'_>, OwnedWriteHalf);

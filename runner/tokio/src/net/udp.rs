@@ -1,4 +1,4 @@
-//! UDP: a datagram is a message of the simulation, which can be lost, duplicated and overtaken.
+//! UDP sockets. Each datagram is one simulated message, so it can be lost, duplicated or reordered.
 
 use std::future::poll_fn;
 use std::io;
@@ -6,16 +6,16 @@ use std::net::SocketAddr;
 use std::task::{Context, Poll, Waker};
 
 use bytes::BufMut;
-use sim_os::net::{Binding, LONGEST_DATAGRAM, Network, Peer, Socket};
+use sim_os::net::{Binding, MAX_DATAGRAM, Network, Peer, Socket};
 use tokio::io::{Interest, ReadBuf, Ready};
 
 use super::driver::{Direction, wait_unless};
 use super::resolve::{ToSocketAddrs, check_local, route};
-use super::stream::{at_once, try_into};
+use super::stream::{try_into, without_waiting};
 use crate::error::io_error;
 use crate::kernel::{Handle, with};
 
-/// A socket to which datagrams are sent.
+/// A UDP socket.
 #[derive(Debug)]
 pub struct UdpSocket {
     handle: Handle,
@@ -23,18 +23,18 @@ pub struct UdpSocket {
     at: SocketAddr,
 }
 
-/// The use of a datagram that is received.
+/// Whether a receive operation removes the datagram from the queue.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Then {
-    Drop,
-    Keep,
+enum ReceiveMode {
+    Consume,
+    Peek,
 }
 
 impl UdpSocket {
-    /// Opens a port at this address of the node. Port 0 takes any.
+    /// Binds a socket to a local address. Port 0 selects a free port.
     ///
     /// # Errors
-    /// `AddrInUse`, or `AddrNotAvailable` if it is no address of this node.
+    /// `AddrInUse`, or `AddrNotAvailable` if the address is not local.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn bind<A: ToSocketAddrs>(at: A) -> io::Result<Self> {
         let at = at.first()?;
@@ -46,10 +46,10 @@ impl UdpSocket {
         })
     }
 
-    /// Refuses: a socket of the standard library has opened a port of the real machine.
+    /// Unsupported, because a `std::net::UdpSocket` uses the real network.
     ///
     /// # Errors
-    /// Always.
+    /// Always fails.
     pub fn from_std(socket: std::net::UdpSocket) -> io::Result<Self> {
         drop(socket);
         let text =
@@ -70,10 +70,10 @@ impl UdpSocket {
         self.handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| operation(it, self.binding)))
     }
 
-    /// Chooses the address for [`send`](Self::send), from which alone it receives then.
+    /// Sets the destination for [`send`](Self::send). The socket then only receives datagrams from that address.
     ///
     /// # Errors
-    /// If the address names no node.
+    /// If no node has this address.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn connect<A: ToSocketAddrs>(&self, to: A) -> io::Result<()> {
         let to = to.first()?;
@@ -82,15 +82,15 @@ impl UdpSocket {
         Ok(())
     }
 
-    /// The address of this socket.
+    /// Returns the local address.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.at)
     }
 
-    /// The address to which it is connected.
+    /// Returns the address that the socket is connected to.
     ///
     /// # Errors
     /// `NotConnected`.
@@ -105,34 +105,34 @@ impl UdpSocket {
     /// Sends a datagram.
     ///
     /// # Errors
-    /// If the address names no node, or the datagram is longer than 65,507 bytes.
+    /// If no node has this address, or the datagram is longer than 65,507 bytes.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn send_to<A: ToSocketAddrs>(&self, bytes: &[u8], to: A) -> io::Result<usize> {
         self.try_send_to(bytes, to.first()?)
     }
 
-    /// Sends a datagram to the address to which it is connected.
+    /// Sends a datagram to the connected peer.
     ///
     /// # Errors
-    /// `NotConnected`, `ConnectionRefused` if an earlier datagram found no socket, or as [`send_to`](Self::send_to).
+    /// `NotConnected`, `ConnectionRefused` if an earlier datagram reached a closed port, or an error from [`send_to`](Self::send_to).
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn send(&self, bytes: &[u8]) -> io::Result<usize> {
         self.try_send(bytes)
     }
 
-    /// As [`send`](Self::send).
+    /// See [`send`](Self::send).
     ///
     /// # Errors
-    /// As [`send`](Self::send).
+    /// See [`send`](Self::send).
     pub fn try_send(&self, bytes: &[u8]) -> io::Result<usize> {
         let peer = self.peer()?;
         self.call(|network, socket| Self::deliver(network, socket, bytes, peer))
     }
 
-    /// As [`send_to`](Self::send_to).
+    /// See [`send_to`](Self::send_to).
     ///
     /// # Errors
-    /// As [`send_to`](Self::send_to).
+    /// See [`send_to`](Self::send_to).
     pub fn try_send_to(&self, bytes: &[u8], to: SocketAddr) -> io::Result<usize> {
         self.call(|network, socket| Self::deliver(network, socket, bytes, route(network, to)?))
     }
@@ -145,28 +145,27 @@ impl UdpSocket {
         to: Peer,
     ) -> io::Result<usize> {
         let length = bytes.len();
-        if length > LONGEST_DATAGRAM {
-            let text = format!(
-                "a datagram is limited to {LONGEST_DATAGRAM} bytes, but this one has {length}"
-            );
+        if length > MAX_DATAGRAM {
+            let text =
+                format!("a datagram is limited to {MAX_DATAGRAM} bytes, but this one has {length}");
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
         network.send(socket, to, bytes).map_err(io_error)?;
         Ok(length)
     }
 
-    /// Polls for a datagram. With `Then::Keep` it stays there.
+    /// Polls for a datagram, and returns its sender.
     #[inline]
     fn poll(
         &self,
         cx: &mut Context<'_>,
         into: &mut ReadBuf<'_>,
-        then: Then,
+        mode: ReceiveMode,
     ) -> Poll<io::Result<SocketAddr>> {
         let sender = self.poll_read(cx, |network, socket| {
-            let (sender, bytes) = match then {
-                Then::Drop => network.receive(socket)?,
-                Then::Keep => network.peek_datagram(socket)?,
+            let (sender, bytes) = match mode {
+                ReceiveMode::Consume => network.receive(socket)?,
+                ReceiveMode::Peek => network.peek_datagram(socket)?,
             };
             into.put_slice(&bytes[..bytes.len().min(into.remaining())]);
             Ok(sender)
@@ -174,71 +173,72 @@ impl UdpSocket {
         sender.map_ok(Peer::address)
     }
 
-    async fn take(&self, into: &mut [u8], then: Then) -> io::Result<(usize, SocketAddr)> {
+    async fn take(&self, into: &mut [u8], mode: ReceiveMode) -> io::Result<(usize, SocketAddr)> {
         let mut into = ReadBuf::new(into);
-        let from = poll_fn(|cx| self.poll(cx, &mut into, then)).await?;
+        let from = poll_fn(|cx| self.poll(cx, &mut into, mode)).await?;
         Ok((into.filled().len(), from))
     }
 
-    fn try_take(&self, into: &mut [u8], then: Then) -> io::Result<(usize, SocketAddr)> {
+    fn try_take(&self, into: &mut [u8], mode: ReceiveMode) -> io::Result<(usize, SocketAddr)> {
         let mut into = ReadBuf::new(into);
-        let from = at_once(self.poll(&mut Context::from_waker(Waker::noop()), &mut into, then))?;
+        let from =
+            without_waiting(self.poll(&mut Context::from_waker(Waker::noop()), &mut into, mode))?;
         Ok((into.filled().len(), from))
     }
 
-    /// Receives a datagram. Bytes that do not fit are lost.
+    /// Receives a datagram. Bytes that do not fit in the buffer are discarded.
     ///
     /// # Errors
-    /// `ConnectionRefused` if it is connected, and a datagram that it sent found no socket.
+    /// `ConnectionRefused` if the socket is connected, and an earlier datagram reached a closed port.
     pub async fn recv_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        self.take(into, Then::Drop).await
+        self.take(into, ReceiveMode::Consume).await
     }
 
     /// Receives a datagram, and returns its length.
     ///
     /// # Errors
-    /// As [`recv_from`](Self::recv_from).
+    /// See [`recv_from`](Self::recv_from).
     pub async fn recv(&self, into: &mut [u8]) -> io::Result<usize> {
         self.recv_from(into).await.map(|(length, _)| length)
     }
 
-    /// Receives a datagram behind the contents of a buffer.
+    /// Receives a datagram, and appends it to a buffer.
     ///
     /// # Errors
-    /// As [`recv_from`](Self::recv_from).
+    /// See [`recv_from`](Self::recv_from).
     pub async fn recv_buf_from<B: BufMut>(&self, into: &mut B) -> io::Result<(usize, SocketAddr)> {
         self.readable().await?;
         self.try_recv_buf_from(into)
     }
 
-    /// Receives a datagram behind the contents of a buffer, and returns its length.
+    /// Receives a datagram, appends it to a buffer, and returns its length.
     ///
     /// # Errors
-    /// As [`recv_from`](Self::recv_from).
+    /// See [`recv_from`](Self::recv_from).
     pub async fn recv_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         self.recv_buf_from(into).await.map(|(length, _)| length)
     }
 
-    /// Receives a datagram that is there.
+    /// Receives a datagram without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_recv_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        self.try_take(into, Then::Drop)
+        self.try_take(into, ReceiveMode::Consume)
     }
 
-    /// Receives a datagram that is there, and returns its length.
+    /// Receives a datagram without waiting, and returns its length.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_recv(&self, into: &mut [u8]) -> io::Result<usize> {
         self.try_recv_from(into).map(|(length, _)| length)
     }
 
-    /// Receives a datagram that is there behind the contents of a buffer.
+    /// Appends the next datagram to a buffer, without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_recv_buf_from<B: BufMut>(&self, into: &mut B) -> io::Result<(usize, SocketAddr)> {
         let mut sender = None;
         let length = try_into(into, |bytes| {
@@ -249,58 +249,58 @@ impl UdpSocket {
         Ok((length, sender.expect("a datagram was received")))
     }
 
-    /// Receives a datagram that is there behind the contents of a buffer, and returns its length.
+    /// Appends the next datagram to a buffer without waiting, and returns its length.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_recv_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         self.try_recv_buf_from(into).map(|(length, _)| length)
     }
 
-    /// Copies the next datagram, and leaves it there.
+    /// Reads the next datagram without removing it from the queue.
     ///
     /// # Errors
-    /// As [`recv_from`](Self::recv_from).
+    /// See [`recv_from`](Self::recv_from).
     pub async fn peek_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        self.take(into, Then::Keep).await
+        self.take(into, ReceiveMode::Peek).await
     }
 
-    /// Copies the next datagram, leaves it there, and returns its length.
+    /// Reads the next datagram without removing it from the queue, and returns its length.
     ///
     /// # Errors
-    /// As [`recv_from`](Self::recv_from).
+    /// See [`recv_from`](Self::recv_from).
     pub async fn peek(&self, into: &mut [u8]) -> io::Result<usize> {
         self.peek_from(into).await.map(|(length, _)| length)
     }
 
-    /// Copies a datagram that is there, and leaves it there.
+    /// Peeks at the next datagram without waiting.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_peek_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        self.try_take(into, Then::Keep)
+        self.try_take(into, ReceiveMode::Peek)
     }
 
-    /// Copies a datagram that is there, leaves it there, and returns its length.
+    /// Peeks at the next datagram without waiting, and returns its length.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_peek(&self, into: &mut [u8]) -> io::Result<usize> {
         self.try_peek_from(into).map(|(length, _)| length)
     }
 
-    /// The sender of the next datagram, which stays there.
+    /// Returns the sender of the next datagram, without removing it from the queue.
     ///
     /// # Errors
-    /// As [`recv_from`](Self::recv_from).
+    /// See [`recv_from`](Self::recv_from).
     pub async fn peek_sender(&self) -> io::Result<SocketAddr> {
         self.peek_from(&mut []).await.map(|(_, from)| from)
     }
 
-    /// The sender of a datagram that is there, and stays there.
+    /// Returns the sender of the next datagram, without waiting or removing it from the queue.
     ///
     /// # Errors
-    /// `WouldBlock` if there is none.
+    /// `WouldBlock` if the socket is not ready.
     pub fn try_peek_sender(&self) -> io::Result<SocketAddr> {
         self.try_peek_from(&mut []).map(|(_, from)| from)
     }
@@ -311,7 +311,7 @@ impl UdpSocket {
         cx: &mut Context<'_>,
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<SocketAddr>> {
-        self.poll(cx, into, Then::Drop)
+        self.poll(cx, into, ReceiveMode::Consume)
     }
 
     /// Polls for a datagram.
@@ -325,7 +325,7 @@ impl UdpSocket {
         cx: &mut Context<'_>,
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<SocketAddr>> {
-        self.poll(cx, into, Then::Keep)
+        self.poll(cx, into, ReceiveMode::Peek)
     }
 
     /// Polls for a datagram to peek at.
@@ -333,7 +333,7 @@ impl UdpSocket {
         self.poll_peek_from(cx, into).map_ok(drop)
     }
 
-    /// Polls for room to send: there is always some.
+    /// Sends a datagram. This never returns `Pending`.
     pub fn poll_send_to(
         &self,
         _: &mut Context<'_>,
@@ -343,42 +343,42 @@ impl UdpSocket {
         Poll::Ready(self.try_send_to(bytes, to))
     }
 
-    /// Polls for room to send: there is always some.
+    /// Sends a datagram to the connected peer. This never returns `Pending`.
     pub fn poll_send(&self, _: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         Poll::Ready(self.try_send(bytes))
     }
 
-    /// Polls for room to send: there is always some.
+    /// Polls for write readiness. A UDP socket is always writable.
     pub const fn poll_send_ready(&self, _: &mut Context<'_>) -> Poll<io::Result<()>> {
         Poll::Ready(Ok(()))
     }
 
-    /// Polls for something to receive.
+    /// Polls for read readiness.
     pub fn poll_recv_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.poll_read(cx, |network, socket| wait_unless(network.can_receive(socket)))
     }
 
-    /// Waits until there is something to receive.
+    /// Waits until the socket is readable.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn readable(&self) -> io::Result<()> {
         poll_fn(|cx| self.poll_recv_ready(cx)).await
     }
 
-    /// Waits until there is room to send: there is always some.
+    /// Returns immediately, because a UDP socket is always writable.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn writable(&self) -> io::Result<()> {
         Ok(())
     }
 
-    /// Waits until one of these is possible.
+    /// Waits for any of the requested readiness states.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
         if interest.is_writable() {
             let has_arrived = self.call(|network, socket| network.can_receive(socket));
@@ -390,15 +390,15 @@ impl UdpSocket {
         Ok(Ready::READABLE)
     }
 
-    /// The error of the socket, if there is one.
+    /// Returns and clears the socket's pending error, if any.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
         Ok(self.call(Network::take_udp_error).err().map(io_error))
     }
 
-    /// Polls for the sender of the next datagram, which stays there.
+    /// Polls for the sender of the next datagram, without removing it from the queue.
     pub fn poll_peek_sender(&self, cx: &mut Context<'_>) -> Poll<io::Result<SocketAddr>> {
         self.poll_peek_from(cx, &mut ReadBuf::new(&mut []))
     }

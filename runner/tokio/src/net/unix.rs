@@ -1,4 +1,4 @@
-//! Unix sockets: streams between the tasks of a node, under a path.
+//! Unix stream sockets, which connect tasks on the same node.
 
 use std::fmt;
 use std::future::poll_fn;
@@ -19,24 +19,24 @@ pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, ReuniteError, W
 use crate::error::io_error;
 use crate::kernel::{Handle, with};
 
-/// The path of a Unix socket, if it has one.
+/// The address of a Unix socket.
 #[derive(Clone, Debug)]
 pub struct SocketAddr(Option<PathBuf>);
 
 impl SocketAddr {
-    /// Whether it has no path.
+    /// Returns whether the address has no path.
     #[must_use]
     pub const fn is_unnamed(&self) -> bool {
         self.0.is_none()
     }
 
-    /// Its path.
+    /// Returns the path, if there is one.
     #[must_use]
     pub fn as_pathname(&self) -> Option<&Path> {
         self.0.as_deref()
     }
 
-    /// Its name in Linux's abstract namespace, which a simulated socket never has.
+    /// Always returns `None`, because Linux's abstract namespace is not simulated.
     #[must_use]
     pub const fn as_abstract_name(&self) -> Option<&[u8]> {
         None
@@ -54,24 +54,24 @@ impl From<std::os::unix::net::SocketAddr> for SocketAddr {
     }
 }
 
-/// The process at the other end of a Unix socket: the one program of the node, as its first user.
+/// The credentials of a Unix socket's peer. A node has a single process, which runs as root.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct UCred(());
 
 impl UCred {
-    /// The user: 0.
+    /// Returns the user ID, which is always 0.
     #[must_use]
     pub const fn uid(&self) -> u32 {
         0
     }
 
-    /// The group: 0.
+    /// Returns the group ID, which is always 0.
     #[must_use]
     pub const fn gid(&self) -> u32 {
         0
     }
 
-    /// The process: 1.
+    /// Returns the process ID, which is always 1.
     #[must_use]
     pub const fn pid(&self) -> Option<i32> {
         Some(1)
@@ -90,127 +90,127 @@ impl UnixStream {
     /// Opens a connection to the listener at a path.
     ///
     /// # Errors
-    /// `NotFound` if there is none.
+    /// `NotFound` if nothing is listening there.
     pub async fn connect<P: AsRef<Path>>(path: P) -> io::Result<Self> {
         let path = name(path.as_ref())?;
         let peer = with(|kernel| kernel.net(|network| network.route_to_path(path)));
         TcpStream::open(0, peer.map_err(io_error)?).await.map(Self)
     }
 
-    /// As [`connect`](Self::connect), with the path of an address.
+    /// Like [`connect`](Self::connect), but takes a socket address.
     pub async fn connect_addr(address: &SocketAddr) -> io::Result<Self> {
         Self::connect(address.path()?).await
     }
 
-    /// Two streams that are connected to each other.
+    /// Creates a connected pair of streams.
     pub fn pair() -> io::Result<(Self, Self)> {
         TcpStream::pair().map(|(one, other)| (Self(one), Self(other)))
     }
 
-    /// As [`TcpStream::take_error`].
+    /// See [`TcpStream::take_error`].
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
         self.0.take_error()
     }
 
-    /// As [`TcpStream::poll_read_ready`].
+    /// See [`TcpStream::poll_read_ready`].
     pub fn poll_read_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.0.poll_read_ready(cx)
     }
 
-    /// As [`TcpStream::poll_write_ready`].
+    /// See [`TcpStream::poll_write_ready`].
     pub fn poll_write_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         self.0.poll_write_ready(cx)
     }
 
-    /// As [`TcpStream::try_read_vectored`].
+    /// See [`TcpStream::try_read_vectored`].
     pub fn try_read_vectored(&self, into: &mut [io::IoSliceMut<'_>]) -> io::Result<usize> {
         self.0.try_read_vectored(into)
     }
 
-    /// As [`TcpStream::try_write_vectored`].
+    /// See [`TcpStream::try_write_vectored`].
     pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
         self.0.try_write_vectored(buffers)
     }
 
-    /// The address of this end: it has no path.
+    /// Returns the local address, which is always unnamed.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(SocketAddr(None))
     }
 
-    /// The address of the other end: it has no path.
+    /// Returns the peer's address, which is always unnamed.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn peer_addr(&self) -> io::Result<SocketAddr> {
         Ok(SocketAddr(None))
     }
 
-    /// The process at the other end.
+    /// Returns the peer's credentials.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn peer_cred(&self) -> io::Result<UCred> {
         Ok(UCred(()))
     }
 
-    /// Two halves that borrow the stream.
+    /// Splits the stream into borrowed read and write halves.
     pub const fn split(&mut self) -> (ReadHalf<'_>, WriteHalf<'_>) {
         self.0.split()
     }
 
-    /// Two halves that own the stream.
+    /// Splits the stream into owned read and write halves.
     #[must_use]
     pub fn into_split(self) -> (OwnedReadHalf, OwnedWriteHalf) {
         self.0.into_split()
     }
 
-    /// As [`TcpStream::ready`].
+    /// See [`TcpStream::ready`].
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
         self.0.ready(interest).await
     }
 
-    /// As [`TcpStream::readable`].
+    /// See [`TcpStream::readable`].
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn readable(&self) -> io::Result<()> {
         self.0.readable().await
     }
 
-    /// As [`TcpStream::writable`].
+    /// See [`TcpStream::writable`].
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn writable(&self) -> io::Result<()> {
         self.0.writable().await
     }
 
-    /// As [`TcpStream::try_read`].
+    /// See [`TcpStream::try_read`].
     ///
     /// # Errors
-    /// `WouldBlock` if there is nothing.
+    /// `WouldBlock` if no data is available.
     pub fn try_read(&self, into: &mut [u8]) -> io::Result<usize> {
         self.0.try_read(into)
     }
 
-    /// As [`TcpStream::try_read_buf`].
+    /// See [`TcpStream::try_read_buf`].
     ///
     /// # Errors
-    /// `WouldBlock` if there is nothing.
+    /// `WouldBlock` if no data is available.
     pub fn try_read_buf<B: BufMut>(&self, into: &mut B) -> io::Result<usize> {
         self.0.try_read_buf(into)
     }
 
-    /// As [`TcpStream::try_write`].
+    /// See [`TcpStream::try_write`].
     ///
     /// # Errors
-    /// `WouldBlock` if there is no room.
+    /// `WouldBlock` if the send buffer is full.
     pub fn try_write(&self, bytes: &[u8]) -> io::Result<usize> {
         self.0.try_write(bytes)
     }
@@ -250,7 +250,7 @@ impl AsyncWrite for UnixStream {
     }
 }
 
-/// A socket that accepts connections at a path. No file appears there, and it is free again after a crash.
+/// A Unix socket that accepts connections. No socket file is created, so the path is free again after a crash.
 pub struct UnixListener {
     handle: Handle,
     binding: Binding,
@@ -271,12 +271,12 @@ impl UnixListener {
         })
     }
 
-    /// As [`bind`](Self::bind), with the path of an address.
+    /// Like [`bind`](Self::bind), but takes a socket address.
     pub fn bind_addr(address: &SocketAddr) -> io::Result<Self> {
         Self::bind(address.path()?)
     }
 
-    /// The error of the socket. A listener never has one.
+    /// Always returns `None`, because a listener has no pending error.
     pub const fn take_error(&self) -> io::Result<Option<io::Error>> {
         Ok(None)
     }
@@ -284,7 +284,7 @@ impl UnixListener {
     /// Waits for a connection.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub async fn accept(&self) -> io::Result<(UnixStream, SocketAddr)> {
         poll_fn(|cx| self.poll_accept(cx)).await
     }
@@ -295,10 +295,10 @@ impl UnixListener {
         accepted.map_ok(|stream| (UnixStream(stream), SocketAddr(None)))
     }
 
-    /// The path at which it listens.
+    /// Returns the address that the listener is bound to.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(SocketAddr(Some(self.path.clone())))
     }
@@ -316,27 +316,27 @@ impl Drop for UnixListener {
     }
 }
 
-/// A Unix socket that neither listens nor is connected.
+/// A Unix socket that is not yet listening or connected.
 #[derive(Debug)]
 pub struct UnixSocket(OnceLock<PathBuf>);
 
 impl UnixSocket {
-    /// A socket for a stream.
+    /// Creates a stream socket.
     pub const fn new_stream() -> io::Result<Self> {
         Ok(Self(OnceLock::new()))
     }
 
-    /// Chooses the path to listen at. Fails with `InvalidInput` if it has one.
+    /// Binds the socket to a path. Fails with `InvalidInput` if it is already bound.
     pub fn bind(&self, path: impl AsRef<Path>) -> io::Result<()> {
         self.0.set(path.as_ref().into()).map_err(|_| io::ErrorKind::InvalidInput.into())
     }
 
-    /// As [`UnixListener::bind`]. The backlog has no effect.
+    /// See [`UnixListener::bind`]. The backlog has no effect.
     pub fn listen(self, _backlog: u32) -> io::Result<UnixListener> {
         UnixListener::bind(self.0.get().ok_or(io::ErrorKind::InvalidInput)?)
     }
 
-    /// As [`UnixStream::connect`].
+    /// See [`UnixStream::connect`].
     pub async fn connect(self, path: impl AsRef<Path>) -> io::Result<UnixStream> {
         UnixStream::connect(path).await
     }

@@ -1,4 +1,4 @@
-//! Converts pointers between a lock of tokio and its wrapper, for methods such as `lock_owned` and `MutexGuard::mutex`.
+//! Pointer casts between tokio's locks and their wrappers, for methods such as `lock_owned` and `MutexGuard::mutex`.
 
 #![expect(unsafe_code, reason = "the standard library has no safe casts for transparent types")]
 

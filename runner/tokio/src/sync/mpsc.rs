@@ -157,7 +157,7 @@ macro_rules! receivers {
             }
 
             pub async fn recv(&mut self) -> Option<T> {
-                // Otherwise the task waits anyway, and can be delayed when it is woken.
+                // If the channel is empty, the task waits anyway and can be delayed when it is woken.
                 if !self.is_empty() {
                     delay::before("Receiver::recv").await;
                 }

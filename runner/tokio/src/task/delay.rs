@@ -1,8 +1,8 @@
-//! Delays tasks, as the threads of a real runtime are delayed by each other and by the operating system.
+//! Randomly delays tasks, to produce the interleavings of a multi-threaded runtime.
 //!
-//! A task can be suspended when it starts, when it is woken, and before an operation on a lock or a channel. The real tokio
-//! may yield at the same operations, when a task has used up its budget. Each opportunity is a decision of the run, whose
-//! value is usually zero.
+//! A task can be delayed when it starts, when it is woken, and before a lock or channel operation. The real tokio may
+//! yield at the same operations once a task has used up its budget. Each opportunity is recorded as a decision of the
+//! run, and most delays are zero.
 
 use std::cell::Cell;
 use std::future::poll_fn;
@@ -11,19 +11,20 @@ use std::task::{Context, Poll};
 use sim_core::rng::Key;
 use sim_core::{Duration, Time};
 
-use crate::kernel::{Kernel, Waiting, try_with, with};
+use crate::kernel::{BoxedFuture, Kernel, try_with, with};
 
-/// Each process delays one in this many operations. Zero means none, because some bugs need tasks that are prompt.
+/// Each process picks one of these values, `n`, and delays one in `n` operations. Zero disables delays, because some
+/// bugs only occur without them.
 const ODDS: [u64; 4] = [0, 4, 2, 1];
-/// A delay up to a task's first operation is much like a slower network, so it is this much rarer. That saves the allowance
-/// for the gaps between two operations, which nothing else can open.
+/// Delays up to a task's first operation are rarer by this factor, because they only resemble network latency. This
+/// saves the allowance for delays between two operations, which no other fault can cause.
 const RARER_AT_FIRST: u64 = 16;
-/// Each delay is up to one of these, in microseconds: from reordering the ready tasks to losing a time slice.
+/// The possible upper bounds of a delay in microseconds. They range from reordering ready tasks to losing a time slice.
 const SCALES: [u64; 4] = [100, 5_000, 20_000, 20_000];
-/// The delays of a process add up to at most one part in this many of its time, so that a busy service still makes progress.
+/// Delays total at most `1 / SHARE` of a process's time, so that a busy service still makes progress.
 const SHARE: u64 = 10;
-/// The most that a process can save up, in nanoseconds.
-const MOST_ALLOWANCE: u64 = 30_000_000;
+/// The maximum delay allowance that a process can accumulate, in nanoseconds.
+const MAX_ALLOWANCE: u64 = 30_000_000;
 
 /// Sets whether the seed delays the tasks of this node, until it restarts. The real tokio has no such function.
 ///
@@ -31,11 +32,11 @@ const MOST_ALLOWANCE: u64 = 30_000_000;
 /// of tasks in a single-threaded runtime.
 ///
 /// # Panics
-/// Outside of a node.
+/// If called outside a node.
 pub fn set_delays(are_enabled: bool) {
     with(|kernel| {
         kernel.delays.are_enabled.set(are_enabled);
-        kernel.delays.allowance.set(MOST_ALLOWANCE);
+        kernel.delays.allowance.set(MAX_ALLOWANCE);
     });
 }
 
@@ -44,16 +45,17 @@ pub(crate) struct Delays {
     are_enabled: Cell<bool>,
     key: Key,
     odds: u64,
-    /// The time of the last decision, and how many were made then. Draws depend only on these, so removing an earlier
-    /// request or fault leaves them as they were.
+    /// The time of the last decision, and its index among the decisions at that time. Draws depend only on these, so
+    /// removing an earlier request or fault does not change them.
     last: Cell<(Time, u64)>,
-    /// In nanoseconds. It starts at zero, so a service opens its ports before any other node can connect.
+    /// The remaining delay budget in nanoseconds. It starts at zero, so that a service opens its ports before other
+    /// nodes connect.
     allowance: Cell<u64>,
     /// Identifies the waker of the running task.
     waker: Cell<usize>,
     /// Whether the running task has reached an operation since it was woken.
     has_operated: Cell<bool>,
-    /// The delay for which the running task is yielding.
+    /// A delay that has been chosen, and starts when the running task yields.
     due: Cell<Option<Duration>>,
 }
 
@@ -76,7 +78,7 @@ impl Delays {
         let count = if then == now { count + 1 } else { 0 };
         self.last.set((now, count));
         let allowance =
-            (self.allowance.get() + now.since(then).as_nanos() / SHARE).min(MOST_ALLOWANCE);
+            (self.allowance.get() + now.since(then).as_nanos() / SHARE).min(MAX_ALLOWANCE);
         let mut draw = self.key.about_both(now.as_nanos(), count).draw();
         let mut nanos = 0;
         if self.odds > 0 && draw.below(self.odds * rarity) == 0 {
@@ -90,7 +92,7 @@ impl Delays {
 }
 
 impl Kernel {
-    /// Decides whether the running task is delayed at this place.
+    /// Decides whether to delay the running task. `place` describes the location in the trace.
     #[inline]
     fn decide_delay(&self, place: &str, rarity: u64) {
         // A single task has nothing to race with.
@@ -115,14 +117,14 @@ impl Kernel {
     }
 }
 
-/// The delay of one task.
+/// The delay state of one task.
 #[derive(Default)]
-pub(crate) struct Suspension {
+pub(crate) struct TaskDelay {
     has_started: bool,
-    sleep: Option<Waiting<()>>,
+    sleep: Option<BoxedFuture<()>>,
 }
 
-impl Suspension {
+impl TaskDelay {
     /// Polls the task, unless it is delayed.
     pub(crate) fn poll<T>(
         &mut self,
@@ -155,25 +157,27 @@ impl Suspension {
     }
 }
 
-/// Whether the task with this context is yielding for a delay. It must not conclude that what it awaits is not ready.
+/// Returns whether the task is yielding for a delay. If so, `Pending` does not mean that the awaited operation would
+/// block.
 #[doc(hidden)]
 #[must_use]
 #[inline]
 pub fn is_delayed(cx: &Context<'_>) -> bool {
-    try_with(|kernel| kernel.delays.due.get().is_some() && is_of_task(kernel, cx)) == Some(true)
+    try_with(|kernel| kernel.delays.due.get().is_some() && has_task_waker(kernel, cx)) == Some(true)
 }
 
-/// Another waker belongs to code that would not poll again after a delay, such as `now_or_never` or `block_on`.
-fn is_of_task(kernel: &Kernel, cx: &Context<'_>) -> bool {
+/// Returns whether `cx` has the running task's own waker. Other wakers belong to code such as `now_or_never` or
+/// `block_on`, which would not poll again after a delay.
+fn has_task_waker(kernel: &Kernel, cx: &Context<'_>) -> bool {
     kernel.delays.waker.get() == cx.waker().data().addr()
 }
 
-/// An opportunity to delay the running task before an operation.
+/// Possibly delays the running task before the named operation.
 pub(crate) fn before(operation: &'static str) -> impl Future<Output = ()> {
     let mut is_decided = false;
     poll_fn(move |cx| {
         try_with(|kernel| {
-            if !is_decided && is_of_task(kernel, cx) && kernel.delays.due.get().is_none() {
+            if !is_decided && has_task_waker(kernel, cx) && kernel.delays.due.get().is_none() {
                 is_decided = true;
                 let is_first = !kernel.delays.has_operated.replace(true);
                 kernel.decide_delay(operation, if is_first { RARER_AT_FIRST } else { 1 });

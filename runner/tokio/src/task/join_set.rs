@@ -11,15 +11,15 @@ use futures_util::stream::FuturesUnordered;
 use super::{AbortHandle, Id, JoinError, JoinHandle, LocalSet, spawn_blocking, start};
 use crate::runtime::Handle;
 
-/// Tasks that end with their set.
+/// A set of tasks, all of which are aborted when the set is dropped.
 pub struct JoinSet<T> {
-    tasks: FuturesUnordered<Member<T>>,
+    tasks: FuturesUnordered<JoinWithId<T>>,
 }
 
-/// A task with its number, which it returns too.
-struct Member<T>(JoinHandle<T>);
+/// A join handle that resolves to the task's ID as well as its output.
+struct JoinWithId<T>(JoinHandle<T>);
 
-impl<T> Future for Member<T> {
+impl<T> Future for JoinWithId<T> {
     type Output = Result<(Id, T), JoinError>;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
@@ -41,19 +41,19 @@ impl<T> Default for JoinSet<T> {
 }
 
 impl<T> JoinSet<T> {
-    /// An empty set.
+    /// Creates an empty set.
     #[must_use]
     pub fn new() -> Self {
         Self { tasks: FuturesUnordered::new() }
     }
 
-    /// The number of tasks that were not joined.
+    /// Returns the number of tasks that have not been joined.
     #[must_use]
     pub fn len(&self) -> usize {
         self.tasks.len()
     }
 
-    /// Whether all tasks were joined.
+    /// Returns whether the set is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.tasks.is_empty()
@@ -61,26 +61,26 @@ impl<T> JoinSet<T> {
 
     fn add(&self, task: JoinHandle<T>) -> AbortHandle {
         let abort = task.abort_handle();
-        self.tasks.push(Member(task));
+        self.tasks.push(JoinWithId(task));
         abort
     }
 
-    /// Waits for the next task that returns; `None` if there are no tasks.
+    /// Waits for the next task to finish. Returns `None` if the set is empty.
     pub async fn join_next(&mut self) -> Option<Result<T, JoinError>> {
         self.join_next_with_id().await.map(|joined| joined.map(|(_, output)| output))
     }
 
-    /// Waits for the next task that returns, and gives its number too; `None` if there are no tasks.
+    /// Like [`join_next`](Self::join_next), but also returns the task's ID.
     pub async fn join_next_with_id(&mut self) -> Option<Result<(Id, T), JoinError>> {
         poll_fn(|cx| self.poll_join_next_with_id(cx)).await
     }
 
-    /// The result of a task that has returned, if one has.
+    /// Returns the result of a finished task, if there is one.
     pub fn try_join_next(&mut self) -> Option<Result<T, JoinError>> {
         self.try_join_next_with_id().map(|joined| joined.map(|(_, output)| output))
     }
 
-    /// The result of a task that has returned, if one has, with its number.
+    /// Returns the ID and result of a finished task, if there is one.
     pub fn try_join_next_with_id(&mut self) -> Option<Result<(Id, T), JoinError>> {
         match self.poll_join_next_with_id(&mut Context::from_waker(Waker::noop())) {
             Poll::Ready(joined) => joined,
@@ -88,12 +88,12 @@ impl<T> JoinSet<T> {
         }
     }
 
-    /// Polls for the next task that returns.
+    /// Polls for the next task to finish.
     pub fn poll_join_next(&mut self, cx: &mut Context<'_>) -> Poll<Option<Result<T, JoinError>>> {
         self.poll_join_next_with_id(cx).map(|next| next.map(|joined| joined.map(|(_, it)| it)))
     }
 
-    /// Polls for the next task that returns, with its number.
+    /// Polls for the next task to finish, and also returns its ID.
     pub fn poll_join_next_with_id(
         &mut self,
         cx: &mut Context<'_>,
@@ -104,7 +104,7 @@ impl<T> JoinSet<T> {
     /// Waits for all tasks.
     ///
     /// # Panics
-    /// If one was aborted.
+    /// If any task was aborted.
     pub async fn join_all(mut self) -> Vec<T> {
         let mut outputs = Vec::with_capacity(self.len());
         while let Some(joined) = self.join_next().await {
@@ -124,14 +124,14 @@ impl<T> JoinSet<T> {
         while self.join_next().await.is_some() {}
     }
 
-    /// Lets all tasks run on by themselves.
+    /// Removes all tasks from the set without aborting them.
     pub fn detach_all(&mut self) {
         self.tasks.clear();
     }
 }
 
 impl<T: 'static> JoinSet<T> {
-    /// Runs a task of this set.
+    /// Spawns a task in this set.
     pub fn spawn<F>(&mut self, task: F) -> AbortHandle
     where
         F: Future<Output = T> + Send + 'static,
@@ -140,7 +140,7 @@ impl<T: 'static> JoinSet<T> {
         self.add(start(task))
     }
 
-    /// As [`spawn`](Self::spawn): a node has one runtime.
+    /// Same as [`spawn`](Self::spawn), because a node has only one runtime.
     pub fn spawn_on<F>(&mut self, task: F, _: &Handle) -> AbortHandle
     where
         F: Future<Output = T> + Send + 'static,
@@ -149,12 +149,12 @@ impl<T: 'static> JoinSet<T> {
         self.spawn(task)
     }
 
-    /// Runs a task of this set that need not be `Send`.
+    /// Spawns a task in this set. The future need not be `Send`.
     pub fn spawn_local<F: Future<Output = T> + 'static>(&mut self, task: F) -> AbortHandle {
         self.add(start(task))
     }
 
-    /// Runs a task of this set that also ends with a [`LocalSet`].
+    /// Spawns a task that belongs to both this set and a [`LocalSet`].
     pub fn spawn_local_on<F: Future<Output = T> + 'static>(
         &mut self,
         task: F,
@@ -172,7 +172,7 @@ impl<T: 'static> JoinSet<T> {
         self.add(spawn_blocking(work))
     }
 
-    /// As [`spawn_blocking`](Self::spawn_blocking): a node has one runtime.
+    /// Same as [`spawn_blocking`](Self::spawn_blocking), because a node has only one runtime.
     pub fn spawn_blocking_on<F>(&mut self, work: F, _: &Handle) -> AbortHandle
     where
         F: FnOnce() -> T + Send + 'static,

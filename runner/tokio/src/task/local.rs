@@ -1,4 +1,4 @@
-//! Variables of a task: see [`task_local!`](crate::task_local).
+//! Task-local variables; see [`task_local!`](crate::task_local).
 
 use std::cell::RefCell;
 use std::fmt;
@@ -9,7 +9,7 @@ use std::thread;
 
 use pin_project_lite::pin_project;
 
-/// Declares variables that have a value inside of [`LocalKey::scope`].
+/// Declares task-local variables, which have a value inside [`LocalKey::scope`].
 ///
 /// ```
 /// sim_tokio::task_local! {
@@ -36,7 +36,7 @@ macro_rules! task_local {
     };
 }
 
-/// A variable of a task.
+/// A key for a task-local variable.
 pub struct LocalKey<T: 'static>(&'static thread::LocalKey<RefCell<Option<T>>>);
 
 impl<T: 'static> LocalKey<T> {
@@ -46,22 +46,22 @@ impl<T: 'static> LocalKey<T> {
         Self(value)
     }
 
-    /// Runs a future in which the variable has this value.
+    /// Sets the variable to `value` for the duration of a future.
     pub const fn scope<F: Future>(&'static self, value: T, future: F) -> TaskLocalFuture<T, F> {
         TaskLocalFuture { key: self, value: Some(value), future }
     }
 
-    /// Calls a closure in which the variable has this value.
+    /// Sets the variable to `value` for the duration of a closure.
     pub fn sync_scope<R>(&'static self, value: T, act: impl FnOnce() -> R) -> R {
         let mut value = Some(value);
-        let _within = Within::new(self, &mut value);
+        let _guard = ScopeGuard::new(self, &mut value);
         act()
     }
 
     /// Calls a closure with the value.
     ///
     /// # Panics
-    /// Outside of [`scope`](Self::scope).
+    /// If called outside [`scope`](Self::scope).
     pub fn with<R>(&'static self, act: impl FnOnce(&T) -> R) -> R {
         self.try_with(act).unwrap_or_else(|error| panic!("{error}"))
     }
@@ -69,15 +69,15 @@ impl<T: 'static> LocalKey<T> {
     /// Calls a closure with the value.
     ///
     /// # Errors
-    /// Outside of [`scope`](Self::scope).
+    /// If called outside [`scope`](Self::scope).
     pub fn try_with<R>(&'static self, act: impl FnOnce(&T) -> R) -> Result<R, AccessError> {
         self.0.with_borrow(|value| value.as_ref().map(act)).ok_or(AccessError(()))
     }
 
-    /// The value.
+    /// Returns a copy of the value.
     ///
     /// # Panics
-    /// Outside of [`scope`](Self::scope).
+    /// If called outside [`scope`](Self::scope).
     pub fn get(&'static self) -> T
     where
         T: Clone,
@@ -85,10 +85,10 @@ impl<T: 'static> LocalKey<T> {
         self.with(T::clone)
     }
 
-    /// A copy of the value.
+    /// Returns a copy of the value.
     ///
     /// # Errors
-    /// Outside of a scope of this variable.
+    /// If called outside [`scope`](Self::scope).
     pub fn try_get(&'static self) -> Result<T, AccessError>
     where
         T: Clone,
@@ -103,7 +103,7 @@ impl<T> fmt::Debug for LocalKey<T> {
     }
 }
 
-/// The variable has no value here.
+/// The error returned when a task-local variable is not set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AccessError(());
 
@@ -115,27 +115,27 @@ impl fmt::Display for AccessError {
 
 impl std::error::Error for AccessError {}
 
-/// While it lives, the variable has the value, which is given back after that.
-struct Within<'a, T: 'static> {
+/// Moves a value into the variable, and moves it back out when dropped.
+struct ScopeGuard<'a, T: 'static> {
     key: &'static LocalKey<T>,
     value: &'a mut Option<T>,
 }
 
-impl<'a, T: 'static> Within<'a, T> {
+impl<'a, T: 'static> ScopeGuard<'a, T> {
     fn new(key: &'static LocalKey<T>, value: &'a mut Option<T>) -> Self {
         key.0.with_borrow_mut(|current| std::mem::swap(current, value));
         Self { key, value }
     }
 }
 
-impl<T: 'static> Drop for Within<'_, T> {
+impl<T: 'static> Drop for ScopeGuard<'_, T> {
     fn drop(&mut self) {
         self.key.0.with_borrow_mut(|current| std::mem::swap(current, self.value));
     }
 }
 
 pin_project! {
-    /// A future in which a variable has a value.
+    /// A future that sets a task-local variable while it is polled.
     pub struct TaskLocalFuture<T: 'static, F> {
         key: &'static LocalKey<T>,
         value: Option<T>,
@@ -149,7 +149,7 @@ impl<T: 'static, F: Future> Future for TaskLocalFuture<T, F> {
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<F::Output> {
         let this = self.project();
-        let _within = Within::new(this.key, this.value);
+        let _guard = ScopeGuard::new(this.key, this.value);
         this.future.poll(cx)
     }
 }

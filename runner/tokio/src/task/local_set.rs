@@ -10,32 +10,32 @@ use std::task::{Context, Poll, Waker};
 use super::{AbortHandle, JoinHandle, start};
 use crate::runtime::{Handle, Id, Runtime};
 
-/// Runs tasks that are not `Send`. Every task of a node can be such a task, so they also run while nothing waits for the
-/// set. They end with it.
+/// A set of tasks that need not be `Send`. Unlike in tokio, the tasks run even while the set is not being awaited.
+/// Dropping the set aborts them.
 #[derive(Default)]
 pub struct LocalSet {
     tasks: RefCell<Vec<AbortHandle>>,
-    open: Rc<Open>,
+    open: Rc<ActiveTasks>,
 }
 
-/// The tasks that have not ended.
+/// Counts the unfinished tasks, and holds the waker of the task that awaits the set.
 #[derive(Default)]
-struct Open {
+struct ActiveTasks {
     count: Cell<usize>,
     waits: Cell<Option<Waker>>,
 }
 
-/// Counts a task until it ends.
-struct Counted(Rc<Open>);
+/// Keeps a task counted until this guard is dropped.
+struct ActiveTaskGuard(Rc<ActiveTasks>);
 
-impl Counted {
-    fn new(open: &Rc<Open>) -> Self {
+impl ActiveTaskGuard {
+    fn new(open: &Rc<ActiveTasks>) -> Self {
         open.count.set(open.count.get() + 1);
         Self(Rc::clone(open))
     }
 }
 
-impl Drop for Counted {
+impl Drop for ActiveTaskGuard {
     fn drop(&mut self) {
         self.0.count.set(self.0.count.get() - 1);
         if self.0.count.get() == 0 {
@@ -45,18 +45,18 @@ impl Drop for Counted {
 }
 
 impl LocalSet {
-    /// A set.
+    /// Creates an empty set.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Runs a future, in which [`spawn_local`](super::spawn_local) works.
+    /// Runs a future that may call [`spawn_local`](super::spawn_local).
     pub async fn run_until<F: Future>(&self, future: F) -> F::Output {
         future.await
     }
 
-    /// As [`Runtime::block_on`].
+    /// See [`Runtime::block_on`].
     pub fn block_on<F: Future>(&self, runtime: &Runtime, future: F) -> F::Output {
         runtime.block_on(future)
     }
@@ -67,12 +67,12 @@ impl LocalSet {
         Handle::current().id()
     }
 
-    /// Runs a task.
+    /// Spawns a task in this set.
     pub fn spawn_local<F: Future<Output: 'static> + 'static>(
         &self,
         task: F,
     ) -> JoinHandle<F::Output> {
-        let counted = Counted::new(&self.open);
+        let counted = ActiveTaskGuard::new(&self.open);
         let task = start(async move {
             let _counted = counted;
             task.await
@@ -83,14 +83,14 @@ impl LocalSet {
         task
     }
 
-    /// Does nothing: the node is always entered.
+    /// Does nothing, because local tasks can be spawned anywhere in a node.
     #[must_use]
     pub const fn enter(&self) -> LocalEnterGuard {
         LocalEnterGuard(())
     }
 }
 
-/// Does nothing.
+/// The guard returned by [`LocalSet::enter`]. Dropping it has no effect.
 #[derive(Debug)]
 pub struct LocalEnterGuard(());
 

@@ -8,19 +8,20 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 pub(super) type Slot<T> = Mutex<Option<T>>;
 
-/// Can only take from a [`Slot`]. It is therefore covariant in `T`, as tokio's `JoinHandle` is.
-pub(super) struct Reader<T> {
+/// The receiving side of a [`Slot`]. Because it cannot store a value, it is covariant in `T`, like tokio's
+/// `JoinHandle`.
+pub(super) struct SlotReader<T> {
     slot: Arc<dyn Any>,
     take: fn(&dyn Any) -> Option<T>,
 }
 
-impl<T> Reader<T> {
+impl<T> SlotReader<T> {
     pub(super) fn new(slot: Arc<Slot<T>>) -> Self
     where
         T: 'static,
     {
         let take = |slot: &dyn Any| {
-            let slot: &Slot<T> = slot.downcast_ref().expect("it was created with this type");
+            let slot: &Slot<T> = slot.downcast_ref().expect("the slot was created with this type");
             slot.lock().unwrap_or_else(PoisonError::into_inner).take()
         };
         Self { slot, take }
@@ -32,8 +33,8 @@ impl<T> Reader<T> {
 }
 
 // SAFETY: the slot is an `Arc<Mutex<Option<T>>>`, which is `Send` and `Sync` if `T` is `Send`.
-unsafe impl<T: Send> Send for Reader<T> {}
+unsafe impl<T: Send> Send for SlotReader<T> {}
 // SAFETY: as above.
-unsafe impl<T: Send> Sync for Reader<T> {}
-impl<T> UnwindSafe for Reader<T> {}
-impl<T> RefUnwindSafe for Reader<T> {}
+unsafe impl<T: Send> Sync for SlotReader<T> {}
+impl<T> UnwindSafe for SlotReader<T> {}
+impl<T> RefUnwindSafe for SlotReader<T> {}

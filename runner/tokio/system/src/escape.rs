@@ -1,4 +1,4 @@
-//! Calls with which a program would act on the real machine.
+//! Describes calls that would affect the real machine.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -19,7 +19,7 @@ pub enum Escape<'a> {
     Thread,
     /// Start a process, with its program if the call names one.
     Process(Option<&'a Path>),
-    /// Block the thread for a limited time. If this is refused, the time is over at once.
+    /// Block the thread for a limited time. If refused, the call times out immediately.
     Sleep,
 }
 
@@ -42,14 +42,14 @@ impl std::fmt::Display for Address {
     }
 }
 
-/// A call after which the simulation cannot continue, because a function of C cannot unwind.
+/// A call after which the simulation cannot continue, because C functions cannot unwind.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub enum Fatal {
+pub enum FatalCall {
     /// The thread has waited this long for another one, in real time.
     Blocked(std::time::Duration),
-    /// It called the function `exit` of C with this code.
+    /// The program called libc's `exit` with this code.
     Exit(i32),
-    /// It called `abort`.
+    /// The program called `abort`.
     Abort,
 }

@@ -1,23 +1,22 @@
-//! Lets a simulation answer what a program asks the operating system for: the time, random bytes and the addresses of
-//! hosts.
+//! Lets a simulation intercept a program's requests for the time, random bytes and host addresses.
 //!
-//! The standard library and nearly every crate ask `libc` for these. This crate defines the functions themselves, and a
-//! linker prefers a definition of the program to that of a shared library. Each function asks the [`System`] that
-//! [`answer_with`] names, and passes on to `libc` what that leaves to it. So one thread can live in simulated time while
-//! another shows a progress bar in real time.
+//! The standard library and nearly every crate get these from `libc`. This crate defines functions of the same names,
+//! which the linker prefers to those in a shared library. Each function consults the [`System`] installed by
+//! [`answer_with`], and falls back to `libc`. One thread can therefore run in simulated time while another shows a
+//! progress bar in real time.
 //!
-//! | asked | by | on |
+//! | function | used by | platform |
 //! |---|---|---|
 //! | `getrandom`, `syscall(SYS_getrandom)` | keys of hash maps, `rand`, `uuid`, `getrandom` | Linux |
 //! | `getentropy`, `CCRandomGenerateBytes` | the same | macOS |
 //! | `clock_gettime` | `Instant`, `SystemTime`, `chrono`, `jiff`, `time` | both |
 //! | `getaddrinfo` | `ToSocketAddrs`, HTTP clients | both |
 //!
-//! On Linux it also shows the [`System`] each [`Escape`] before it happens, passes on standard output and
-//! `std::process::exit`, and answers `time`, `gettimeofday` and the number of processors.
+//! On Linux, the crate also reports each [`Escape`] to the [`System`] before it happens, and intercepts standard
+//! output, `std::process::exit`, `time`, `gettimeofday` and the processor count.
 //!
-//! Elsewhere, and where `libc` is a part of the program, as with musl, [`answer_with`] changes nothing. Nothing can
-//! answer the instructions of a processor that ask no system: `rdtsc`, `rdrand`, `syscall` itself.
+//! On other platforms, and where `libc` is statically linked as with musl, [`answer_with`] has no effect. Processor
+//! instructions such as `rdtsc`, `rdrand` and a direct `syscall` cannot be intercepted.
 
 use std::cell::Cell;
 use std::net::Ipv4Addr;
@@ -30,43 +29,43 @@ mod escape;
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
 mod libc_functions;
 
-pub use self::escape::{Address, Escape, Fatal};
+pub use self::escape::{Address, Escape, FatalCall};
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 pub use self::libc_functions::linux::metadata;
 
 /// Whether an [`Escape`] is detected on this platform.
 pub const DETECTS_ESCAPES: bool = cfg!(all(target_os = "linux", target_env = "gnu"));
 
-/// An operating system for the threads that it chooses. Each method returns `None` to leave the answer to the real one.
+/// Handles intercepted calls. A method returns `None` to pass the call on to the real operating system.
 ///
-/// The methods are called in place of functions of C, so a panic in them ends the process. Whatever they call
-/// themselves goes to the real system.
+/// The methods are called from C functions, so a panic in one aborts the process. Calls that the methods themselves
+/// make are not intercepted.
 pub trait System: Sync {
-    /// The reading of a clock.
+    /// Reads a clock.
     fn clock(&self, clock: Clock) -> Option<Duration>;
-    /// The next eight random bytes.
+    /// Returns the next eight random bytes.
     fn random(&self) -> Option<[u8; 8]>;
-    /// The addresses of a host; an empty list if there is no host of this name.
+    /// Resolves a host name. An empty list means that the host is unknown.
     fn addresses(&self, host: &str) -> Option<Vec<Ipv4Addr>>;
 
     /// Whether this thread is running simulated code. The methods below are only called if it is.
     fn is_simulating(&self) -> bool {
         false
     }
-    /// Whether a call to this function of C may act on the real machine. Otherwise it fails.
+    /// Returns whether a call to this libc function may affect the real machine. If not, the call fails.
     fn allows(&self, _function: &'static str, _escape: Escape<'_>) -> bool {
         true
     }
     /// Advances the clocks to the end of a wait that was refused.
     fn skip(&self, _time: Duration) {}
-    /// Offers bytes for the standard output or error, and returns whether they were taken.
+    /// Offers bytes written to standard output or error, and returns whether they were captured.
     fn takes_output(&self, _bytes: &[u8]) -> bool {
         false
     }
-    /// Handles `std::process::exit`. Unlike the other methods, it may unwind. If it returns, the call is [`Fatal`].
+    /// Handles `std::process::exit`. Unlike the other methods, it may unwind. If it returns, the call is [`FatalCall`].
     fn exit(&self, _code: i32) {}
     /// Reports a fatal call. If it returns, the call goes ahead.
-    fn fail(&self, _call: Fatal) {}
+    fn fail(&self, _call: FatalCall) {}
 }
 
 /// A clock of the operating system.
@@ -74,13 +73,13 @@ pub trait System: Sync {
 pub enum Clock {
     /// The time since 1970, which can jump.
     Wall,
-    /// The time since an arbitrary moment, which only grows.
+    /// The time since an arbitrary starting point, which never decreases.
     Monotonic,
 }
 
 static SYSTEM: OnceLock<&dyn System> = OnceLock::new();
 
-/// Lets this system answer from now on. The first call decides.
+/// Installs the handler for intercepted calls. Only the first call has an effect.
 ///
 /// ```
 /// # #[cfg(not(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos")))]
@@ -93,7 +92,7 @@ static SYSTEM: OnceLock<&dyn System> = OnceLock::new();
 ///
 /// use sim_tokio_system::{Clock, System, answer_with};
 ///
-/// /// A second after the beginning of 1970, for the threads that want it.
+/// /// Reports one second after the Unix epoch, on threads that opt in.
 /// struct Early;
 /// thread_local!(static IS_EARLY: Cell<bool> = const { Cell::new(false) });
 ///
@@ -110,7 +109,7 @@ static SYSTEM: OnceLock<&dyn System> = OnceLock::new();
 ///     }
 /// }
 ///
-/// let now = || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is later");
+/// let now = || SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("the time is after 1970");
 /// answer_with(&Early);
 /// assert!(now().as_secs() > 1_700_000_000);
 /// IS_EARLY.set(true);
@@ -141,7 +140,7 @@ pub fn terminate(message: &str, code: i32) -> ! {
 /// Writes to the real standard error, even in a test whose output is captured.
 pub fn print_error(message: &str) {
     #[cfg(unix)]
-    // SAFETY: the pointer and the length are those of one string.
+    // SAFETY: the pointer and the length come from the same string.
     unobserved(|| unsafe { libc::write(2, message.as_ptr().cast(), message.len()) });
     #[cfg(not(unix))]
     eprint!("{message}");
@@ -151,28 +150,28 @@ thread_local! {
     static IS_UNOBSERVED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Calls a closure whose calls go to the real system.
+/// Runs a closure with interception disabled.
 pub fn unobserved<T>(work: impl FnOnce() -> T) -> T {
-    struct Restore(bool);
-    impl Drop for Restore {
+    struct RestoreOnDrop(bool);
+    impl Drop for RestoreOnDrop {
         fn drop(&mut self) {
             IS_UNOBSERVED.set(self.0);
         }
     }
-    let _outer = Restore(IS_UNOBSERVED.replace(true));
+    let _outer = RestoreOnDrop(IS_UNOBSERVED.replace(true));
     work()
 }
 
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
-fn ask<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> {
+fn with_system<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> {
     let system = *SYSTEM.get().filter(|_| !IS_UNOBSERVED.get())?;
     unobserved(|| question(system))
 }
 
-/// Calls a closure on a new thread, and returns when the closure has returned: for a run of a simulation.
+/// Runs a closure on a new thread and waits for it, so that a simulation starts with fresh thread-local state.
 ///
-/// The closure need not be `Send`. That trait keeps two threads from using a value at once, and here the one waits for the
-/// other. It also keeps the guard of a lock on its thread: so the closure must not give back a lock that this thread holds.
+/// The closure need not be `Send`, because the calling thread is blocked while it runs. However, some values must stay
+/// on their thread, so the closure must not release a lock that the calling thread holds.
 ///
 /// ```
 /// use std::cell::Cell;
@@ -186,16 +185,16 @@ fn ask<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> {
 /// ```
 ///
 /// # Panics
-/// If the closure does, or the system has no thread left.
+/// If the closure panics, or the thread cannot be spawned.
 pub fn on_new_thread(run: &mut dyn FnMut()) {
-    struct Lent<'a>(&'a mut dyn FnMut());
-    // SAFETY: the thread that lends it waits until the other has ended, with all variables of that thread.
-    unsafe impl Send for Lent<'_> {}
+    struct SendClosure<'a>(&'a mut dyn FnMut());
+    // SAFETY: the calling thread is blocked until the new thread has finished, including its thread-local destructors.
+    unsafe impl Send for SendClosure<'_> {}
 
-    let lent = Lent(run);
+    let lent = SendClosure(run);
     let run = move || {
-        // All of it, and not only the field, which is not `Send`.
-        let Lent(run) = { lent };
+        // Capture the whole wrapper, because its field alone is not `Send`.
+        let SendClosure(run) = { lent };
         run();
     };
     thread::scope(|threads| {
@@ -208,5 +207,5 @@ pub fn on_new_thread(run: &mut dyn FnMut()) {
     });
 }
 
-/// As much as a first thread has.
+/// The usual stack size of a main thread.
 const STACK: usize = 8 << 20;

@@ -1,7 +1,7 @@
-//! The functions of `libc` that this program defines itself.
+//! The `libc` functions that this crate overrides.
 //!
-//! Their callers are written against the manual pages, so the pointers that they pass are as these demand: that is the
-//! reason of every `unsafe` block that cites the page of its function.
+//! Callers must pass pointers that are valid as described in each function's manual page. The `unsafe` blocks that cite
+//! a manual page rely on this.
 
 mod hosts;
 #[cfg(target_os = "linux")]
@@ -10,7 +10,8 @@ mod original;
 mod random;
 mod time;
 
-/// Makes the linker take these functions from here: it takes an object of a library only if something in it is used.
+/// Forces the overrides to be linked. The linker only includes an object file from a library if something in it is
+/// referenced.
 pub(crate) fn link() {
     let functions = [
         time::clock_gettime as *const (),

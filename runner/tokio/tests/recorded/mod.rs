@@ -1,4 +1,4 @@
-//! Fingerprints that every build must give. `fingerprints.txt` of a package has a line for each program.
+//! Checks runs against recorded fingerprints. Each package has a `fingerprints.txt` with one line per program.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -6,11 +6,11 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::hash::content;
 
-/// The tests of a package run side by side, and each records its own line.
+/// Serialises access to the file, because tests run in parallel.
 static FILE: Mutex<()> = Mutex::new(());
 
-/// Compares the fingerprints of a program's runs with the recorded ones. A change that is meant to alter runs records
-/// them anew with `BLESS=1`, and its commit message says why.
+/// Compares the fingerprints of a program's runs with the recorded ones. After an intentional change, record them again
+/// with `BLESS=1` and explain why in the commit message.
 pub(crate) fn assert_recorded(program: &str, runs: impl IntoIterator<Item = u64>) {
     let runs: Vec<u64> = runs.into_iter().collect();
     let now = format!("{:016x}", content(&runs));

@@ -1,6 +1,6 @@
 //! Compares the public items of the simulated tokio with those of the real one, using rustdoc's JSON.
 //!
-//! It compares names and implemented traits. Signatures are tested by compiling the crates in `ecosystem`.
+//! Only names and implemented traits are compared. Signatures are tested by compiling the crates in `ecosystem`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,7 +21,7 @@ impl Docs {
     fn of(folder: &str, name: &str, arguments: &[&str]) -> Self {
         let target = Path::new(env!("CARGO_TARGET_TMPDIR")).join("api");
         let file = target.join(format!("doc/{name}.json"));
-        // Both builds of tokio write this file, so Cargo could take that of the other for current.
+        // Both builds of tokio write this file, so Cargo could mistake the other build's output for being up to date.
         let _ = fs::remove_file(&file);
         let status = Command::new("rustup")
             .args([
@@ -40,15 +40,16 @@ impl Docs {
             .current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder))
             .status();
         assert!(status.expect("rustup is installed").success(), "cannot document {name}");
-        let json = fs::read(file).expect("rustdoc has written it");
-        Self(serde_json::from_slice(&json).expect("it is JSON"))
+        let json = fs::read(file).expect("rustdoc wrote its output");
+        Self(serde_json::from_slice(&json).expect("rustdoc's output is valid JSON"))
     }
 
     fn item(&self, id: &Value) -> &Value {
         &self.0["index"][id.to_string()]
     }
 
-    /// The path of each public item. `real` has those of the tokio that this crate re-exports from.
+    /// Returns the paths of all public items. `real` holds the paths of the tokio build that this crate re-exports
+    /// from.
     fn paths(&self, real: &BTreeSet<String>) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();
         self.walk(self.item(&self.0["root"]), "tokio", real, &mut paths);

@@ -51,7 +51,7 @@ fn config(id: ChitchatId, seed_nodes: Vec<String>, grace_period: Duration) -> Ch
     }
 }
 
-async fn serve(node: Node<Simulated>) {
+async fn serve(node: Node<SimulatedCluster>) {
     let seeds = node.peers().into_iter().map(|peer| id(peer).gossip_advertise_addr.to_string());
     let grace_period = Duration::from_nanos(node.config().grace_period.as_nanos());
     let config = config(id(node.me()), seeds.collect(), grace_period);
@@ -83,15 +83,15 @@ async fn serve(node: Node<Simulated>) {
     }
 }
 
-/// All nodes have the same view.
+/// Checks that all nodes eventually have the same view.
 #[derive(Default)]
 struct Converged {
     views: BTreeMap<NodeId, View>,
     since: Option<Time>,
 }
 
-impl Goal<Process<Simulated>> for Converged {
-    fn observe(&mut self, step: &Step<'_, Process<Simulated>>) {
+impl Goal<Process<SimulatedCluster>> for Converged {
+    fn observe(&mut self, step: &Step<'_, Process<SimulatedCluster>>) {
         let Some(view) = step.state.map(Process::state) else { return };
         if self.views.get(&step.node) != Some(&view) {
             self.views.insert(step.node, view.clone());
@@ -112,9 +112,9 @@ impl Goal<Process<Simulated>> for Converged {
     }
 }
 
-struct Simulated;
+struct SimulatedCluster;
 
-impl Program for Simulated {
+impl Program for SimulatedCluster {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -132,7 +132,7 @@ impl Program for Simulated {
     }
 }
 
-impl Subject for Simulated {
+impl Subject for SimulatedCluster {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -147,7 +147,7 @@ impl Subject for Simulated {
 }
 
 fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<Simulated>()
+    Catalogue::empty().with::<SimulatedCluster>()
 }
 
 fn main() -> ExitCode {

@@ -33,7 +33,7 @@ struct Config {
     memtable_bytes: usize,
 }
 
-async fn serve(node: Node<Simulated>) {
+async fn serve(node: Node<SimulatedStore>) {
     if !node.has_crashed() {
         BUCKET.take();
     }
@@ -69,9 +69,9 @@ async fn handle(db: Db, command: Command) -> Option<Output> {
     }
 }
 
-struct Simulated;
+struct SimulatedStore;
 
-impl Program for Simulated {
+impl Program for SimulatedStore {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -89,7 +89,7 @@ impl Program for Simulated {
     }
 }
 
-impl Subject for Simulated {
+impl Subject for SimulatedStore {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -102,5 +102,5 @@ impl Subject for Simulated {
 }
 
 pub(crate) fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<Simulated>()
+    Catalogue::empty().with::<SimulatedStore>()
 }

@@ -1,4 +1,4 @@
-//! An axum service that greets, and an HTTP client of hyper.
+//! An axum greeting service with a hyper client.
 
 use std::time::Duration;
 

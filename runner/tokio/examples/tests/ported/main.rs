@@ -1,4 +1,4 @@
-//! Examples as other simulators have them, with the imports of tokio and of [`sim_tokio::hosts`].
+//! Typical tests from other simulators, ported to tokio's API and [`sim_tokio::hosts`].
 
 mod axum;
 mod ping_pong;

@@ -1,4 +1,4 @@
-//! A gRPC service that greets once, or thrice by a stream.
+//! A gRPC greeting service with a unary method and a streaming method.
 
 use std::time::Duration;
 
@@ -20,10 +20,10 @@ mod proto {
     tonic::include_proto!("greeter");
 }
 
-struct Polite;
+struct GreeterService;
 
 #[tonic::async_trait]
-impl Greeter for Polite {
+impl Greeter for GreeterService {
     async fn greet(&self, request: Request<Name>) -> Result<Response<Greeting>, Status> {
         let Name { name } = request.into_inner();
         if name.is_empty() {
@@ -59,11 +59,11 @@ fn the_service_greets_once_and_thrice() {
         let mut sim = Builder::new().rng_seed(seed).fail_rate(0.02).build();
         sim.host("server", || async {
             let incoming = TcpIncoming::from(TcpListener::bind("0.0.0.0:50051").await?);
-            let server = Server::builder().add_service(GreeterServer::new(Polite));
+            let server = Server::builder().add_service(GreeterServer::new(GreeterService));
             Ok(server.serve_with_incoming(incoming).await?)
         });
         sim.client("client", async {
-            // The server may not listen yet.
+            // The server may not be listening yet.
             let mut client = loop {
                 match GreeterClient::connect("http://10.0.0.1:50051").await {
                     Ok(client) => break client,
@@ -76,7 +76,7 @@ fn the_service_greets_once_and_thrice() {
             assert_eq!(refused.code(), Code::InvalidArgument);
             let mut greetings = client.greet_thrice(name("Ada")).await?.into_inner();
             for number in 1..=3 {
-                let greeting = greetings.message().await?.expect("there are three");
+                let greeting = greetings.message().await?.expect("the stream has three greetings");
                 assert_eq!(greeting.text, format!("{number}: Hello Ada!"));
             }
             assert_eq!(greetings.message().await?, None);

@@ -3,7 +3,7 @@
 use std::io;
 use std::time::{Duration, SystemTime};
 
-/// Kind, length and time of a file or directory.
+/// The type, length and modification time of a file or directory.
 #[derive(Clone, Debug)]
 pub struct Metadata {
     length: Option<u64>,
@@ -15,62 +15,63 @@ pub(super) fn create(_inode: u64, length: Option<u64>, modified: Duration) -> io
 }
 
 impl Metadata {
-    /// Its length in bytes.
+    /// Returns the length in bytes.
     #[must_use]
     #[expect(clippy::len_without_is_empty, reason = "as in the standard library")]
     pub fn len(&self) -> u64 {
         self.length.unwrap_or(0)
     }
 
-    /// Whether it is a file.
+    /// Returns whether this is a regular file.
     #[must_use]
     pub const fn is_file(&self) -> bool {
         self.length.is_some()
     }
 
-    /// Whether it is a directory.
+    /// Returns whether this is a directory.
     #[must_use]
     pub const fn is_dir(&self) -> bool {
         self.length.is_none()
     }
 
-    /// Whether it is a link: never.
+    /// Always returns `false`, because there are no symbolic links.
     #[must_use]
     pub const fn is_symlink(&self) -> bool {
         false
     }
 
-    /// Its kind.
+    /// Returns the file type.
     #[must_use]
     pub const fn file_type(&self) -> FileType {
         FileType { is_directory: self.is_dir() }
     }
 
-    /// When it was written last, by the wall clock of the node. Of files from before a crash, the start of the process.
+    /// Returns the modification time on the node's wall clock. Files recovered after a crash have the time of the
+    /// restart.
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn modified(&self) -> io::Result<SystemTime> {
         Ok(self.written)
     }
 
-    /// As [`modified`](Self::modified).
+    /// See [`modified`](Self::modified).
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn accessed(&self) -> io::Result<SystemTime> {
         self.modified()
     }
 
-    /// As [`modified`](Self::modified).
+    /// See [`modified`](Self::modified).
     ///
     /// # Errors
-    /// None.
+    /// Never fails.
     pub const fn created(&self) -> io::Result<SystemTime> {
         self.modified()
     }
 
-    /// Those of a file that its owner can read and write.
+    /// Returns fixed permissions that let the owner read and write.
     #[cfg(unix)]
     #[must_use]
     pub fn permissions(&self) -> std::fs::Permissions {
@@ -78,26 +79,26 @@ impl Metadata {
     }
 }
 
-/// The kind of a file or directory.
+/// The type of a directory entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct FileType {
     is_directory: bool,
 }
 
 impl FileType {
-    /// Whether it is a file.
+    /// Returns whether this is a regular file.
     #[must_use]
     pub const fn is_file(&self) -> bool {
         !self.is_directory
     }
 
-    /// Whether it is a directory.
+    /// Returns whether this is a directory.
     #[must_use]
     pub const fn is_dir(&self) -> bool {
         self.is_directory
     }
 
-    /// Whether it is a link: never.
+    /// Always returns `false`, because there are no symbolic links.
     #[must_use]
     pub const fn is_symlink(&self) -> bool {
         false

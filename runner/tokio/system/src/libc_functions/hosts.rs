@@ -1,4 +1,4 @@
-//! Names of hosts.
+//! Host name resolution.
 
 use std::ffi::{CStr, c_char, c_int};
 use std::net::Ipv4Addr;
@@ -7,12 +7,12 @@ use std::ptr;
 use libc::{addrinfo, sockaddr_in};
 
 use super::original::original;
-use crate::ask;
+use crate::with_system;
 
-/// The canonical name of every host that the simulation finds. By its address `freeaddrinfo` knows their lists.
-static FOUND: &CStr = c"simulated";
+/// The canonical name in every simulated result. `freeaddrinfo` recognises simulated lists by this pointer.
+static CANONICAL_NAME: &CStr = c"simulated";
 
-/// An entry of a list, with its address behind it.
+/// An `addrinfo` list entry, allocated together with its address.
 #[repr(C)]
 struct Entry {
     info: addrinfo,
@@ -27,34 +27,34 @@ pub(super) unsafe extern "C" fn getaddrinfo(
     hints: *const addrinfo,
     into: *mut *mut addrinfo,
 ) -> c_int {
-    // SAFETY: getaddrinfo(3) wants a string, or null.
+    // SAFETY: getaddrinfo(3) requires a C string or null.
     let name = (!host.is_null()).then(|| unsafe { CStr::from_ptr(host) });
     let name = name.and_then(|name| name.to_str().ok());
-    let Some(addresses) = ask(|system| system.addresses(name.unwrap_or_default())) else {
+    let Some(addresses) = with_system(|system| system.addresses(name.unwrap_or_default())) else {
         return original!(getaddrinfo(
             host: *const c_char, service: *const c_char, hints: *const addrinfo, into: *mut *mut addrinfo
         ) -> c_int);
     };
-    // SAFETY: getaddrinfo(3) wants a string, or null.
+    // SAFETY: getaddrinfo(3) requires a C string or null.
     let port = (!service.is_null()).then(|| unsafe { CStr::from_ptr(service) });
     let port = port.map_or(Some(0), |port| port.to_str().ok()?.parse().ok());
     let Some(port) = port else { return libc::EAI_SERVICE };
     if addresses.is_empty() {
         return libc::EAI_NONAME;
     }
-    // SAFETY: getaddrinfo(3) wants hints, or null.
+    // SAFETY: getaddrinfo(3) requires `hints` to be valid or null.
     let kind = unsafe { hints.as_ref() }.map_or(0, |hints| hints.ai_socktype);
     let mut list = ptr::null_mut();
     for address in addresses.into_iter().rev() {
         list = entry(address, port, kind, list);
     }
-    // SAFETY: getaddrinfo(3) wants a place for the list.
+    // SAFETY: getaddrinfo(3) requires `into` to be writable.
     unsafe { into.write(list) };
     0
 }
 
 fn entry(address: Ipv4Addr, port: u16, kind: c_int, next: *mut addrinfo) -> *mut addrinfo {
-    // SAFETY: these structures of C are numbers and pointers, for which zero is a value.
+    // SAFETY: these C structures contain only integers and pointers, for which zero is valid.
     let mut entry: Box<Entry> = Box::new(unsafe { std::mem::zeroed() });
     entry.address.sin_family = libc::AF_INET as _;
     entry.address.sin_port = port.to_be();
@@ -66,7 +66,7 @@ fn entry(address: Ipv4Addr, port: u16, kind: c_int, next: *mut addrinfo) -> *mut
     entry.info.ai_family = libc::AF_INET;
     entry.info.ai_socktype = if kind == 0 { libc::SOCK_STREAM } else { kind };
     entry.info.ai_addrlen = size_of::<sockaddr_in>() as _;
-    entry.info.ai_canonname = FOUND.as_ptr().cast_mut();
+    entry.info.ai_canonname = CANONICAL_NAME.as_ptr().cast_mut();
     entry.info.ai_next = next;
     let entry = Box::into_raw(entry);
     // SAFETY: the entry was allocated above, and has no other reference.
@@ -79,14 +79,14 @@ fn entry(address: Ipv4Addr, port: u16, kind: c_int, next: *mut addrinfo) -> *mut
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn freeaddrinfo(list: *mut addrinfo) {
     let mut list = list;
-    // SAFETY: freeaddrinfo(3) wants a list that getaddrinfo(3) has made, or null.
-    let is_found =
-        unsafe { list.as_ref() }.is_some_and(|first| ptr::eq(first.ai_canonname, FOUND.as_ptr()));
-    if !is_found {
+    // SAFETY: freeaddrinfo(3) requires a list returned by getaddrinfo(3), or null.
+    let is_simulated = unsafe { list.as_ref() }
+        .is_some_and(|first| ptr::eq(first.ai_canonname, CANONICAL_NAME.as_ptr()));
+    if !is_simulated {
         return original!(freeaddrinfo(list: *mut addrinfo) -> ());
     }
     while !list.is_null() {
-        // SAFETY: `entry` has made it from a box, and the caller gives it back once.
+        // SAFETY: `entry` created this pointer from a box, and the caller frees it only once.
         let first = unsafe { Box::from_raw(list.cast::<Entry>()) };
         list = first.info.ai_next;
     }

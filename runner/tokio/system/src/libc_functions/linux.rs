@@ -1,10 +1,10 @@
 //! The functions that are only replaced on Linux.
 //!
-//! Stable Rust cannot define a variadic function such as `open`. On Linux, a function that declares all the optional
-//! arguments finds each in the same register, and those that a caller left out are only passed on.
+//! Stable Rust cannot define a variadic function such as `open`. On Linux, variadic and fixed arguments use the same
+//! registers, so the overrides declare all optional arguments. Those that a caller omitted are only forwarded.
 
-/// Defines functions of `libc`, and `link`, which keeps them in the program. Each body returns `Some` result, or `None`
-/// to call the original. It may rely on the arguments being as the function's manual page requires.
+/// Defines overrides of `libc` functions, and a `link` function that keeps them in the binary. Each body returns
+/// `Some(result)`, or `None` to call the original. Bodies may assume that the arguments are valid.
 macro_rules! replace {
     ($(fn $($name:ident)|+ ($($arguments:tt)*) -> $returns:ty $body:block)+) => {
         $(replace!(@each [$($name)+] ($($arguments)*) $returns $body);)+
@@ -41,7 +41,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
 pub use self::status::metadata;
-use crate::{Escape, ask};
+use crate::{Escape, with_system};
 
 pub(super) fn link() {
     exit::link();
@@ -54,12 +54,12 @@ pub(super) fn link() {
 }
 
 fn is_simulating() -> bool {
-    ask(|system| Some(system.is_simulating())) == Some(true)
+    with_system(|system| Some(system.is_simulating())) == Some(true)
 }
 
 /// The result of a call that the system refuses, or `None` if it may go ahead.
 fn refusal(function: &'static str, escape: Escape<'_>) -> Option<c_int> {
-    let is_allowed = ask(|system| Some(system.allows(function, escape)))?;
+    let is_allowed = with_system(|system| Some(system.allows(function, escape)))?;
     (!is_allowed).then(|| failure(libc::EPERM))
 }
 
@@ -67,19 +67,20 @@ fn refusal(function: &'static str, escape: Escape<'_>) -> Option<c_int> {
 fn failure(errno: c_int) -> c_int {
     // SAFETY: the function has no preconditions.
     let place = unsafe { libc::__errno_location() };
-    // SAFETY: it is a variable of this thread.
+    // SAFETY: the pointer refers to this thread's `errno`.
     unsafe { place.write(errno) };
     -1
 }
 
-/// A string argument. Only a caller of a replaced function can create one, so it is null or valid during the call.
+/// A C string argument. Values only come from callers of overridden functions, so the pointer is null or valid during
+/// the call.
 #[derive(Clone, Copy)]
 #[repr(transparent)]
-struct Text(*const c_char);
+struct CStrArg(*const c_char);
 
-impl Text {
+impl CStrArg {
     fn bytes(&self) -> &[u8] {
-        // SAFETY: see the type.
+        // SAFETY: a non-null pointer is valid, by the invariant of this type.
         if self.0.is_null() { &[] } else { unsafe { CStr::from_ptr(self.0) }.to_bytes() }
     }
 

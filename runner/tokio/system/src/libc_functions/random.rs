@@ -3,22 +3,22 @@
 use std::ffi::{c_int, c_void};
 
 use super::original::original;
-use crate::ask;
+use crate::with_system;
 
-/// Fills a buffer; returns whether the simulation did.
+/// Fills a buffer with simulated random bytes. Returns `false` if the call should go to the real system.
 ///
 /// # Safety
-/// So many bytes can be written there. They need not be initialised.
+/// `into` must be valid for writes of `length` bytes, which need not be initialised.
 pub(super) unsafe fn fill(into: *mut c_void, length: usize) -> bool {
     let into = into.cast::<u8>();
     let mut filled = 0;
-    // Libraries ask for no bytes to learn whether the function works, and that draws none.
+    // Libraries probe for support with an empty buffer, which must not consume randomness.
     while filled < length {
-        let Some(bytes) = ask(|system| system.random()) else { return false };
+        let Some(bytes) = with_system(|system| system.random()) else { return false };
         let count = bytes.len().min(length - filled);
-        // SAFETY: the place is within the buffer, by the condition of the loop.
+        // SAFETY: `filled < length`, so the pointer stays within the buffer.
         let place = unsafe { into.add(filled) };
-        // SAFETY: `count` bytes fit there, and are a part of `bytes`, which is a variable of its own.
+        // SAFETY: both ranges are valid for `count` bytes, and cannot overlap because `bytes` is a local variable.
         unsafe { place.copy_from_nonoverlapping(bytes.as_ptr(), count) };
         filled += count;
     }
@@ -28,7 +28,7 @@ pub(super) unsafe fn fill(into: *mut c_void, length: usize) -> bool {
 /// getentropy(3)
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn getentropy(into: *mut c_void, length: usize) -> c_int {
-    // SAFETY: getentropy(3) wants a buffer of this length.
+    // SAFETY: getentropy(3) requires a buffer of this length.
     if unsafe { fill(into, length) } {
         return 0;
     }
@@ -48,7 +48,7 @@ pub(super) mod linux {
         length: usize,
         flags: c_uint,
     ) -> isize {
-        // SAFETY: getrandom(2) wants a buffer of this length.
+        // SAFETY: getrandom(2) requires a buffer of this length.
         if unsafe { fill(into, length) } {
             return length as isize;
         }
@@ -62,14 +62,14 @@ pub(super) mod macos {
 
     use super::{fill, original};
 
-    /// `CCRandomGenerateBytes` of CommonCrypto, by which the standard library draws the keys of hash maps.
+    /// CommonCrypto's `CCRandomGenerateBytes`, which the standard library uses to seed hash maps.
     #[unsafe(no_mangle)]
-    #[expect(non_snake_case, reason = "its name")]
+    #[expect(non_snake_case, reason = "the name must match the C function")]
     pub(in super::super) unsafe extern "C" fn CCRandomGenerateBytes(
         into: *mut c_void,
         length: usize,
     ) -> i32 {
-        // SAFETY: `CommonRandom.h` wants a buffer of this length.
+        // SAFETY: `CommonRandom.h` requires a buffer of this length.
         if unsafe { fill(into, length) } {
             return 0;
         }

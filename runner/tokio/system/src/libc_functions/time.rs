@@ -5,7 +5,7 @@ use std::ffi::c_int;
 use libc::{clockid_t, timespec};
 
 use super::original::original;
-use crate::{Clock, ask};
+use crate::{Clock, with_system};
 
 /// clock_gettime(2)
 #[unsafe(no_mangle)]
@@ -14,12 +14,12 @@ pub(super) unsafe extern "C" fn clock_gettime(clock: clockid_t, into: *mut times
         libc::CLOCK_REALTIME => Clock::Wall,
         #[cfg(target_os = "linux")]
         libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => Clock::Wall,
-        // Also those that count the time of the processor: it would differ from run to run.
+        // This includes the CPU-time clocks, which would otherwise differ between runs.
         _ => Clock::Monotonic,
     };
-    match ask(|system| system.clock(kind)) {
+    match with_system(|system| system.clock(kind)) {
         Some(reading) => {
-            // SAFETY: clock_gettime(2) wants a place for a time, or fails with EFAULT.
+            // SAFETY: clock_gettime(2) requires a non-null pointer to be writable.
             let Some(into) = (unsafe { into.as_mut() }) else { return -1 };
             into.tv_sec = reading.as_secs() as _;
             into.tv_nsec = reading.subsec_nanos().into();

@@ -5,8 +5,8 @@
 //! cargo run --release --bin axum -- run examples/scenarios/payments.yaml --set config.flaw=drops_half
 //! ```
 //!
-//! The service is in `service.rs`. Tellers, which are nodes too, ask it over HTTP for each payment of a client, and ask
-//! again until it has answered.
+//! The service is in `service.rs`. Teller nodes forward each client's payment to it over HTTP, and retry until it
+//! succeeds.
 
 mod service;
 
@@ -20,7 +20,7 @@ use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use serde::Deserialize;
-use service::{Bank, Books, Flaw};
+use service::{Bank, Flaw, Ledger};
 use sim_core::check::{Goal, Invariant, Step};
 use sim_core::client::OneReply;
 use sim_core::files::Call;
@@ -35,13 +35,13 @@ use tokio::time::{sleep, timeout};
 const BANK: NodeId = NodeId(0);
 const TELLER: NodeId = NodeId(1);
 
-/// The program of every node: the bank, or a teller.
+/// The program that every node runs, as either the bank or a teller.
 struct Payments;
 
 #[derive(Clone, Hash)]
 struct Pay;
 
-/// As a script writes it, so that `shrink` can write scripts.
+/// Uses the syntax of scenario scripts, so that `shrink` can generate them.
 impl fmt::Debug for Pay {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("pay")
@@ -58,7 +58,7 @@ impl Program for Payments {
     type Reply = Paid;
     type Record = Call;
     /// The payments that the bank has credited, or that a teller has confirmed.
-    type State = Books;
+    type State = Ledger;
     const DISK: Medium<Call> = Medium::FILES;
 
     async fn run(node: Node<Self>) {
@@ -75,7 +75,7 @@ impl Program for Payments {
 
 async fn run_bank(node: &Node<Payments>) {
     let bank = Bank::open(node.config().flaw).await.expect("disk operations succeed");
-    // The service shares its state with the invariants, and need not know them.
+    // Share the service's state with the invariants. The service itself does not depend on them.
     node.publish(bank.books.clone());
     let clients = node.clone();
     tokio::task::spawn_local(async move {
@@ -101,7 +101,7 @@ async fn run_teller(node: &Node<Payments>) {
     }
 }
 
-/// Asks the bank until it has credited the payment.
+/// Retries the request until the bank has credited the payment.
 async fn pay(client: &Client<HttpConnector, String>, payment: u64) {
     loop {
         let request =
@@ -125,16 +125,17 @@ struct Config {
     flaw: Option<Flaw>,
 }
 
-/// The new entries of the bank's books, of which each step is told once.
+/// A cursor into the bank's ledger that yields each entry once.
 #[derive(Clone, Default, Hash)]
-struct Entries {
-    /// The process whose books these are.
+struct LedgerCursor {
+    /// The incarnation of the bank whose ledger is being read.
     incarnation: u32,
     seen: usize,
 }
 
-impl Entries {
-    /// The entries since the last step, and whether the bank has restarted and shows all of them again.
+impl LedgerCursor {
+    /// Returns the entries added since the last call, and whether the bank has restarted. After a restart, all entries
+    /// are returned again.
     fn next(&mut self, step: &Step<'_, Process<Payments>>) -> (Vec<u64>, bool) {
         let Some(process) = step.state.filter(|_| step.node == BANK) else {
             return (Vec::new(), false);
@@ -151,10 +152,10 @@ impl Entries {
     }
 }
 
-/// The books of the bank have no payment twice.
+/// Checks that no payment appears twice in the bank's ledger.
 #[derive(Clone, Default, Hash)]
 struct CreditedOnce {
-    entries: Entries,
+    entries: LedgerCursor,
     credited: BTreeSet<u64>,
 }
 
@@ -171,10 +172,10 @@ impl Invariant<Process<Payments>> for CreditedOnce {
     }
 }
 
-/// The bank has credited every payment that a teller has confirmed.
+/// Checks that the bank eventually credits every payment that a teller has confirmed.
 #[derive(Default)]
 struct ConfirmedIsCredited {
-    entries: Entries,
+    entries: LedgerCursor,
     credited: BTreeSet<u64>,
     confirmed: BTreeSet<u64>,
     missing: BTreeSet<u64>,
@@ -193,7 +194,7 @@ impl Goal<Process<Payments>> for ConfirmedIsCredited {
             self.credited.insert(payment);
         }
         if let Some(teller) = step.state.filter(|_| step.node != BANK) {
-            // Newest first: all before one that is known are known too.
+            // Scan from the newest payment, and stop at the first one that was already seen.
             let state = teller.state();
             let confirmed = state.lock().expect("no task panicked");
             for payment in

@@ -1,5 +1,5 @@
-//! An HTTP service that credits payments, as it runs in production: axum, tokio and a journal on disk. Nothing here
-//! knows of a simulation.
+//! An HTTP service that credits payments, using axum, tokio and a journal on disk. It contains no simulation-specific
+//! code.
 
 use std::sync::{Arc, Mutex};
 
@@ -12,16 +12,16 @@ use tokio::io::{self, AsyncWriteExt};
 use tokio::net::TcpListener;
 
 /// The payments that were credited, in order.
-pub type Books = Arc<Mutex<Vec<u64>>>;
+pub type Ledger = Arc<Mutex<Vec<u64>>>;
 
 #[derive(Clone)]
 pub struct Bank {
-    pub books: Books,
+    pub books: Ledger,
     journal: Arc<tokio::sync::Mutex<File>>,
     flaw: Option<Flaw>,
 }
 
-/// Mistakes that services of this kind have.
+/// Typical bugs that can be switched on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Flaw {
@@ -34,7 +34,7 @@ pub enum Flaw {
 }
 
 impl Bank {
-    /// Reads the journal, and ignores a last line that a crash has cut.
+    /// Loads the journal, discarding a last line that a crash left incomplete.
     pub async fn open(flaw: Option<Flaw>) -> io::Result<Self> {
         let text = tokio::fs::read_to_string("journal").await.unwrap_or_default();
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
@@ -57,7 +57,8 @@ pub async fn serve(bank: Bank) -> io::Result<()> {
     axum::serve(TcpListener::bind("0.0.0.0:80").await?, app).await
 }
 
-/// A client that disconnects drops this handler, and must not drop a payment that is half done.
+/// Credits the payment in a separate task, because a client disconnect cancels this handler and could leave the payment
+/// half done.
 async fn credit(
     State(bank): State<Bank>,
     Path(payment): Path<u64>,
@@ -74,7 +75,7 @@ async fn credit(
 }
 
 impl Bank {
-    /// Credits a payment once, however often it is asked to.
+    /// Credits a payment. Repeated calls for the same payment have no further effect.
     async fn credit(&self, payment: u64) -> io::Result<&'static str> {
         let mut journal = self.journal.lock().await;
         if self.has(payment) {

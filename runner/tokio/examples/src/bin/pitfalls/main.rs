@@ -1,4 +1,4 @@
-//! A key-value store that leaves the simulation, or has a race, in the way that `config.pitfall` selects.
+//! A key-value store that escapes the simulation or has a race, depending on `config.pitfall`.
 //!
 //! ```text
 //! cargo run --bin pitfalls -- run examples/scenarios/pitfalls.yaml --set config.pitfall=std_fs
@@ -25,16 +25,16 @@ use crate::service::{Pitfall, Store};
 #[serde(deny_unknown_fields, default)]
 struct Config {
     pitfall: Option<Pitfall>,
-    /// Whether to behave as without the feature `strict`.
+    /// Whether to behave as if the `strict` feature were disabled.
     lenient: bool,
     /// A real path that the store may write.
     allow: Option<String>,
     no_delays: bool,
 }
 
-struct Simulated;
+struct SimulatedStore;
 
-impl Program for Simulated {
+impl Program for SimulatedStore {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -62,7 +62,7 @@ impl Program for Simulated {
     }
 }
 
-impl Subject for Simulated {
+impl Subject for SimulatedStore {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -77,5 +77,5 @@ impl Subject for Simulated {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::empty().with::<Simulated>())
+    sim_runner::main(Catalogue::empty().with::<SimulatedStore>())
 }

@@ -1,4 +1,4 @@
-//! Services that ask the system for time, random bytes and host names, unchanged: see `service.rs`.
+//! Simulates unmodified services that use the system clock, random numbers and host names. See `service.rs`.
 //!
 //! ```text
 //! cargo run --release --bin tally -- run examples/scenarios/tally.yaml
@@ -11,7 +11,7 @@ use std::fmt;
 use std::process::ExitCode;
 
 use serde::Deserialize;
-use service::{Addition, Audited, Entry};
+use service::{Addition, AuditLog, Entry};
 use sim_core::NodeId;
 use sim_core::check::linearizable::{self, Model};
 use sim_core::client::OneReply;
@@ -22,7 +22,7 @@ use sim_core::subject::{self, Flaws, Operations, OperationsOf, Point, Property, 
 use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
 
-/// The program of every node: the counters, their auditors, or a tester that asks for the clients of the scenario.
+/// The program that every node runs: the counter service, the audit service, or a tester that forwards client requests.
 struct Counters;
 
 const TALLY: NodeId = NodeId(0);
@@ -30,14 +30,14 @@ const AUDIT: NodeId = NodeId(1);
 const TESTER: NodeId = NodeId(2);
 const HOSTS: [&str; 3] = ["tally", "audit", "tester"];
 
-/// The request of a client, as a script writes it: `add x 2`, `get x`.
+/// A client request, written as `add x 2` or `get x` in a script.
 #[derive(Clone, PartialEq, Hash)]
-enum Ask {
+enum CounterRequest {
     Add(String, u64),
     Get(String),
 }
 
-impl fmt::Debug for Ask {
+impl fmt::Debug for CounterRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Add(counter, by) => write!(f, "add {counter} {by}"),
@@ -46,12 +46,12 @@ impl fmt::Debug for Ask {
     }
 }
 
-fn parse(text: &str) -> Result<Ask, String> {
+fn parse(text: &str) -> Result<CounterRequest, String> {
     match text.split(' ').collect::<Vec<_>>()[..] {
-        ["get", counter] => Ok(Ask::Get(counter.into())),
+        ["get", counter] => Ok(CounterRequest::Get(counter.into())),
         ["add", counter, by] => by
             .parse()
-            .map(|by| Ask::Add(counter.into(), by))
+            .map(|by| CounterRequest::Add(counter.into(), by))
             .map_err(|_| format!("`{by}` is not a number")),
         _ => Err("write `add x 2` or `get x`".into()),
     }
@@ -60,10 +60,10 @@ fn parse(text: &str) -> Result<Ask, String> {
 impl Program for Counters {
     type Config = Config;
     type Message = Packet;
-    type Request = Ask;
+    type Request = CounterRequest;
     type Reply = u64;
     type Record = Call;
-    type State = Audited;
+    type State = AuditLog;
     const DISK: Medium<Call> = Medium::FILES;
 
     async fn run(node: Node<Self>) {
@@ -73,7 +73,7 @@ impl Program for Counters {
             match node.me() {
                 TALLY => service::tally("audit", node.config().flaw.is_some()).await,
                 AUDIT => {
-                    let audited = Audited::default();
+                    let audited = AuditLog::default();
                     node.publish(audited.clone());
                     service::audit(audited).await
                 }
@@ -90,17 +90,17 @@ impl Program for Counters {
     }
 }
 
-/// Sends the request of a client. `None` if its fate is unknown.
-async fn send(http: reqwest::Client, ask: Ask) -> Option<u64> {
+/// Sends a client request. Returns `None` if the outcome is unknown.
+async fn send(http: reqwest::Client, ask: CounterRequest) -> Option<u64> {
     let at = |counter| format!("http://tally/counters/{counter}");
     let request = match &ask {
-        Ask::Get(counter) => http.get(at(counter)),
-        Ask::Add(counter, by) => http.post(at(counter)).json(&Addition { by: *by }),
+        CounterRequest::Get(counter) => http.get(at(counter)),
+        CounterRequest::Add(counter, by) => http.post(at(counter)).json(&Addition { by: *by }),
     };
     let reply = request.send().await.and_then(|reply| reply.error_for_status()).ok()?;
     match ask {
-        Ask::Get(_) => reply.json().await.ok(),
-        Ask::Add(..) => reply.json().await.ok().map(|entry: Entry| entry.value),
+        CounterRequest::Get(_) => reply.json().await.ok(),
+        CounterRequest::Add(..) => reply.json().await.ok().map(|entry: Entry| entry.value),
     }
 }
 
@@ -120,18 +120,18 @@ enum Flaw {
     Races,
 }
 
-/// A counter, as its clients may see it.
+/// The sequential specification of a counter.
 struct Counter;
 
 impl Model for Counter {
-    type Operation = Ask;
+    type Operation = CounterRequest;
     type Result = u64;
     type Key = String;
     type State = u64;
 
-    fn key(ask: &Ask) -> String {
+    fn key(ask: &CounterRequest) -> String {
         match ask {
-            Ask::Add(counter, _) | Ask::Get(counter) => counter.clone(),
+            CounterRequest::Add(counter, _) | CounterRequest::Get(counter) => counter.clone(),
         }
     }
 
@@ -139,16 +139,16 @@ impl Model for Counter {
         0
     }
 
-    fn apply(value: &u64, ask: &Ask) -> (u64, u64) {
+    fn apply(value: &u64, ask: &CounterRequest) -> (u64, u64) {
         let value = match ask {
-            Ask::Add(_, by) => value + by,
-            Ask::Get(_) => *value,
+            CounterRequest::Add(_, by) => value + by,
+            CounterRequest::Get(_) => *value,
         };
         (value, value)
     }
 
-    fn is_read(ask: &Ask) -> bool {
-        matches!(ask, Ask::Get(_))
+    fn is_read(ask: &CounterRequest) -> bool {
+        matches!(ask, CounterRequest::Get(_))
     }
 }
 
@@ -164,7 +164,11 @@ impl Subject for Counters {
         names: &["add", "get"],
         draw: |operation, _, _, draw| {
             let counter = ["x", "y", "z"][draw.below(3) as usize].into();
-            if operation == 0 { Ask::Add(counter, 1 + draw.below(9)) } else { Ask::Get(counter) }
+            if operation == 0 {
+                CounterRequest::Add(counter, 1 + draw.below(9))
+            } else {
+                CounterRequest::Get(counter)
+            }
         },
         parse: |text, _| parse(text),
         ..Operations::NONE
@@ -193,7 +197,7 @@ mod tests {
 
     use super::*;
 
-    /// The fingerprints are the same in every process, though the service asks the system for time and random bytes.
+    /// Fingerprints are the same in every process, even though the service uses the system clock and random numbers.
     #[test]
     fn no_addition_is_lost() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/tally.yaml");

@@ -1,5 +1,5 @@
-//! Counters that survive a crash, and a copy of their log for auditors: two HTTP services as they run in production, with
-//! the libraries that such services use. Nothing here knows of a simulation.
+//! Two HTTP services built on common libraries: durable counters, and an audit service with a copy of their log. They
+//! contain no simulation-specific code.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -21,14 +21,14 @@ use tokio_util::task::TaskTracker;
 use tracing::{info, warn};
 use uuid::Uuid;
 
-/// An addition to a counter: a line of the log.
+/// A log entry that records one addition to a counter.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Entry {
     pub id: Uuid,
     pub at: DateTime<Utc>,
     pub counter: String,
     pub by: u64,
-    /// The value of the counter after it.
+    /// The counter's value after the addition.
     pub value: u64,
 }
 
@@ -87,7 +87,7 @@ async fn add(
     Path(counter): Path<String>,
     Json(Addition { by }): Json<Addition>,
 ) -> Result<Json<Entry>, StatusCode> {
-    // A client that disconnects drops the handler, and must not drop half of an addition.
+    // A client disconnect cancels this handler, so use a separate task to avoid leaving the addition half done.
     let added = tokio::spawn(async move { tally.add(counter, by).await });
     match added.await {
         Ok(Ok(entry)) => Ok(Json(entry)),
@@ -109,7 +109,7 @@ impl Tally {
         }
         counters.insert(entry.counter.clone(), value);
         info!(id = %entry.id, counter = entry.counter, value, "added");
-        // The copies end with the service.
+        // Sending only fails if the service is shutting down.
         let _ = self.copies.send(entry.clone());
         Ok(entry)
     }
@@ -121,7 +121,7 @@ impl Tally {
     }
 }
 
-/// Sends each entry until the auditors have taken it.
+/// Sends each entry to the audit service, retrying until it is accepted.
 async fn copy(to: String, mut entries: mpsc::UnboundedReceiver<Entry>, stop: CancellationToken) {
     let client = reqwest::Client::builder().timeout(Duration::from_millis(500)).build();
     let client = client.expect("the HTTP client settings are valid");
@@ -140,15 +140,15 @@ async fn copy(to: String, mut entries: mpsc::UnboundedReceiver<Entry>, stop: Can
     }
 }
 
-/// The entries that the auditors know, by their ids.
-pub type Audited = Arc<std::sync::Mutex<HashMap<Uuid, Entry>>>;
+/// The entries that the audit service has received, by ID.
+pub type AuditLog = Arc<std::sync::Mutex<HashMap<Uuid, Entry>>>;
 
-/// Serves the auditors on port 80.
-pub async fn audit(audited: Audited) -> io::Result<()> {
-    let take = |State(audited): State<Audited>, Json(entry): Json<Entry>| async move {
+/// Runs the audit service on port 80.
+pub async fn audit(audited: AuditLog) -> io::Result<()> {
+    let take = |State(audited): State<AuditLog>, Json(entry): Json<Entry>| async move {
         audited.lock().expect("no task panicked").insert(entry.id, entry);
     };
-    let list = |State(audited): State<Audited>| async move {
+    let list = |State(audited): State<AuditLog>| async move {
         Json(audited.lock().expect("no task panicked").values().cloned().collect::<Vec<_>>())
     };
     let app = Router::new().route("/entries", post(take).get(list)).with_state(audited);

@@ -5,8 +5,8 @@
 //! cargo run --release --bin tonic -- run examples/scenarios/store.yaml --set config.flaw=reads_at_once
 //! ```
 //!
-//! The service is in `service.rs`, and its description in `store.proto`. The first node has the store, the others are
-//! replicas, which take the requests of the scenario's clients.
+//! The service is in `service.rs`, and its interface is in `store.proto`. The first node runs the store. The others are
+//! replicas, which accept the requests of the scenario's clients.
 
 mod service;
 
@@ -29,26 +29,26 @@ use tonic::transport::Endpoint;
 
 const STORE: NodeId = NodeId(0);
 
-/// The program of every node: the store, or a replica.
-struct Follow;
+/// The program that every node runs, as either the store or a replica.
+struct ReplicatedStore;
 
-/// The log of a node, which its service shares with the goal below.
+/// A node's log, shared between its service and the [`CaughtUp`] check.
 #[derive(Default)]
-struct Copy(Log);
+struct SharedLog(Log);
 
-impl fmt::Debug for Copy {
+impl fmt::Debug for SharedLog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} entries", self.0.borrow().len())
     }
 }
 
-impl Program for Follow {
+impl Program for ReplicatedStore {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
     type Reply = Output;
     type Record = Call;
-    type State = Copy;
+    type State = SharedLog;
     const DISK: Medium<Call> = Medium::FILES;
 
     async fn run(node: Node<Self>) {
@@ -63,9 +63,9 @@ impl Program for Follow {
     }
 }
 
-async fn run_store(node: &Node<Follow>) {
+async fn run_store(node: &Node<ReplicatedStore>) {
     let store = Store::open(node.config().flaw).await.expect("the log file is intact");
-    node.publish(Copy(store.log.clone()));
+    node.publish(SharedLog(store.log.clone()));
     let clients = node.clone();
     tokio::task::spawn_local(async move {
         loop {
@@ -76,22 +76,22 @@ async fn run_store(node: &Node<Follow>) {
     store.serve(([0, 0, 0, 0], 50_051).into()).await.expect("the port is free");
 }
 
-async fn run_replica(node: &Node<Follow>) {
+async fn run_replica(node: &Node<ReplicatedStore>) {
     let store = Endpoint::from_static("http://10.0.0.1:50051");
     let replica = Replica::of(store, node.config().flaw);
-    node.publish(Copy(replica.log.clone()));
+    node.publish(SharedLog(replica.log.clone()));
     tokio::spawn(replica.clone().follow());
     loop {
         let (id, command) = node.request().await;
         let (node, mut replica) = (node.clone(), replica.clone());
         tokio::task::spawn_local(async move {
-            let output = ask(&mut replica, id, command).await;
+            let output = execute(&mut replica, id, command).await;
             node.reply(id, output);
         });
     }
 }
 
-async fn ask(replica: &mut Replica, id: RequestId, command: Command) -> Output {
+async fn execute(replica: &mut Replica, id: RequestId, command: Command) -> Output {
     let key = format!("{:?}", command.key());
     let (value, expected) = match command {
         Command::Get { .. } => {
@@ -113,16 +113,16 @@ struct Config {
     flaw: Option<Flaw>,
 }
 
-/// Every replica has the whole log.
+/// Checks that every replica eventually has the whole log.
 #[derive(Default)]
 struct CaughtUp {
-    /// Of each node that has moved.
+    /// The log length of each node observed so far.
     lengths: Vec<usize>,
     since: Option<Time>,
 }
 
-impl Goal<Process<Follow>> for CaughtUp {
-    fn observe(&mut self, step: &Step<'_, Process<Follow>>) {
+impl Goal<Process<ReplicatedStore>> for CaughtUp {
+    fn observe(&mut self, step: &Step<'_, Process<ReplicatedStore>>) {
         let Some(process) = step.state else { return };
         let place = step.node.index();
         self.lengths.resize(self.lengths.len().max(place + 1), 0);
@@ -144,7 +144,7 @@ impl Goal<Process<Follow>> for CaughtUp {
     }
 }
 
-impl Subject for Follow {
+impl Subject for ReplicatedStore {
     type Protocol = Process<Self>;
     type Client = OneReply<Process<Self>>;
 
@@ -195,7 +195,7 @@ impl Subject for Follow {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<Follow>())
+    sim_runner::main(Catalogue::standard().with::<ReplicatedStore>())
 }
 
 #[cfg(test)]
@@ -211,7 +211,7 @@ mod tests {
     #[test]
     fn the_store_is_linearizable() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/store.yaml");
-        let catalogue = Catalogue::standard().with::<Follow>();
+        let catalogue = Catalogue::standard().with::<ReplicatedStore>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..10"]);
 
         let scenario = Source::read(scenario)

@@ -1,5 +1,5 @@
-//! A key-value store over gRPC, as it runs in production: tonic, tokio and a file. Replicas follow its log by a stream,
-//! and answer reads. Nothing here knows of a simulation.
+//! A file-backed key-value store over gRPC. Replicas stream its log and serve reads. It contains no simulation-specific
+//! code.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub mod proto {
     tonic::include_proto!("store");
 }
 
-/// Mistakes that services of this kind have.
+/// Typical bugs that can be switched on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Flaw {
@@ -36,7 +36,7 @@ pub enum Flaw {
     ReadsAtOnce,
 }
 
-/// The executed commands, in order. Its receivers wait for the next.
+/// The executed commands, in order. Subscribers are notified of each new entry.
 pub type Log = Arc<watch::Sender<Vec<Entry>>>;
 
 fn value(log: &[Entry], key: &str) -> Option<u64> {
@@ -47,7 +47,7 @@ fn value(log: &[Entry], key: &str) -> Option<u64> {
 #[derive(Clone)]
 pub struct Store {
     pub log: Log,
-    /// Held while the file changes.
+    /// Held while the log file is being replaced.
     file: Arc<Mutex<()>>,
     flaw: Option<Flaw>,
 }
@@ -104,7 +104,7 @@ impl Store {
 impl store_server::Store for Store {
     async fn execute(&self, request: Request<Command>) -> Result<Response<Entry>, Status> {
         let store = self.clone();
-        // A client that gives up drops this call, and must not drop a command between the file and the log.
+        // A client timeout cancels this call, so use a separate task to keep the file and the in-memory log consistent.
         let task = tokio::spawn(async move { Self::execute(&store, request.into_inner()).await });
         Ok(Response::new(task.await.map_err(io::Error::from).flatten()?))
     }
@@ -136,7 +136,7 @@ impl store_server::Store for Store {
     }
 }
 
-/// A copy of the log near its clients.
+/// A read replica that keeps a copy of the store's log.
 #[derive(Clone)]
 pub struct Replica {
     pub log: Log,
@@ -151,14 +151,14 @@ impl Replica {
         let channel = store
             .connect_timeout(Duration::from_millis(500))
             .timeout(Duration::from_millis(300))
-            // A stream hears of a store that is gone only if it asks.
+            // Without keep-alive pings, an idle stream would never notice that the store is down.
             .http2_keep_alive_interval(Duration::from_millis(500))
             .keep_alive_timeout(Duration::from_millis(500))
             .connect_lazy();
         Self { log: Log::default(), store: StoreClient::new(channel), flaw }
     }
 
-    /// Follows the log of the store, for ever.
+    /// Streams the store's log forever, reconnecting after errors.
     pub async fn follow(mut self) {
         loop {
             let from = self.log.borrow().len() as u64;
@@ -172,7 +172,7 @@ impl Replica {
         }
     }
 
-    /// Asks the store until it has answered. Returns whether the command took effect.
+    /// Retries a command until the store replies. Returns whether the command took effect.
     pub async fn execute(&mut self, command: Command) -> bool {
         loop {
             match self.store.execute(command.clone()).await {
@@ -182,7 +182,7 @@ impl Replica {
         }
     }
 
-    /// The value of a key, from the copy: it waits until that has every entry that the store has now.
+    /// Reads a key from the local copy, after waiting for it to catch up with the store's current log.
     pub async fn read(&mut self, key: &str) -> Option<u64> {
         let length = loop {
             if self.flaw == Some(Flaw::ReadsAtOnce) {

@@ -1,4 +1,4 @@
-//! mini-redis, with requests by the client library `redis`.
+//! mini-redis, accessed through the `redis` client library.
 //!
 //! ```text
 //! cargo run --release --bin mini_redis -- run published/scenarios/partitions.yaml
@@ -14,7 +14,7 @@ use sim_core::process::Node;
 use sim_core::subject::{self, Flaws, Operations};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_tokio::clients;
-use sim_tokio_published::{Simulated, Store};
+use sim_tokio_published::{SimulatedStore, Store};
 use tokio::net::TcpListener;
 
 const HOSTS: [&str; 3] = ["redis", "spare", "client"];
@@ -34,12 +34,12 @@ struct Redis;
 impl Store for Redis {
     type Flaw = Flaw;
     const NAME: &'static str = "mini_redis";
-    /// mini-redis has no other commands for keys.
+    /// These are the only key-value commands that mini-redis supports.
     const OPERATIONS: Operations<Command, Command, Output> =
         Operations { names: &["put", "get"], ..kv::OPERATIONS };
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    async fn run(node: Node<Simulated<Self>>) {
+    async fn run(node: Node<SimulatedStore<Self>>) {
         let program = async {
             let flaw = node.config().flaw;
             clients::answer(
@@ -47,8 +47,8 @@ impl Store for Redis {
                 |_| CLIENT,
                 move |id, command| async move {
                     match flaw {
-                        Some(Flaw::AsksEither) => ask_either(id.number, command).await,
-                        None => ask("redis", command).await,
+                        Some(Flaw::AsksEither) => send_to_either(id.number, command).await,
+                        None => send("redis", command).await,
                     }
                 },
             );
@@ -64,9 +64,9 @@ impl Store for Redis {
     }
 }
 
-/// Sends a command over a connection of its own. `None` if its fate is unknown.
-async fn ask(host: &str, command: Command) -> Option<Output> {
-    let client = Client::open(format!("redis://{host}")).expect("it is an address");
+/// Sends a command over a new connection. Returns `None` if the outcome is unknown.
+async fn send(host: &str, command: Command) -> Option<Output> {
+    let client = Client::open(format!("redis://{host}")).expect("the URL is valid");
     let mut redis = client.get_multiplexed_async_connection().await.ok()?;
     let key = format!("{:?}", command.key());
     if let Command::Put { value, .. } = command {
@@ -79,12 +79,12 @@ async fn ask(host: &str, command: Command) -> Option<Output> {
 }
 
 /// Writes to both servers, and reads from either.
-async fn ask_either(number: u32, command: Command) -> Option<Output> {
+async fn send_to_either(number: u32, command: Command) -> Option<Output> {
     if let Command::Get { .. } = command {
-        return ask(HOSTS[number as usize % 2], command).await;
+        return send(HOSTS[number as usize % 2], command).await;
     }
-    ask("redis", command).await?;
-    ask("spare", command).await
+    send("redis", command).await?;
+    send("spare", command).await
 }
 
 fn main() -> ExitCode {
@@ -98,13 +98,13 @@ mod tests {
     const SCENARIO: &str = "scenarios/partitions.yaml";
 
     #[test]
-    fn its_replies_are_right_under_partitions() {
+    fn replies_are_correct_under_partitions() {
         sim_tokio_published::assert_passes::<Redis>(SCENARIO, &["run.seeds=0..20"]);
     }
 
     #[test]
     #[should_panic = "linearizable was broken"]
-    fn a_second_server_is_no_copy() {
+    fn unreplicated_servers_are_not_linearizable() {
         let set = ["run.seeds=0..20", "config.flaw=asks_either"];
         sim_tokio_published::assert_passes::<Redis>(SCENARIO, &set);
     }

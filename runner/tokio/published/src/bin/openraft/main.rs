@@ -1,4 +1,4 @@
-//! openraft with a storage and a network of its own, as a service has them.
+//! An openraft cluster with file-based storage and an HTTP transport.
 //!
 //! ```text
 //! cargo run --release --bin openraft -- run published/scenarios/faults.yaml
@@ -22,7 +22,7 @@ use sim_core::process::Node;
 use sim_core::subject::{self, Flaws};
 use sim_protocol_parts::kv::{Command, Output, parse_output};
 use sim_tokio::clients;
-use sim_tokio_published::{Simulated, Store};
+use sim_tokio_published::{SimulatedStore, Store};
 use tokio::time::{sleep, timeout};
 
 use crate::network::Network;
@@ -51,7 +51,7 @@ impl Store for Cluster {
     const NAME: &'static str = "openraft";
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    async fn run(node: Node<Simulated<Self>>) {
+    async fn run(node: Node<SimulatedStore<Self>>) {
         let program = async {
             let http = reqwest::Client::new();
             clients::answer(&node, |_| CLIENT, move |_, command| execute(http.clone(), command));
@@ -72,7 +72,7 @@ async fn serve(me: u64, flaw: Option<Flaw>) -> io::Result<()> {
         heartbeat_interval: 50,
         election_timeout_min: 150,
         election_timeout_max: 300,
-        // Often, so that sweeps reach it.
+        // Take snapshots often, so that sweeps exercise them.
         snapshot_policy: SnapshotPolicy::LogsSinceLast(30),
         max_in_snapshot_log_to_keep: 5,
         ..openraft::Config::default()
@@ -83,13 +83,13 @@ async fn serve(me: u64, flaw: Option<Flaw>) -> io::Result<()> {
     let raft = raft.await.map_err(io::Error::other)?;
     if me == 0 {
         let member = |id: u64| (id, BasicNode::new(HOSTS[id as usize]));
-        // It fails where the cluster has begun before.
+        // This fails harmlessly if the cluster is already initialised.
         let _ = raft.initialize((0..3).map(member).collect::<BTreeMap<_, _>>()).await;
     }
     network::Node { raft, machine, flaw }.serve().await
 }
 
-/// Sends a command to the leader. `None` if its fate is unknown.
+/// Sends a command to the leader. Returns `None` if the outcome is unknown.
 async fn execute(http: reqwest::Client, command: Command) -> Option<Output> {
     let mut node = 0;
     loop {
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn its_replies_are_right_under_faults() {
+    fn replies_are_correct_under_faults() {
         sweep(&["run.seeds=0..10"]);
     }
 

@@ -1,4 +1,4 @@
-//! The network of openraft over HTTP, and the requests of clients.
+//! The HTTP transport for openraft, and the endpoint for client requests.
 
 use std::error::Error;
 
@@ -57,14 +57,14 @@ impl Peer {
     }
 }
 
-type Failed<E = openraft::error::Infallible> = RPCError<u64, BasicNode, RaftError<u64, E>>;
+type CallError<E = openraft::error::Infallible> = RPCError<u64, BasicNode, RaftError<u64, E>>;
 
 impl RaftNetwork<Store> for Peer {
     async fn append_entries(
         &mut self,
         request: AppendEntriesRequest<Store>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<u64>, Failed> {
+    ) -> Result<AppendEntriesResponse<u64>, CallError> {
         self.call("append", &request, &option).await
     }
 
@@ -72,7 +72,7 @@ impl RaftNetwork<Store> for Peer {
         &mut self,
         request: InstallSnapshotRequest<Store>,
         option: RPCOption,
-    ) -> Result<InstallSnapshotResponse<u64>, Failed<InstallSnapshotError>> {
+    ) -> Result<InstallSnapshotResponse<u64>, CallError<InstallSnapshotError>> {
         self.call("snapshot", &request, &option).await
     }
 
@@ -80,7 +80,7 @@ impl RaftNetwork<Store> for Peer {
         &mut self,
         request: VoteRequest<u64>,
         option: RPCOption,
-    ) -> Result<VoteResponse<u64>, Failed> {
+    ) -> Result<VoteResponse<u64>, CallError> {
         self.call("vote", &request, &option).await
     }
 }
@@ -94,26 +94,31 @@ pub struct Node {
 
 impl Node {
     pub async fn serve(self) -> std::io::Result<()> {
-        type At = State<Node>;
+        type NodeState = State<Node>;
         let app = Router::new()
             .route(
                 "/append",
-                post(async |State(at): At, Json(it)| Json(at.raft.append_entries(it).await)),
+                post(async |State(at): NodeState, Json(it)| Json(at.raft.append_entries(it).await)),
             )
             .route(
                 "/snapshot",
-                post(async |State(at): At, Json(it)| Json(at.raft.install_snapshot(it).await)),
+                post(async |State(at): NodeState, Json(it)| {
+                    Json(at.raft.install_snapshot(it).await)
+                }),
             )
-            .route("/vote", post(async |State(at): At, Json(it)| Json(at.raft.vote(it).await)))
+            .route(
+                "/vote",
+                post(async |State(at): NodeState, Json(it)| Json(at.raft.vote(it).await)),
+            )
             .route(
                 "/execute",
-                post(async |State(at): At, command: String| at.execute(&command).await),
+                post(async |State(at): NodeState, command: String| at.execute(&command).await),
             )
             .with_state(self);
         axum::serve(TcpListener::bind("0.0.0.0:80").await?, app).await
     }
 
-    /// The result of a command, or the leader if this node certainly did not execute it.
+    /// Returns the command's result, or the leader's ID if this node definitely did not execute the command.
     async fn execute(self, text: &str) -> (StatusCode, String) {
         let command = parse_command(text).expect("clients send valid commands");
         let leader = |leader: Option<u64>| {

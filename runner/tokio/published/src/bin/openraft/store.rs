@@ -1,4 +1,4 @@
-//! The storage of openraft on files: a log that is appended to, and everything else in files that are replaced.
+//! File-based storage for openraft. The log is append-only, and all other files are replaced atomically.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -23,17 +23,17 @@ use tokio::sync::Mutex;
 use super::Flaw;
 
 openraft::declare_raft_types!(
-    /// Commands and results are text, as scripts write them.
+    /// Commands and results are strings in the syntax of scenario scripts.
     pub Store: D = String, R = String
 );
 
-type Failed = StorageError<u64>;
+type StoreError = StorageError<u64>;
 
-fn failed(error: io::Error) -> Failed {
+fn failed(error: io::Error) -> StoreError {
     StorageIOError::write(&error).into()
 }
 
-/// Replaces a file by a new one that is already durable.
+/// Replaces a file atomically and durably.
 async fn replace<T: Serialize>(name: &str, value: &T) -> io::Result<()> {
     let new = format!("{name}.new");
     let mut file = File::create(&new).await?;
@@ -51,13 +51,13 @@ async fn read<T: DeserializeOwned>(name: &str) -> io::Result<Option<T>> {
     }
 }
 
-/// The log, each entry a line of the file `log`.
+/// The Raft log, stored in the file `log` with one entry per line.
 #[derive(Clone)]
-pub struct Log(Arc<Mutex<Lines>>);
+pub struct Log(Arc<Mutex<LogFile>>);
 
-struct Lines {
+struct LogFile {
     file: File,
-    /// The entries, each with the place of its line.
+    /// The entries by index, each with its offset in the file.
     entries: BTreeMap<u64, (u64, Entry<Store>)>,
     length: u64,
     purged: Option<LogId<u64>>,
@@ -71,7 +71,7 @@ impl Log {
         let (purged, vote) = (read("purged").await?, read("vote").await?);
         let (mut entries, mut length) = (BTreeMap::new(), 0);
         for line in text.split_inclusive('\n') {
-            // A crash may have cut the last lines, which were never confirmed.
+            // A crash may have truncated the last lines, which were never acknowledged.
             let Ok(entry) = serde_json::from_str::<Entry<Store>>(line) else { break };
             entries.insert(entry.log_id.index, (length, entry));
             length += line.len() as u64;
@@ -82,7 +82,7 @@ impl Log {
         file.set_len(length).await?;
         file.sync_all().await?;
         File::open(".").await?.sync_all().await?;
-        let lines = Lines { file, entries, length, purged, vote, flaw };
+        let lines = LogFile { file, entries, length, purged, vote, flaw };
         Ok(Self(Arc::new(Mutex::new(lines))))
     }
 }
@@ -91,7 +91,7 @@ impl RaftLogReader<Store> for Log {
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
-    ) -> Result<Vec<Entry<Store>>, Failed> {
+    ) -> Result<Vec<Entry<Store>>, StoreError> {
         Ok(self.0.lock().await.entries.range(range).map(|(_, (_, entry))| entry.clone()).collect())
     }
 }
@@ -99,7 +99,7 @@ impl RaftLogReader<Store> for Log {
 impl RaftLogStorage<Store> for Log {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<Store>, Failed> {
+    async fn get_log_state(&mut self) -> Result<LogState<Store>, StoreError> {
         let lines = self.0.lock().await;
         let last = lines.entries.last_key_value().map(|(_, (_, entry))| entry.log_id);
         Ok(LogState { last_purged_log_id: lines.purged, last_log_id: last.or(lines.purged) })
@@ -109,18 +109,18 @@ impl RaftLogStorage<Store> for Log {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote<u64>) -> Result<(), Failed> {
+    async fn save_vote(&mut self, vote: &Vote<u64>) -> Result<(), StoreError> {
         let mut lines = self.0.lock().await;
         replace("vote", vote).await.map_err(failed)?;
         lines.vote = Some(*vote);
         Ok(())
     }
 
-    async fn read_vote(&mut self) -> Result<Option<Vote<u64>>, Failed> {
+    async fn read_vote(&mut self) -> Result<Option<Vote<u64>>, StoreError> {
         Ok(self.0.lock().await.vote)
     }
 
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<Store>) -> Result<(), Failed>
+    async fn append<I>(&mut self, entries: I, callback: LogFlushed<Store>) -> Result<(), StoreError>
     where
         I: IntoIterator<Item = Entry<Store>> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -144,7 +144,7 @@ impl RaftLogStorage<Store> for Log {
     }
 
     /// Removes an entry and those after it.
-    async fn truncate(&mut self, from: LogId<u64>) -> Result<(), Failed> {
+    async fn truncate(&mut self, from: LogId<u64>) -> Result<(), StoreError> {
         let mut lines = self.0.lock().await;
         let removed = lines.entries.split_off(&from.index);
         if let Some((_, (at, _))) = removed.first_key_value() {
@@ -156,7 +156,7 @@ impl RaftLogStorage<Store> for Log {
     }
 
     /// Forgets an entry and those before it. Their lines stay in the file.
-    async fn purge(&mut self, upto: LogId<u64>) -> Result<(), Failed> {
+    async fn purge(&mut self, upto: LogId<u64>) -> Result<(), StoreError> {
         let mut lines = self.0.lock().await;
         replace("purged", &upto).await.map_err(failed)?;
         lines.purged = Some(upto);
@@ -168,7 +168,7 @@ impl RaftLogStorage<Store> for Log {
 type Membership = StoredMembership<u64, BasicNode>;
 type Meta = SnapshotMeta<u64, BasicNode>;
 
-/// The store, in memory, and its last snapshot in the file `snapshot`.
+/// The in-memory state machine. Its latest snapshot is stored in the file `snapshot`.
 #[derive(Clone, Default)]
 pub struct Machine(Arc<Mutex<State>>);
 
@@ -180,13 +180,13 @@ struct State {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Saved {
+struct SavedSnapshot {
     meta: Meta,
     values: Vec<(u32, u64)>,
 }
 
 impl State {
-    fn load(&mut self, saved: Saved) {
+    fn load(&mut self, saved: SavedSnapshot) {
         self.applied = saved.meta.last_log_id;
         self.membership = saved.meta.last_membership;
         self.values = saved.values.into_iter().map(|(key, value)| (Key(key), value)).collect();
@@ -208,13 +208,13 @@ impl Machine {
 }
 
 #[expect(clippy::result_large_err, reason = "openraft wants this error")]
-fn snapshot(saved: &Saved) -> Result<Snapshot<Store>, Failed> {
+fn snapshot(saved: &SavedSnapshot) -> Result<Snapshot<Store>, StoreError> {
     let bytes = serde_json::to_vec(saved).map_err(|error| failed(error.into()))?;
     Ok(Snapshot { meta: saved.meta.clone(), snapshot: Box::new(Cursor::new(bytes)) })
 }
 
 impl RaftSnapshotBuilder<Store> for Machine {
-    async fn build_snapshot(&mut self) -> Result<Snapshot<Store>, Failed> {
+    async fn build_snapshot(&mut self) -> Result<Snapshot<Store>, StoreError> {
         let state = self.0.lock().await;
         let meta = Meta {
             last_log_id: state.applied,
@@ -223,7 +223,7 @@ impl RaftSnapshotBuilder<Store> for Machine {
         };
         let values = state.values.iter().map(|(Key(key), value)| (key, value)).collect();
         drop(state);
-        let saved = Saved { meta, values };
+        let saved = SavedSnapshot { meta, values };
         replace("snapshot", &saved).await.map_err(failed)?;
         snapshot(&saved)
     }
@@ -232,12 +232,12 @@ impl RaftSnapshotBuilder<Store> for Machine {
 impl RaftStateMachine<Store> for Machine {
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Result<(Option<LogId<u64>>, Membership), Failed> {
+    async fn applied_state(&mut self) -> Result<(Option<LogId<u64>>, Membership), StoreError> {
         let state = self.0.lock().await;
         Ok((state.applied, state.membership.clone()))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<String>, Failed>
+    async fn apply<I>(&mut self, entries: I) -> Result<Vec<String>, StoreError>
     where
         I: IntoIterator<Item = Entry<Store>> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -265,7 +265,7 @@ impl RaftStateMachine<Store> for Machine {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<Cursor<Vec<u8>>>, Failed> {
+    async fn begin_receiving_snapshot(&mut self) -> Result<Box<Cursor<Vec<u8>>>, StoreError> {
         Ok(Box::default())
     }
 
@@ -273,8 +273,8 @@ impl RaftStateMachine<Store> for Machine {
         &mut self,
         meta: &Meta,
         received: Box<Cursor<Vec<u8>>>,
-    ) -> Result<(), Failed> {
-        let mut saved: Saved =
+    ) -> Result<(), StoreError> {
+        let mut saved: SavedSnapshot =
             serde_json::from_slice(received.get_ref()).map_err(|error| failed(error.into()))?;
         saved.meta = meta.clone();
         replace("snapshot", &saved).await.map_err(failed)?;
@@ -282,7 +282,7 @@ impl RaftStateMachine<Store> for Machine {
         Ok(())
     }
 
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Store>>, Failed> {
+    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Store>>, StoreError> {
         read("snapshot").await.map_err(failed)?.as_ref().map(snapshot).transpose()
     }
 }

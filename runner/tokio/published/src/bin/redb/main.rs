@@ -1,4 +1,4 @@
-//! redb on a disk that loses and tears what is not synced, while its node loses power.
+//! redb under power failures, on a disk that loses and tears unsynced writes.
 //!
 //! ```text
 //! cargo run --release --bin redb -- run published/scenarios/power_cuts.yaml
@@ -17,7 +17,7 @@ use sim_core::subject::{self, Flaws};
 use sim_protocol_parts::kv::{Command, Output};
 use sim_tokio::clients;
 use sim_tokio::fs::BlockingFile;
-use sim_tokio_published::{Simulated, Store};
+use sim_tokio_published::{SimulatedStore, Store};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
@@ -35,7 +35,7 @@ impl Store for Redb {
     const NAME: &'static str = "redb";
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    async fn run(node: Node<Simulated<Self>>) {
+    async fn run(node: Node<SimulatedStore<Self>>) {
         let program = async {
             let file = BlockingFile::open("store.redb").expect("the path is valid");
             let disk = Disk { file, flaw: node.config().flaw };
@@ -55,7 +55,7 @@ impl Store for Redb {
     }
 }
 
-/// The storage of redb on the disk of the node.
+/// A redb storage backend that uses the node's simulated disk.
 #[derive(Debug)]
 struct Disk {
     file: BlockingFile,

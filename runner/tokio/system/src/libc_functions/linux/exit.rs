@@ -3,7 +3,7 @@
 use std::ffi::c_int;
 
 use crate::libc_functions::original::original;
-use crate::{Fatal, ask};
+use crate::{FatalCall, with_system};
 
 pub(super) fn link() {
     std::hint::black_box([exit as *const (), abort as *const ()]);
@@ -17,26 +17,26 @@ pub(super) fn link() {
 /// exit(3)
 #[unsafe(no_mangle)]
 extern "C" fn exit(code: c_int) -> ! {
-    report(Fatal::Exit(code));
+    report(FatalCall::Exit(code));
     original!(exit(code: c_int) -> !)
 }
 
 /// abort(3)
 #[unsafe(no_mangle)]
 extern "C" fn abort() -> ! {
-    report(Fatal::Abort);
+    report(FatalCall::Abort);
     original!(abort() -> !)
 }
 
-fn report(call: Fatal) {
-    ask(|system| system.is_simulating().then(|| system.fail(call)));
+fn report(call: FatalCall) {
+    with_system(|system| system.is_simulating().then(|| system.fail(call)));
 }
 
 /// Replaces `std::process::exit`.
 ///
-/// By the time that function calls `exit` of C, it is too late to continue: the call must not unwind, and the standard
-/// library has noted that this thread is exiting, so it would park the next one forever. Its symbol cannot be overridden
-/// either. So its first instruction becomes a jump to a function with the same signature.
+/// Intercepting libc's `exit` would be too late: that call must not unwind, and the standard library has already marked
+/// this thread as exiting, so the next thread to exit would block forever. The Rust symbol cannot be overridden either,
+/// so we patch its first instruction into a jump to a function with the same signature.
 #[cfg(all(target_arch = "x86_64", panic = "unwind"))]
 mod standard {
     use std::io::Write as _;

@@ -6,15 +6,15 @@ use std::{ptr, slice};
 
 use libc::{AT_FDCWD, FILE, iovec, mode_t, off_t, off64_t};
 
-use super::{Text, failure, refusal};
-use crate::{Escape, ask};
+use super::{CStrArg, failure, refusal};
+use crate::{Escape, with_system};
 
 replace! {
-    fn open | open64(path: Text, flags: c_int, mode: mode_t) -> c_int { opens(NAME, path.path(), flags) }
-    fn openat | openat64(base: c_int, path: Text, flags: c_int, mode: mode_t) -> c_int {
+    fn open | open64(path: CStrArg, flags: c_int, mode: mode_t) -> c_int { opens(NAME, path.path(), flags) }
+    fn openat | openat64(base: c_int, path: CStrArg, flags: c_int, mode: mode_t) -> c_int {
         opens(NAME, &resolve(base, path), flags)
     }
-    fn fopen | fopen64(path: Text, mode: Text) -> *mut FILE {
+    fn fopen | fopen64(path: CStrArg, mode: CStrArg) -> *mut FILE {
         let flags = match mode.bytes() {
             mode if mode.contains(&b'+') => libc::O_RDWR,
             [b'r', ..] => libc::O_RDONLY,
@@ -22,24 +22,24 @@ replace! {
         };
         opens(NAME, path.path(), flags).map(|_| ptr::null_mut())
     }
-    fn creat | creat64 | mkdir | chmod(path: Text, mode: mode_t) -> c_int { changes(NAME, AT_FDCWD, path) }
-    fn unlink | rmdir | remove | mkstemp | mkstemp64(path: Text) -> c_int { changes(NAME, AT_FDCWD, path) }
-    fn truncate(path: Text, length: off_t) -> c_int { changes(NAME, AT_FDCWD, path) }
-    fn truncate64(path: Text, length: off64_t) -> c_int { changes(NAME, AT_FDCWD, path) }
-    fn mkdirat(base: c_int, path: Text, mode: mode_t) -> c_int { changes(NAME, base, path) }
-    fn unlinkat(base: c_int, path: Text, flags: c_int) -> c_int { changes(NAME, base, path) }
-    fn symlink(target: Text, path: Text) -> c_int { changes(NAME, AT_FDCWD, path) }
-    fn symlinkat(target: Text, base: c_int, path: Text) -> c_int { changes(NAME, base, path) }
-    fn linkat(old_base: c_int, old: Text, base: c_int, new: Text, flags: c_int) -> c_int {
+    fn creat | creat64 | mkdir | chmod(path: CStrArg, mode: mode_t) -> c_int { changes(NAME, AT_FDCWD, path) }
+    fn unlink | rmdir | remove | mkstemp | mkstemp64(path: CStrArg) -> c_int { changes(NAME, AT_FDCWD, path) }
+    fn truncate(path: CStrArg, length: off_t) -> c_int { changes(NAME, AT_FDCWD, path) }
+    fn truncate64(path: CStrArg, length: off64_t) -> c_int { changes(NAME, AT_FDCWD, path) }
+    fn mkdirat(base: c_int, path: CStrArg, mode: mode_t) -> c_int { changes(NAME, base, path) }
+    fn unlinkat(base: c_int, path: CStrArg, flags: c_int) -> c_int { changes(NAME, base, path) }
+    fn symlink(target: CStrArg, path: CStrArg) -> c_int { changes(NAME, AT_FDCWD, path) }
+    fn symlinkat(target: CStrArg, base: c_int, path: CStrArg) -> c_int { changes(NAME, base, path) }
+    fn linkat(old_base: c_int, old: CStrArg, base: c_int, new: CStrArg, flags: c_int) -> c_int {
         changes(NAME, base, new)
     }
-    fn rename(old: Text, new: Text) -> c_int {
+    fn rename(old: CStrArg, new: CStrArg) -> c_int {
         changes(NAME, AT_FDCWD, old).or_else(|| changes(NAME, AT_FDCWD, new))
     }
-    fn renameat(old_base: c_int, old: Text, base: c_int, new: Text) -> c_int {
+    fn renameat(old_base: c_int, old: CStrArg, base: c_int, new: CStrArg) -> c_int {
         changes(NAME, old_base, old).or_else(|| changes(NAME, base, new))
     }
-    fn renameat2(old_base: c_int, old: Text, base: c_int, new: Text, flags: c_uint) -> c_int {
+    fn renameat2(old_base: c_int, old: CStrArg, base: c_int, new: CStrArg, flags: c_uint) -> c_int {
         changes(NAME, old_base, old).or_else(|| changes(NAME, base, new))
     }
 
@@ -50,16 +50,16 @@ replace! {
     fn pwrite64(file: c_int, bytes: *const c_void, length: usize, at: off64_t) -> isize { writes(NAME, file) }
     fn write(file: c_int, bytes: *const c_void, length: usize) -> isize {
         let buffer = iovec { iov_base: bytes.cast_mut(), iov_len: length };
-        // SAFETY: write(2) wants a buffer of this length.
+        // SAFETY: write(2) requires a buffer of this length.
         if matches!(file, 1 | 2) { unsafe { prints(&[buffer]) } } else { writes(NAME, file) }
     }
     fn writev(file: c_int, buffers: *const iovec, count: c_int) -> isize {
         match (file, usize::try_from(count)) {
             (_, Ok(0) | Err(_)) => None,
             (1 | 2, Ok(count)) => {
-                // SAFETY: writev(2) wants this many buffers.
+                // SAFETY: writev(2) requires this many buffers.
                 let buffers = unsafe { slice::from_raw_parts(buffers, count) };
-                // SAFETY: and each of them can be read.
+                // SAFETY: writev(2) requires each buffer to be readable.
                 unsafe { prints(buffers) }
             }
             _ => writes(NAME, file),
@@ -68,7 +68,7 @@ replace! {
 }
 
 fn opens(function: &'static str, path: &Path, flags: c_int) -> Option<c_int> {
-    // The standard library and `num_cpus` would lower the number of processors to the quota of the control group.
+    // Hide the cgroup, or the standard library and `num_cpus` would cap the processor count at the host's CPU quota.
     if path == Path::new("/proc/self/cgroup") {
         return Some(failure(libc::ENOENT));
     }
@@ -81,7 +81,7 @@ fn opens(function: &'static str, path: &Path, flags: c_int) -> Option<c_int> {
     if access == libc::O_WRONLY { None } else { refusal(function, Escape::Read(path)) }
 }
 
-fn changes(function: &'static str, base: c_int, path: Text) -> Option<c_int> {
+fn changes(function: &'static str, base: c_int, path: CStrArg) -> Option<c_int> {
     refusal(function, Escape::Write(&resolve(base, path)))
 }
 
@@ -89,8 +89,8 @@ fn writes(function: &'static str, file: c_int) -> Option<isize> {
     refusal(function, Escape::Write(&path_of(file)?)).map(|_| -1)
 }
 
-/// A path that is relative to an open directory.
-fn resolve(base: c_int, path: Text) -> PathBuf {
+/// Resolves a path relative to an open directory.
+fn resolve(base: c_int, path: CStrArg) -> PathBuf {
     let base = if base == AT_FDCWD { None } else { path_of(base) };
     base.unwrap_or_default().join(path.path())
 }
@@ -101,10 +101,10 @@ fn path_of(file: c_int) -> Option<PathBuf> {
     (path.is_absolute() && !path.to_string_lossy().starts_with("/memfd:")).then_some(path)
 }
 
-/// Offers output to the system, and returns its length if it was taken.
+/// Offers output to the simulation, and returns its length if it was captured.
 ///
 /// # Safety
-/// Each buffer can be read.
+/// Each buffer must be valid for reads.
 unsafe fn prints(buffers: &[iovec]) -> Option<isize> {
     let mut bytes = Vec::new();
     for buffer in buffers.iter().filter(|buffer| buffer.iov_len > 0) {
@@ -113,5 +113,5 @@ unsafe fn prints(buffers: &[iovec]) -> Option<isize> {
             slice::from_raw_parts(buffer.iov_base.cast(), buffer.iov_len)
         });
     }
-    ask(|system| system.takes_output(&bytes).then_some(bytes.len().cast_signed()))
+    with_system(|system| system.takes_output(&bytes).then_some(bytes.len().cast_signed()))
 }

@@ -1,10 +1,10 @@
-//! The number of processors, and the older functions for the date.
+//! The processor count, `time` and `gettimeofday`.
 
 use std::ffi::{c_int, c_long, c_void};
 
 use libc::{c_ulong, pid_t, time_t, timeval};
 
-use crate::{Clock, ask};
+use crate::{Clock, with_system};
 
 /// Libraries size their shards and pools by this number, so it must be the same on every machine.
 const PROCESSORS: c_long = 4;
@@ -15,7 +15,7 @@ replace! {
     }
     fn sched_getaffinity(process: pid_t, size: usize, set: *mut c_ulong) -> c_int {
         (!set.is_null() && size >= size_of::<c_ulong>()).then(|| {
-            // SAFETY: sched_getaffinity(2) wants a set of this size.
+            // SAFETY: sched_getaffinity(2) requires a set of this size.
             unsafe { set.cast::<u8>().write_bytes(0, size) };
             // SAFETY: a set is an array of words, and this one has at least one.
             unsafe { set.write((1 << PROCESSORS) - 1) };
@@ -23,16 +23,16 @@ replace! {
         })
     }
     fn time(into: *mut time_t) -> time_t {
-        let now = ask(|system| system.clock(Clock::Wall)).map(|now| now.as_secs() as time_t);
+        let now = with_system(|system| system.clock(Clock::Wall)).map(|now| now.as_secs() as time_t);
         if let Some(now) = now.filter(|_| !into.is_null()) {
-            // SAFETY: time(2) wants a place for a time, or null.
+            // SAFETY: time(2) requires a non-null pointer to be writable.
             unsafe { into.write(now) };
         }
         now
     }
     fn gettimeofday(into: *mut timeval, zone: *mut c_void) -> c_int {
-        ask(|system| system.clock(Clock::Wall)).filter(|_| !into.is_null() && zone.is_null()).map(|now| {
-            // SAFETY: gettimeofday(2) wants a place for a time, or null.
+        with_system(|system| system.clock(Clock::Wall)).filter(|_| !into.is_null() && zone.is_null()).map(|now| {
+            // SAFETY: gettimeofday(2) requires a non-null pointer to be writable.
             unsafe { into.write(timeval { tv_sec: now.as_secs() as _, tv_usec: now.subsec_micros() as _ }) };
             0
         })

@@ -10,21 +10,21 @@ use crate::{Address, Escape};
 
 replace! {
     fn bind(socket: c_int, at: *const c_void, length: socklen_t) -> c_int {
-        // SAFETY: bind(2) wants an address of this length.
+        // SAFETY: bind(2) requires an address of this length.
         unsafe { address(at, length) }.and_then(|at| refusal(NAME, Escape::Bind(&at)))
     }
     fn connect(socket: c_int, to: *const c_void, length: socklen_t) -> c_int {
-        // SAFETY: connect(2) wants an address of this length.
+        // SAFETY: connect(2) requires an address of this length.
         unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to)))
     }
     fn sendto(
         socket: c_int, bytes: *const c_void, count: usize, flags: c_int, to: *const c_void, length: socklen_t
     ) -> isize {
-        // SAFETY: sendto(2) wants an address of this length, or null.
+        // SAFETY: sendto(2) requires an address of this length, or null.
         unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
     }
     fn sendmsg(socket: c_int, message: Option<&msghdr>, flags: c_int) -> isize {
-        // SAFETY: sendmsg(2) wants an address of this length, or null.
+        // SAFETY: sendmsg(2) requires an address of this length, or null.
         let to = message.and_then(|it| unsafe { address(it.msg_name, it.msg_namelen) });
         to.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
     }
@@ -33,7 +33,7 @@ replace! {
 /// Decodes a `sockaddr`: see ip(7), ipv6(7) and unix(7).
 ///
 /// # Safety
-/// The pointer is null, or this many bytes can be read there.
+/// `pointer` must be null, or valid for reads of `length` bytes.
 unsafe fn address(pointer: *const c_void, length: socklen_t) -> Option<Address> {
     if pointer.is_null() {
         return None;

@@ -1,11 +1,12 @@
-//! Creates a `std::fs::Metadata`. It has no constructor, so the standard library is made to ask `statx` for it.
+//! Creates a `std::fs::Metadata`. The type has no constructor, so we call `fs::metadata` and intercept its `statx`
+//! call.
 
 use std::cell::Cell;
 use std::ffi::{c_int, c_uint};
 use std::time::Duration;
 use std::{fs, io};
 
-use super::Text;
+use super::CStrArg;
 
 thread_local! {
     /// The result of the next call to `statx`.
@@ -13,18 +14,18 @@ thread_local! {
 }
 
 replace! {
-    fn statx(base: c_int, path: Text, flags: c_int, mask: c_uint, into: *mut libc::statx) -> c_int {
+    fn statx(base: c_int, path: CStrArg, flags: c_int, mask: c_uint, into: *mut libc::statx) -> c_int {
         // The standard library may pass null to find out whether the call exists.
         let next = if into.is_null() { None } else { NEXT.take() };
         next.map(|status| {
-            // SAFETY: statx(2) wants a place for the result.
+            // SAFETY: statx(2) requires `into` to be writable.
             unsafe { into.write(status) };
             0
         })
     }
 }
 
-/// The metadata of a simulated file of this length, or of a directory if there is none. `modified` counts from 1970.
+/// Creates metadata for a simulated file, or for a directory if `length` is `None`. `modified` is the time since 1970.
 ///
 /// # Errors
 /// If the thread is not running simulated code, or a sandbox has made the standard library give up on `statx`.

@@ -6,44 +6,45 @@ use std::{io, ptr};
 
 use libc::timespec;
 
-use super::{Text, failure, is_simulating, refusal};
+use super::{CStrArg, failure, is_simulating, refusal};
 use crate::libc_functions::original::original;
 use crate::libc_functions::random::fill;
-use crate::{Clock, Escape, Fatal, ask, unobserved};
+use crate::{Clock, Escape, FatalCall, unobserved, with_system};
 
 /// An argument that is only passed on.
-type Opaque = *mut c_void;
+type OpaquePointer = *mut c_void;
 
-/// A wait without a timeout may be for a lock that a parallel run holds briefly. After this long, it counts as endless.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How long a wait without a timeout may take before it counts as a deadlock. Shorter waits can be for a lock that a
+/// parallel run holds.
+const DEADLOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
 replace! {
-    fn pthread_create(thread: Opaque, options: Opaque, start: Opaque, argument: Opaque) -> c_int {
+    fn pthread_create(thread: OpaquePointer, options: OpaquePointer, start: OpaquePointer, argument: OpaquePointer) -> c_int {
         refusal(NAME, Escape::Thread).map(|_| libc::EPERM)
     }
     fn fork() -> libc::pid_t { refusal(NAME, Escape::Process(None)) }
     fn posix_spawn | posix_spawnp(
-        id: Opaque, program: Text, actions: Opaque, options: Opaque, arguments: Opaque, variables: Opaque
+        id: OpaquePointer, program: CStrArg, actions: OpaquePointer, options: OpaquePointer, arguments: OpaquePointer, variables: OpaquePointer
     ) -> c_int {
         starts(NAME, program).map(|_| libc::EPERM)
     }
-    fn execv | execvp(program: Text, arguments: Opaque) -> c_int { starts(NAME, program) }
-    fn system(command: Text) -> c_int { starts(NAME, command) }
-    fn popen(command: Text, mode: Text) -> Opaque { starts(NAME, command).map(|_| ptr::null_mut()) }
+    fn execv | execvp(program: CStrArg, arguments: OpaquePointer) -> c_int { starts(NAME, program) }
+    fn system(command: CStrArg) -> c_int { starts(NAME, command) }
+    fn popen(command: CStrArg, mode: CStrArg) -> OpaquePointer { starts(NAME, command).map(|_| ptr::null_mut()) }
 
     fn sleep(seconds: c_uint) -> c_uint { refusal(NAME, Escape::Sleep).map(|_| 0) }
     fn usleep(microseconds: c_uint) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
-    fn nanosleep(time: Opaque, left: Opaque) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
-    fn clock_nanosleep(clock: c_int, flags: c_int, time: Opaque, left: Opaque) -> c_int {
+    fn nanosleep(time: OpaquePointer, left: OpaquePointer) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
+    fn clock_nanosleep(clock: c_int, flags: c_int, time: OpaquePointer, left: OpaquePointer) -> c_int {
         refusal(NAME, Escape::Sleep).map(|_| 0)
     }
 }
 
-fn starts(function: &'static str, program: Text) -> Option<c_int> {
+fn starts(function: &'static str, program: CStrArg) -> Option<c_int> {
     refusal(function, Escape::Process(Some(program.path())))
 }
 
-/// syscall(2), through which `getrandom` 0.2 asks for random bytes, and locks and channels wait.
+/// syscall(2), which `getrandom` 0.2 uses for random bytes, and which locks and channels use for `futex`.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn syscall(
     number: c_long,
@@ -66,7 +67,7 @@ pub(super) unsafe extern "C" fn syscall(
     let waits =
         matches!(b as c_int & libc::FUTEX_CMD_MASK, libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET);
     if number == libc::SYS_futex && waits && is_simulating() {
-        // SAFETY: futex(2) wants a timeout here, or null.
+        // SAFETY: futex(2) requires a timeout here, or null.
         let timeout = unsafe { (d as *const timespec).as_ref() };
         return wait(b as c_int, timeout, |timeout| call(ptr::from_ref(timeout) as c_long));
     }
@@ -79,7 +80,7 @@ fn wait(
     timeout: Option<&timespec>,
     call: impl FnOnce(&timespec) -> c_long,
 ) -> c_long {
-    // futex(2): the timeout of `FUTEX_WAIT` is a duration, and that of `FUTEX_WAIT_BITSET` is a reading of a clock.
+    // futex(2): the timeout is relative for `FUTEX_WAIT`, and absolute for `FUTEX_WAIT_BITSET`.
     let (simulated_start, real_start) = match operation & libc::FUTEX_CMD_MASK {
         libc::FUTEX_WAIT => Default::default(),
         _ if operation & libc::FUTEX_CLOCK_REALTIME != 0 => {
@@ -89,30 +90,30 @@ fn wait(
     };
     let limit = timeout.map(|timeout| duration(timeout).saturating_sub(simulated_start));
     if limit.is_none() || refusal("futex", Escape::Sleep).is_none() {
-        let end = real_start + limit.map_or(PATIENCE, |limit| limit.min(PATIENCE));
+        let end = real_start + limit.map_or(DEADLOCK_TIMEOUT, |limit| limit.min(DEADLOCK_TIMEOUT));
         let result =
             call(&timespec { tv_sec: end.as_secs() as _, tv_nsec: end.subsec_nanos() as _ });
         if result != -1 || io::Error::last_os_error().raw_os_error() != Some(libc::ETIMEDOUT) {
             return result;
         }
     }
-    ask(|system| {
+    with_system(|system| {
         match limit {
             Some(limit) => system.skip(limit),
-            None => system.fail(Fatal::Blocked(PATIENCE)),
+            None => system.fail(FatalCall::Blocked(DEADLOCK_TIMEOUT)),
         }
         Some(())
     });
     failure(if limit.is_some() { libc::ETIMEDOUT } else { libc::EINTR }).into()
 }
 
-/// The simulated and the real reading of a clock.
+/// Returns the simulated time and the real time of a clock.
 fn readings(clock: Clock, id: libc::clockid_t) -> (Duration, Duration) {
     let mut real = timespec { tv_sec: 0, tv_nsec: 0 };
-    // SAFETY: clock_gettime(2) wants a place for a time.
+    // SAFETY: the pointer refers to a local variable.
     unobserved(|| unsafe { libc::clock_gettime(id, &raw mut real) });
     let real = duration(&real);
-    (ask(|system| system.clock(clock)).unwrap_or(real), real)
+    (with_system(|system| system.clock(clock)).unwrap_or(real), real)
 }
 
 fn duration(time: &timespec) -> Duration {
