@@ -270,12 +270,8 @@ impl EscapeMonitor {
     }
 
     fn flush_output(&self) {
-        if !self.output.borrow().is_empty() {
-            let output = self.output.take();
-            String::from_utf8_lossy(&output)
-                .lines()
-                .for_each(|line| self.note(format_args!("{line}")));
-        }
+        let output = self.output.take();
+        String::from_utf8_lossy(&output).lines().for_each(|line| self.note(format_args!("{line}")));
     }
 
     /// Ends the node's process with `halt`, and unwinds its task. Returns if the task cannot be unwound.
@@ -301,7 +297,9 @@ impl EscapeMonitor {
     /// Called after each poll. Ends the run if the task made a call that was refused.
     pub(crate) fn after_poll(&self) {
         self.sleeps.set(0);
-        self.flush_output();
+        if !self.output.borrow().is_empty() {
+            self.flush_output();
+        }
         if let Some(why) = &*self.refusal.borrow() {
             fail_node(format!("sim cannot simulate this service, because {why}"));
         }

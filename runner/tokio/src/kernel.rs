@@ -3,7 +3,7 @@
 //! tokio's types are `Send`, but the node's handle is not. Sockets and sleeps therefore only hold an index, and every
 //! call finds the running node's kernel through a thread-local variable.
 
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, LazyCell, RefCell};
 use std::collections::BTreeMap;
 use std::future::Future;
 #[cfg(unix)]
@@ -104,6 +104,10 @@ impl<A: Program<Message = Packet, Record = Call>> DynNode for Node<A> {
     }
 }
 
+/// A file system that is mounted on first use, because many nodes never open a file.
+type LazyFiles =
+    LazyCell<Box<RefCell<sim_os::Machine>>, Box<dyn FnOnce() -> Box<RefCell<sim_os::Machine>>>>;
+
 pub(crate) struct Kernel {
     /// Unique among the kernels of this thread.
     number: u64,
@@ -115,7 +119,7 @@ pub(crate) struct Kernel {
     #[cfg(unix)]
     pub(crate) lent: RefCell<BTreeMap<RawFd, TcpStream>>,
     /// The node's file system. Other features of the machine, such as pipes, are not used.
-    pub(crate) files: RefCell<sim_os::Machine>,
+    pub(crate) files: LazyFiles,
     pub(crate) libc_state: LibcState,
     pub(crate) guard: EscapeMonitor,
     pub(crate) delays: Delays,
@@ -145,6 +149,7 @@ impl Kernel {
         let guard =
             EscapeMonitor::new(name.unwrap_or_else(|| crate::address(node.me()).to_string()));
         let has_delays = guard.host().is_some_and(|host| host.delays_tasks);
+        let date = libc_state.first_date();
         Rc::new(Self {
             guard,
             delays: Delays::new(Key::new(content(&(salt, "delays"))), node.now(), has_delays),
@@ -155,7 +160,7 @@ impl Kernel {
             driver: Driver::new(Network::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
             lent: RefCell::default(),
-            files: RefCell::new(crate::fs::mount(&disk, libc_state.first_date())),
+            files: LazyCell::new(Box::new(move || Box::new(crate::fs::mount(&disk, date).into()))),
             libc_state,
             spawned: Cell::new(0),
             alive: Cell::new(0),

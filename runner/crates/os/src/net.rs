@@ -97,7 +97,7 @@ struct Interface {
 }
 
 impl Interface {
-    #[inline]
+    #[inline(always)]
     fn send(&mut self, to: NodeId, packet: Packet) {
         if [self.me, LOOPBACK, PATHS].contains(&to) {
             self.loopback.push_back((to, packet));

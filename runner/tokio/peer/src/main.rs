@@ -42,7 +42,7 @@ fn main() -> ExitCode {
 /// Runs each program for a moment, before the measurement starts.
 ///
 /// The first time that a process uses a service, the runner simulates seed 0 to initialise static variables. Workloads
-/// W1 to W3 consist of one long run, so without this function they would be timed twice and counted once.
+/// W1 to W3 consist of one long run, so without this function they would be simulated twice and counted once.
 fn warm_up(catalogue: &Catalogue) {
     for protocol in ["ping_pong", "storm", "heartbeat"] {
         let scenario = format!(

@@ -1,7 +1,6 @@
 //! Connects the network stack of [`sim_os`] to the node's messages, timers and waiting tasks.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::io;
 use std::pin::Pin;
@@ -20,8 +19,8 @@ use crate::kernel::{BoxedFuture, Kernel};
 /// A node's network stack, and the tasks that are waiting on its sockets.
 pub(crate) struct Driver {
     pub(crate) network: RefCell<Network>,
-    /// The tasks that wait for each socket, by [`Direction`].
-    waiting: RefCell<BTreeMap<Socket, [Vec<Waker>; 2]>>,
+    /// The tasks that wait for each socket, by [`Direction`], sorted by socket.
+    waiting: RefCell<Vec<(Socket, [Vec<Waker>; 2])>>,
     /// The task that runs [`interrupts`], and the timer that it has set.
     interrupts: RefCell<Option<(Waker, Option<Time>)>>,
 }
@@ -42,18 +41,29 @@ impl Driver {
         }
     }
 
+    #[inline]
+    fn search(&self, socket: Socket) -> Result<usize, usize> {
+        self.waiting.borrow().binary_search_by_key(&socket, |(socket, _)| *socket)
+    }
+
     fn wake(&self, socket: Socket, direction: Direction) {
-        if let Some(wakers) = self.waiting.borrow_mut().get_mut(&socket) {
-            wakers[direction as usize].drain(..).for_each(Waker::wake);
+        if let Ok(index) = self.search(socket) {
+            self.waiting.borrow_mut()[index].1[direction as usize].drain(..).for_each(Waker::wake);
         }
     }
 
-    fn register(&self, socket: Socket, direction: Direction, waker: &Waker) {
-        let mut waiting = self.waiting.borrow_mut();
-        let wakers = match waiting.get_mut(&socket) {
-            Some(wakers) => &mut wakers[direction as usize],
-            None => &mut waiting.entry(socket).or_default()[direction as usize],
-        };
+    fn forget(&self, socket: Socket) {
+        if let Ok(index) = self.search(socket) {
+            self.waiting.borrow_mut().remove(index);
+        }
+    }
+
+    pub(super) fn register(&self, socket: Socket, direction: Direction, waker: &Waker) {
+        let index = self.search(socket).unwrap_or_else(|index| {
+            self.waiting.borrow_mut().insert(index, (socket, Default::default()));
+            index
+        });
+        let wakers = &mut self.waiting.borrow_mut()[index].1[direction as usize];
         if !wakers.iter().any(|registered| registered.will_wake(waker)) {
             wakers.push(waker.clone());
         }
@@ -113,7 +123,7 @@ impl Kernel {
                 Event::Send(to, packet) => self.machine.send(to, packet),
                 Event::Readable(socket) => self.driver.wake(socket, Direction::Read),
                 Event::Writable(socket) => self.driver.wake(socket, Direction::Write),
-                Event::Gone(socket) => drop(self.driver.waiting.borrow_mut().remove(&socket)),
+                Event::Gone(socket) => self.driver.forget(socket),
             }
         }
     }

@@ -10,12 +10,16 @@ use sim_os::net::{Network, Peer, address};
 use crate::kernel::with;
 
 /// Finds the peer with this address.
+#[inline]
 pub(super) fn route(network: &Network, to: SocketAddr) -> io::Result<Peer> {
-    network.route(to).map_err(|_| {
-        let last = address(NodeId(network.nodes() - 1));
-        let text = format!("{to} is not a simulated node: the nodes are 10.0.0.1 to {last}");
-        io::Error::new(io::ErrorKind::HostUnreachable, text)
-    })
+    network.route(to).map_err(|_| no_route(network, to))
+}
+
+#[cold]
+fn no_route(network: &Network, to: SocketAddr) -> io::Error {
+    let last = address(NodeId(network.nodes() - 1));
+    let text = format!("{to} is not a simulated node: the nodes are 10.0.0.1 to {last}");
+    io::Error::new(io::ErrorKind::HostUnreachable, text)
 }
 
 /// Checks that an address belongs to the running node.

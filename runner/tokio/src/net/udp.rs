@@ -7,6 +7,7 @@ use std::task::{Context, Poll, Waker};
 
 use bytes::BufMut;
 use sim_os::net::{Binding, MAX_DATAGRAM, Network, Peer, Socket};
+use sim_os::{Errno, Error};
 use tokio::io::{Interest, ReadBuf, Ready};
 
 use super::driver::{Direction, wait_unless};
@@ -66,8 +67,20 @@ impl UdpSocket {
         cx: &Context<'_>,
         operation: impl FnOnce(&mut Network, Binding) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
-        let awaited = (Socket::Datagram(self.binding), Direction::Read);
-        self.handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| operation(it, self.binding)))
+        // Unlike a TCP read, this sends no packet and sets no timer, so it can bypass `Kernel::poll_net`.
+        self.handle.with(|kernel, _| {
+            match operation(&mut kernel.driver.network.borrow_mut(), self.binding) {
+                Err(Error::Errno(Errno::Again)) => {
+                    kernel.driver.register(
+                        Socket::Datagram(self.binding),
+                        Direction::Read,
+                        cx.waker(),
+                    );
+                    Poll::Pending
+                }
+                result => Poll::Ready(result.map_err(io_error)),
+            }
+        })
     }
 
     /// Sets the destination for [`send`](Self::send). The socket then only receives datagrams from that address.
