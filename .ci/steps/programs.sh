@@ -169,22 +169,18 @@ step_compiler() {
     show cmp "$scratch/interpreter" "$scratch/compiler"
 }
 
-# Checks the solutions of exercises in one language. The sample has the shortest exercise and those whose files in that
-# language, or whose scenarios, changed. A change to the language's support library selects all of them.
+# Checks the solutions of exercises in one language. The sample has the shortest exercise, and up to three others whose
+# scenarios, files in that language or support library changed. The limit keeps a large change within CI's time.
 verify_exercises() { # the language, its file extension, and the number of seeds
-    local name
+    local name others=0
     if is_nightly; then
         show "$sim" learn --verify --shrink --in "$1" --seeds "$3"
         return
     fi
     [ "$1" != rust ] || show "$sim" learn same-id --verify --shrink --in rust --seeds "$3"
-    if has_changed "^runner/learn/$1/"; then
-        show "$sim" learn --verify --in "$1" --seeds "$3"
-        return
-    fi
     for name in runner/learn/exercises/*; do
         name=${name##*/}
-        if [ "$name" = same-id ] || has_changed "^runner/learn/exercises/$name/.*\.($2|yaml)$"; then
+        if [ "$name" = same-id ] || { has_changed "^runner/learn/($1/|exercises/$name/.*\.($2|yaml)$)" && ((others++ < 3)); }; then
             show "$sim" learn "$name" --verify --in "$1" --seeds "$3"
         fi
     done
