@@ -4,6 +4,7 @@
 # toolchain, or have large dependencies.
 workspaces=(
     . runner/tokio runner/tokio/conformance/real protocols/libraries runner/fuzz sim-core/benches/stateright .ci/mutants
+    sim-core/benches/peers
 )
 
 step_format() {
@@ -17,8 +18,8 @@ step_lint() {
     local workspace
     for workspace in "${workspaces[@]}"; do
         # One target folder lets the workspaces share dependencies. Nothing is linked, so libFuzzer need not be built.
-        CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --manifest-path "$workspace/Cargo.toml" \
-            --target-dir target --workspace --all-targets -- -D warnings
+        (cd "$workspace" && CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --target-dir "$OLDPWD/target" \
+            --workspace --all-targets -- -D warnings)
     done
     # As a crate from `sim new` uses it.
     show cargo clippy -p sim-runner-lib --no-default-features -- -D warnings
@@ -45,7 +46,8 @@ step_docs() { RUSTDOCFLAGS="-D warnings" show cargo doc --workspace --no-deps; }
 
 step_workflows() {
     if has_tool shellcheck; then
-        show shellcheck --external-sources --check-sourced .ci/{run,chromium,packages,release,released}
+        show shellcheck --external-sources --check-sourced .ci/{run,chromium,packages,release,released} \
+            sim-core/benches/{instructions,peers,swarms}.sh
     else
         skip "the CI scripts: shellcheck is not installed"
     fi

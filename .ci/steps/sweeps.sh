@@ -109,9 +109,16 @@ step_determinism() {
     done
 }
 
-# The number of instructions that a message may cost.
+# The number of instructions that a message may cost and, at night, a seed of each swarm.
 step_instructions() {
     command -v valgrind >/dev/null || { skip "the instruction budgets: valgrind is not installed"; return; }
     needs_release_build
     PEER=$release_target/release/examples/peer show sim-core/benches/instructions.sh
+    ! is_nightly || SIM=$sim show sim-core/benches/swarms.sh
+}
+
+# The comparison with other simulators still runs. Its times are printed, but not checked.
+step_peers() {
+    (cd sim-core/benches/peers && show cargo test --release --lib --target-dir "$OLDPWD/target/peers")
+    show sim-core/benches/peers.sh 1
 }

@@ -31,6 +31,8 @@ jobs:
           - { step: learn }
           - { step: loader }
           - { step: starters }
+          - { step: instructions }
+          - { step: peers }
           - { step: tokio }
           - { step: libraries }
           - { step: compiler }
@@ -47,6 +49,8 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component clippy
       - if: matrix.step == 'loader'
         run: rustup toolchain install nightly --profile minimal && cargo install --locked cargo-fuzz
+      - if: matrix.step == 'instructions'
+        run: sudo apt-get update && sudo apt-get install --yes valgrind
       - if: matrix.step == 'tokio'
         run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
       - run: .ci/run nightly ${{ matrix.step }}

@@ -1,6 +1,5 @@
-//! Four workloads that other simulators were measured with, and one that grows, for this one, with everything switched on that a real run
-//! has: a scenario read from YAML, the catalogue's virtual call for each run, the network that could lose, duplicate,
-//! cut and reorder messages, rules 1 to 13, fingerprint, counters and limits.
+//! The workloads on which `sim` is compared with other simulators, and one that scales with the cluster. They run like
+//! any scenario: from YAML, on the fault-injecting network, and with the fingerprint, counters and limits enabled.
 //!
 //! ```text
 //! cargo build --release --example peer

@@ -39,7 +39,7 @@ enum Workload {
     W2,
     /// Simulated seconds of a leader with four followers.
     W3,
-    /// Simulations of one such second, a seed each.
+    /// One-second simulations of W3, each with its own seed.
     W4,
     /// Nodes that each send to ten others every 10 ms, about two million messages in all.
     W5,
@@ -78,7 +78,7 @@ impl Workload {
 
     fn scenario(self, n: u64) -> String {
         match self {
-            // It ends by itself, long before that.
+            // The messages run out long before this limit.
             Self::W1 => scenario("ping_pong", 2, n, "1ms..10ms", &format!("{}ms", n * 10)),
             // Ten thousand messages are sent in a tenth of a second; the run ends 30 ms after the last ones.
             Self::W2 => scenario("storm", 100, n, "1ms..50ms", &format!("{}us", n * 10 + 30_000)),
@@ -91,8 +91,7 @@ impl Workload {
         }
     }
 
-    /// Runs the workload as a sweep does: the scenario is read once, and one worker runs its seeds, each a new
-    /// simulation in the memory of the previous one.
+    /// Runs the workload as a sweep does: the scenario is parsed once, and one worker reuses its buffers for all seeds.
     fn run(self, catalogue: &Catalogue, n: u64, seed: u64) -> Counts {
         let source = Source::new("peer.yaml", self.scenario(n));
         let prepared = match catalogue.prepare(&source) {

@@ -39,7 +39,7 @@ pub(crate) struct Config {
 /// Counts that only the nodes know.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct Seen {
-    /// Timers set anew while they were pending.
+    /// Timers that were reset while they were pending.
     pub(crate) resets: u64,
     /// When the last message arrived.
     pub(crate) last: Time,

@@ -1,0 +1,78 @@
+//! The replicated register on `sim`.
+
+use std::process::ExitCode;
+
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::protocol::Never;
+use sim_core::world::{Endpoint, World};
+use sim_core::{Cluster, Context, Duration, NodeId, Protocol, Seat, Setup, Simulation, Time};
+use spec::Message;
+use spec::register::{self, LENGTH, MAX_LATENCY, MIN_LATENCY, NODES, Outbox, PERIOD, Replica};
+
+#[derive(Debug)]
+struct Node {
+    replica: Replica,
+    outbox: Outbox,
+}
+
+impl Node {
+    fn send_all(&mut self, cx: &mut Context<Self>) {
+        self.outbox.drain(..).for_each(|(to, message)| cx.send(NodeId(to as u32), message));
+    }
+}
+
+impl Protocol for Node {
+    type Config = ();
+    type Message = Message;
+    type Timer = ();
+    type Request = Never;
+    type Reply = Never;
+    type Record = Never;
+
+    fn new(me: NodeId, _: &Cluster<()>) -> Self {
+        Self { replica: Replica::new(me.index()), outbox: Outbox::new() }
+    }
+
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer((), Duration::from_nanos(PERIOD));
+    }
+
+    fn on_message(&mut self, cx: &mut Context<Self>, _: NodeId, message: Message) {
+        self.replica.on_message(message, &mut self.outbox);
+        self.send_all(cx);
+    }
+
+    fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
+        self.replica.on_tick(&mut self.outbox);
+        self.send_all(cx);
+        cx.set_timer((), Duration::from_nanos(PERIOD));
+    }
+}
+
+fn simulate(seed: u64) {
+    let mut world = World::calm(NODES as u32, Time::from_nanos(LENGTH));
+    world.network.link.latency =
+        (Duration::from_nanos(MIN_LATENCY)..=Duration::from_nanos(MAX_LATENCY)).into();
+    let endpoint = |node: usize| Endpoint::Seat(Seat(node as u32));
+    for outage in register::outages(seed) {
+        let (at, until) = (Time::from_nanos(outage.from), Some(Time::from_nanos(outage.until)));
+        let groups = vec![
+            vec![endpoint(outage.isolated)],
+            register::others(outage.isolated).map(endpoint).collect(),
+        ];
+        let crash = FaultKind::Crash { seats: vec![Seat(outage.crashed as u32)], mid_step: false };
+        world.faults.extend([crash, FaultKind::Partition { groups }].map(|kind| Fault {
+            at,
+            until,
+            kind,
+        }));
+    }
+    let mut simulation =
+        Simulation::<Node>::new(Setup::new(seed, world, Cluster::new(vec![(); NODES])));
+    simulation.run();
+    assert_eq!(simulation.violation(), None);
+}
+
+fn main() -> ExitCode {
+    register::run(simulate)
+}
