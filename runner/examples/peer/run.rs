@@ -162,6 +162,8 @@ impl Stopwatch {
 /// Processor time of this process. Unlike real time, it does not grow while other programs use the core. Linux counts
 /// it to a tick of the scheduler; elsewhere it is not known without `unsafe`.
 fn processor_nanos() -> Option<u64> {
-    let text = std::fs::read_to_string("/proc/self/schedstat").ok()?;
-    text.split_whitespace().next()?.parse().ok()
+    // `utime` and `stime` cover all threads, in units of 10 ms.
+    let text = std::fs::read_to_string("/proc/self/stat").ok()?;
+    let times = text.rsplit_once(')')?.1.split_whitespace().skip(11).take(2);
+    times.map(|ticks| Some(ticks.parse::<u64>().ok()? * 10_000_000)).sum()
 }

@@ -95,6 +95,14 @@ pub enum Finding {
         /// A suggested fix.
         fix: String,
     },
+    /// The setting only applies before the node first starts. A scenario is refused if an upgrade
+    /// changes it.
+    SetOnce {
+        /// The key under `config`.
+        key: &'static str,
+        /// A hash of the value in effect.
+        hash: u64,
+    },
 }
 
 impl<'a, C> Review<'a, C> {

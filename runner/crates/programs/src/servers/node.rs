@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use sim_core::check::fail_node;
 use sim_core::files::Call;
+use sim_core::hash;
 use sim_core::protocol::{DiskDone, Kind, Medium, Recovered, Tag};
 use sim_core::subject::{Finding, Review};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
@@ -41,9 +42,25 @@ impl ConfigError {
 
 /// Installs the cluster, and refuses the scenario if that fails.
 pub(super) fn review(review: &mut Review<'_, Config>) {
-    if let Err(ConfigError { node, key, what, fix }) =
-        Installation::of(review.cluster()).and_then(|it| it.check())
-    {
+    let installation = Installation::of(review.cluster());
+    if let Ok(installation) = &installation {
+        for node in (0..review.cluster().size()).map(NodeId) {
+            let plan = installation.plan(node);
+            let script = plan.setup.as_ref().map(|command| &command.arguments);
+            review.remark(
+                node,
+                Finding::SetOnce { key: "setup", hash: hash::content(&script) },
+                "`setup` only runs during the installation; migrate the data in the new `command`",
+            );
+            review.remark(
+                node,
+                Finding::SetOnce { key: "files", hash: hash::content(&plan.files) },
+                "files on the disk are only written during the installation; use an absolute path \
+                 outside /data, such as /etc/server.conf",
+            );
+        }
+    }
+    if let Err(ConfigError { node, key, what, fix }) = installation.and_then(|it| it.check()) {
         review.remark(node, Finding::Unusable { key, fix }, &what);
     }
 }

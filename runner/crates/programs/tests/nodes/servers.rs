@@ -136,3 +136,19 @@ fn a_cluster_that_cannot_be_installed_is_an_error_in_the_scenario() {
         );
     }
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn an_upgrade_cannot_change_what_was_installed() {
+    let upgrade = |config| format!("faults=[{{ upgrade: n0, at: 2s, config: {{ {config} }} }}]");
+    for (config, key) in [
+        ("setup: exit 1", "setup"),
+        ("files: { size: '16', /etc/name: count }", "files"),
+        ("vars: { mode: other }", "files"),
+    ] {
+        let error = try_sweep(&["config.files.mode='{{ mode }}'", &upgrade(config)]);
+        let error = error.expect_err(config);
+        assert!(error.contains(&format!("this upgrade changes `{key}`")), "{error}");
+    }
+    passes(&[&upgrade("files: { size: '8', /etc/name: count, /etc/new: text }")]);
+}

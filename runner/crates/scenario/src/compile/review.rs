@@ -48,7 +48,11 @@ pub(super) fn review(
             let of = |node| if node == upgrade.node { config } else { *all.configs.of(node) };
             let cluster = Cluster::new((0..size).map(NodeId).map(of).collect());
             let written = list(tree, "faults")[upgrade.entry].get("config");
+            let original = terms.review(&all.configs.cluster(size).with_regions(all.regions));
             for remark in terms.review(&cluster.with_regions(all.regions)) {
+                if let Some(config) = written.filter(|_| remark.node == upgrade.node) {
+                    reporter.check_set_once(config, &remark, &original);
+                }
                 if let Finding::Replaced { key, used } = &remark.finding
                     && remark.node == upgrade.node
                     && let Some(value) = written.and_then(|config| config.get(key))
@@ -110,6 +114,7 @@ impl<'a> Reporter<'a, '_> {
                     self.check.warn(&value.span, what, help.because(reason));
                 }
             }
+            Finding::SetOnce { .. } => {}
             Finding::NoRegion => {
                 if let (Some(entry), Some((_, region, _))) =
                     (entry.filter(|value| self.is_new(value)), self.topology.regions.first())
@@ -150,6 +155,21 @@ impl<'a> Reporter<'a, '_> {
                 true => self.check.warn(&value.span, what, write(used).because(reason)),
                 false => self.check.warn(&value.span, what, reason),
             }
+        }
+    }
+
+    /// Refuses an upgrade's `config` if it changes a setting that only applies before the first
+    /// start. `original` holds the remarks about the cluster without the upgrade.
+    fn check_set_once(&mut self, config: &Node, remark: &Remark, original: &[Remark]) {
+        let Finding::SetOnce { key, hash } = remark.finding else { return };
+        let is_changed = original.iter().filter(|old| old.node == remark.node).any(|old| {
+            matches!(old.finding, Finding::SetOnce { key: k, hash: h } if k == key && h != hash)
+        });
+        // The change may be indirect, for example through a template variable.
+        let value = config.get(key).unwrap_or(config);
+        if is_changed && self.is_new(value) {
+            let what = format!("this upgrade changes `{key}`, which would have no effect");
+            self.check.error(&value.span, what, remark.reason.as_str());
         }
     }
 
