@@ -148,7 +148,7 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 ///
 /// ```
 /// use sim_core::Simulation;
-/// use sim_core::check::{Invariant, Step, Upcoming};
+/// use sim_core::check::{Invariant, Step, UpcomingStep};
 /// # use sim_core::example::{Highest, asking};
 ///
 /// /// No step raises a node's number by more than 5. Holds each node's number before its step.
@@ -159,7 +159,7 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 ///     fn observes_inputs(&self) -> bool {
 ///         true
 ///     }
-///     fn before_step(&mut self, step: &Upcoming<'_, Highest>) {
+///     fn before_step(&mut self, step: &UpcomingStep<'_, Highest>) {
 ///         self.0.insert(step.node, step.state.seen);
 ///     }
 ///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
@@ -179,7 +179,7 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 /// assert_eq!(run.violation().expect("9 follows 3").message, "a number jumped to 9");
 /// ```
 #[non_exhaustive]
-pub struct Upcoming<'a, P: Protocol> {
+pub struct UpcomingStep<'a, P: Protocol> {
     /// The seat of the process.
     pub seat: Seat,
     /// The node that the process runs as.
@@ -192,9 +192,9 @@ pub struct Upcoming<'a, P: Protocol> {
     pub cluster: &'a Cluster<P::Config>,
 }
 
-impl<P: Protocol> fmt::Debug for Upcoming<'_, P> {
+impl<P: Protocol> fmt::Debug for UpcomingStep<'_, P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Upcoming")
+        f.debug_struct("UpcomingStep")
             .field("node", &self.node)
             .field("state", &self.state)
             .finish_non_exhaustive()
@@ -280,7 +280,7 @@ pub trait Invariant<P: Protocol> {
     /// Observes the input of a step, and the process before it. [`observe`](Self::observe) follows
     /// when the last effect of the step has taken place (rule 13), and other nodes may take steps
     /// in between. An exhaustive search does not call this method.
-    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+    fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         let _ = step;
     }
 

@@ -202,7 +202,7 @@ impl Exploration {
         limits: &Limits,
         workers: &impl Workers,
         watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<Explored, Unexplorable> {
+    ) -> Result<SearchReport, Unexplorable> {
         self.search.run(&self.budget, limits, workers, watch)
     }
 }
@@ -210,15 +210,15 @@ impl Exploration {
 /// The result of a search, together with the properties that it could not check.
 ///
 /// ```
-/// use sim_core::explore::{StopReason, Explored};
+/// use sim_core::explore::{StopReason, SearchReport};
 ///
-/// fn is_proof(explored: &Explored) -> bool {
+/// fn is_proof(explored: &SearchReport) -> bool {
 ///     explored.found.ending == StopReason::Complete && explored.unchecked.is_empty()
 /// }
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Explored {
+pub struct SearchReport {
     /// The search statistics, and the reason why the search ended.
     pub found: SearchResult,
     /// The properties that could not be checked, each with the reason. For example, a history property is vacuous if no

@@ -122,7 +122,7 @@ pub use sim_derive::Roles;
 #[cfg(feature = "derive")]
 pub use sim_derive::Subject;
 
-pub use self::fault_model::{Deaths, FaultModel, Hazard};
+pub use self::fault_model::{FaultModel, Hazard, PermanentFailures};
 pub use self::highlights::Highlights;
 pub use self::operations::{NodeByName, Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity, RunOf};

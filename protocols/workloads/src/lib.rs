@@ -84,7 +84,8 @@ pub mod prelude {
     pub use sim_core::id::{ClientId, NodeSet};
     pub use sim_core::protocol::{DiskDone, Kind, Never, Recovered, Tag};
     pub use sim_core::subject::{
-        Deaths, Described, FaultModel, Flaws, Hazard, Named, Points, Property, Roles, Subject,
+        Described, FaultModel, Flaws, Hazard, Named, PermanentFailures, Points, Property, Roles,
+        Subject,
     };
     pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 

@@ -6,7 +6,7 @@ use std::fmt;
 
 use sim_core::RequestId;
 use sim_core::check::Judge;
-use sim_core::check::consistency::{Keeps, Level, ListAppend};
+use sim_core::check::consistency::{Level, ListAppend, RequiredOrder};
 use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::{Operations, Property};
 use sim_protocol_parts::client::MayBeRead;
@@ -57,14 +57,14 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
 /// its reply.
 #[must_use]
 pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
-    linearizability(|| checker(Keeps::Time))
+    linearizability(|| checker(RequiredOrder::Time))
 }
 
 /// `consistent_prefix`: a read may be stale, but every read returns a prefix of the same log.
 #[must_use]
 pub const fn consistent_prefix<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "every read returns a prefix of the same log";
-    Property::of_the_history("consistent_prefix", about, || checker(Keeps::Nothing))
+    Property::of_the_history("consistent_prefix", about, || checker(RequiredOrder::Nothing))
 }
 
 /// A log on one machine.
@@ -86,7 +86,7 @@ impl State {
 
 /// Each operation is a transaction with one access. For those, strict serializability is
 /// linearizability (Herlihy & Wing, TOPLAS 1990).
-fn checker(keeps: Keeps) -> Box<dyn Judge<Request, Reply>> {
+fn checker(keeps: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
     let check = Box::new(ListAppend::new(Level::Serializable, keeps, OPERATIONS.reading));
     Box::new(ReplyMatcher { answers, check })

@@ -9,7 +9,7 @@ use sim_core::client::OneReply;
 use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
 use sim_core::rng::Key;
-use sim_core::subject::{AskedOf, Check, Operations, Scope, ToldOf};
+use sim_core::subject::{Check, InvocationOf, Operations, ResultOf, Scope};
 use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
@@ -55,11 +55,11 @@ impl<Q: Data, R: Data, V: Data + Default> Subject for Node<Q, R, V> {
     const PROPERTIES: &'static [Property<Self>] = &[];
 }
 
-type OperationsOf<S> = Operations<AskedOf<S>, AskedOf<S>, ToldOf<S>>;
+type OperationsOf<S> = Operations<InvocationOf<S>, InvocationOf<S>, ResultOf<S>>;
 
 fn judge<S: Subject>(
     property: &Property<S>,
-    history: &History<AskedOf<S>, ToldOf<S>>,
+    history: &History<InvocationOf<S>, ResultOf<S>>,
 ) -> Judgement {
     let Check::History(checker) = property.check else { panic!("not a property of histories") };
     checker().judge(history)
@@ -69,7 +69,7 @@ fn judge<S: Subject>(
 /// the properties hold.
 pub(crate) fn assert_sound<S: Subject, M: Default>(
     operations: &OperationsOf<S>,
-    apply: fn(&mut M, RequestId, &AskedOf<S>) -> ToldOf<S>,
+    apply: fn(&mut M, RequestId, &InvocationOf<S>) -> ResultOf<S>,
     properties: &[Property<S>],
 ) {
     let (mut state, mut history, mut draw) = (M::default(), History::default(), Key::new(1).draw());

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::RequestId;
 use sim_core::check::Judge;
-use sim_core::check::consistency::{Keeps, Level};
+use sim_core::check::consistency::{Level, RequiredOrder};
 use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::Key;
 use sim_protocol_parts::transactions::consistent;
@@ -27,7 +27,7 @@ use crate::history::ReplyMatcher;
 #[must_use]
 pub const fn strict_serializable<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "transactions appear to run one at a time, in an order that agrees with real time";
-    let check = || checker(Level::Serializable, Keeps::Time);
+    let check = || checker(Level::Serializable, RequiredOrder::Time);
     Property::of_the_history("strict_serializable", about, check)
 }
 
@@ -35,7 +35,9 @@ pub const fn strict_serializable<S: Uses<Request, Reply>>() -> Property<S> {
 #[must_use]
 pub const fn serializable<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "transactions appear to run one at a time";
-    Property::of_the_history("serializable", about, || checker(Level::Serializable, Keeps::Nothing))
+    Property::of_the_history("serializable", about, || {
+        checker(Level::Serializable, RequiredOrder::Nothing)
+    })
 }
 
 /// `snapshot_isolation`: each transaction reads a snapshot, and concurrent transactions do not
@@ -44,7 +46,7 @@ pub const fn serializable<S: Uses<Request, Reply>>() -> Property<S> {
 pub const fn snapshot_isolation<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "each transaction reads a snapshot, and concurrent ones do not write the same key";
     Property::of_the_history("snapshot_isolation", about, || {
-        checker(Level::Snapshot, Keeps::Nothing)
+        checker(Level::Snapshot, RequiredOrder::Nothing)
     })
 }
 
@@ -53,7 +55,7 @@ pub const fn snapshot_isolation<S: Uses<Request, Reply>>() -> Property<S> {
 pub const fn read_committed<S: Uses<Request, Reply>>() -> Property<S> {
     let about = "transactions only read what has been committed";
     Property::of_the_history("read_committed", about, || {
-        checker(Level::ReadCommitted, Keeps::Nothing)
+        checker(Level::ReadCommitted, RequiredOrder::Nothing)
     })
 }
 
@@ -74,7 +76,7 @@ impl State {
     }
 }
 
-fn checker(level: Level, keeps: Keeps) -> Box<dyn Judge<Request, Reply>> {
+fn checker(level: Level, keeps: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| {
         let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
         keys.len() == reply.0.len() && keys == request.read().collect()

@@ -72,7 +72,7 @@ pub mod kept {
 #[doc(hidden)]
 pub mod proving {
     pub use sim_scenario::{corrected, messages};
-    pub use sim_search::fuzz_checks::{Loaded as Fared, survives};
+    pub use sim_search::fuzz_checks::{LoadOutcome as Fared, survives};
 }
 
 /// Options for the text trace that `sim replay` prints.

@@ -11,8 +11,8 @@ use self::log::{BufferedWrite, Log};
 pub use self::settings::DiskSettings;
 use self::volume::{ChooseSurvivors, Volume};
 use crate::contract::decide::Left;
-use crate::contract::protocol::{Cluster, Found, Protocol, Recovered};
-use crate::environment::fault::Ailment;
+use crate::contract::protocol::{Cluster, Protocol, Recovered, RecoveredEntry};
+use crate::environment::fault::DiskFault;
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::NodeId;
 use crate::values::rng::Draw;
@@ -28,7 +28,7 @@ pub(crate) struct Disk<P: Protocol> {
     /// covers all writes up to a number.
     settled: u64,
     /// The active faults, each with its index in the fault schedule.
-    faults: Vec<(u32, Ailment)>,
+    faults: Vec<(u32, DiskFault)>,
 }
 
 /// Hashes only the part that the disk uses.
@@ -116,15 +116,15 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// Starts a fault, and returns whether it had any effect.
-    pub(crate) fn add_fault(&mut self, fault: u32, ails: Ailment) -> bool {
+    pub(crate) fn add_fault(&mut self, fault: u32, ails: DiskFault) -> bool {
         match ails {
-            Ailment::Rots { place } => self.rot(place),
-            Ailment::Forgets => {
+            DiskFault::Rots { place } => self.rot(place),
+            DiskFault::Forgets => {
                 let held = self.size() > 0;
                 self.wipe();
                 held
             }
-            Ailment::Fails | Ailment::Full | Ailment::Slow { .. } => {
+            DiskFault::Fails | DiskFault::Full | DiskFault::Slow { .. } => {
                 self.faults.push((fault, ails));
                 true
             }
@@ -156,7 +156,7 @@ impl<P: Protocol> Disk<P> {
     #[cold]
     fn slowed(&self, usual: Delay) -> Delay {
         let slow = self.faults.iter().rev().find_map(|(_, ails)| match ails {
-            Ailment::Slow { fsync } => Some(*fsync),
+            DiskFault::Slow { fsync } => Some(*fsync),
             _ => None,
         });
         slow.unwrap_or(usual)
@@ -171,8 +171,8 @@ impl<P: Protocol> Disk<P> {
     #[cold]
     fn cannot_store(&self, upto: u64) -> bool {
         self.faults.iter().any(|(_, ails)| match ails {
-            Ailment::Fails => true,
-            Ailment::Full => self.would_hold(upto) > self.size(),
+            DiskFault::Fails => true,
+            DiskFault::Full => self.would_hold(upto) > self.size(),
             _ => false,
         })
     }
@@ -335,7 +335,7 @@ impl<P: Protocol> Disk<P> {
 
     /// Whether the disk has free space.
     fn has_room(&self) -> bool {
-        !self.faults.iter().any(|(_, ails)| *ails == Ailment::Full)
+        !self.faults.iter().any(|(_, ails)| *ails == DiskFault::Full)
     }
 
     /// Returns the contents from which a new process recovers.
@@ -343,7 +343,8 @@ impl<P: Protocol> Disk<P> {
         match P::DISK.files {
             None => self.log.read(),
             Some(files) => {
-                let found = self.volume.image().into_iter().map(files.record).map(Found::Record);
+                let found =
+                    self.volume.image().into_iter().map(files.record).map(RecoveredEntry::Record);
                 Recovered::new(found.collect())
             }
         }
@@ -383,7 +384,7 @@ mod tests {
         disk.write(1);
         disk.kill(&mut |_| Left::NOTHING, None);
         disk.write(2);
-        disk.add_fault(0, Ailment::Fails);
+        disk.add_fault(0, DiskFault::Fails);
         disk.kill(&mut |_| Left::NOTHING, None);
         crash(&mut disk, DiskSettings::default(), 0);
         assert_eq!(records(&disk), [1]);
@@ -413,7 +414,7 @@ mod tests {
         disk.write(2);
         crash(&mut disk, settings, 0);
         let found: Vec<_> = disk.read().into_iter().collect();
-        assert_eq!(found, [Found::Record(1), Found::Torn]);
+        assert_eq!(found, [RecoveredEntry::Record(1), RecoveredEntry::Torn]);
     }
 
     #[test]
@@ -466,10 +467,14 @@ mod tests {
         disk.crash(|_| torn, None);
         disk.write(2);
         disk.crash(|_| torn, None);
-        assert_eq!(disk.read().into_iter().collect::<Vec<_>>(), [Found::Torn], "there is one tail");
+        assert_eq!(
+            disk.read().into_iter().collect::<Vec<_>>(),
+            [RecoveredEntry::Torn],
+            "there is one tail"
+        );
         disk.write(3);
         disk.settle(disk.written());
-        assert_eq!(disk.read().into_iter().collect::<Vec<_>>(), [Found::Record(3)]);
+        assert_eq!(disk.read().into_iter().collect::<Vec<_>>(), [RecoveredEntry::Record(3)]);
     }
 
     #[test]
@@ -477,7 +482,7 @@ mod tests {
         let mut disk = Disk::<Highest>::new();
         (0..3).for_each(|record| disk.write(record));
         disk.settle(disk.written());
-        disk.add_fault(0, Ailment::Full);
+        disk.add_fault(0, DiskFault::Full);
         disk.write(4);
         assert!(disk.sync_fails(disk.written()));
         disk.checkpoint(vec![7, 8]);
@@ -493,10 +498,10 @@ mod tests {
             let mut disk = Disk::<Highest>::new();
             (0..5).for_each(|record| disk.write(record));
             disk.settle(disk.written());
-            let rots = Ailment::Rots { place: Chance::from_percent(percent) };
+            let rots = DiskFault::Rots { place: Chance::from_percent(percent) };
             assert!(disk.add_fault(0, rots));
             assert!(!disk.add_fault(0, rots), "it is corrupt already");
-            disk.read().into_iter().position(|found| found == Found::Corrupt)
+            disk.read().into_iter().position(|found| found == RecoveredEntry::Corrupt)
         };
         assert_eq!([0, 24, 25, 50, 100].map(rotten), [0, 0, 1, 2, 4].map(Some));
     }

@@ -16,7 +16,7 @@ use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number
 use super::stepper::DynStepper;
 use super::symmetry::Hashes;
 use super::table::{SHARDS, Shard, mix};
-use super::{Explored, Limits, Progress, SearchResult, StopReason, Unexplorable, Workers};
+use super::{Limits, Progress, SearchReport, SearchResult, StopReason, Unexplorable, Workers};
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
@@ -418,7 +418,7 @@ impl Search {
         limits: &Limits,
         workers: &impl Workers,
         mut watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<Explored, Unexplorable> {
+    ) -> Result<SearchReport, Unexplorable> {
         let mut frontier = vec![self.begin(budget)];
         while !frontier.is_empty() {
             if self.found.depth == limits.depth {
@@ -591,10 +591,10 @@ impl Search {
         }
     }
 
-    fn end(mut self, ending: StopReason) -> Explored {
+    fn end(mut self, ending: StopReason) -> SearchReport {
         self.found.states = self.log.len() as u64;
         self.found.ending = ending;
-        Explored { found: self.found, unchecked: self.steps.unchecked() }
+        SearchReport { found: self.found, unchecked: self.steps.unchecked() }
     }
 }
 

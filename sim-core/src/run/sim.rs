@@ -32,7 +32,7 @@ use crate::environment::adversary::Forge;
 use crate::environment::network::Link;
 use crate::environment::world::{Traffic, World};
 use crate::observe::history::History;
-use crate::observe::trace::{Happening, Trace};
+use crate::observe::trace::{Trace, TraceEvent};
 use crate::run::counters::Counters;
 use crate::run::node::{Input, Node, Status};
 use crate::run::queue::{Arrival, Queue};
@@ -684,14 +684,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let event = self.state.counters.events;
         let violation = Violation { property, time: self.state.now, event, seat, message };
         if let Some(trace) = &mut self.trace {
-            trace.happened(self.state.now, &Happening::Violated { violation: &violation });
+            trace.happened(self.state.now, &TraceEvent::Violated { violation: &violation });
         }
         self.state.violation = Some(violation);
     }
 
     /// Reports to the trace, if there is one.
     #[inline]
-    fn emit<'a>(&mut self, what: impl FnOnce() -> Happening<'a, P, C>)
+    fn emit<'a>(&mut self, what: impl FnOnce() -> TraceEvent<'a, P, C>)
     where
         P: 'a,
         C: 'a,
@@ -702,7 +702,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[cold]
-    fn emit_to_trace<'a>(&mut self, what: impl FnOnce() -> Happening<'a, P, C>)
+    fn emit_to_trace<'a>(&mut self, what: impl FnOnce() -> TraceEvent<'a, P, C>)
     where
         P: 'a,
         C: 'a,

@@ -8,12 +8,12 @@ use crate::values::time::Duration;
 /// A model starts from [`FaultModel::CRASH_RECOVERY`] and states how the protocol differs:
 ///
 /// ```
-/// use sim_core::subject::{Deaths, FaultModel, Hazard};
+/// use sim_core::subject::{PermanentFailures, FaultModel, Hazard};
 ///
 /// const MODEL: FaultModel = FaultModel::CRASH_RECOVERY
 ///     .without(&[Hazard::StoppedClocks])
 ///     .cluster_sizes(&[3, 4, 5])
-///     .survives(Deaths::Minority)
+///     .survives(PermanentFailures::Minority)
 ///     .varies(&[("max_batch", &["1", "64"])]);
 ///
 /// assert!(MODEL.tolerates(Hazard::Partitions) && !MODEL.tolerates(Hazard::StoppedClocks));
@@ -26,7 +26,7 @@ pub struct FaultModel {
     /// See [`cluster_sizes`](Self::cluster_sizes).
     pub sizes: &'static [u32],
     /// See [`survives`](Self::survives).
-    pub deaths: Deaths,
+    pub deaths: PermanentFailures,
     /// See [`configured`](Self::configured).
     pub config: &'static [(&'static str, &'static str)],
     /// See [`varies`](Self::varies).
@@ -91,13 +91,13 @@ pub enum Hazard {
 /// The nodes that may crash and never restart, while the others must still make progress.
 ///
 /// ```
-/// use sim_core::subject::{Deaths, FaultModel};
+/// use sim_core::subject::{PermanentFailures, FaultModel};
 ///
-/// assert_eq!(FaultModel::CRASH_RECOVERY.deaths, Deaths::None);
+/// assert_eq!(FaultModel::CRASH_RECOVERY.deaths, PermanentFailures::None);
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Deaths {
+pub enum PermanentFailures {
     /// Every node must come back.
     None,
     /// Fewer than half of the nodes.
@@ -114,7 +114,7 @@ impl FaultModel {
     pub const CRASH_RECOVERY: Self = Self {
         hazards: !bits(&[Hazard::DiskCorruption, Hazard::Byzantine]),
         sizes: &[],
-        deaths: Deaths::None,
+        deaths: PermanentFailures::None,
         config: &[],
         settings: &[],
         unanswered: &[],
@@ -151,7 +151,7 @@ impl FaultModel {
 
     /// The nodes that may stay down forever. By default there are none.
     #[must_use]
-    pub const fn survives(self, deaths: Deaths) -> Self {
+    pub const fn survives(self, deaths: PermanentFailures) -> Self {
         Self { deaths, ..self }
     }
 

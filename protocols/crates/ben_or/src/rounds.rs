@@ -178,7 +178,7 @@ mod tests {
     fn node(escape: Escape, flaw: Option<Flaw>) -> Alone<BenOr> {
         let config = Config { escape, ..Config::default() };
         let mut node = Alone::<BenOr>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
-        node.does(|node, cx| node.begin(cx, Value::Zero));
+        node.call_handler(|node, cx| node.begin(cx, Value::Zero));
         node
     }
 
@@ -193,43 +193,43 @@ mod tests {
     #[test]
     fn a_run_without_faults_takes_one_round() {
         let mut node = node(Escape::None, None);
-        assert!(node.hears(1, report(1, Value::Zero)).is_empty());
-        assert_eq!(node.hears(2, report(1, Value::Zero)), ["-> * Vote(round 1, 0)"]);
-        assert!(node.hears(1, vote(1, Some(Value::Zero))).is_empty());
+        assert!(node.deliver_message(1, report(1, Value::Zero)).is_empty());
+        assert_eq!(node.deliver_message(2, report(1, Value::Zero)), ["-> * Vote(round 1, 0)"]);
+        assert!(node.deliver_message(1, vote(1, Some(Value::Zero))).is_empty());
         let decides = ["reached decided", "-> * Decided(0)"];
-        assert_eq!(node.hears(2, vote(1, Some(Value::Zero))), decides);
-        assert_eq!(node.hears(3, Message::Decided(Value::Zero)), [""; 0], "once");
+        assert_eq!(node.deliver_message(2, vote(1, Some(Value::Zero))), decides);
+        assert_eq!(node.deliver_message(3, Message::Decided(Value::Zero)), [""; 0], "once");
     }
 
     #[test]
     fn one_vote_is_adopted_and_does_not_decide() {
         let mut node = node(Escape::None, None);
-        node.hears(1, report(1, Value::One));
+        node.deliver_message(1, report(1, Value::One));
         let neither = ["reached no_majority", "-> * Vote(round 1, neither)"];
-        assert_eq!(node.hears(2, report(1, Value::One)), neither);
-        node.hears(1, vote(1, None));
+        assert_eq!(node.deliver_message(2, report(1, Value::One)), neither);
+        node.deliver_message(1, vote(1, None));
         let next = ["reached took_up", "reached another_round", "-> * Report(round 2, 1)"];
-        assert_eq!(node.hears(2, vote(1, Some(Value::One))), next);
+        assert_eq!(node.deliver_message(2, vote(1, Some(Value::One))), next);
     }
 
     #[test]
     fn a_message_of_a_later_phase_is_kept_for_it() {
         let mut node = node(Escape::None, None);
         for from in [1, 2] {
-            assert!(node.hears(from, vote(1, Some(Value::Zero))).is_empty());
+            assert!(node.deliver_message(from, vote(1, Some(Value::Zero))).is_empty());
         }
-        node.hears(1, report(1, Value::Zero));
+        node.deliver_message(1, report(1, Value::Zero));
         let both = ["-> * Vote(round 1, 0)", "reached decided", "-> * Decided(0)"];
-        assert_eq!(node.hears(3, report(1, Value::Zero)), both);
+        assert_eq!(node.deliver_message(3, report(1, Value::Zero)), both);
     }
 
     #[test]
     fn with_a_timeout_a_node_waits_for_all_peers_but_not_forever() {
         let mut node = node(Escape::Timeout, None);
         for from in [1, 2, 3] {
-            assert!(node.hears(from, report(1, Value::Zero)).is_empty());
+            assert!(node.deliver_message(from, report(1, Value::Zero)).is_empty());
         }
-        let votes = node.rings(Timer::Patience);
+        let votes = node.fire_timer(Timer::Patience);
         assert_eq!(votes[1], "-> * Vote(round 1, 0)");
         assert_eq!(votes[2], "timer Patience in 50ms", "the timer restarts in each phase");
     }
@@ -238,28 +238,28 @@ mod tests {
     fn with_a_detector_it_waits_for_all_nodes_that_are_not_suspected() {
         let mut node = node(Escape::Detector, None);
         for from in [1, 2] {
-            assert!(node.hears(from, report(1, Value::Zero)).is_empty());
+            assert!(node.deliver_message(from, report(1, Value::Zero)).is_empty());
         }
-        node.rings(Timer::Silence(NodeId(3)));
-        assert_eq!(node.rings(Timer::Silence(NodeId(4))), ["-> * Vote(round 1, 0)"]);
+        node.fire_timer(Timer::Silence(NodeId(3)));
+        assert_eq!(node.fire_timer(Timer::Silence(NodeId(4))), ["-> * Vote(round 1, 0)"]);
         let trusts_again = ["reached wrongly_suspected", "timer Silence(n3) in 100ms"];
-        assert_eq!(node.hears(3, Message::Alive), trusts_again, "with a longer timeout");
+        assert_eq!(node.deliver_message(3, Message::Alive), trusts_again, "with a longer timeout");
     }
 
     #[test]
     fn flawed_nodes_decide_too_early_or_wait_too_long() {
         let mut flawed = node(Escape::None, Some(Flaw::BelievesThePoll));
-        flawed.hears(1, report(1, Value::Zero));
-        assert_eq!(flawed.hears(2, report(1, Value::Zero))[0], "reached decided");
+        flawed.deliver_message(1, report(1, Value::Zero));
+        assert_eq!(flawed.deliver_message(2, report(1, Value::Zero))[0], "reached decided");
         let mut flawed = node(Escape::None, Some(Flaw::MostOfThoseHeard));
-        flawed.hears(1, report(1, Value::One));
-        assert_eq!(flawed.hears(2, report(1, Value::One)), ["-> * Vote(round 1, 1)"]);
+        flawed.deliver_message(1, report(1, Value::One));
+        assert_eq!(flawed.deliver_message(2, report(1, Value::One)), ["-> * Vote(round 1, 1)"]);
         let mut flawed = node(Escape::None, Some(Flaw::CopiesCounted));
-        flawed.hears(1, report(1, Value::Zero));
-        assert_eq!(flawed.hears(1, report(1, Value::Zero))[1], "-> * Vote(round 1, 0)");
+        flawed.deliver_message(1, report(1, Value::Zero));
+        assert_eq!(flawed.deliver_message(1, report(1, Value::Zero))[1], "-> * Vote(round 1, 0)");
         let mut flawed = node(Escape::None, Some(Flaw::WaitsForAll));
         for from in [1, 2, 3] {
-            assert!(flawed.hears(from, report(1, Value::Zero)).is_empty());
+            assert!(flawed.deliver_message(from, report(1, Value::Zero)).is_empty());
         }
     }
 }

@@ -31,7 +31,7 @@ impl Subject for BinaryConsensus {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .without(&[Hazard::MessageLoss, Hazard::Partitions, Hazard::Restarts])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(Deaths::Minority)
+        .survives(PermanentFailures::Minority)
         .latency_up_to(Duration::from_millis(20))
         .recovers_within(Duration::from_secs(4))
         .answers_within(Duration::from_secs(3));

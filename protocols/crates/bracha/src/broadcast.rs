@@ -192,51 +192,51 @@ mod tests {
 
     #[test]
     fn an_origin_broadcasts_its_value_and_echoes_it() {
-        let begins = node(None).asked(1, Request(Value(7)));
+        let begins = node(None).deliver_request(1, Request(Value(7)));
         assert_eq!(begins, ["-> * Initial(n0/1: 7)", "-> * Echo(n0/1: 7)"]);
     }
 
     #[test]
     fn a_run_without_faults_ends_with_delivery() {
         let mut node = node(None);
-        assert_eq!(node.hears(1, initial(7)), ["-> * Echo(n1/1: 7)"]);
-        assert!(node.hears(1, echo(7)).is_empty());
-        assert_eq!(node.hears(2, echo(7)), ["-> * Ready(n1/1: 7)"]);
-        assert!(node.hears(2, ready(7)).is_empty());
-        assert_eq!(node.hears(3, ready(7)), ["reached delivered"]);
+        assert_eq!(node.deliver_message(1, initial(7)), ["-> * Echo(n1/1: 7)"]);
+        assert!(node.deliver_message(1, echo(7)).is_empty());
+        assert_eq!(node.deliver_message(2, echo(7)), ["-> * Ready(n1/1: 7)"]);
+        assert!(node.deliver_message(2, ready(7)).is_empty());
+        assert_eq!(node.deliver_message(3, ready(7)), ["reached delivered"]);
         assert_eq!(node.broadcasts()[&ID].delivered(), Some(Value(7)));
-        assert!(node.hears(1, ready(7)).is_empty(), "a value is delivered only once");
+        assert!(node.deliver_message(1, ready(7)).is_empty(), "a value is delivered only once");
     }
 
     #[test]
     fn only_the_first_value_from_the_origin_itself_is_echoed() {
         let mut node = node(None);
-        assert_eq!(node.hears(2, initial(7)), ["reached false_name"]);
-        assert_eq!(node.hears(1, initial(7)), ["-> * Echo(n1/1: 7)"]);
-        assert_eq!(node.hears(1, initial(8)), ["reached two_initials"]);
+        assert_eq!(node.deliver_message(2, initial(7)), ["reached false_name"]);
+        assert_eq!(node.deliver_message(1, initial(7)), ["-> * Echo(n1/1: 7)"]);
+        assert_eq!(node.deliver_message(1, initial(8)), ["reached two_initials"]);
     }
 
     #[test]
     fn f_plus_1_ready_nodes_make_another_ready_without_echoes() {
         let mut node = node(None);
-        assert!(node.hears(1, ready(7)).is_empty());
+        assert!(node.deliver_message(1, ready(7)).is_empty());
         let joins = ["-> * Echo(n1/1: 7)", "reached joined_the_ready", "-> * Ready(n1/1: 7)"];
-        assert_eq!(node.hears(2, ready(7))[..3], joins);
+        assert_eq!(node.deliver_message(2, ready(7))[..3], joins);
     }
 
     #[test]
     fn flawed_nodes_count_messages_wrongly() {
         let mut flawed = node(Some(Flaw::SenderNotChecked));
-        assert_eq!(flawed.hears(2, initial(7)), ["-> * Echo(n1/1: 7)"]);
+        assert_eq!(flawed.deliver_message(2, initial(7)), ["-> * Echo(n1/1: 7)"]);
         let mut flawed = node(Some(Flaw::DuplicateEchoesCounted));
-        flawed.hears(1, initial(7));
-        flawed.hears(3, echo(7));
-        assert_eq!(flawed.hears(3, echo(7))[1], "-> * Ready(n1/1: 7)");
+        flawed.deliver_message(1, initial(7));
+        flawed.deliver_message(3, echo(7));
+        assert_eq!(flawed.deliver_message(3, echo(7))[1], "-> * Ready(n1/1: 7)");
         let mut flawed = node(Some(Flaw::EchoByMajority));
-        flawed.hears(1, initial(7));
-        assert_eq!(flawed.hears(3, echo(7)), ["-> * Ready(n1/1: 7)"]);
+        flawed.deliver_message(1, initial(7));
+        assert_eq!(flawed.deliver_message(3, echo(7)), ["-> * Ready(n1/1: 7)"]);
         let mut flawed = node(Some(Flaw::NoAmplification));
-        flawed.hears(1, ready(7));
-        assert!(flawed.hears(2, ready(7)).is_empty());
+        flawed.deliver_message(1, ready(7));
+        assert!(flawed.deliver_message(2, ready(7)).is_empty());
     }
 }

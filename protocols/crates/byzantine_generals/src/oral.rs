@@ -83,15 +83,21 @@ mod tests {
     #[test]
     fn messages_of_another_round_or_in_anothers_name_do_not_count() {
         let mut general = in_round(2, config(Messages::Oral, 1));
-        assert!(general.hears(2, oral(&[0, 2], Order::Attack)).is_empty());
-        assert_eq!(general.hears(0, oral(&[0], Order::Attack)), ["reached out_of_time"]);
-        assert_eq!(general.hears(2, oral(&[0, 3], Order::Attack)), ["reached false_name"]);
+        assert!(general.deliver_message(2, oral(&[0, 2], Order::Attack)).is_empty());
+        assert_eq!(general.deliver_message(0, oral(&[0], Order::Attack)), ["reached out_of_time"]);
+        assert_eq!(
+            general.deliver_message(2, oral(&[0, 3], Order::Attack)),
+            ["reached false_name"]
+        );
         assert!(
-            general.hears(2, oral(&[0, 2], Order::Retreat)).is_empty(),
+            general.deliver_message(2, oral(&[0, 2], Order::Retreat)).is_empty(),
             "the path is already known"
         );
         general.round = 3;
-        assert!(general.hears(2, oral(&[0, 1, 2], Order::Attack)).is_empty(), "through himself");
+        assert!(
+            general.deliver_message(2, oral(&[0, 1, 2], Order::Attack)).is_empty(),
+            "through himself"
+        );
         assert_eq!(general.received.values().collect::<Vec<_>>(), [&Order::Attack]);
     }
 
@@ -155,11 +161,11 @@ mod tests {
             general
         };
         let mut unchecked = flawed(Flaw::SenderNotChecked);
-        assert!(unchecked.hears(2, oral(&[0, 3], Order::Attack)).is_empty());
+        assert!(unchecked.deliver_message(2, oral(&[0, 3], Order::Attack)).is_empty());
         let mut overwriting = flawed(Flaw::OverwritesRelays);
-        overwriting.hears(2, oral(&[0, 2], Order::Attack));
+        overwriting.deliver_message(2, oral(&[0, 2], Order::Attack));
         overwriting.round = 3;
-        overwriting.hears(2, oral(&[0, 3, 2], Order::Retreat));
+        overwriting.deliver_message(2, oral(&[0, 3, 2], Order::Retreat));
         assert_eq!(overwriting.received.values().collect::<Vec<_>>(), [&Order::Retreat]);
     }
 }

@@ -67,15 +67,15 @@ mod tests {
     fn an_order_needs_the_signatures_of_the_commander_and_enough_others() {
         let mut general = in_round(2, config(Messages::Signed, 1));
         let by = |nodes: &[u32]| Message::Written(signed(nodes, Order::Attack));
-        assert!(general.hears(2, by(&[2, 3])).is_empty(), "not the commander's");
-        assert_eq!(general.hears(2, by(&[0])), ["reached too_few_signatures"]);
-        assert!(general.hears(2, by(&[0, 0])).is_empty());
+        assert!(general.deliver_message(2, by(&[2, 3])).is_empty(), "not the commander's");
+        assert_eq!(general.deliver_message(2, by(&[0])), ["reached too_few_signatures"]);
+        assert!(general.deliver_message(2, by(&[0, 0])).is_empty());
         assert!(general.signed_orders.is_empty());
-        assert!(general.hears(2, by(&[0, 2])).is_empty());
+        assert!(general.deliver_message(2, by(&[0, 2])).is_empty());
         assert_eq!(general.signed_orders.len(), 1);
         let mut flawed = in_round(2, config(Messages::Signed, 1));
         flawed.flaw = Some(Flaw::SignaturesNotCounted);
-        flawed.hears(2, by(&[0]));
+        flawed.deliver_message(2, by(&[0]));
         assert_eq!(flawed.signed_orders.len(), 1);
     }
 

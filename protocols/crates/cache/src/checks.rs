@@ -237,9 +237,9 @@ mod tests {
     /// A node that has just served a copy.
     fn serves(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
-        node.hears(2, Message::Get(request(9), X));
-        node.hears(2, Message::Fill(request(9), X, row(1, 7), Lease(1)));
-        node.hears(2, Message::Get(request(9), X));
+        node.deliver_message(2, Message::Get(request(9), X));
+        node.deliver_message(2, Message::Fill(request(9), X, row(1, 7), Lease(1)));
+        node.deliver_message(2, Message::Get(request(9), X));
         node
     }
 
@@ -285,7 +285,7 @@ mod tests {
         let goal: &mut dyn Goal<Cache> = &mut CopiesAgree::default();
         goal.observe(&step(1, &node, &[]));
         assert_eq!(goal.waiting_for(), "n1 still caches x = 7 (version 1)");
-        database.hears(1, Message::Write(request(1), PUT));
+        database.deliver_message(1, Message::Write(request(1), PUT));
         goal.observe(&step(0, &database, &[]));
         assert!(goal.met_since().is_some());
     }

@@ -122,9 +122,9 @@ mod tests {
     /// Returns a node that has `x` cached and is coordinating a read of it.
     fn reads(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
-        node.hears(2, Message::Get(request(9), X));
-        node.hears(2, Message::Fill(request(9), X, row(1, 7), Lease(1)));
-        let mut asks = node.asked(1, GET);
+        node.deliver_message(2, Message::Get(request(9), X));
+        node.deliver_message(2, Message::Fill(request(9), X, row(1, 7), Lease(1)));
+        let mut asks = node.deliver_request(1, GET);
         asks.sort();
         assert_eq!(asks, ["-> n2 Get(c1#1, x)", "-> n3 Get(c1#1, x)"]);
         node
@@ -132,10 +132,10 @@ mod tests {
 
     #[test]
     fn a_read_is_a_hit_if_a_majority_has_the_same_version() {
-        let hit = |copy| reads(None).hears(2, Message::Hit(request(1), copy));
+        let hit = |copy| reads(None).deliver_message(2, Message::Hit(request(1), copy));
         assert_eq!(hit(row(1, 7)), ["reached hit", "=> c1#1 7"]);
         assert_eq!(hit(row(2, 8)), ["-> n0 Read(c1#1, x, {})"]);
-        let miss = |flaw| reads(flaw).hears(2, Message::Miss(request(1), Lease(5)));
+        let miss = |flaw| reads(flaw).deliver_message(2, Message::Miss(request(1), Lease(5)));
         assert_eq!(miss(None), ["-> n0 Read(c1#1, x, {n2: Lease(5)})"]);
         assert_eq!(miss(Some(Flaw::IgnoresMisses)), ["reached hit", "=> c1#1 7"]);
     }
@@ -144,20 +144,23 @@ mod tests {
     fn a_read_of_the_database_is_answered_when_a_majority_has_nothing_older() {
         let mut node = reads(None);
         let leases = Rc::new(BTreeMap::from([(NodeId(2), Lease(5))]));
-        let mut tells = node.hears(0, Message::Row(request(1), X, row(2, 8), leases));
+        let mut tells = node.deliver_message(0, Message::Row(request(1), X, row(2, 8), leases));
         tells.sort();
         let fill = "-> n2 Fill(c1#1, x, 8 (version 2), Lease(5))";
         assert_eq!(tells, [fill, "-> n3 Invalidate(c1#1, x, 2)", "reached invalidated"]);
-        assert!(node.hears(3, Message::Ack(request(1), X, 1)).is_empty(), "another version");
-        assert_eq!(node.hears(3, Message::Ack(request(1), X, 2)), ["=> c1#1 8"]);
+        assert!(
+            node.deliver_message(3, Message::Ack(request(1), X, 1)).is_empty(),
+            "another version"
+        );
+        assert_eq!(node.deliver_message(3, Message::Ack(request(1), X, 2)), ["=> c1#1 8"]);
     }
 
     #[test]
     fn a_write_is_acknowledged_when_a_majority_has_dropped_older_copies() {
         let writes = |flaw| {
             let mut node = node(1, flaw);
-            assert_eq!(node.asked(1, PUT), ["-> n0 Write(c1#1, put x 7)"]);
-            node.hears(0, Message::Row(request(1), X, row(1, 7), Rc::default()))
+            assert_eq!(node.deliver_request(1, PUT), ["-> n0 Write(c1#1, put x 7)"]);
+            node.deliver_message(0, Message::Row(request(1), X, row(1, 7), Rc::default()))
         };
         assert_eq!(writes(None).len(), 2, "two invalidations");
         assert_eq!(writes(Some(Flaw::InvalidatesLater))[0], "=> c1#1 done");

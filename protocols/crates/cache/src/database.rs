@@ -64,12 +64,16 @@ mod tests {
         let write = || Message::Write(request(1), PUT);
         let executed =
             ["write Row(c1#1, x, 7 (version 1))", "flush", "-> n1 Row(c1#1, x, 7 (version 1), {})"];
-        assert_eq!(database.hears(1, write()), executed);
+        assert_eq!(database.deliver_message(1, write()), executed);
         let again = ["reached written_before", "-> n2 Row(c1#1, x, 7 (version 1), {})"];
-        assert_eq!(database.hears(2, write()), again);
+        assert_eq!(database.deliver_message(2, write()), again);
         let mut restarted = node(0, None);
-        restarted.finds([Record::Row(request(1), X, Row { version: 1, value: Some(7) })]);
-        assert_eq!(restarted.hears(2, write()), again);
-        assert_eq!(database.asked(2, PUT), ["=> c1#2 ask another"], "clients talk to the cache");
+        restarted.restart_from([Record::Row(request(1), X, Row { version: 1, value: Some(7) })]);
+        assert_eq!(restarted.deliver_message(2, write()), again);
+        assert_eq!(
+            database.deliver_request(2, PUT),
+            ["=> c1#2 ask another"],
+            "clients talk to the cache"
+        );
     }
 }

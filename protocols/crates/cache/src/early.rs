@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey};
+use sim_protocol_parts::early::{Durable, DurableState};
 
 use super::Cache;
 
 impl Durable for Cache {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         if let Self::Database(database) = self {
             state.part("rows", &database.rows);
             state.part("client sessions", &database.sessions);

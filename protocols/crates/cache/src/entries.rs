@@ -104,11 +104,11 @@ mod tests {
     use sim_protocol_parts::testing::request;
 
     fn get(node: &mut Node) -> Vec<String> {
-        node.hears(2, Message::Get(request(9), X))
+        node.deliver_message(2, Message::Get(request(9), X))
     }
 
     fn fill(node: &mut Node, version: u64, lease: u64) -> Vec<String> {
-        node.hears(2, Message::Fill(request(1), X, row(version, 7), Lease(lease)))
+        node.deliver_message(2, Message::Fill(request(1), X, row(version, 7), Lease(lease)))
     }
 
     #[test]
@@ -117,7 +117,10 @@ mod tests {
             let mut node = node(1, flaw);
             assert_eq!(get(&mut node), ["-> n2 Miss(c1#9, Lease(1))"]);
             let invalidate = Message::Invalidate(request(2), X, 2);
-            assert_eq!(node.hears(2, invalidate), ["reached invalidated", "-> n2 Ack(c1#2, x, 2)"]);
+            assert_eq!(
+                node.deliver_message(2, invalidate),
+                ["reached invalidated", "-> n2 Ack(c1#2, x, 2)"]
+            );
             fill(&mut node, 1, 1);
             get(&mut node)
         };
@@ -144,7 +147,7 @@ mod tests {
         let reads_late = |flaw| {
             let mut node = node(1, flaw);
             let mut hears = |millis, message| {
-                node.does(|node, cx| {
+                node.call_handler(|node, cx| {
                     cx.set_clocks(after(millis), after(millis));
                     node.on_message(cx, NodeId(2), message);
                 })
@@ -165,7 +168,7 @@ mod tests {
     fn a_full_node_evicts_the_least_recently_used_entry() {
         let config = Config { capacity: NonZeroUsize::new(2), ..Config::default() };
         let mut node = Node::new(1, 4, config);
-        let mut get = |key| node.hears(2, Message::Get(request(9), Key(key)));
+        let mut get = |key| node.deliver_message(2, Message::Get(request(9), Key(key)));
         for key in [0, 1, 0] {
             assert_eq!(get(key).len(), 1);
         }
@@ -173,7 +176,7 @@ mod tests {
         assert_eq!(get(0), ["-> n2 Miss(c1#9, Lease(1))"], "the entry was not evicted");
         assert_eq!(get(1)[0], "reached evicted");
         assert_eq!(
-            node.hears(2, Message::Fill(request(1), Key(2), row(1, 7), Lease(3)))[0],
+            node.deliver_message(2, Message::Fill(request(1), Key(2), row(1, 7), Lease(3)))[0],
             "reached late_fill"
         );
     }

@@ -3,7 +3,9 @@
 //! That checker supports only registers, so a read that returns siblings is treated as a read of the newest one. This
 //! is sound because every write has a later timestamp than its dependencies.
 
-use sim_core::check::consistency::{Access, Fate, Finding, Keeps, Level, Transactions, Verdict};
+use sim_core::check::consistency::{
+    Access, Fate, Finding, Level, RequiredOrder, Transactions, Verdict,
+};
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
@@ -48,7 +50,7 @@ impl Judge<Request, OperationResult> for ConsistencyChecker {
             transactions.add(session, fate, open, access.as_slice());
         }
         // Only stronger consistency levels need a search budget.
-        match transactions.judge_keeping(self.0, Keeps::Sessions, 0) {
+        match transactions.judge_keeping(self.0, RequiredOrder::Sessions, 0) {
             Verdict::Holds => Judgement::Holds,
             Verdict::Violated(finding) => Judgement::Violated(explain(history, &finding)),
             Verdict::Exhausted => Judgement::Unknown("the history is too long".into()),

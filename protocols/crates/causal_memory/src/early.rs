@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey};
+use sim_protocol_parts::early::{Durable, DurableState};
 
 use super::CausalMemory;
 
 impl Durable for CausalMemory {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("version vector", &self.known);
         state.part("copies", &self.copies);
         state.part("client sessions", &self.written);

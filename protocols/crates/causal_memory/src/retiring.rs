@@ -62,7 +62,7 @@ impl CausalMemory {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::{Found, Protocol as _, Recovered};
+    use sim_core::protocol::{Protocol as _, Recovered, RecoveredEntry};
 
     use super::super::Flaw;
     use super::super::testing::{Client, Node, node};
@@ -72,7 +72,7 @@ mod tests {
     fn retiring(me: u32, flaw: Option<Flaw>) -> Node {
         let mut node = node(me, flaw);
         Client::default().execute(&mut node, "put x 1");
-        node.asked(2, Client::default().request_for("retire"));
+        node.deliver_request(2, Client::default().request_for("retire"));
         node
     }
 
@@ -80,18 +80,21 @@ mod tests {
     fn a_node_retires_when_another_one_has_all_its_writes() {
         let mut node = node(0, None);
         Client::default().execute(&mut node, "put x 1");
-        let effects = node.asked(2, Client::default().request_for("retire"));
+        let effects = node.deliver_request(2, Client::default().request_for("retire"));
         assert_eq!(effects, ["write n0 retires (2/n0) after 1/n0", "flush", "-> * Known(2/n0)"]);
         assert_eq!(
-            node.asked(3, Client::default().request_for("put x 2")),
+            node.deliver_request(3, Client::default().request_for("put x 2")),
             ["=> c1#3 ask another"]
         );
-        assert_eq!(node.asked(4, Client::default().request_for("get x")), ["=> c1#4 1"]);
+        assert_eq!(node.deliver_request(4, Client::default().request_for("get x")), ["=> c1#4 1"]);
         let nothing = Message::Known(VersionVector::default());
         let lacks = "-> n1 Missing(x = 1 (1/n0), n0 retires (2/n0) after 1/n0; of 2/n0)";
-        assert_eq!(node.hears(1, nothing), [lacks]);
+        assert_eq!(node.deliver_message(1, nothing), [lacks]);
         assert!(!node.is_retired());
-        assert_eq!(node.hears(1, Message::Known(node.known.clone())), ["=> c1#2 nothing"]);
+        assert_eq!(
+            node.deliver_message(1, Message::Known(node.known.clone())),
+            ["=> c1#2 nothing"]
+        );
         assert!(node.is_retired());
     }
 
@@ -100,14 +103,14 @@ mod tests {
         for (flaw, is_fooled) in [(None, false), (Some(Flaw::TrustsTheRetiring), true)] {
             let [mut one, mut other] = [0, 1].map(|me| retiring(me, flaw));
             let writes = [&one, &other].map(|node| node.missing_in(&VersionVector::default()));
-            one.hears(1, Message::Writes(Rc::clone(&writes[1])));
-            other.hears(0, Message::Writes(Rc::clone(&writes[0])));
-            one.hears(1, Message::Known(other.known.clone()));
+            one.deliver_message(1, Message::Writes(Rc::clone(&writes[1])));
+            other.deliver_message(0, Message::Writes(Rc::clone(&writes[0])));
+            one.deliver_message(1, Message::Known(other.known.clone()));
             assert_eq!(one.is_retired(), is_fooled);
             let mut third = node(2, flaw);
-            third.hears(0, Message::Writes(Rc::clone(&writes[0])));
-            third.hears(1, Message::Writes(Rc::clone(&writes[1])));
-            one.hears(2, Message::Known(third.known.clone()));
+            third.deliver_message(0, Message::Writes(Rc::clone(&writes[0])));
+            third.deliver_message(1, Message::Writes(Rc::clone(&writes[1])));
+            one.deliver_message(2, Message::Known(third.known.clone()));
             assert!(one.is_retired());
         }
     }
@@ -115,9 +118,9 @@ mod tests {
     #[test]
     fn a_node_may_have_retired_with_a_write_that_is_not_here_yet() {
         let [mut one, mut other] = [0, 1].map(|me| retiring(me, None));
-        other.hears(0, Message::Writes(one.missing_in(&VersionVector::default())));
+        other.deliver_message(0, Message::Writes(one.missing_in(&VersionVector::default())));
         assert!(other.known.covers(&one.known));
-        one.hears(1, Message::Known(other.known.clone()));
+        one.deliver_message(1, Message::Known(other.known.clone()));
         assert!(!one.is_retired());
     }
 
@@ -127,14 +130,17 @@ mod tests {
         let records = before.log.values().map(|write| Record::Write(Rc::clone(write)));
         for records in [records.collect(), vec![Record::Retires]] {
             let mut node = node(0, None);
-            node.restore(Recovered::new(records.into_iter().map(Found::Record).collect()));
+            node.restore(Recovered::new(records.into_iter().map(RecoveredEntry::Record).collect()));
             assert_eq!(
-                node.asked(1, Client::default().request_for("put x 1")),
+                node.deliver_request(1, Client::default().request_for("put x 1")),
                 ["=> c1#1 ask another"]
             );
-            node.hears(1, Message::Known(node.known.clone()));
+            node.deliver_message(1, Message::Known(node.known.clone()));
             assert!(node.is_retired());
-            assert_eq!(node.asked(2, Client::default().request_for("retire")), ["=> c1#2 nothing"]);
+            assert_eq!(
+                node.deliver_request(2, Client::default().request_for("retire")),
+                ["=> c1#2 nothing"]
+            );
         }
     }
 }

@@ -4,7 +4,7 @@ use sim_causal_store::Dot;
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 
 use super::wire::{Command, Message, Record, Reply, Request, Write};
 use super::{CausalMemory, Resolve, rules};
@@ -112,7 +112,7 @@ impl CausalMemory {
 }
 
 /// Checks that each reply matches the resolved value of the node's stored writes.
-impl Accountable for CausalMemory {
+impl ReplyOracle for CausalMemory {
     /// One incoming write can unblock several waiting requests.
     const SERVES_SEVERAL: bool = true;
 
@@ -149,8 +149,8 @@ mod tests {
         let mut node = node(0, None);
         let expected = ["write x = 7 (1/n0)", "flush", "-> * Writes(x = 7 (1/n0))", "=> c1#1 7"];
         let write = Client::default().request_for("put x 7");
-        assert_eq!(node.asked(1, write.clone()), expected);
-        assert_eq!(node.asked(1, write), ["reached asked_again", "=> c1#1 7"]);
+        assert_eq!(node.deliver_request(1, write.clone()), expected);
+        assert_eq!(node.deliver_request(1, write), ["reached asked_again", "=> c1#1 7"]);
     }
 
     #[test]
@@ -172,10 +172,10 @@ mod tests {
         let mut nodes = [0, 1].map(|me| node(me, None));
         let mut ann = Client::default();
         ann.execute(&mut nodes[0], "put x 1");
-        let effects = nodes[1].asked(2, ann.request_for("get y"));
+        let effects = nodes[1].deliver_request(2, ann.request_for("get y"));
         assert_eq!(effects, ["reached behind", "-> * Known()"]);
         let write = Rc::clone(&nodes[0].log[&(NodeId(0), 1)]);
-        let effects = nodes[1].hears(0, Message::Writes([write].into()));
+        let effects = nodes[1].deliver_message(0, Message::Writes([write].into()));
         assert_eq!(effects, ["write x = 1 (1/n0)", "flush", "=> c1#2 nothing"]);
     }
 

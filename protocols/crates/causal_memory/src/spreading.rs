@@ -102,7 +102,7 @@ mod tests {
         let mut nodes = [0, 1].map(|me| node(me, None));
         Client::default().execute(&mut nodes[0], "put x 1");
         let question = Rc::clone(&nodes[0].log[&(NodeId(0), 1)]);
-        nodes[1].hears(0, Message::Writes([Rc::clone(&question)].into()));
+        nodes[1].deliver_message(0, Message::Writes([Rc::clone(&question)].into()));
         let mut bob = Client::default();
         bob.execute(&mut nodes[1], "get x");
         bob.execute(&mut nodes[1], "put y 2");
@@ -113,10 +113,10 @@ mod tests {
     fn a_write_waits_for_those_that_led_to_it() {
         let [question, answer] = question_and_answer().map(|write| Message::Writes([write].into()));
         let (mut correct, mut flawed) = (node(2, None), node(2, Some(Flaw::OrdersEachNode)));
-        assert_eq!(correct.hears(1, answer.clone()), ["reached early"]);
+        assert_eq!(correct.deliver_message(1, answer.clone()), ["reached early"]);
         let both = ["write x = 1 (1/n0)", "write y = 2 (1/n1) after 1/n0", "flush"];
-        assert_eq!(correct.hears(0, question), both);
-        assert_eq!(flawed.hears(1, answer), ["write y = 2 (1/n1) after 1/n0", "flush"]);
+        assert_eq!(correct.deliver_message(0, question), both);
+        assert_eq!(flawed.deliver_message(1, answer), ["write y = 2 (1/n1) after 1/n0", "flush"]);
     }
 
     #[test]
@@ -125,11 +125,12 @@ mod tests {
         Client::default().execute(&mut nodes[0], "put x 1");
         Client::default().execute(&mut nodes[1], "put y 2");
         let known = nodes.each_ref().map(|node| node.known.clone());
-        let effects = nodes[1].hears(0, Message::Known(known[0].clone()));
+        let effects = nodes[1].deliver_message(0, Message::Known(known[0].clone()));
         assert_eq!(effects, ["-> n0 Missing(y = 2 (1/n1); of 1/n1)"]);
         let writes = nodes[1].missing_in(&known[0]);
-        let effects = nodes[0].hears(1, Message::Missing { writes, known: known[1].clone() });
+        let effects =
+            nodes[0].deliver_message(1, Message::Missing { writes, known: known[1].clone() });
         assert_eq!(effects, ["write y = 2 (1/n1)", "flush", "-> n1 Writes(x = 1 (1/n0))"]);
-        assert!(nodes[0].hears(1, Message::Known(nodes[0].known.clone())).is_empty());
+        assert!(nodes[0].deliver_message(1, Message::Known(nodes[0].known.clone())).is_empty());
     }
 }

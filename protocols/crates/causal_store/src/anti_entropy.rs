@@ -140,7 +140,7 @@ mod tests {
     fn apart(flaw: Option<Flaw>) -> [Node; 2] {
         let mut nodes = [0, 1].map(|me| node(me, flaw));
         for (number, node) in (1..).zip(&mut nodes) {
-            node.asked(number, put(u64::from(number), &VersionVector::default()));
+            node.deliver_request(number, put(u64::from(number), &VersionVector::default()));
         }
         nodes
     }
@@ -156,13 +156,13 @@ mod tests {
         let keys: BTreeMap<Key, Siblings> =
             (1..200).map(|key| (Key(key), nodes[0].copy_of(Key(0)))).collect();
         for node in &mut nodes {
-            node.hears(2, Message::Copies(Rc::new(keys.clone())));
+            node.deliver_message(2, Message::Copies(Rc::new(keys.clone())));
         }
         let ask =
             |key| request_for(Command::Put { key: Key(key), value: 7 }, &VersionVector::default());
-        nodes[0].asked(3, ask(50));
-        nodes[1].asked(3, ask(51));
-        nodes[1].asked(4, ask(2_000));
+        nodes[0].deliver_request(3, ask(50));
+        nodes[1].deliver_request(3, ask(51));
+        nodes[1].deliver_request(4, ask(2_000));
         let before = nodes.each_ref().map(|node| node.figures.sent());
         compare(&mut nodes);
         assert_eq!(nodes[0].copies(), nodes[1].copies());

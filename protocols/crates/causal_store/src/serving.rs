@@ -97,8 +97,8 @@ mod tests {
             "=> c1#1 7 (1/n0)",
         ];
         let write = put(7, &VersionVector::default());
-        assert_eq!(node.asked(1, write.clone()), does);
-        assert_eq!(node.asked(1, write), ["reached asked_again", "=> c1#1 7 (1/n0)"]);
+        assert_eq!(node.deliver_request(1, write.clone()), does);
+        assert_eq!(node.deliver_request(1, write), ["reached asked_again", "=> c1#1 7 (1/n0)"]);
     }
 
     #[test]
@@ -106,25 +106,31 @@ mod tests {
         let beside = ["reached side_by_side", "write Written(c1#2, x = 7 (1/n0), 8 (2/n0))"];
         let unseen = VersionVector::default();
         let mut correct = node(0, None);
-        correct.asked(1, put(7, &unseen));
-        assert_eq!(correct.asked(2, put(8, &unseen))[..2], beside);
+        correct.deliver_request(1, put(7, &unseen));
+        assert_eq!(correct.deliver_request(2, put(8, &unseen))[..2], beside);
         let seen = correct.copies()[&Key(0)].seen.clone();
-        assert_eq!(correct.asked(3, put(9, &seen))[0], "write Written(c1#3, x = 9 (3/n0))");
+        assert_eq!(
+            correct.deliver_request(3, put(9, &seen))[0],
+            "write Written(c1#3, x = 9 (3/n0))"
+        );
         let mut flawed = node(0, Some(Flaw::OverwritesUnseen));
-        flawed.asked(1, put(7, &unseen));
-        assert_eq!(flawed.asked(2, put(8, &unseen))[0], "write Written(c1#2, x = 8 (2/n0))");
+        flawed.deliver_request(1, put(7, &unseen));
+        assert_eq!(
+            flawed.deliver_request(2, put(8, &unseen))[0],
+            "write Written(c1#2, x = 8 (2/n0))"
+        );
     }
 
     #[test]
     fn a_read_waits_for_the_writes_that_its_client_has_seen() {
         let (mut local, mut behind) = (node(0, None), node(1, None));
-        local.asked(1, put(7, &VersionVector::default()));
+        local.deliver_request(1, put(7, &VersionVector::default()));
         let seen = local.copies()[&Key(0)].seen.clone();
-        let effects = behind.asked(2, request_for(Command::Get { key: Key(0) }, &seen));
+        let effects = behind.deliver_request(2, request_for(Command::Get { key: Key(0) }, &seen));
         assert_eq!(effects[0], "reached behind");
         assert!(effects[1].starts_with("-> * Hashes(root "), "{effects:?}");
         let copies = Message::Copies(Rc::new(local.copies().clone()));
         let effects = ["write Copy(x = 7 (1/n0))", "flush", "=> c1#2 7 (1/n0)"];
-        assert_eq!(behind.hears(0, copies), effects);
+        assert_eq!(behind.deliver_message(0, copies), effects);
     }
 }

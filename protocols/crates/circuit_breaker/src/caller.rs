@@ -142,35 +142,35 @@ mod tests {
     #[test]
     fn a_call_is_retried_until_it_is_answered_in_time() {
         let mut node = caller();
-        assert_eq!(node.asked(1, Pay), ["-> n0 Pay(c1#1, 1)", SILENCE]);
-        assert!(node.asked(1, Pay).is_empty(), "the request is in progress");
-        assert_eq!(node.rings(Timer::Silence(ID)), ["timer Again(c1#1) in 0s..100ms"]);
-        assert_eq!(node.hears(0, paid(1)), ["reached late"]);
-        assert_eq!(node.rings(Timer::Again(ID)), ["-> n0 Pay(c1#1, 2)", SILENCE]);
-        assert_eq!(node.hears(0, paid(1)), ["reached late"]);
-        assert_eq!(node.hears(0, paid(2)), ["cancel Silence(c1#1)", "=> c1#1 paid"]);
+        assert_eq!(node.deliver_request(1, Pay), ["-> n0 Pay(c1#1, 1)", SILENCE]);
+        assert!(node.deliver_request(1, Pay).is_empty(), "the request is in progress");
+        assert_eq!(node.fire_timer(Timer::Silence(ID)), ["timer Again(c1#1) in 0s..100ms"]);
+        assert_eq!(node.deliver_message(0, paid(1)), ["reached late"]);
+        assert_eq!(node.fire_timer(Timer::Again(ID)), ["-> n0 Pay(c1#1, 2)", SILENCE]);
+        assert_eq!(node.deliver_message(0, paid(1)), ["reached late"]);
+        assert_eq!(node.deliver_message(0, paid(2)), ["cancel Silence(c1#1)", "=> c1#1 paid"]);
     }
 
     #[test]
     fn a_caller_gives_up_after_the_last_attempt() {
         let mut node = caller();
-        node.asked(1, Pay);
+        node.deliver_request(1, Pay);
         for longest in ["100ms", "200ms"] {
             let again = format!("timer Again(c1#1) in 0s..{longest}");
-            assert_eq!(node.rings(Timer::Silence(ID)), [again]);
-            node.rings(Timer::Again(ID));
+            assert_eq!(node.fire_timer(Timer::Silence(ID)), [again]);
+            node.fire_timer(Timer::Again(ID));
         }
-        assert_eq!(node.rings(Timer::Silence(ID)), ["reached opened", "=> c1#1 unanswered"]);
-        assert_eq!(node.asked(1, Pay), ["=> c1#1 unanswered"], "it may have been paid");
+        assert_eq!(node.fire_timer(Timer::Silence(ID)), ["reached opened", "=> c1#1 unanswered"]);
+        assert_eq!(node.deliver_request(1, Pay), ["=> c1#1 unanswered"], "it may have been paid");
     }
 
     #[test]
     fn requests_are_rejected_while_the_circuit_is_open() {
         let mut node = caller();
-        (1..=3).for_each(|number| drop(node.asked(number, Pay)));
-        (1..=2).for_each(|number| drop(node.rings(Timer::Silence(request(number)))));
-        assert_eq!(node.rings(Timer::Silence(request(3)))[0], "reached opened");
-        assert_eq!(node.asked(4, Pay), ["reached spared", "=> c1#4 turned_away"]);
-        assert_eq!(node.rings(Timer::Again(ID)), ["reached spared", "=> c1#1 unanswered"]);
+        (1..=3).for_each(|number| drop(node.deliver_request(number, Pay)));
+        (1..=2).for_each(|number| drop(node.fire_timer(Timer::Silence(request(number)))));
+        assert_eq!(node.fire_timer(Timer::Silence(request(3)))[0], "reached opened");
+        assert_eq!(node.deliver_request(4, Pay), ["reached spared", "=> c1#4 turned_away"]);
+        assert_eq!(node.fire_timer(Timer::Again(ID)), ["reached spared", "=> c1#1 unanswered"]);
     }
 }

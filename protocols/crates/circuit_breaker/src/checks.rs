@@ -324,8 +324,8 @@ mod tests {
     /// Returns a caller whose third consecutive call has just failed, and the effects of that failure.
     fn opened() -> (Alone<PaymentNode>, [Effect<PaymentNode>; 1]) {
         let mut node = testing::node(CALLER, None);
-        (1..=3).for_each(|number| drop(node.asked(number, Pay)));
-        (1..=3).for_each(|number| drop(node.rings(Timer::Silence(request(number)))));
+        (1..=3).for_each(|number| drop(node.deliver_request(number, Pay)));
+        (1..=3).for_each(|number| drop(node.fire_timer(Timer::Silence(request(number)))));
         (node, [fails()])
     }
 
@@ -426,7 +426,9 @@ mod tests {
         assert!(update(SERVICE.0, &service).0);
         assert_eq!(update(CALLER, &node), (false, format!("the circuits of [n{CALLER}] are open")));
         assert!(update(CALLER, &testing::node(CALLER, None)).0);
-        (1..=21).for_each(|number| drop(service.hears(CALLER, Message::Pay(attempt(number)))));
+        (1..=21).for_each(|number| {
+            drop(service.deliver_message(CALLER, Message::Pay(attempt(number))))
+        });
         assert_eq!(
             update(0, &service).1,
             "n0 is overloaded: its queueing delay exceeds the callers' timeout"

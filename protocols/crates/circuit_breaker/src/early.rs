@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey};
+use sim_protocol_parts::early::{Durable, DurableState};
 
 use super::PaymentNode;
 
 impl Durable for PaymentNode {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         if let Self::Service(service) = self {
             state.part("payments", &service.paid);
         }

@@ -67,25 +67,25 @@ mod tests {
     #[test]
     fn it_does_one_payment_after_the_other() {
         let mut node = service(None);
-        assert_eq!(node.hears(1, call(ID, 1)), [WORK]);
-        assert!(node.hears(2, call(request(2), 1)).is_empty(), "the service is busy");
+        assert_eq!(node.deliver_message(1, call(ID, 1)), [WORK]);
+        assert!(node.deliver_message(2, call(request(2), 1)).is_empty(), "the service is busy");
         let first = ["write Paid(c1#1)", "flush", "-> n1 Paid(c1#1, 1)", WORK];
-        assert_eq!(node.rings(Timer::Work), first);
+        assert_eq!(node.fire_timer(Timer::Work), first);
         let second = ["write Paid(c1#2)", "flush", "-> n2 Paid(c1#2, 1)"];
-        assert_eq!(node.rings(Timer::Work), second);
+        assert_eq!(node.fire_timer(Timer::Work), second);
     }
 
     #[test]
     fn a_payment_is_made_once() {
         let again = ["reached paid_before", "-> n1 Paid(c1#1, 2)"];
         let mut node = service(None);
-        node.finds([Record::Paid(ID)]);
-        node.hears(1, call(ID, 2));
-        assert_eq!(node.rings(Timer::Work), again);
+        node.restart_from([Record::Paid(ID)]);
+        node.deliver_message(1, call(ID, 2));
+        assert_eq!(node.fire_timer(Timer::Work), again);
         let mut flawed = service(Some(Flaw::PaysAgain));
-        flawed.finds([Record::Paid(ID)]);
-        flawed.hears(1, call(ID, 2));
-        assert_eq!(flawed.rings(Timer::Work)[1], "write Paid(c1#1)");
+        flawed.restart_from([Record::Paid(ID)]);
+        flawed.deliver_message(1, call(ID, 2));
+        assert_eq!(flawed.fire_timer(Timer::Work)[1], "write Paid(c1#1)");
     }
 
     #[test]
@@ -94,7 +94,7 @@ mod tests {
         for number in 1..=21 {
             let PaymentNode::Service(service) = &*node else { panic!("node 0 is the service") };
             assert!(!service.is_overloaded(), "{number}");
-            node.hears(1, call(request(number), 1));
+            node.deliver_message(1, call(request(number), 1));
         }
         let PaymentNode::Service(service) = &*node else { panic!("node 0 is the service") };
         assert!(service.is_overloaded());

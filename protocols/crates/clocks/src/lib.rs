@@ -258,20 +258,20 @@ mod tests {
             format!("-> n1 Message(n0#1: {stamp})"),
             format!("=> c1#1 {event}"),
         ];
-        assert_eq!(node(0).asked(1, Request::Send(NodeId(1))), effects);
+        assert_eq!(node(0).deliver_request(1, Request::Send(NodeId(1))), effects);
     }
 
     #[test]
     fn a_retry_is_answered_with_the_same_event_also_after_a_crash() {
         let mut first = node(0);
-        let reply = first.asked(1, Request::Work).pop().expect("a reply");
+        let reply = first.deliver_request(1, Request::Work).pop().expect("a reply");
         let journal = first.journal().to_vec();
         let mut restarted = node(0);
-        restarted.finds(journal);
+        restarted.restart_from(journal);
         for node in [&mut first, &mut restarted] {
-            assert_eq!(node.asked(1, Request::Work), ["reached asked_again", &reply]);
-            node.asked(2, Request::Work);
-            assert!(node.asked(1, Request::Work).is_empty(), "the client has its answer");
+            assert_eq!(node.deliver_request(1, Request::Work), ["reached asked_again", &reply]);
+            node.deliver_request(2, Request::Work);
+            assert!(node.deliver_request(1, Request::Work).is_empty(), "the client has its answer");
             assert_eq!(node.journal().last().map(|event| event.stamp.lamport), Some(Lamport(2)));
         }
     }
@@ -285,9 +285,9 @@ mod tests {
             Message(Rc::new(Event { id, input: Input::Request(request(1)), stamp }))
         };
         let mut node = node(0);
-        assert_eq!(node.hears(1, send(501)), ["reached too_far_ahead"]);
+        assert_eq!(node.deliver_message(1, send(501)), ["reached too_far_ahead"]);
         assert!(node.journal().is_empty());
-        node.hears(1, send(500));
+        node.deliver_message(1, send(500));
         assert_eq!(node.journal().len(), 1);
     }
 }

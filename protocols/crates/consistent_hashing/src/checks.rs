@@ -1,7 +1,7 @@
 //! The invariants of consistent hashing, checked on the sample of keys whenever the ring changes.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 
 use super::ring::{Ring, Server};
 use super::wire::{Record, Reply, Request};
@@ -135,7 +135,7 @@ impl Invariant<Keeper> for ChangesAreKept {
 }
 
 /// Checks that queries are answered from the current ring, and that a retried change gets its original reply.
-impl Accountable for Keeper {
+impl ReplyOracle for Keeper {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let due = match request {
             Request::Add(..) | Request::Remove(_) => self.sessions.output(id).cloned(),

@@ -141,7 +141,7 @@ mod tests {
 
     /// Fires the anti-entropy timer and returns the effects, except for the one that resets the timer.
     fn sync_effects(node: &mut Node) -> Vec<String> {
-        let mut does = node.rings(Timer::AntiEntropy);
+        let mut does = node.fire_timer(Timer::AntiEntropy);
         assert_eq!(does.pop().expect("the timer is reset"), "timer AntiEntropy in 200ms");
         does
     }
@@ -149,9 +149,9 @@ mod tests {
     #[test]
     fn a_replica_is_sent_what_it_has_not_acknowledged() {
         let [mut one, mut other] = pair(None);
-        one.asked(1, Command::Increment(5));
+        one.deliver_request(1, Command::Increment(5));
         assert_eq!(sync_effects(&mut one), ["-> n1 Delta 1(n0+5; of ..1/n0)"]);
-        one.asked(2, Command::Increment(3));
+        one.deliver_request(2, Command::Increment(3));
         assert_eq!(
             sync_effects(&mut one),
             ["-> n1 Delta 2(n0+8; of ..2/n0)"],
@@ -159,11 +159,11 @@ mod tests {
         );
         let delta = Rc::new(one.state().clone());
         let hears = ["write Heard(n0+8; of ..2/n0)", "flush", "-> n0 Acknowledged 2"];
-        assert_eq!(other.hears(0, Message::Delta { delta, up_to: 2 }), hears);
+        assert_eq!(other.deliver_message(0, Message::Delta { delta, up_to: 2 }), hears);
         assert!(sync_effects(&mut other).is_empty(), "a delta is not sent back to its source");
-        one.hears(1, Message::Acknowledged { up_to: 2 });
+        one.deliver_message(1, Message::Acknowledged { up_to: 2 });
         assert!(sync_effects(&mut one).is_empty());
-        one.asked(3, Command::Decrement(1));
+        one.deliver_request(3, Command::Decrement(1));
         assert_eq!(sync_effects(&mut one), ["-> n1 Delta 3(n0+8-1; of 3/n0)"]);
     }
 
@@ -171,9 +171,9 @@ mod tests {
     fn after_a_crash_the_whole_state_takes_the_place_of_the_deltas() {
         let record = |flaw| {
             let [mut before, mut after] = [pair(flaw)[0].clone(), pair(flaw)[0].clone()];
-            before.asked(1, Command::Increment(5));
+            before.deliver_request(1, Command::Increment(5));
             let delta = Rc::new(before.state().clone());
-            after.finds([Record { delta, update: None }]);
+            after.restart_from([Record { delta, update: None }]);
             sync_effects(&mut after)
         };
         assert_eq!(record(None), ["reached sent_everything", "-> n1 State(n0+5; of ..1/n0)"]);
@@ -184,10 +184,10 @@ mod tests {
     fn a_replica_that_was_away_for_long_gets_the_whole_state() {
         let [mut one, _] = pair(None);
         for number in 1..=1_000 {
-            one.asked(number, Command::Increment(1));
+            one.deliver_request(number, Command::Increment(1));
         }
         assert_eq!(sync_effects(&mut one), ["-> n1 Delta 1000(n0+1000; of ..1000/n0)"]);
-        one.asked(1_001, Command::Increment(1));
+        one.deliver_request(1_001, Command::Increment(1));
         let all = ["reached sent_everything", "-> n1 State(n0+1001; of ..1001/n0)"];
         assert_eq!(sync_effects(&mut one), all);
     }
@@ -195,10 +195,10 @@ mod tests {
     #[test]
     fn deltas_are_kept_until_all_others_have_them() {
         let mut node = node(0, None);
-        node.asked(1, Command::Increment(5));
-        node.hears(1, Message::Acknowledged { up_to: 1 });
+        node.deliver_request(1, Command::Increment(5));
+        node.deliver_message(1, Message::Acknowledged { up_to: 1 });
         assert_eq!(node.changes.deltas.len(), 1);
-        node.hears(2, Message::Acknowledged { up_to: 1 });
+        node.deliver_message(2, Message::Acknowledged { up_to: 1 });
         assert!(node.changes.deltas.is_empty());
     }
 }

@@ -95,7 +95,7 @@ mod tests {
                     continue;
                 }
             };
-            nodes[here].asked(number, command);
+            nodes[here].deliver_request(number, command);
             states.push(nodes[here].state().clone());
         }
         states

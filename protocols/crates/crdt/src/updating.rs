@@ -2,7 +2,7 @@
 //! delta that is joined into the replica's state (the *delta-mutators* of Almeida et al. 2018).
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 
 use super::register::Write;
 use super::set::OrSet;
@@ -96,7 +96,7 @@ impl Replica {
     }
 }
 
-impl Accountable for Replica {
+impl ReplyOracle for Replica {
     fn account(&self, id: RequestId, command: &Command, reply: &Reply) -> Result<(), String> {
         let State { counter, set, register, .. } = &self.state;
         let is_right = match (command, reply) {
@@ -132,31 +132,37 @@ mod tests {
     fn an_update_is_durable_before_the_reply() {
         let mut node = node(0, None);
         assert_eq!(
-            node.asked(1, Command::Increment(5)),
+            node.deliver_request(1, Command::Increment(5)),
             ["write increment 5 as 1/n0", "flush", "=> c1#1 done"]
         );
-        assert_eq!(node.asked(1, Command::Increment(5)), ["reached asked_again", "=> c1#1 done"]);
-        node.asked(2, Command::Decrement(7));
-        assert_eq!(node.asked(3, Command::Count), ["=> c1#3 -2"]);
-        assert!(node.asked(1, Command::Increment(5)).is_empty(), "the request is delayed");
+        assert_eq!(
+            node.deliver_request(1, Command::Increment(5)),
+            ["reached asked_again", "=> c1#1 done"]
+        );
+        node.deliver_request(2, Command::Decrement(7));
+        assert_eq!(node.deliver_request(3, Command::Count), ["=> c1#3 -2"]);
+        assert!(
+            node.deliver_request(1, Command::Increment(5)).is_empty(),
+            "the request is delayed"
+        );
     }
 
     #[test]
     fn a_removal_names_the_additions_that_it_has_seen() {
         let mut node = node(0, None);
-        node.asked(1, Command::Add(X));
-        node.asked(2, Command::Add(X));
+        node.deliver_request(1, Command::Add(X));
+        node.deliver_request(2, Command::Add(X));
         assert_eq!(format!("{:?}", node.state()), "x(2/n0); of ..2/n0");
-        assert_eq!(node.asked(3, Command::Members), ["=> c1#3 x"]);
-        node.asked(4, Command::Remove(X));
-        assert_eq!(node.asked(5, Command::Members), ["=> c1#5 nothing"]);
+        assert_eq!(node.deliver_request(3, Command::Members), ["=> c1#3 x"]);
+        node.deliver_request(4, Command::Remove(X));
+        assert_eq!(node.deliver_request(5, Command::Members), ["=> c1#5 nothing"]);
     }
 
     #[test]
     fn a_grow_only_counter_refuses_decrements() {
         let mut node = typed(DataType::GCounter);
         assert_eq!(
-            node.asked(1, Command::Decrement(2)),
+            node.deliver_request(1, Command::Decrement(2)),
             ["reached refused", "=> c1#1 ask another"]
         );
     }
@@ -164,15 +170,15 @@ mod tests {
     #[test]
     fn a_restarted_replica_goes_on_counting() {
         let mut before = node(0, None);
-        before.asked(1, Command::Increment(5));
+        before.deliver_request(1, Command::Increment(5));
         let delta = Rc::new(before.state().clone());
         let id = sim_protocol_parts::testing::request(1);
         let dot = Dot { by: NodeId(0), number: 1 };
         let update = Some(Update { dot, id, command: Command::Increment(5) });
         let mut after: Alone<Replica> = Alone::new(0, 3, Config::default());
-        after.finds([Record { delta, update }]);
-        assert_eq!(after.asked(1, Command::Increment(5))[0], "reached asked_again");
-        assert_eq!(after.asked(2, Command::Increment(3))[0], "write increment 3 as 2/n0");
-        assert_eq!(after.asked(3, Command::Count), ["=> c1#3 8"]);
+        after.restart_from([Record { delta, update }]);
+        assert_eq!(after.deliver_request(1, Command::Increment(5))[0], "reached asked_again");
+        assert_eq!(after.deliver_request(2, Command::Increment(3))[0], "write increment 3 as 2/n0");
+        assert_eq!(after.deliver_request(3, Command::Count), ["=> c1#3 8"]);
     }
 }

@@ -414,11 +414,11 @@ mod tests {
         let written = || Message::Written { id: request(1), epoch: 1 };
         for (level, needed) in [(Level::One, 1), (Level::Quorum, 2), (Level::All, 3)] {
             let mut node = node(1, None);
-            let mut effects = node.asked(1, put(7, level));
+            let mut effects = node.deliver_request(1, put(7, level));
             assert_eq!(effects[..3], writes);
             for from in [0, 2].into_iter().take(needed - 1) {
                 assert!(!effects.contains(&"=> c1#1 done (1/n1)".into()), "{level:?}");
-                effects = node.hears(from, written());
+                effects = node.deliver_message(from, written());
             }
             assert!(effects.contains(&"=> c1#1 done (1/n1)".into()), "{level:?}: {effects:?}");
         }
@@ -427,35 +427,43 @@ mod tests {
     #[test]
     fn a_read_at_quorum_waits_until_a_quorum_has_its_result() {
         let mut reader = node(1, None);
-        assert_eq!(reader.asked(1, get(Level::Quorum))[0], "-> {n0, n2} Read(c1#1, 1, x)");
-        let effects = reader.hears(2, has(&value(2, 1, 7)));
+        assert_eq!(
+            reader.deliver_request(1, get(Level::Quorum))[0],
+            "-> {n0, n2} Read(c1#1, 1, x)"
+        );
+        let effects = reader.deliver_message(2, has(&value(2, 1, 7)));
         let repairs = ["reached repaired", "write Copy(x = 7 (1/n2))", "flush", "=> c1#1 7 (1/n2)"];
         assert_eq!(effects, repairs, "two of three have it now");
-        let late = reader.hears(0, has(&Siblings::default()));
+        let late = reader.deliver_message(0, has(&Siblings::default()));
         assert_eq!(late, ["reached repaired", "-> n0 Write(c1#1, 1, x = 7 (1/n2))"]);
-        assert_eq!(node(1, None).asked(1, get(Level::One)), ["=> c1#1 nothing"]);
+        assert_eq!(node(1, None).deliver_request(1, get(Level::One)), ["=> c1#1 nothing"]);
     }
 
     #[test]
     fn a_report_about_another_ring_does_not_count() {
         let mut reader = node(1, None);
-        reader.asked(1, get(Level::Quorum));
+        reader.deliver_request(1, get(Level::Quorum));
         let copy = Rc::default();
-        assert!(reader.hears(0, Message::Value { id: request(1), epoch: 0, copy }).is_empty());
+        assert!(
+            reader.deliver_message(0, Message::Value { id: request(1), epoch: 0, copy }).is_empty()
+        );
     }
 
     #[test]
     fn a_write_replaces_what_its_client_had_seen_and_a_retry_finds_it_after_a_crash() {
         let mut writer = node(1, None);
-        writer.asked(1, put(7, Level::One));
+        writer.deliver_request(1, put(7, Level::One));
         let seen = writer.copies()[&X].seen().clone();
-        assert_eq!(writer.asked(2, put(8, Level::One))[0], "reached side_by_side");
+        assert_eq!(writer.deliver_request(2, put(8, Level::One))[0], "reached side_by_side");
         let again = request_for(Command::Put { key: X, value: 9 }, Level::One, &seen);
-        let effects = writer.asked(3, again.clone());
+        let effects = writer.deliver_request(3, again.clone());
         assert_eq!(effects[1], "write Written(c1#3, x = 8 (2/n1), 9 (3/n1))");
-        assert_eq!(writer.asked(3, again.clone()), ["reached asked_again", "=> c1#3 done (3/n1)"]);
+        assert_eq!(
+            writer.deliver_request(3, again.clone()),
+            ["reached asked_again", "=> c1#3 done (3/n1)"]
+        );
         assert!(
-            writer.asked(2, put(8, Level::One)).is_empty(),
+            writer.deliver_request(2, put(8, Level::One)).is_empty(),
             "its client has sent a later request"
         );
         let write = Write {
@@ -466,16 +474,16 @@ mod tests {
         };
         let record = Record::Copy { key: X, copy: writer.copies()[&X].clone(), write: Some(write) };
         let mut restarted = node(1, None);
-        restarted.finds([record]);
-        assert!(!restarted.asked(3, again).iter().any(|it| it.starts_with("write")));
+        restarted.restart_from([record]);
+        assert!(!restarted.deliver_request(3, again).iter().any(|it| it.starts_with("write")));
     }
 
     #[test]
     fn the_next_nodes_of_the_ring_stand_in_for_silent_replicas() {
         let mut writer = super::super::testing::Node::new(1, 5, super::super::Config::default());
-        writer.hears(0, super::super::testing::ring(1, &[0, 1, 2, 3, 4], None));
-        writer.asked(1, put(7, Level::Quorum));
-        let effects = writer.rings(Timer::Late(request(1)));
+        writer.deliver_message(0, super::super::testing::ring(1, &[0, 1, 2, 3, 4], None));
+        writer.deliver_request(1, put(7, Level::Quorum));
+        let effects = writer.fire_timer(Timer::Late(request(1)));
         assert_eq!(effects[0], "reached hinted");
         assert!(effects[2].contains("Write(c1#1"), "and the replicas are asked again: {effects:?}");
     }
@@ -486,10 +494,10 @@ mod tests {
             let config = super::super::Config { flaw, ..super::super::Config::default() };
             let all: Vec<u32> = (0..10).collect();
             let mut writer = super::super::testing::Node::new(1, 10, config);
-            writer.hears(0, super::super::testing::ring(1, &all, None));
-            writer.asked(1, put(7, Level::Quorum));
+            writer.deliver_message(0, super::super::testing::ring(1, &all, None));
+            writer.deliver_request(1, put(7, Level::Quorum));
             for count in others {
-                writer.rings(Timer::Late(request(1)));
+                writer.fire_timer(Timer::Late(request(1)));
                 assert_eq!(writer.open[&request(1)].substitutes, count);
             }
         }

@@ -93,7 +93,7 @@ mod tests {
     fn outsider() -> (Node, Vec<u32>, RequestId) {
         let mut nodes = (1..5).map(|me| {
             let mut node = Node::new(me, 5, Config::default());
-            node.hears(0, ring(1, &[0, 1, 2, 3, 4], None));
+            node.deliver_message(0, ring(1, &[0, 1, 2, 3, 4], None));
             (me, node)
         });
         let (_, node) = nodes
@@ -106,38 +106,41 @@ mod tests {
     #[test]
     fn a_non_replica_coordinator_keeps_a_write_until_all_replicas_have_it() {
         let (mut node, replicas, id) = outsider();
-        node.asked(1, put(7, Level::Quorum));
+        node.deliver_request(1, put(7, Level::Quorum));
         for from in &replicas[..2] {
-            node.hears(*from, Message::Written { id, epoch: 1 });
+            node.deliver_message(*from, Message::Written { id, epoch: 1 });
         }
         let copy = node.copies()[&X].clone();
-        let effects = node.rings(Timer::Tick);
+        let effects = node.fire_timer(Timer::Tick);
         let parcel = format!("-> n{} Copies({{x: 7 ", replicas[2]);
         assert!(effects.iter().any(|it| it.starts_with(&parcel)), "{effects:?}");
         let have = Message::Have(Rc::new([(X, copy)].into()));
-        assert_eq!(node.hears(replicas[2], have), ["reached handed_over", "write Dropped(x)"]);
+        assert_eq!(
+            node.deliver_message(replicas[2], have),
+            ["reached handed_over", "write Dropped(x)"]
+        );
         assert!(node.copies().is_empty());
         // The node must not reuse the version of its first write.
-        assert!(node.asked(2, put(8, Level::One))[0].contains("8 (2/"));
+        assert!(node.deliver_request(2, put(8, Level::One))[0].contains("8 (2/"));
     }
 
     #[test]
     fn a_node_that_has_dropped_a_key_takes_it_in_again_as_a_replica_on_the_next_ring() {
         let (mut node, replicas, id) = outsider();
         let me = (1..5).find(|node| !replicas.contains(node)).expect("some node is not a replica");
-        node.asked(1, put(7, Level::All));
+        node.deliver_request(1, put(7, Level::All));
         let copy = node.copies()[&X].clone();
         for from in &replicas {
-            node.hears(*from, Message::Have(Rc::new([(X, copy.clone())].into())));
+            node.deliver_message(*from, Message::Have(Rc::new([(X, copy.clone())].into())));
         }
         assert!(node.copies().is_empty(), "all replicas have it");
         let next = [me, replicas[0], replicas[1]];
-        let effects = node.hears(0, ring(2, &[0, 1, 2, 3, 4], Some(&next)));
+        let effects = node.deliver_message(0, ring(2, &[0, 1, 2, 3, 4], Some(&next)));
         assert!(effects.contains(&format!("write Copy(x = 7 (1/n{me}))")), "{effects:?}");
         for (epoch, is_enough) in [(1, false), (2, true)] {
             let effects: Vec<_> = replicas
                 .iter()
-                .flat_map(|from| node.hears(*from, Message::Written { id, epoch }))
+                .flat_map(|from| node.deliver_message(*from, Message::Written { id, epoch }))
                 .collect();
             assert_eq!(
                 effects.iter().any(|it| it.starts_with("=> c1#1 done")),

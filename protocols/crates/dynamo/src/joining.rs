@@ -86,31 +86,31 @@ mod tests {
         for (flaw, needed) in [(None, 2), (Some(Flaw::FetchesFromOne), 1)] {
             let mut node = Node::new(3, 4, Config { flaw, ..Config::default() });
             let change = ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3]));
-            let effects = node.hears(0, change.clone());
+            let effects = node.deliver_message(0, change.clone());
             assert_eq!(effects[2..], ["-> {n0, n1, n2} Fetch(2)", "-> n0 Alive(2, not settled)"]);
             for from in 0..needed {
                 assert!(!node.joining.is_settled());
-                node.hears(from, Message::Keys { epoch: 2, copies: Rc::default() });
+                node.deliver_message(from, Message::Keys { epoch: 2, copies: Rc::default() });
             }
             assert!(node.joining.is_settled());
-            assert_eq!(node.hears(0, change), ["-> n0 Alive(2, settled)"]);
+            assert_eq!(node.deliver_message(0, change), ["-> n0 Alive(2, settled)"]);
         }
     }
 
     #[test]
     fn an_old_replica_sends_the_keys_that_move_and_refuses_the_old_ring_from_then_on() {
         let mut node = Node::new(1, 4, Config::default());
-        node.hears(0, ring(1, &[0, 1, 2], None));
-        node.asked(1, put(7, Level::One));
-        node.hears(0, ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3])));
+        node.deliver_message(0, ring(1, &[0, 1, 2], None));
+        node.deliver_request(1, put(7, Level::One));
+        node.deliver_message(0, ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3])));
         let key = super::super::testing::X;
         let moves = node.placement().rings()[1].replicas(place(&key), 3).contains(&NodeId(3));
-        let effects = node.hears(3, Message::Fetch { epoch: 2 });
+        let effects = node.deliver_message(3, Message::Fetch { epoch: 2 });
         assert_eq!(
             effects,
             [if moves { "-> n3 Keys(2, {x: 7 (1/n1)})" } else { "-> n3 Keys(2, {})" }]
         );
-        let effects = node.hears(2, Message::Read { id: request(9), epoch: 1, key });
+        let effects = node.deliver_message(2, Message::Read { id: request(9), epoch: 1, key });
         assert_eq!(effects, ["reached behind", "-> n2 Ring(2: {n0, n1, n2} to {n0, n1, n2, n3})"]);
     }
 }

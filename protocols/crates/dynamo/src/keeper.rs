@@ -228,7 +228,7 @@ mod tests {
     /// Returns the keeper of a ring with five members.
     fn keeper() -> Node {
         let mut keeper = Node::new(0, 5, Config::default());
-        assert_eq!(keeper.starts()[0], "write Ring(1: {n0, n1, n2, n3, n4})");
+        assert_eq!(keeper.boot()[0], "write Ring(1: {n0, n1, n2, n3, n4})");
         keeper
     }
 
@@ -241,23 +241,25 @@ mod tests {
         let mut keeper = keeper();
         let remove = || order(ClientOperation::Remove(NodeId(4)));
         assert_eq!(
-            keeper.asked(1, remove())[0],
+            keeper.deliver_request(1, remove())[0],
             "write Ring(2: {n0, n1, n2, n3, n4} to {n0, n1, n2, n3})"
         );
-        assert_eq!(keeper.asked(1, remove()), [""; 0], "the change is under way");
+        assert_eq!(keeper.deliver_request(1, remove()), [""; 0], "the change is under way");
         for node in 1..5 {
-            keeper.hears(node, Message::Keys { epoch: 2, copies: Rc::default() });
+            keeper.deliver_message(node, Message::Keys { epoch: 2, copies: Rc::default() });
         }
-        keeper.rings(Timer::Tick);
+        keeper.fire_timer(Timer::Tick);
         for (node, epoch) in [(1, 2), (2, 2), (3, 1)] {
-            assert!(keeper.hears(node, Message::Alive { epoch, settled: true }).is_empty());
+            assert!(
+                keeper.deliver_message(node, Message::Alive { epoch, settled: true }).is_empty()
+            );
         }
-        let effects = keeper.hears(3, Message::Alive { epoch: 2, settled: true });
+        let effects = keeper.deliver_message(3, Message::Alive { epoch: 2, settled: true });
         assert_eq!(effects[..2], ["reached moved", "write Ring(3: {n0, n1, n2, n3})"]);
         assert_eq!(effects.last().map(|it| &**it), Some("=> c1#1 done"));
-        assert_eq!(keeper.asked(1, remove()), ["=> c1#1 done"]);
+        assert_eq!(keeper.deliver_request(1, remove()), ["=> c1#1 done"]);
         assert_eq!(
-            keeper.asked(2, remove()),
+            keeper.deliver_request(2, remove()),
             ["=> c1#2 ask another"],
             "the node is no longer a member"
         );
@@ -267,9 +269,9 @@ mod tests {
     fn as_many_members_remain_as_a_key_has_replicas() {
         let mut keeper = keeper();
         for (number, node) in [(1, 2), (2, 3)] {
-            keeper.asked(number, order(ClientOperation::Remove(NodeId(node))));
+            keeper.deliver_request(number, order(ClientOperation::Remove(NodeId(node))));
         }
         let refused = ["reached too_few_left", "=> c1#3 ask another"];
-        assert_eq!(keeper.asked(3, order(ClientOperation::Remove(NodeId(4)))), refused);
+        assert_eq!(keeper.deliver_request(3, order(ClientOperation::Remove(NodeId(4)))), refused);
     }
 }

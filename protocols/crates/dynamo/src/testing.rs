@@ -30,7 +30,7 @@ pub(super) fn ring(epoch: u64, members: &[u32], next: Option<&[u32]>) -> Message
 /// Creates one node of a three-node ring, in which every node replicates every key.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     let mut node = Node::new(me, 3, Config { flaw, ..Config::default() });
-    node.hears(0, ring(1, &[0, 1, 2], None));
+    node.deliver_message(0, ring(1, &[0, 1, 2], None));
     node
 }
 

@@ -87,7 +87,7 @@ mod tests {
         let has = |number| {
             let mut node = node(None);
             let task = Task::Request(request(1));
-            node.hears(1, Message::Store(task, X, version(number, 1), Shard(1)));
+            node.deliver_message(1, Message::Store(task, X, version(number, 1), Shard(1)));
             node
         };
         let mut check = Restorable::default();

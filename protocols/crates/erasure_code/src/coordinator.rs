@@ -272,47 +272,47 @@ mod tests {
         complete: u64,
         versions: &[(u64, u64)],
     ) -> Vec<String> {
-        node.hears(disk, Message::Found(TASK, object(disk, complete, versions)))
+        node.deliver_message(disk, Message::Found(TASK, object(disk, complete, versions)))
     }
 
     #[test]
     fn a_write_is_acknowledged_when_a_write_quorum_has_its_shards() {
         let writes = |flaw| {
             let mut node = node(flaw);
-            assert_eq!(node.asked(1, PUT), ["-> * Find(Request(c1#1), x)"]);
+            assert_eq!(node.deliver_request(1, PUT), ["-> * Find(Request(c1#1), x)"]);
             let _ = found(&mut node, 1, 0, &[]);
             let _ = found(&mut node, 2, 0, &[]);
-            node.hears(1, Message::Stored(TASK, version(1, 0)))
+            node.deliver_message(1, Message::Stored(TASK, version(1, 0)))
         };
         assert!(writes(None).is_empty(), "two of four disks");
         assert_eq!(writes(Some(Flaw::HalfQuorumOfEven))[0], "=> c1#1 done");
         let mut node = node(None);
-        node.asked(1, PUT);
+        node.deliver_request(1, PUT);
         assert!(found(&mut node, 1, 3, &[(3, 5)]).is_empty(), "two of four disks");
         let sends = found(&mut node, 2, 3, &[(3, 5)]);
         assert_eq!(
             sends[..3],
             ["write Chosen(c1#1, x, 4/n0, 7)", "flush", "-> n1 Store(Request(c1#1), x, 4/n0, 0)"]
         );
-        assert!(node.hears(1, Message::Stored(TASK, version(4, 0))).is_empty());
-        let again = node.hears(1, Message::Stored(TASK, version(4, 0)));
+        assert!(node.deliver_message(1, Message::Stored(TASK, version(4, 0))).is_empty());
+        let again = node.deliver_message(1, Message::Stored(TASK, version(4, 0)));
         assert!(again.is_empty(), "the same disk");
-        let done = node.hears(3, Message::Stored(TASK, version(4, 0)));
+        let done = node.deliver_message(3, Message::Stored(TASK, version(4, 0)));
         assert_eq!(done, ["=> c1#1 done", "-> * Complete(x, 4/n0)", "write Complete(x, 4/n0)"]);
-        assert_eq!(node.asked(1, PUT), ["=> c1#1 done"], "a retry");
+        assert_eq!(node.deliver_request(1, PUT), ["=> c1#1 done"], "a retry");
     }
 
     #[test]
     fn a_read_needs_shards_of_one_version() {
         let reads = |flaw| {
             let mut node = node(flaw);
-            node.asked(1, GET);
+            node.deliver_request(1, GET);
             let _ = found(&mut node, 2, 3, &[(3, 5)]);
             found(&mut node, 3, 4, &[(4, 9)])
         };
         assert!(reads(None).is_empty(), "one shard of each");
         let mut node = node(None);
-        node.asked(1, GET);
+        node.deliver_request(1, GET);
         assert!(found(&mut node, 2, 3, &[(3, 5)]).is_empty(), "one shard");
         assert_eq!(found(&mut node, 3, 3, &[(3, 5)]), ["reached restored", "=> c1#1 5"]);
         assert!(reads(Some(Flaw::MixesVersions)).last().is_some_and(|reply| reply != "=> c1#1 9"));
@@ -322,9 +322,9 @@ mod tests {
     fn a_read_skips_unacknowledged_versions_and_completes_uncertain_ones() {
         let reads = |flaw, disk_1: &[(u64, u64)], disk_2: &[(u64, u64)]| {
             let mut node = node(flaw);
-            let _ = node.hears(1, Message::Store(TASK, X, version(3, 1), Shard(5)));
-            let _ = node.hears(1, Message::Complete(X, version(3, 1)));
-            node.asked(1, GET);
+            let _ = node.deliver_message(1, Message::Store(TASK, X, version(3, 1), Shard(5)));
+            let _ = node.deliver_message(1, Message::Complete(X, version(3, 1)));
+            node.deliver_request(1, GET);
             let mut effects = found(&mut node, 1, 3, disk_1);
             effects.extend(found(&mut node, 2, 3, disk_2));
             effects

@@ -73,23 +73,26 @@ mod tests {
         let keeps = |flaw| {
             let mut node = node(flaw);
             let stored = ["write Shard(x, 1/n1, 1)", "flush", "-> n1 Stored(Request(c1#1), 1/n1)"];
-            assert_eq!(node.hears(1, store(1)), stored);
-            node.hears(1, store(2));
+            assert_eq!(node.deliver_message(1, store(1)), stored);
+            node.deliver_message(1, store(2));
             node.objects[&X].shards.len()
         };
         assert_eq!(keeps(None), 2);
         assert_eq!(keeps(Some(Flaw::OverwritesInPlace)), 1);
         let mut node = node(None);
-        node.hears(1, store(1));
+        node.deliver_message(1, store(1));
         assert!(
-            node.hears(1, Message::Complete(X, version(2, 1))).is_empty(),
+            node.deliver_message(1, Message::Complete(X, version(2, 1))).is_empty(),
             "it lacks the shard"
         );
-        node.hears(1, store(2));
-        assert_eq!(node.hears(1, Message::Complete(X, version(2, 1))), ["write Complete(x, 2/n1)"]);
+        node.deliver_message(1, store(2));
+        assert_eq!(
+            node.deliver_message(1, Message::Complete(X, version(2, 1))),
+            ["write Complete(x, 2/n1)"]
+        );
         assert_eq!(node.objects[&X].shards.len(), 1);
         assert_eq!(
-            node.hears(1, store(1)),
+            node.deliver_message(1, store(1)),
             ["reached late_shard", "-> n1 Stored(Request(c1#1), 1/n1)"]
         );
     }
@@ -97,17 +100,17 @@ mod tests {
     #[test]
     fn a_disk_restores_a_shard_that_another_one_shows_to_be_missing() {
         let inventory = || Message::Inventory(Rc::new([(X, version(2, 1))].into()));
-        assert!(node(Some(Flaw::NeverHeals)).hears(1, inventory()).is_empty());
+        assert!(node(Some(Flaw::NeverHeals)).deliver_message(1, inventory()).is_empty());
         let mut node = node(None);
-        assert_eq!(node.hears(1, inventory()), ["-> * Find(Heal(x), x)"]);
+        assert_eq!(node.deliver_message(1, inventory()), ["-> * Find(Heal(x), x)"]);
         let shards = super::super::code::split(7, 2);
         for (disk, shard) in [1, 2].map(|disk| (disk, super::super::code::shard(&shards, disk))) {
             let shards = [(version(2, 1), shard)].into();
             let object = super::super::Object { complete: version(2, 1), shards };
-            node.hears(u32::from(disk), Message::Found(Task::Heal(X), object));
+            node.deliver_message(u32::from(disk), Message::Found(Task::Heal(X), object));
         }
         assert_eq!(node.objects[&X].shards, [(version(2, 1), Shard(7))].into());
         assert_eq!(node.me, NodeId(0));
-        assert!(node.hears(1, inventory()).is_empty());
+        assert!(node.deliver_message(1, inventory()).is_empty());
     }
 }

@@ -249,7 +249,7 @@ mod tests {
     #[test]
     fn a_restarted_node_has_what_it_answered() {
         let (fresh, mut kept) = (node(0, None), node(0, None));
-        kept.finds([Record { item: X, stored: stored(1, 0, Some(7)), written_for: None }]);
+        kept.restart_from([Record { item: X, stored: stored(1, 0, Some(7)), written_for: None }]);
         let mut check = AnsweredIsKept::default();
         let [write] = writes(1, 0, Some(7));
         let answers = [write, Effect::Reply { request: request(1), reply: Output::Done }];
@@ -282,7 +282,7 @@ mod tests {
             goal.observe(&step(me, node, &[]));
         }
         assert!(goal.met_since().is_some());
-        nodes[1].asked(1, put(7));
+        nodes[1].deliver_request(1, put(7));
         goal.observe(&step(1, &nodes[1], &[]));
         assert_eq!(goal.met_since(), None);
         assert_eq!(goal.waiting_for(), "the values agree on only 2 of 3 nodes, and differ on n1");

@@ -101,11 +101,11 @@ mod tests {
     #[test]
     fn only_missing_copies_are_sent() {
         let [mut one, mut other] = [0, 1].map(|me| node(me, None));
-        one.asked(1, put(7));
+        one.deliver_request(1, put(7));
         let sent = compare(&mut one, &mut other, [true, true]);
         assert_eq!(sent, ["Digest(x 1/n0)", "Wanted(x)", "Delta(x = 7 (1/n0))"]);
         assert_eq!(compare(&mut one, &mut other, [true, true]), ["Digest(x 1/n0)"]);
-        other.asked(1, put(8));
+        other.deliver_request(1, put(8));
         assert_eq!(compare(&mut one, &mut other, [true, false]), ["Digest(x 1/n0)"]);
         let sent = compare(&mut one, &mut other, [false, true]);
         assert_eq!(sent, ["Digest(x 1/n0)", "Delta(x = 8 (2/n1))"]);
@@ -115,11 +115,11 @@ mod tests {
     #[test]
     fn a_tombstone_is_for_those_that_have_something_to_delete() {
         let [mut one, mut other] = [0, 1].map(|me| node(me, None));
-        one.asked(1, put(7));
-        one.asked(2, DELETE);
+        one.deliver_request(1, put(7));
+        one.deliver_request(2, DELETE);
         assert_eq!(compare(&mut one, &mut other, [true, true]), ["Digest(x 2/n0)"]);
         assert!(other.copies().is_empty());
-        other.hears(0, Message::Delta(copies(stored(1, 0, Some(7)))));
+        other.deliver_message(0, Message::Delta(copies(stored(1, 0, Some(7)))));
         let sent = compare(&mut one, &mut other, [true, true]);
         assert_eq!(sent, ["Digest(x 2/n0)", "Wanted(x)", "Delta(x = deleted (2/n0))"]);
         assert_eq!(other.copies()[&X].stored.value, None);

@@ -83,26 +83,26 @@ mod tests {
     #[test]
     fn a_rumour_is_spread_until_two_peers_already_know_it() {
         let mut node = with(0, config(Stop::Counter));
-        node.asked(1, put(7));
-        let tells = node.rings(Timer::Round);
+        node.deliver_request(1, put(7));
+        let tells = node.fire_timer(Timer::Round);
         assert!(tells[0].ends_with("Rumours(x = 7 (1/n0))"), "{tells:?}");
         let known = || Message::Known([(X, stored(1, 0, None).version)].into());
-        assert!(node.hears(1, known()).is_empty());
-        assert_eq!(node.hears(2, known()), ["reached lost_interest"]);
-        assert_eq!(node.rings(Timer::Round), ["timer Round in 100ms"]);
+        assert!(node.deliver_message(1, known()).is_empty());
+        assert_eq!(node.deliver_message(2, known()), ["reached lost_interest"]);
+        assert_eq!(node.fire_timer(Timer::Round), ["timer Round in 100ms"]);
     }
 
     #[test]
     fn new_rumours_are_forwarded_and_known_ones_are_reported() {
         let mut node = with(0, config(Stop::Counter));
         let rumour = || Message::Rumours(copies(stored(1, 1, Some(7))));
-        assert_eq!(node.hears(1, rumour()), ["write Copy(x = 7 (1/n1))", "flush"]);
+        assert_eq!(node.deliver_message(1, rumour()), ["write Copy(x = 7 (1/n1))", "flush"]);
         assert!(node.has_rumours());
-        assert_eq!(node.hears(1, rumour()), ["-> n1 Known(x 1/n1)"]);
+        assert_eq!(node.deliver_message(1, rumour()), ["-> n1 Known(x 1/n1)"]);
         let mut blind = with(0, config(Stop::BlindCounter));
-        blind.hears(1, rumour());
-        assert!(blind.hears(1, rumour()).is_empty());
-        blind.rings(Timer::Round);
+        blind.deliver_message(1, rumour());
+        assert!(blind.deliver_message(1, rumour()).is_empty());
+        blind.fire_timer(Timer::Round);
         assert!(!blind.has_rumours(), "three peers were contacted");
     }
 }

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 
 use super::Gossip;
 use super::wire::{Item, Record, Request, Version, VersionedValue};
@@ -42,7 +42,7 @@ impl Gossip {
     }
 }
 
-impl Accountable for Gossip {
+impl ReplyOracle for Gossip {
     fn account(&self, id: RequestId, request: &Request, reply: &Output) -> Result<(), String> {
         if let Request::Command(Command::Get { key }) = request {
             let copy = self.map.copies.get(&(*key).into());
@@ -69,21 +69,21 @@ mod tests {
     fn a_write_is_on_disk_before_it_is_answered_and_done_once() {
         let mut node = node(0, None);
         let does = ["write Written(c1#1, x = 7 (1/n0))", "flush", "=> c1#1 done"];
-        assert_eq!(node.asked(1, put(7)), does);
-        assert_eq!(node.asked(1, put(7)), ["reached asked_again", "=> c1#1 done"]);
+        assert_eq!(node.deliver_request(1, put(7)), does);
+        assert_eq!(node.deliver_request(1, put(7)), ["reached asked_again", "=> c1#1 done"]);
     }
 
     #[test]
     fn a_version_is_higher_than_all_that_its_node_knew_before_a_crash_too() {
         let (mut correct, mut flawed) = (node(0, None), node(0, Some(Flaw::CounterNotDurable)));
-        correct.hears(1, Message::Delta(copies(stored(4, 1, Some(7)))));
-        assert_eq!(correct.asked(1, put(8))[0], "write Written(c1#1, x = 8 (5/n0))");
+        correct.deliver_message(1, Message::Delta(copies(stored(4, 1, Some(7)))));
+        assert_eq!(correct.deliver_request(1, put(8))[0], "write Written(c1#1, x = 8 (5/n0))");
         let item = super::super::testing::X;
         let found = Record { item, stored: stored(5, 0, Some(8)), written_for: Some(request(1)) };
         for (node, version) in [(&mut correct, "6/n0"), (&mut flawed, "1/n0")] {
-            node.finds([found]);
+            node.restart_from([found]);
             let writes = format!("write Written(c1#2, x = 9 ({version}))");
-            assert_eq!(node.asked(2, put(9))[0], writes);
+            assert_eq!(node.deliver_request(2, put(9))[0], writes);
         }
     }
 }

@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey};
+use sim_protocol_parts::early::{Durable, DurableState};
 
 use super::HashRing;
 
 impl Durable for HashRing {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Keeper(keeper) => state.part("ring", &keeper.change),
             Self::Server(server) => {

@@ -155,34 +155,34 @@ mod tests {
     #[test]
     fn the_ring_changes_again_when_all_nodes_have_settled() {
         let mut keeper = node(0, None);
-        let effects = keeper.asked(1, order(Order::Remove(NodeId(2))));
+        let effects = keeper.deliver_request(1, order(Order::Remove(NodeId(2))));
         assert_eq!(effects[0], "write Ring(2: {n1, n3})");
         assert_eq!(effects[2], "-> {n1, n2, n3} Ring(2: {n1, n3})");
         let add = || order(Order::Add(NodeId(2)));
-        assert_eq!(keeper.asked(2, add()), ["reached busy"]);
+        assert_eq!(keeper.deliver_request(2, add()), ["reached busy"]);
         for node in [1, 2] {
-            assert!(keeper.hears(node, Message::Settled { ring: 2 }).is_empty());
+            assert!(keeper.deliver_message(node, Message::Settled { ring: 2 }).is_empty());
         }
         assert!(
-            keeper.hears(3, Message::Settled { ring: 1 }).is_empty(),
+            keeper.deliver_message(3, Message::Settled { ring: 1 }).is_empty(),
             "the report is about ring 1"
         );
         let done = ["reached moved", "cancel Retry", "=> c1#1 done"];
-        assert_eq!(keeper.hears(3, Message::Settled { ring: 2 }), done);
-        assert_eq!(keeper.asked(1, order(Order::Remove(NodeId(2)))), ["=> c1#1 done"]);
-        assert_eq!(keeper.asked(2, add())[0], "write Ring(3: {n1, n2, n3})");
+        assert_eq!(keeper.deliver_message(3, Message::Settled { ring: 2 }), done);
+        assert_eq!(keeper.deliver_request(1, order(Order::Remove(NodeId(2)))), ["=> c1#1 done"]);
+        assert_eq!(keeper.deliver_request(2, add())[0], "write Ring(3: {n1, n2, n3})");
     }
 
     #[test]
     fn a_member_that_is_gone_for_good_is_not_waited_for() {
         let mut keeper = node(0, None);
-        keeper.asked(1, order(Order::Remove(NodeId(2))));
+        keeper.deliver_request(1, order(Order::Remove(NodeId(2))));
         let settles = |node| (node, Message::Settled { ring: 2 });
         for (node, settled) in [1, 3].map(settles) {
-            assert!(keeper.hears(node, settled).is_empty(), "n2 has not answered");
+            assert!(keeper.deliver_message(node, settled).is_empty(), "n2 has not answered");
         }
         let rest: NodeSet = [1, 3].map(NodeId).into_iter().collect();
-        let effects = keeper.asked(2, order(Order::Members(rest)));
+        let effects = keeper.deliver_request(2, order(Order::Members(rest)));
         let does = ["write Ring(2: {n1, n3})", "flush", "reached moved", "cancel Retry"];
         assert_eq!(effects[..4], does);
         assert_eq!(effects[4..], ["=> c1#1 done", "=> c1#2 done"]);
@@ -192,11 +192,14 @@ mod tests {
     fn the_ring_is_never_empty() {
         let mut keeper = node(0, None);
         for (number, gone) in [(1, 1), (2, 2)] {
-            keeper.asked(number, order(Order::Remove(NodeId(gone))));
+            keeper.deliver_request(number, order(Order::Remove(NodeId(gone))));
             let ring = u64::from(number) + 1;
-            (1..=3).for_each(|node| drop(keeper.hears(node, Message::Settled { ring })));
+            (1..=3).for_each(|node| drop(keeper.deliver_message(node, Message::Settled { ring })));
         }
-        assert_eq!(keeper.asked(3, order(Order::Remove(NodeId(3)))), ["=> c1#3 ask another"]);
-        assert_eq!(keeper.asked(4, order(Order::Add(KEEPER))), ["=> c1#4 ask another"]);
+        assert_eq!(
+            keeper.deliver_request(3, order(Order::Remove(NodeId(3)))),
+            ["=> c1#3 ask another"]
+        );
+        assert_eq!(keeper.deliver_request(4, order(Order::Add(KEEPER))), ["=> c1#4 ask another"]);
     }
 }

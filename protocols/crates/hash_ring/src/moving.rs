@@ -124,11 +124,11 @@ mod tests {
     /// change.
     fn hands_over(flaw: Option<Flaw>) -> (Alone<HashRing>, Vec<String>) {
         let mut server = node(1, flaw);
-        server.hears(0, Message::Ring(ring(2, [1, 2])));
+        server.deliver_message(0, Message::Ring(ring(2, [1, 2])));
         let key = (0..100).map(Key).find(|key| of(1, &[1, 2], *key) && of(3, &[1, 2, 3], *key));
-        let effects = server.asked(1, put(key.expect("at least one candidate matches")));
+        let effects = server.deliver_request(1, put(key.expect("at least one candidate matches")));
         assert!(effects.last().is_some_and(|it| it == "=> c1#1 done"), "{effects:?}");
-        let effects = server.hears(0, Message::Ring(ring(3, [1, 2, 3])));
+        let effects = server.deliver_message(0, Message::Ring(ring(3, [1, 2, 3])));
         (server, effects)
     }
 
@@ -141,12 +141,13 @@ mod tests {
             effects[3].starts_with("-> n3 Parcel(3, {") && effects[3].ends_with(": 7})"),
             "{effects:?}"
         );
-        assert_eq!(server.rings(Timer::Retry).len(), 3, "both parcels again, and the timer");
+        assert_eq!(server.fire_timer(Timer::Retry).len(), 3, "both parcels again, and the timer");
         let received = || Message::Received { ring: 3 };
-        assert_eq!(server.hears(2, received()), ["write Received(n2)", "flush"]);
-        assert!(server.hears(2, received()).is_empty());
-        server.hears(3, received());
-        let settles = server.hears(2, Message::Parcel { ring: 3, entries: Rc::default() });
+        assert_eq!(server.deliver_message(2, received()), ["write Received(n2)", "flush"]);
+        assert!(server.deliver_message(2, received()).is_empty());
+        server.deliver_message(3, received());
+        let settles =
+            server.deliver_message(2, Message::Parcel { ring: 3, entries: Rc::default() });
         assert_eq!(
             settles.last().expect("the server reports that it has settled"),
             "-> n0 Settled(3)"
@@ -158,9 +159,15 @@ mod tests {
         let entries: Rc<BTreeMap<Key, Entry>> = Rc::new([(Key(0), Entry::default())].into());
         let parcel = || Message::Parcel { ring: 2, entries: entries.clone() };
         let mut server = node(3, None);
-        assert!(server.hears(1, parcel()).is_empty(), "a parcel for a ring that it does not know");
-        server.hears(0, Message::Ring(ring(2, [1, 2, 3])));
-        assert_eq!(server.hears(1, parcel())[0], "write Parcel(n1, {x: nothing})");
-        assert_eq!(server.hears(1, parcel()), ["reached sent_again", "-> n1 Received(2)"]);
+        assert!(
+            server.deliver_message(1, parcel()).is_empty(),
+            "a parcel for a ring that it does not know"
+        );
+        server.deliver_message(0, Message::Ring(ring(2, [1, 2, 3])));
+        assert_eq!(server.deliver_message(1, parcel())[0], "write Parcel(n1, {x: nothing})");
+        assert_eq!(
+            server.deliver_message(1, parcel()),
+            ["reached sent_again", "-> n1 Received(2)"]
+        );
     }
 }

@@ -56,9 +56,9 @@ mod tests {
             .map(Key)
             .find(|key| of(2, &[1, 2, 3], *key))
             .expect("at least one candidate matches");
-        let effects = server.asked(1, put(mine));
+        let effects = server.deliver_request(1, put(mine));
         assert_eq!(effects, [&format!("write Entry({mine:?} = 7)"), "flush", "=> c1#1 done"]);
-        assert_eq!(server.asked(1, put(mine)), ["reached asked_again", "=> c1#1 done"]);
-        assert_eq!(server.asked(2, put(others)), ["=> c1#2 ask n2"]);
+        assert_eq!(server.deliver_request(1, put(mine)), ["reached asked_again", "=> c1#1 done"]);
+        assert_eq!(server.deliver_request(2, put(others)), ["=> c1#2 ask n2"]);
     }
 }

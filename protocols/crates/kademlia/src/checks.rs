@@ -504,7 +504,7 @@ mod tests {
         let (mut first, other) = (node(None), node(None));
         goal.observe(&step(1, &other, &[]));
         assert!(goal.met_since().is_some(), "there is no document");
-        first.hears(1, Message::Store(OperationId(1), Document(7)));
+        first.deliver_message(1, Message::Store(OperationId(1), Document(7)));
         goal.observe(&step(0, &first, &[]));
         assert_eq!(goal.waiting_for(), "n1 is missing document 7");
         goal.crashed(Time::from_nanos(2), NodeId(1));
@@ -517,7 +517,7 @@ mod tests {
         let document = Document(7);
         let stored = [Effect::Reply { request: request(1), reply: Reply::Stored(document) }];
         let mut holder = node(None);
-        holder.hears(1, Message::Store(OperationId(1), document));
+        holder.deliver_message(1, Message::Store(OperationId(1), document));
         goal.observe(&step(0, &*holder, &stored));
         assert!(goal.stored.contains_key(&document));
         Goal::<Kademlia>::crashed(goal, Time::from_nanos(2), NodeId(0));
@@ -530,7 +530,7 @@ mod tests {
     fn a_lookup_that_ends_too_early_is_a_violation() {
         let ends = |flaw| {
             let (mut node, _) = asking(flaw, &[1, 2]);
-            node.hears(1, names(&[]));
+            node.deliver_message(1, names(&[]));
             ClosestAreAsked.observe(&step(0, &*node, &[]))
         };
         assert_eq!(ends(None), Ok(()));
@@ -544,7 +544,7 @@ mod tests {
         let replaces = |flaw| {
             let mut node = node(flaw);
             let replaces_by = |other: &u32| {
-                node.hears(*other, Message::Pong);
+                node.deliver_message(*other, Message::Pong);
                 LiveAreKept.observe(&step(0, &*node, &[])).is_err()
             };
             (1..8).filter(replaces_by).count()
@@ -574,7 +574,7 @@ mod tests {
             error,
             Err("n0 did not add n6 to its bucket, although its ping to n4 went unanswered".into())
         );
-        node.rings(Timer::Ping(2));
+        node.fire_timer(Timer::Ping(2));
         assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
     }
 
@@ -583,14 +583,14 @@ mod tests {
         let (mut check, mut node) = (LookupsAreServed::default(), node(None));
         let question = Message::FindNode(OperationId(1), Id(0));
         assert_eq!(check.observe(&step(1, &node, &[sends(0, question.clone())])), Ok(()));
-        node.hears(2, Message::Pong);
+        node.deliver_message(2, Message::Pong);
         let answer = [sends(1, Message::Nodes(OperationId(1), [NodeId(2).into()].into()))];
         let error = check.observe(&step(0, &node, &answer));
         assert_eq!(
             error,
             Err("n0 received a message from n1, but did not update its bucket".into())
         );
-        node.hears(1, question);
+        node.deliver_message(1, question);
         assert_eq!(check.observe(&step(0, &node, &answer)), Ok(()));
         let error = check.observe(&step(0, &node, &[sends(1, names(&[]))]));
         assert_eq!(

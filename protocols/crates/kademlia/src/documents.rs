@@ -181,22 +181,22 @@ mod tests {
         let request = sim_protocol_parts::testing::request(1);
         let holders = || vec![Contact::from(NodeId(1)), Contact::from(NodeId(2))];
         let mut node = joined(None);
-        node.does(|node, cx| node.store(cx, Some(request), SEVEN, holders()));
+        node.call_handler(|node, cx| node.store(cx, Some(request), SEVEN, holders()));
         let mut silent = node.clone();
-        assert!(node.hears(1, Message::Stored(OperationId(1), SEVEN)).is_empty());
-        let effects = node.hears(2, Message::Stored(OperationId(1), SEVEN));
+        assert!(node.deliver_message(1, Message::Stored(OperationId(1), SEVEN)).is_empty());
+        let effects = node.deliver_message(2, Message::Stored(OperationId(1), SEVEN));
         assert_eq!(effects, ["cancel Store(#1)", "=> c1#1 stored 7"]);
-        assert!(silent.rings(Timer::Store(OperationId(1))).is_empty(), "no node has it");
+        assert!(silent.fire_timer(Timer::Store(OperationId(1))).is_empty(), "no node has it");
     }
 
     #[test]
     fn a_newcomer_gets_a_document_from_the_closest_node_alone() {
         for flaw in [None, Some(Flaw::IgnoresNewcomers)] {
             let mut node = node(flaw);
-            node.hears(7, Message::Store(OperationId(1), SEVEN));
+            node.deliver_message(7, Message::Store(OperationId(1), SEVEN));
             let newcomer =
                 by_distance().into_iter().find(|other| *other != 7).expect("there are other nodes");
-            let effects = node.hears(newcomer, Message::Ping);
+            let effects = node.deliver_message(newcomer, Message::Ping);
             let me_first = Id::of(NodeId(0)).distance(SEVEN.into());
             let others_first = Id::of(NodeId(7)).distance(SEVEN.into());
             let expected = usize::from(flaw.is_none() && me_first < others_first);
@@ -209,7 +209,7 @@ mod tests {
         let second = |count: u64| Time::from_nanos(count * 1_000_000_000);
         let mut node = joined(None);
         node.config.cache = Duration::from_secs(8);
-        node.hears(1, Message::Cache(SEVEN));
+        node.deliver_message(1, Message::Cache(SEVEN));
         let DocumentCopy::Cached(until) = node.copies[&SEVEN] else {
             panic!("the copy should be cached")
         };
@@ -218,8 +218,8 @@ mod tests {
             (node.local_copy(SEVEN, Time::ZERO), node.local_copy(SEVEN, until)),
             (Some(SEVEN), None)
         );
-        node.hears(1, Message::Store(OperationId(1), SEVEN));
-        node.hears(1, Message::Cache(SEVEN));
+        node.deliver_message(1, Message::Store(OperationId(1), SEVEN));
+        node.deliver_message(1, Message::Cache(SEVEN));
         assert_eq!(node.local_copy(SEVEN, second(9)), Some(SEVEN));
         assert_eq!(node.local_copy(Document(8), second(9)), None);
         node.flaw = Some(Flaw::AnswersWithTheNearest);

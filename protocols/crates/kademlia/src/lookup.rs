@@ -261,11 +261,11 @@ mod tests {
     fn a_lookup_asks_ever_closer_nodes_until_the_closest_have_answered() {
         let (mut node, effects) = asking(None, &[7]);
         assert_eq!(asked(&effects), [7]);
-        assert_eq!(asked(&node.hears(7, names(&[2, 3]))), [2, 3]);
-        assert_eq!(asked(&node.hears(3, names(&[1, 7]))), [1]);
-        assert!(asked(&node.hears(1, names(&[2]))).is_empty());
+        assert_eq!(asked(&node.deliver_message(7, names(&[2, 3]))), [2, 3]);
+        assert_eq!(asked(&node.deliver_message(3, names(&[1, 7]))), [1]);
+        assert!(asked(&node.deliver_message(1, names(&[2]))).is_empty());
         assert_eq!((node.lookups.len(), node.ended.len()), (1, 0), "2 may know a closer one");
-        node.hears(2, names(&[]));
+        node.deliver_message(2, names(&[]));
         let ended = &node.ended[0];
         assert_eq!(
             ended.answered().next().map(|peer| (peer.contact.node.0, peer.hops)),
@@ -279,9 +279,9 @@ mod tests {
         (node.config.k, node.me.id) = (NonZeroU32::MIN, Id(1));
         node.table = Table::new(node.me.id, node.config, node.flaw);
         node.table.see(near(2), Time::ZERO);
-        let effects = node.does(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
+        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
         assert_eq!(asked(&effects), [2]);
-        let effects = node.does(|node, cx| node.look_up(cx, Id(1), Purpose::Join));
+        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(1), Purpose::Join));
         assert_eq!(asked(&effects), [1], "2 is closer");
     }
 
@@ -291,7 +291,7 @@ mod tests {
             let (mut node, effects) = asking(flaw, &[1, 2]);
             assert_eq!(asked(&effects), [1, 2]);
             node.table.see(Contact { node: NodeId(4), id: Id(3 << 62) }, Time::ZERO);
-            let effects = node.does(|node, cx| {
+            let effects = node.call_handler(|node, cx| {
                 cx.set_clocks(Time::from_nanos(1_000_000_000), Time::ZERO);
                 node.on_lookup_timeout(cx, OperationId(1));
             });
@@ -306,11 +306,11 @@ mod tests {
     fn a_client_gets_the_document_or_nothing() {
         let mut node = joined(None);
         let document = Document(7);
-        node.asked(1, super::super::Request::Find(document));
-        let effects = node.hears(3, Message::Value(OperationId(1), document));
+        node.deliver_request(1, super::super::Request::Find(document));
+        let effects = node.deliver_message(3, Message::Value(OperationId(1), document));
         assert!(effects.contains(&format!("=> {} 7", request(1))), "{effects:?}");
         assert!(
-            node.hears(3, Message::Value(OperationId(1), document)).is_empty(),
+            node.deliver_message(3, Message::Value(OperationId(1), document)).is_empty(),
             "the client already has its reply"
         );
     }

@@ -36,7 +36,7 @@ impl Subject for DistributedHashTable {
     const LAWS: &'static [Law<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[5, 12, 20])
-        .survives(Deaths::Minority)
+        .survives(PermanentFailures::Minority)
         .varies(&[
             ("k", &["1", "3", "20"]),
             ("alpha", &["1", "3"]),

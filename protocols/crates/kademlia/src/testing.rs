@@ -19,7 +19,7 @@ pub(super) fn node(flaw: Option<Flaw>) -> Node {
 /// Returns node 0 after it has joined and seen every other node.
 pub(super) fn joined(flaw: Option<Flaw>) -> Node {
     let mut node = node(flaw);
-    (1..8).for_each(|other| drop(node.hears(other, Message::Pong)));
+    (1..8).for_each(|other| drop(node.deliver_message(other, Message::Pong)));
     node.is_joined = true;
     node
 }
@@ -37,7 +37,7 @@ pub(super) fn asking(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     for other in known {
         node.table.see(near(*other), Time::ZERO);
     }
-    let effects = node.does(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
+    let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
     (node, effects)
 }
 

@@ -1,7 +1,7 @@
 //! Wraps a `replicated_log` broker, so that it holds a replica only while the metadata assigns it one.
 
 use sim_core::context::Lift;
-use sim_core::protocol::Found;
+use sim_core::protocol::RecoveredEntry;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Replica;
 use sim_replicated_log::{CONTROLLER, DiskRecord, LeaderAndIsr, ReplicatedLog};
@@ -120,7 +120,7 @@ impl Broker {
     }
 
     fn change_log(&mut self, stored: DiskRecord) {
-        self.log.restore(Recovered::new(vec![Found::Record(stored)]));
+        self.log.restore(Recovered::new(vec![RecoveredEntry::Record(stored)]));
     }
 
     /// Runs a handler of the embedded log. That log assumes a single controller, so its messages to the controller are
@@ -162,7 +162,7 @@ mod tests {
     fn a_broker_fetches_only_while_it_is_a_replica() {
         let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
         let mut fetches = |partition| {
-            let effects = node.hears(0, Message::Partition(partition));
+            let effects = node.deliver_message(0, Message::Partition(partition));
             effects.iter().any(|effect| effect.starts_with("-> n3 Broker(Fetch("))
         };
         assert!(!fetches(partition(1, 1, &[3])));
@@ -176,9 +176,9 @@ mod tests {
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
         let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
         let appended = Record::Broker(DiskRecord::Appended(record));
-        node.finds([Record::Partition(partition(1, 1, &[3, 4])), appended]);
+        node.restart_from([Record::Partition(partition(1, 1, &[3, 4])), appended]);
         assert_eq!(node.held().last, 1);
-        node.finds([Record::Partition(partition(2, 2, &[3]))]);
+        node.restart_from([Record::Partition(partition(2, 2, &[3]))]);
         assert_eq!(node.held().last, 0);
     }
 
@@ -189,7 +189,7 @@ mod tests {
         let appended = Record::Broker(DiskRecord::Appended(record));
         let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
         let mut finds = |record| {
-            node.finds([record]);
+            node.restart_from([record]);
             OnlyReplicasStore.observe(&step(4, &node, &[]))
         };
         assert_eq!(finds(Record::Partition(partition(1, 1, &[3, 4]))), Ok(()));

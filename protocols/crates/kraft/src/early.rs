@@ -1,6 +1,6 @@
 //! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::embed::Host;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
@@ -8,7 +8,7 @@ use sim_raft::{Raft, Term};
 use super::{Kraft, Record, Timer};
 
 impl Durable for Kraft {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Controller(controller) => controller.raft.must_survive(state),
             Self::Broker(broker) => {

@@ -171,7 +171,10 @@ mod tests {
     fn locks_are_granted_in_the_order_of_the_requests() {
         let mut manager = node(MANAGER, None);
         let acquire = |node: &mut Node, worker| {
-            node.hears(worker, Message::Acquire { id: request(worker), locks: vec![], key: X });
+            node.deliver_message(
+                worker,
+                Message::Acquire { id: request(worker), locks: vec![], key: X },
+            );
         };
         let mut check = FirstComeFirstServed::default();
         for worker in 2..=4 {
@@ -179,7 +182,7 @@ mod tests {
             assert!(passes(&mut check, &manager, &[]));
         }
         assert!(!passes(&mut check.clone(), &manager, &grants(4, 2)), "3 has waited longer");
-        manager.hears(2, Message::Release { id: request(2) });
+        manager.deliver_message(2, Message::Release { id: request(2) });
         assert!(passes(&mut check, &manager, &grants(3, 2)));
     }
 
@@ -190,7 +193,7 @@ mod tests {
         assert!(passes(&mut check, &manager, &grants(2, 1)));
         assert!(!passes(&mut check, &manager, &grants(3, 1)));
         let mut acquires = |worker, locks, key| {
-            manager.hears(worker, Message::Acquire { id: request(worker), locks, key });
+            manager.deliver_message(worker, Message::Acquire { id: request(worker), locks, key });
             passes(&mut NoCircle, &manager, &[])
         };
         assert!(acquires(2, vec![], X) && acquires(3, vec![], Y) && acquires(4, vec![], X));

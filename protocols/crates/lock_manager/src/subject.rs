@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `lock_manager` scenarios can use.
 
-use sim_core::check::consistency::{Keeps, Level};
+use sim_core::check::consistency::{Level, RequiredOrder};
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
@@ -71,7 +71,7 @@ const PROPERTIES: &[Property<LockedStore>] = &[
     Property::of_the_history(
         "serializable",
         "transactions appear to execute one at a time, each between its request and its reply",
-        || consistent(Level::Serializable, Keeps::Time),
+        || consistent(Level::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<Unlocked>(),
     Property::invariant::<StateIsDurable<LockManager>>(),

@@ -108,25 +108,25 @@ mod tests {
     #[test]
     fn an_acceptance_is_durable_before_it_is_reported() {
         let mut correct = node(None);
-        let effects = correct.hears(1, accept(1, 1));
+        let effects = correct.deliver_message(1, accept(1, 1));
         let last = ["flush", "-> n1 Accepted(ballot 1/n1, slot 1)"];
         assert_eq!(effects[effects.len() - 2..], last);
-        let again = correct.hears(1, accept(1, 1));
+        let again = correct.deliver_message(1, accept(1, 1));
         assert!(!again.iter().any(|effect| effect.starts_with("write")), "it is on disk already");
-        let effects = node(Some(Flaw::AcceptanceNotDurable)).hears(1, accept(1, 1));
+        let effects = node(Some(Flaw::AcceptanceNotDurable)).deliver_message(1, accept(1, 1));
         assert!(!effects.contains(&"flush".to_owned()));
     }
 
     #[test]
     fn a_promise_covers_all_slots_and_reports_accepted_proposals() {
         let mut node = node(None);
-        node.hears(1, accept(1, 3));
+        node.deliver_message(1, accept(1, 3));
         let prepare = Message::Prepare { ballot: ballot(2, 2), from: Slot(2) };
-        let effects = node.hears(2, prepare);
+        let effects = node.deliver_message(2, prepare);
         assert_eq!(
             effects.last().expect("the node replies"),
             "-> n2 Promise(ballot 2/n2, 1 accepted)"
         );
-        assert_eq!(node.hears(1, accept(1, 9)), ["-> n1 Refused(promised 2/n2)"]);
+        assert_eq!(node.deliver_message(1, accept(1, 9)), ["-> n1 Refused(promised 2/n2)"]);
     }
 }

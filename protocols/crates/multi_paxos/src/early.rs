@@ -1,7 +1,7 @@
 //! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
@@ -9,7 +9,7 @@ use super::wire::{Message, Record, Timer};
 use super::{MultiPaxos, Role};
 
 impl<M: Machine> Durable for MultiPaxos<M> {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("promise", &self.promised);
         state.part("chosen log", &self.digests.last());
         state.part(

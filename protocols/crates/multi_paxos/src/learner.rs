@@ -107,20 +107,23 @@ mod tests {
     fn with_one(flaw: Option<Flaw>) -> Node {
         let mut node = node(flaw);
         let (ballot, entries) = (ballot(1, 1), [entry(1)].into());
-        node.hears(1, Message::Accept { ballot, from: Slot(1), entries, chosen: Slot(0) });
+        node.deliver_message(
+            1,
+            Message::Accept { ballot, from: Slot(1), entries, chosen: Slot(0) },
+        );
         node
     }
 
     #[test]
     fn an_entry_accepted_in_the_ballot_of_the_leader_is_the_chosen_one() {
         let mut node = with_one(None);
-        assert_eq!(node.hears(1, chosen(1))[1..], ["write Chosen(up to slot 1)"]);
+        assert_eq!(node.deliver_message(1, chosen(1))[1..], ["write Chosen(up to slot 1)"]);
         assert_eq!(node.chosen, Slot(1));
     }
 
     #[test]
     fn any_other_entry_is_fetched() {
-        let fetches = |mut node: Node| node.hears(1, chosen(2)).last().cloned();
+        let fetches = |mut node: Node| node.deliver_message(1, chosen(2)).last().cloned();
         let fetch = Some("-> n1 Fetch(from slot 1)");
         assert_eq!(fetches(with_one(None)).as_deref(), fetch);
         assert_eq!(fetches(node(None)).as_deref(), fetch);
@@ -132,12 +135,12 @@ mod tests {
     #[test]
     fn a_node_fetches_chosen_entries_from_another() {
         let mut knows = with_one(None);
-        knows.hears(1, chosen(1));
-        let answer = knows.hears(2, Message::Fetch { from: Slot(1) });
+        knows.deliver_message(1, chosen(1));
+        let answer = knows.deliver_message(2, Message::Fetch { from: Slot(1) });
         assert_eq!(answer, ["-> n2 Chosen(slot 1)"]);
         let mut node = node(None);
         let proposals = accepted(1, 1).into_iter().collect();
-        node.hears(2, Message::Chosen { from: Slot(1), proposals });
+        node.deliver_message(2, Message::Chosen { from: Slot(1), proposals });
         assert_eq!((node.chosen, &node.digests), (Slot(1), &knows.digests));
     }
 }

@@ -35,7 +35,7 @@ impl Subject for MultiPaxosKv {
         // Logs that are still empty do not count as converged, so the clients must outlast the faults.
         .without(&[Hazard::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(Deaths::Minority);
+        .survives(PermanentFailures::Minority);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

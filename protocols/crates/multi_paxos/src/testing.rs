@@ -18,9 +18,9 @@ pub(super) fn node(flaw: Option<Flaw>) -> Node {
 /// Returns node 0 as the leader of its first ballot.
 pub(super) fn leader() -> Node {
     let mut node = node(None);
-    node.does(|node, cx| node.campaign(cx));
+    node.call_handler(|node, cx| node.campaign(cx));
     let (ballot, accepted, from) = (ballot(1, 0), [].into(), Slot(1));
-    node.hears(1, Message::Promise { ballot, accepted, from });
+    node.deliver_message(1, Message::Promise { ballot, accepted, from });
     node
 }
 

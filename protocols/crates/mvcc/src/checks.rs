@@ -1,7 +1,7 @@
 //! The store's invariants and liveness property, checked against the primary's log.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::replies::ReplyOracle;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::Mvcc;
@@ -154,7 +154,7 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
 }
 
 /// Every reply must match the node's versions, or the outcome that the primary has recorded.
-impl Accountable for Mvcc {
+impl ReplyOracle for Mvcc {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let versions = self.versions();
         let is_right = match (self, request, reply) {

@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
 use super::{Mvcc, Timer};
 
 impl Durable for Mvcc {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Primary(primary) => {
                 state.part("last commit", &primary.log.last());

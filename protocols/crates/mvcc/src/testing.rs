@@ -36,32 +36,41 @@ fn push(at: u64, writes: &[(Key, Value)], horizon: u64) -> Message {
 #[test]
 fn the_first_committer_wins_and_its_retry_succeeds() {
     let mut correct = node(0, None);
-    assert_eq!(reply_to(&correct.asked(1, commit(0, &[(X, Some(1))])), 1), "Committed(@1)");
+    assert_eq!(
+        reply_to(&correct.deliver_request(1, commit(0, &[(X, Some(1))])), 1),
+        "Committed(@1)"
+    );
     let mut flawed = node(0, Some(Flaw::ConflictsWithItself));
-    flawed.asked(1, commit(0, &[(X, Some(1))]));
-    assert_eq!(reply_to(&flawed.asked(1, commit(0, &[(X, Some(1))])), 1), "Conflict(x since @0)");
-    assert_eq!(reply_to(&correct.asked(1, commit(0, &[(X, Some(1))])), 1), "Committed(@1)");
-    correct.asked(2, Request::Begin);
-    assert_eq!(reply_to(&correct.asked(3, commit(1, &[(X, None)])), 3), "Committed(@2)");
-    assert_eq!(reply_to(&correct.asked(4, commit(1, &[(X, Some(3))])), 4), "Expired");
+    flawed.deliver_request(1, commit(0, &[(X, Some(1))]));
+    assert_eq!(
+        reply_to(&flawed.deliver_request(1, commit(0, &[(X, Some(1))])), 1),
+        "Conflict(x since @0)"
+    );
+    assert_eq!(
+        reply_to(&correct.deliver_request(1, commit(0, &[(X, Some(1))])), 1),
+        "Committed(@1)"
+    );
+    correct.deliver_request(2, Request::Begin);
+    assert_eq!(reply_to(&correct.deliver_request(3, commit(1, &[(X, None)])), 3), "Committed(@2)");
+    assert_eq!(reply_to(&correct.deliver_request(4, commit(1, &[(X, Some(3))])), 4), "Expired");
 }
 
 #[test]
 fn an_open_transaction_keeps_its_versions() {
     let mut primary = node(0, None);
-    primary.asked(1, commit(0, &[(X, Some(1))]));
-    assert_eq!(reply_to(&primary.asked(2, Request::Begin), 2), "Begun(@1)");
+    primary.deliver_request(1, commit(0, &[(X, Some(1))]));
+    assert_eq!(reply_to(&primary.deliver_request(2, Request::Begin), 2), "Begun(@1)");
     let other = RequestId { client: ClientId(1), number: 1 };
-    primary.does(|node, cx| {
+    primary.call_handler(|node, cx| {
         let Mvcc::Primary(node) = node else { return };
         node.on_commit(cx, other, Timestamp(1), [(X, None)].into());
     });
-    assert_eq!(reply_to(&primary.asked(3, read(X, 1)), 3), "Found(x @1: 1)");
+    assert_eq!(reply_to(&primary.deliver_request(3, read(X, 1)), 3), "Found(x @1: 1)");
     assert!(primary.versions().has_garbage());
-    primary.asked(4, Request::Abort);
+    primary.deliver_request(4, Request::Abort);
     assert!(!primary.versions().has_garbage());
-    assert_eq!(reply_to(&primary.asked(5, read(X, 1)), 5), "Expired");
-    assert_eq!(reply_to(&primary.asked(6, read(X, 2)), 6), "Found(x @2: absent)");
+    assert_eq!(reply_to(&primary.deliver_request(5, read(X, 1)), 5), "Expired");
+    assert_eq!(reply_to(&primary.deliver_request(6, read(X, 2)), 6), "Found(x @2: absent)");
 }
 
 #[test]
@@ -69,8 +78,8 @@ fn a_delayed_abort_or_commit_does_not_end_the_next_transaction() {
     for end in [Request::Abort, commit(0, &[(X, Some(1))])] {
         let open_after = |number| {
             let mut node = node(0, None);
-            node.asked(3, Request::Begin);
-            node.asked(number, end.clone());
+            node.deliver_request(3, Request::Begin);
+            node.deliver_request(number, end.clone());
             let Mvcc::Primary(primary) = &*node else { panic!("node 0 is the primary") };
             primary.open().count()
         };
@@ -81,23 +90,26 @@ fn a_delayed_abort_or_commit_does_not_end_the_next_transaction() {
 #[test]
 fn a_replica_waits_until_it_has_reached_the_time_of_a_read() {
     let mut replica = node(1, None);
-    assert_eq!(replica.asked(1, read(Y, 1)), ["reached read_waited"]);
-    let effects = replica.hears(0, push(1, &[(X, Some(1)), (Y, Some(2))], 0));
+    assert_eq!(replica.deliver_request(1, read(Y, 1)), ["reached read_waited"]);
+    let effects = replica.deliver_message(0, push(1, &[(X, Some(1)), (Y, Some(2))], 0));
     assert_eq!(reply_to(&effects, 1), "Found(y @1: 2)");
-    assert!(replica.hears(0, push(3, &[(X, None)], 0)).is_empty(), "it lacks the second commit");
+    assert!(
+        replica.deliver_message(0, push(3, &[(X, None)], 0)).is_empty(),
+        "it lacks the second commit"
+    );
     let mut flawed = node(1, Some(Flaw::InstallsOneByOne));
-    flawed.hears(0, push(1, &[(X, Some(1)), (Y, Some(2))], 0));
-    assert_eq!(reply_to(&flawed.asked(1, read(Y, 1)), 1), "Found(y @1: absent)");
+    flawed.deliver_message(0, push(1, &[(X, Some(1)), (Y, Some(2))], 0));
+    assert_eq!(reply_to(&flawed.deliver_request(1, read(Y, 1)), 1), "Found(y @1: absent)");
 }
 
 #[test]
 fn the_version_that_the_horizon_sees_is_not_collected() {
     let read_after = |flaw| {
         let mut replica = node(1, flaw);
-        replica.hears(0, push(1, &[(X, Some(1))], 0));
-        replica.hears(0, push(2, &[(Y, Some(2))], 0));
-        replica.hears(0, push(3, &[(X, Some(3))], 2));
-        reply_to(&replica.asked(9, read(X, 2)), 9).to_owned()
+        replica.deliver_message(0, push(1, &[(X, Some(1))], 0));
+        replica.deliver_message(0, push(2, &[(Y, Some(2))], 0));
+        replica.deliver_message(0, push(3, &[(X, Some(3))], 2));
+        reply_to(&replica.deliver_request(9, read(X, 2)), 9).to_owned()
     };
     assert_eq!(read_after(None), "Found(x @2: 1)");
     assert_eq!(read_after(Some(Flaw::CollectsVisible)), "Found(x @2: absent)");

@@ -89,7 +89,7 @@ mod tests {
         let strategy = Strategy::DoubleSpend;
         let mut node =
             node(Config { strategy, confirmations: 1, gives_up: 2, ..Config::default() });
-        node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 1)));
+        node.call_handler(|node, cx| node.on_payment_request(cx, request(1), pay(7, 1)));
         node
     }
 
@@ -97,12 +97,12 @@ mod tests {
     fn an_attacker_publishes_its_chain_when_it_has_the_goods_and_the_most_work() {
         let mut node = attacker();
         for _ in 0..2 {
-            let effects = node.does(|node, cx| node.on_found(cx));
+            let effects = node.call_handler(|node, cx| node.on_found(cx));
             assert!(effects.iter().all(|effect| effect.starts_with("timer")), "{effects:?}");
         }
         grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
         assert!(node.secret.is_some(), "the goods are on their way");
-        let effects = node.does(|node, cx| node.on_goods(cx));
+        let effects = node.call_handler(|node, cx| node.on_goods(cx));
         assert_eq!(effects[0], "reached secret_told");
         assert_eq!(effects.iter().filter(|effect| effect.starts_with("-> ")).count(), 2);
         assert_eq!(node.tree.spent(pay(7, 1).coin, node.tree.tip()), Some((pay(7, 0), 2)));

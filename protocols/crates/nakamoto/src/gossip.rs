@@ -94,14 +94,14 @@ mod tests {
     fn a_new_block_is_forwarded_and_mined_on() {
         let mut node = node(Config::default());
         let found = Rc::new(block(&node, BlockId::GENESIS, 1, vec![]));
-        let effects = node.hears(1, Message::Block(found.clone()));
+        let effects = node.deliver_message(1, Message::Block(found.clone()));
         let shown = format!("Block({found:?})");
         assert_eq!(
             effects[..3],
             [format!("write {shown}"), "flush".into(), format!("-> {{n2}} {shown}")]
         );
         assert_eq!((effects.len(), node.tree.tip()), (4, found.id()), "and it mines the next one");
-        assert!(node.hears(1, Message::Block(found)).is_empty(), "once");
+        assert!(node.deliver_message(1, Message::Block(found)).is_empty(), "once");
     }
 
     #[test]
@@ -114,11 +114,11 @@ mod tests {
         let known =
             |id| Message::Block(ahead.tree.get(id).expect("the block has been mined").clone());
         let asks = |id| vec!["reached orphaned".to_owned(), format!("-> n1 Ask({id})")];
-        assert_eq!(node.hears(1, known(chain[3])), asks(chain[2]));
-        assert_eq!(node.hears(1, known(chain[2])), asks(chain[1]));
-        node.hears(1, known(chain[1]));
+        assert_eq!(node.deliver_message(1, known(chain[3])), asks(chain[2]));
+        assert_eq!(node.deliver_message(1, known(chain[2])), asks(chain[1]));
+        node.deliver_message(1, known(chain[1]));
         assert_eq!((node.tree.tip(), node.orphans.len()), (chain[3], 0));
-        let answer = node.does(|node, cx| node.on_ask(cx, NodeId(2), chain[1]));
+        let answer = node.call_handler(|node, cx| node.on_ask(cx, NodeId(2), chain[1]));
         assert!(answer[0].starts_with("-> n2 Block("), "{answer:?}");
     }
 
@@ -127,10 +127,10 @@ mod tests {
         let mut node = node(Config { most_payments: Some(1), ..Config::default() });
         let large = block(&node, BlockId::GENESIS, 1, vec![pay(1, 1), pay(2, 1)]);
         let (id, header) = (large.id(), *large.header());
-        assert_eq!(node.hears(1, Message::Block(large.into())), ["reached refused"]);
+        assert_eq!(node.deliver_message(1, Message::Block(large.into())), ["reached refused"]);
         let next = super::super::Header { parent: id, height: 2, ..header };
         let next = Block::new(next, vec![]);
-        assert_eq!(node.hears(1, Message::Block(next.into())), ["reached refused"]);
+        assert_eq!(node.deliver_message(1, Message::Block(next.into())), ["reached refused"]);
         assert_eq!(node.tree.tip(), BlockId::GENESIS);
     }
 }

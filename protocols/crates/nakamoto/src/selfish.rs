@@ -31,7 +31,7 @@ mod tests {
 
     fn selfish(found: u32) -> Node {
         let mut node = node(Config { strategy: Strategy::Selfish, ..Config::default() });
-        node.starts();
+        node.boot();
         for _ in 0..found {
             finds(&mut node);
         }
@@ -40,7 +40,7 @@ mod tests {
 
     /// Makes the node mine a block, and returns the number of blocks that it publishes.
     fn finds(node: &mut Node) -> usize {
-        let effects = node.does(|node, cx| node.on_found(cx));
+        let effects = node.call_handler(|node, cx| node.on_found(cx));
         effects.iter().filter(|effect| effect.starts_with("-> ")).count()
     }
 

@@ -32,6 +32,6 @@ pub(super) fn block(node: &Nakamoto, parent: BlockId, secs: u64, payments: Vec<P
 pub(super) fn grow(node: &mut Node, on: BlockId, secs: u64, payments: Vec<Payment>) -> BlockId {
     let found = block(node, on, secs, payments);
     let id = found.id();
-    node.hears(1, Message::Block(Rc::new(found)));
+    node.deliver_message(1, Message::Block(Rc::new(found)));
     id
 }

@@ -119,11 +119,12 @@ mod tests {
     #[test]
     fn goods_are_shipped_when_enough_blocks_confirm_the_payment() {
         let mut node = node(Config { confirmations: 2, ..Config::default() });
-        let effects = node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 0)));
+        let effects =
+            node.call_handler(|node, cx| node.on_payment_request(cx, request(1), pay(7, 0)));
         assert_eq!(effects, ["-> {n1, n2} Payment(coin 7 to n0)"]);
         let first = grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
         let second = block(&node, first, 2, vec![]);
-        let effects = node.hears(1, Message::Block(second.into()));
+        let effects = node.deliver_message(1, Message::Block(second.into()));
         let ships = ["write Shipped(coin 7 to n0)", "flush", "reached shipped", "=> c1#1 paid"];
         assert_eq!(effects[3..7], ships);
     }
@@ -131,11 +132,12 @@ mod tests {
     #[test]
     fn a_coin_that_paid_another_node_is_spent() {
         let mut node = node(Config { confirmations: 1, ..Config::default() });
-        node.hears(1, Message::Payment(pay(7, 1)));
-        let effects = node.does(|node, cx| node.on_payment_request(cx, request(1), pay(7, 2)));
+        node.deliver_message(1, Message::Payment(pay(7, 1)));
+        let effects =
+            node.call_handler(|node, cx| node.on_payment_request(cx, request(1), pay(7, 2)));
         assert_eq!(effects[0], "reached spent_twice");
         let first = block(&node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
-        let effects = node.hears(1, Message::Block(first.into()));
+        let effects = node.deliver_message(1, Message::Block(first.into()));
         assert_eq!(effects[3], "=> c1#1 spent");
     }
 }

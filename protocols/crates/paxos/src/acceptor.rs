@@ -66,45 +66,45 @@ mod tests {
     fn a_promise_is_durable_before_it_is_given_and_tells_what_was_accepted() {
         let mut node = node(None);
         let promises = ["write Promised(1/n1)", "flush", "-> n1 Promise(ballot 1/n1)"];
-        assert_eq!(node.hears(1, prepare(1, 1)), promises);
-        let accepts = node.hears(1, accept(1, 1, 7));
+        assert_eq!(node.deliver_message(1, prepare(1, 1)), promises);
+        let accepts = node.deliver_message(1, accept(1, 1, 7));
         assert_eq!(accepts[..2], ["write Accepted(ballot 1/n1: 7)", "flush"]);
         assert_eq!(accepts[2], "-> {n1, n2} Accepted(ballot 1/n1: 7)");
-        let promises = node.hears(2, prepare(2, 2));
+        let promises = node.deliver_message(2, prepare(2, 2));
         assert_eq!(promises[2], "-> n2 Promise(ballot 2/n2, accepted 7 in 1/n1)");
     }
 
     #[test]
     fn a_refusal_names_the_promised_ballot() {
         let mut node = node(None);
-        node.hears(2, prepare(1, 2));
-        assert_eq!(node.hears(1, prepare(1, 1)), ["-> n1 Refused(promised 1/n2)"]);
+        node.deliver_message(2, prepare(1, 2));
+        assert_eq!(node.deliver_message(1, prepare(1, 1)), ["-> n1 Refused(promised 1/n2)"]);
         let refuses = ["reached accept_refused", "-> n1 Refused(promised 1/n2)"];
-        assert_eq!(node.hears(1, accept(1, 1, 7)), refuses);
-        assert!(node.hears(2, prepare(1, 2)).is_empty(), "a duplicate");
+        assert_eq!(node.deliver_message(1, accept(1, 1, 7)), refuses);
+        assert!(node.deliver_message(2, prepare(1, 2)).is_empty(), "a duplicate");
     }
 
     #[test]
     fn to_accept_in_a_ballot_is_to_promise_it() {
         let mut correct = node(None);
-        assert_eq!(correct.hears(1, accept(2, 1, 8))[0], "reached accepted_unpromised");
-        assert_eq!(correct.hears(2, accept(1, 2, 7))[0], "reached accept_refused");
+        assert_eq!(correct.deliver_message(1, accept(2, 1, 8))[0], "reached accepted_unpromised");
+        assert_eq!(correct.deliver_message(2, accept(1, 2, 7))[0], "reached accept_refused");
         let mut flawed = node(Some(Flaw::AcceptanceIsNoPromise));
-        flawed.hears(1, accept(2, 1, 8));
-        flawed.hears(2, accept(1, 2, 7));
+        flawed.deliver_message(1, accept(2, 1, 8));
+        flawed.deliver_message(2, accept(1, 2, 7));
         assert_eq!(flawed.accepted, Some(proposal(1, 2, 7)));
     }
 
     #[test]
     fn a_flawed_acceptor_forgets_or_breaks_its_promise() {
         let mut forgetful = node(Some(Flaw::PromiseNotDurable));
-        assert_eq!(forgetful.hears(1, prepare(1, 1)), ["-> n1 Promise(ballot 1/n1)"]);
+        assert_eq!(forgetful.deliver_message(1, prepare(1, 1)), ["-> n1 Promise(ballot 1/n1)"]);
         let mut unfaithful = node(Some(Flaw::AcceptsAgainstPromise));
-        unfaithful.hears(1, prepare(2, 1));
-        unfaithful.hears(2, accept(1, 2, 7));
+        unfaithful.deliver_message(1, prepare(2, 1));
+        unfaithful.deliver_message(2, accept(1, 2, 7));
         assert_eq!(unfaithful.accepted, Some(proposal(1, 2, 7)));
         let mut stubborn = node(Some(Flaw::AcceptsOnlyAbovePromise));
-        stubborn.hears(1, prepare(1, 1));
-        assert!(stubborn.hears(1, accept(1, 1, 7)).is_empty());
+        stubborn.deliver_message(1, prepare(1, 1));
+        assert!(stubborn.deliver_message(1, accept(1, 1, 7)).is_empty());
     }
 }

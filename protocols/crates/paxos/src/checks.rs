@@ -307,7 +307,7 @@ impl Goal<Paxos> for Learned {
 #[cfg(test)]
 mod tests {
     use sim_core::context::Effect;
-    use sim_core::protocol::{Found, Protocol, Recovered};
+    use sim_core::protocol::{Protocol, Recovered, RecoveredEntry};
 
     use super::super::Record;
     use super::super::testing::{ballot, cluster, node, proposal};
@@ -322,7 +322,7 @@ mod tests {
         effects: &[Effect<Paxos>],
     ) -> Result<(), String> {
         let mut state = Paxos::new(NodeId(node), &cluster(3));
-        let records = accepted.map(Record::Accepted).map(Found::Record);
+        let records = accepted.map(Record::Accepted).map(RecoveredEntry::Record);
         state.restore(Recovered::new(records.into_iter().collect()));
         check.observe(&step(node, &state, effects))
     }

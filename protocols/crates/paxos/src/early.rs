@@ -1,12 +1,12 @@
 //! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Message, Paxos, Timer};
 
 impl Durable for Paxos {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("promise", &self.promised);
         state.part("accepted proposal", &self.accepted);
         state.part("last round", &self.tried);

@@ -83,11 +83,14 @@ mod tests {
     #[test]
     fn a_value_is_chosen_when_a_majority_accepted_it_in_one_ballot() {
         let mut node = node(None);
-        assert!(node.hears(0, accepted(1, 0, 7)).is_empty());
-        assert!(node.hears(0, accepted(1, 0, 7)).is_empty(), "a duplicate");
-        assert!(node.hears(1, accepted(2, 1, 8)).is_empty(), "another ballot");
-        assert!(node.hears(2, accepted(1, 0, 7)).is_empty(), "the count of ballot 1 was dropped");
-        assert_eq!(node.hears(2, accepted(2, 1, 8)), ["reached learned", "cancel Ask"]);
+        assert!(node.deliver_message(0, accepted(1, 0, 7)).is_empty());
+        assert!(node.deliver_message(0, accepted(1, 0, 7)).is_empty(), "a duplicate");
+        assert!(node.deliver_message(1, accepted(2, 1, 8)).is_empty(), "another ballot");
+        assert!(
+            node.deliver_message(2, accepted(1, 0, 7)).is_empty(),
+            "the count of ballot 1 was dropped"
+        );
+        assert_eq!(node.deliver_message(2, accepted(2, 1, 8)), ["reached learned", "cancel Ask"]);
         assert_eq!(node.chosen, Some(Value(8)));
     }
 
@@ -95,8 +98,8 @@ mod tests {
     fn every_client_receives_the_chosen_value() {
         let tells = |flaw| {
             let mut node = node(flaw);
-            node.asked(1, Request(Value(7)));
-            let effects = node.hears(1, Message::Chosen { value: Value(8) });
+            node.deliver_request(1, Request(Value(7)));
+            let effects = node.deliver_message(1, Message::Chosen { value: Value(8) });
             effects.last().cloned()
         };
         assert_eq!(tells(None).as_deref(), Some("=> c1#1 8"));
@@ -106,9 +109,9 @@ mod tests {
     #[test]
     fn a_learner_asks_until_it_knows_the_chosen_value() {
         let mut node = node(None);
-        assert_eq!(node.rings(Timer::Ask)[..2], ["timer Ask in 500ms..1s", "-> {n1, n2} Ask"]);
+        assert_eq!(node.fire_timer(Timer::Ask)[..2], ["timer Ask in 500ms..1s", "-> {n1, n2} Ask"]);
         assert!(node.attempt.is_some(), "it begins a ballot to find the value out");
-        node.hears(1, Message::Chosen { value: Value(8) });
-        assert_eq!(node.hears(2, Message::Ask), ["-> n2 Chosen(8)"]);
+        node.deliver_message(1, Message::Chosen { value: Value(8) });
+        assert_eq!(node.deliver_message(2, Message::Ask), ["-> n2 Chosen(8)"]);
     }
 }

@@ -126,7 +126,7 @@ mod tests {
     /// Returns node 0 after a client has asked it to propose 7. It has started its first ballot and promised it.
     fn proposing(flaw: Option<Flaw>) -> Alone<Paxos> {
         let mut node = node(flaw);
-        node.asked(1, Request(Value(7)));
+        node.deliver_request(1, Request(Value(7)));
         node
     }
 
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn a_ballot_is_durable_before_it_is_sent() {
-        let begins = node(None).asked(1, Request(Value(7)));
+        let begins = node(None).deliver_request(1, Request(Value(7)));
         let first = ["write Tried(1)", "flush", "timer Retry in 200ms..400ms"];
         assert_eq!(begins[..3], first);
         assert_eq!(begins[3], "-> {n1, n2} Prepare(ballot 1/n0)");
@@ -151,8 +151,8 @@ mod tests {
     #[test]
     fn a_majority_of_promises_lets_a_proposer_propose_its_own_value_once() {
         let mut node = proposing(None);
-        assert_eq!(proposes(&node.hears(1, promise(1, None))), Some("(ballot 1/n0: 7)"));
-        assert!(node.hears(2, promise(1, None)).is_empty());
+        assert_eq!(proposes(&node.deliver_message(1, promise(1, None))), Some("(ballot 1/n0: 7)"));
+        assert!(node.deliver_message(2, promise(1, None)).is_empty());
     }
 
     #[test]
@@ -161,7 +161,7 @@ mod tests {
             let mut node = proposing(flaw);
             node.attempt.as_mut().expect("a ballot is in progress").highest =
                 Some(proposal(1, 1, 8));
-            let effects = node.hears(1, promise(1, Some(proposal(2, 2, 9))));
+            let effects = node.deliver_message(1, promise(1, Some(proposal(2, 2, 9))));
             proposes(&effects).map(str::to_owned)
         };
         assert_eq!(adopts(None).as_deref(), Some("(ballot 1/n0: 9)"));
@@ -173,7 +173,7 @@ mod tests {
     fn duplicated_and_stale_promises_do_not_count() {
         let counts = |flaw, from, round| {
             let mut node = proposing(flaw);
-            proposes(&node.hears(from, promise(round, None))).is_some()
+            proposes(&node.deliver_message(from, promise(round, None))).is_some()
         };
         assert!(!counts(None, 0, 1), "a duplicate of its own promise");
         assert!(counts(Some(Flaw::CopiedPromisesCounted), 0, 1));
@@ -186,19 +186,19 @@ mod tests {
         let refused = || Message::Refused { promised: ballot(5, 1) };
         let mut node = proposing(None);
         let waits = ["reached outbid", "timer Retry in 10ms..200ms"];
-        assert_eq!(node.hears(1, refused()), waits);
-        assert!(node.hears(2, refused()).is_empty(), "a refusal by the same ballot");
-        assert_eq!(node.rings(Timer::Retry)[0], "write Tried(6)");
+        assert_eq!(node.deliver_message(1, refused()), waits);
+        assert!(node.deliver_message(2, refused()).is_empty(), "a refusal by the same ballot");
+        assert_eq!(node.fire_timer(Timer::Retry)[0], "write Tried(6)");
         let mut flawed = proposing(Some(Flaw::NoBackOff));
-        assert_eq!(flawed.hears(1, refused())[1], "write Tried(6)");
+        assert_eq!(flawed.deliver_message(1, refused())[1], "write Tried(6)");
     }
 
     #[test]
     fn a_proposer_without_a_value_proposes_none() {
         let asked = |flaw| {
             let mut node = node(flaw);
-            node.hears(1, Message::Ask);
-            node.hears(1, promise(1, None))
+            node.deliver_message(1, Message::Ask);
+            node.deliver_message(1, promise(1, None))
         };
         assert_eq!(asked(None), ["reached nothing_to_propose", "cancel Retry"]);
         let nothing = asked(Some(Flaw::ProposesNothing));

@@ -32,7 +32,7 @@ impl Subject for SingleDecree {
         // No value is chosen unless a client proposes one.
         .without(&[Hazard::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(Deaths::Minority)
+        .survives(PermanentFailures::Minority)
         .latency_up_to(Duration::from_millis(50))
         .recovers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -1,6 +1,6 @@
 //! The invariants of PBFT. They observe only the steps of honest replicas.
 
-use sim_core::protocol::Found;
+use sim_core::protocol::RecoveredEntry;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Replica, Seen};
@@ -293,7 +293,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
                 _ => continue,
             };
             if !records.is_empty() {
-                let records = records.iter().cloned().map(Found::Record).collect();
+                let records = records.iter().cloned().map(RecoveredEntry::Record).collect();
                 shadow.restore(Recovered::new(records));
             }
             has_promised = true;

@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey};
+use sim_protocol_parts::early::{Durable, DurableState};
 
 use super::Percolator;
 
 impl Durable for Percolator {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("timestamp limit", &self.oracle.limit);
         state.part("locks", &self.locks);
         state.part("transaction outcomes", &self.fates);

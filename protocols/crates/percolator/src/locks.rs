@@ -162,7 +162,7 @@ mod tests {
     }
 
     fn inquired(node: &mut Node, start: u64) -> Vec<String> {
-        node.hears(1, Message::Inquire { start: Timestamp(start) })
+        node.deliver_message(1, Message::Inquire { start: Timestamp(start) })
     }
 
     #[test]
@@ -174,50 +174,58 @@ mod tests {
             "timer Doubt(@1) in 200ms",
             "=> c1#1 Prewritten(@1)",
         ];
-        assert_eq!(node.asked(1, prewrite(1, X, &[7])), locks);
-        assert_eq!(node.asked(1, prewrite(1, X, &[7])), ["=> c1#1 Prewritten(@1)"], "a duplicate");
+        assert_eq!(node.deliver_request(1, prewrite(1, X, &[7])), locks);
+        assert_eq!(
+            node.deliver_request(1, prewrite(1, X, &[7])),
+            ["=> c1#1 Prewritten(@1)"],
+            "a duplicate"
+        );
         let conflict = ["reached found_locked", "=> c1#2 Conflict(@2)"];
-        assert_eq!(node.asked(2, prewrite(2, X, &[8])), conflict);
+        assert_eq!(node.deliver_request(2, prewrite(2, X, &[8])), conflict);
         let commits = [
             "write Settled(@1, committed @3)",
             "flush",
             "cancel Doubt(@1)",
             "=> c1#1 Committed(@1)",
         ];
-        assert_eq!(node.asked(1, commit(1, 3)), commits);
-        assert_eq!(node.asked(1, commit(1, 3)), ["=> c1#1 Committed(@1)"], "a duplicate");
+        assert_eq!(node.deliver_request(1, commit(1, 3)), commits);
+        assert_eq!(node.deliver_request(1, commit(1, 3)), ["=> c1#1 Committed(@1)"], "a duplicate");
         let conflict = ["reached write_conflict", "=> c1#2 Conflict(@2)"];
-        assert_eq!(node.asked(2, prewrite(2, X, &[8])), conflict, "it began before that commit");
-        assert_eq!(node.asked(3, prewrite(4, X, &[7, 8])).len(), 4);
+        assert_eq!(
+            node.deliver_request(2, prewrite(2, X, &[8])),
+            conflict,
+            "it began before that commit"
+        );
+        assert_eq!(node.deliver_request(3, prewrite(4, X, &[7, 8])).len(), 4);
     }
 
     #[test]
     fn a_transaction_that_does_not_commit_in_time_is_aborted_where_its_primary_key_is() {
         let mut node = node(0, None);
-        node.asked(1, prewrite(1, X, &[7]));
+        node.deliver_request(1, prewrite(1, X, &[7]));
         assert!(inquired(&mut node, 1).is_empty(), "it may still commit");
         let undone =
             ["reached client_undone", "write Settled(@1, undone)", "flush", "cancel Doubt(@1)"];
         assert_eq!(doubts(&mut node, 1), undone);
         assert_eq!(inquired(&mut node, 1), ["-> n1 Became(@1, undone)"]);
         let late = ["reached committed_too_late", "=> c1#1 TooLate(@1)"];
-        assert_eq!(node.asked(1, commit(1, 3)), late);
-        assert!(node.asked(1, undo(1)).is_empty(), "it is aborted already");
+        assert_eq!(node.deliver_request(1, commit(1, 3)), late);
+        assert!(node.deliver_request(1, undo(1)).is_empty(), "it is aborted already");
     }
 
     #[test]
     fn a_node_with_another_key_asks_for_the_outcome() {
         let mut node = node(1, None);
-        node.asked(1, prewrite(1, Y, &[7]));
+        node.deliver_request(1, prewrite(1, Y, &[7]));
         let asks = ["reached in_doubt", "-> n0 Inquire(@1)", "timer Doubt(@1) in 200ms"];
         assert_eq!(doubts(&mut node, 1), asks);
         let fate = TransactionOutcome::Committed(Timestamp(3));
         let became = Message::Became { start: Timestamp(1), fate };
         let settles = ["write Settled(@1, committed @3)", "flush", "cancel Doubt(@1)"];
-        assert_eq!(node.hears(0, became.clone()), settles);
-        assert!(node.hears(0, became).is_empty(), "a duplicate");
+        assert_eq!(node.deliver_message(0, became.clone()), settles);
+        assert!(node.deliver_message(0, became).is_empty(), "a duplicate");
         let mut flawed = super::super::testing::node(1, Some(Flaw::UndoesWhenInDoubt));
-        flawed.asked(1, prewrite(1, Y, &[7]));
+        flawed.deliver_request(1, prewrite(1, Y, &[7]));
         assert_eq!(doubts(&mut flawed, 1)[1], "write Settled(@1, undone)");
     }
 
@@ -228,10 +236,10 @@ mod tests {
         let settles = ["reached undone_unseen", "write Settled(@1, undone)", "flush"];
         assert_eq!(inquired(&mut correct, 1)[..3], settles);
         let late = ["reached prewritten_too_late", "=> c1#1 Conflict(@1)"];
-        assert_eq!(correct.asked(1, prewrite(1, X, &[7])), late);
+        assert_eq!(correct.deliver_request(1, prewrite(1, X, &[7])), late);
         let mut flawed = node(0, Some(Flaw::ForgetsWhatItUndid));
         assert_eq!(inquired(&mut flawed, 1), ["reached undone_unseen", undone]);
-        assert_eq!(flawed.asked(1, prewrite(1, X, &[7])).len(), 4);
+        assert_eq!(flawed.deliver_request(1, prewrite(1, X, &[7])).len(), 4);
     }
 
     #[test]
@@ -239,7 +247,7 @@ mod tests {
         let lock = |key| Lock { primary: X, values: Found(vec![(key, List::default())]) };
         let mut restarted = node(0, None);
         let (one, two) = (Timestamp(1), Timestamp(2));
-        let starts = restarted.finds([
+        let starts = restarted.restart_from([
             Record::Locked { start: one, lock: lock(X) },
             Record::Settled { start: one, fate: TransactionOutcome::Undone },
             Record::Locked { start: two, lock: lock(X) },

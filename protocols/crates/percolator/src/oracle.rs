@@ -54,13 +54,13 @@ mod tests {
     fn no_timestamp_is_handed_out_twice_even_after_a_crash() {
         let mut oracle = node(0, None);
         let first = ["write Limit(@100)", "flush", "=> c1#1 Start(@1)"];
-        assert_eq!(oracle.asked(1, Request::Start), first);
+        assert_eq!(oracle.deliver_request(1, Request::Start), first);
         let end = Request::End { start: Timestamp(1) };
-        assert_eq!(oracle.asked(1, end), ["=> c1#1 End(@1, @2)"]);
+        assert_eq!(oracle.deliver_request(1, end), ["=> c1#1 End(@1, @2)"]);
         let mut restarted = node(0, None);
-        restarted.finds([Record::Limit(Timestamp(100))]);
+        restarted.restart_from([Record::Limit(Timestamp(100))]);
         let next = ["write Limit(@200)", "flush", "=> c1#2 Start(@101)"];
-        assert_eq!(restarted.asked(2, Request::Start), next);
-        assert_eq!(node(1, None).asked(1, Request::Start), ["=> c1#1 ask n0"]);
+        assert_eq!(restarted.deliver_request(2, Request::Start), next);
+        assert_eq!(node(1, None).deliver_request(1, Request::Start), ["=> c1#1 ask n0"]);
     }
 }

@@ -72,14 +72,14 @@ mod tests {
     const X: Key = Key(0);
 
     fn reads(node: &mut Node, number: u32, at: u64) -> Vec<String> {
-        node.asked(number, Request::Read(Read { at: Timestamp(at), keys: vec![X] }))
+        node.deliver_request(number, Request::Read(Read { at: Timestamp(at), keys: vec![X] }))
     }
 
     /// Returns a node on which an append to `x` started at `@1` and committed at `@3`.
     fn written(flaw: Option<Flaw>) -> Node {
         let mut node = node(0, flaw);
-        node.asked(1, prewrite(1, X, &[7]));
-        node.asked(1, commit(1, 3));
+        node.deliver_request(1, prewrite(1, X, &[7]));
+        node.deliver_request(1, commit(1, 3));
         node
     }
 
@@ -95,14 +95,14 @@ mod tests {
     #[test]
     fn a_read_waits_for_a_transaction_that_may_end_before_its_snapshot() {
         let mut node = written(None);
-        node.asked(1, prewrite(5, X, &[7, 8]));
+        node.deliver_request(1, prewrite(5, X, &[7, 8]));
         assert_eq!(
             reads(&mut node, 2, 4),
             ["=> c1#2 Found(x [c1#7] at @4)"],
             "the lock is newer than the snapshot"
         );
         assert_eq!(reads(&mut node, 2, 6), ["reached read_waited"]);
-        let answered = node.asked(1, commit(5, 7));
+        let answered = node.deliver_request(1, commit(5, 7));
         let before =
             ["reached read_the_past", "=> c1#2 Found(x [c1#7] at @6)", "=> c1#1 Committed(@5)"];
         assert_eq!(answered[3..], before);
@@ -112,8 +112,11 @@ mod tests {
     fn a_version_that_is_no_longer_kept_is_not_an_empty_list() {
         let mut node = node(0, None);
         for start in (1..=17).step_by(2) {
-            node.asked(1, prewrite(start, X, &[u32::try_from(start).expect("at most 17")]));
-            node.asked(1, commit(start, start + 1));
+            node.deliver_request(
+                1,
+                prewrite(start, X, &[u32::try_from(start).expect("at most 17")]),
+            );
+            node.deliver_request(1, commit(start, start + 1));
         }
         let effects = reads(&mut node, 2, 3);
         assert_eq!(effects[1..], ["reached past_forgotten", "=> c1#2 Forgotten(@3)"]);

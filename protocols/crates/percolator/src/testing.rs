@@ -18,7 +18,7 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
 
 /// Fires the lock timer of the transaction that started at `start`.
 pub(super) fn doubts(node: &mut Node, start: u64) -> Vec<String> {
-    node.rings(Timer::Doubt(Timestamp(start)))
+    node.fire_timer(Timer::Doubt(Timestamp(start)))
 }
 
 /// Builds a prewrite of `key` with primary key `x`. The new list holds the first client's requests with the given

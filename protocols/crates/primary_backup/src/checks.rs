@@ -161,7 +161,7 @@ mod tests {
     /// Returns a server that has learned of `view`.
     fn server(me: u32, view: View) -> Node {
         let mut server = node(me, None);
-        server.hears(0, Message::View(view));
+        server.deliver_message(0, Message::View(view));
         server
     }
 
@@ -194,14 +194,14 @@ mod tests {
             "n2 became the primary in view 2 without request c1#1, which had already been \
              acknowledged"
         );
-        next.asked(1, PUT);
+        next.deliver_request(1, PUT);
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()));
     }
 
     #[test]
     fn in_step_requires_the_same_view_and_state() {
         let mut service = node(0, None);
-        service.starts();
+        service.boot();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
         let goal: &mut dyn Goal<PrimaryBackup<Kv>> = &mut InStep::default();
         let mut lacks = |service: &Node, primary: &Node, backup: &Node| {
@@ -211,16 +211,16 @@ mod tests {
             goal.met_since().map_or_else(|| Some(goal.waiting_for()), |_| None)
         };
         assert_eq!(lacks(&service, &primary, &backup), None);
-        primary.asked(1, PUT);
+        primary.deliver_request(1, PUT);
         let reason = lacks(&service, &primary, &backup);
         assert_eq!(reason.as_deref(), Some("n1 and n2 do not have the same state yet"));
         let PrimaryBackup::Server(has) = &*primary else { panic!("node 1 is a server") };
         let state = Box::new(has.state().clone());
-        backup.hears(1, Message::State { view: 1, state });
+        backup.deliver_message(1, Message::State { view: 1, state });
         assert!(lacks(&service, &primary, &backup).is_some(), "not acknowledged yet");
-        primary.hears(2, Message::Acknowledge { view: 1, length: 1 });
+        primary.deliver_message(2, Message::Acknowledge { view: 1, length: 1 });
         assert_eq!(lacks(&service, &primary, &backup), None);
-        primary.hears(0, Message::View(view(2, 1, Some(2))));
+        primary.deliver_message(0, Message::View(view(2, 1, Some(2))));
         assert!(lacks(&service, &primary, &backup).is_some(), "the others know an earlier view");
     }
 }

@@ -1,12 +1,12 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Timers};
 use sim_protocol_parts::machine::Machine;
 
 use super::{PrimaryBackup, Timer};
 
 impl<M: Machine> Durable for PrimaryBackup<M> {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::ViewService(service) => state.part("view", &service.view),
             Self::Server(server) => {

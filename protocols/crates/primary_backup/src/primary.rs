@@ -159,8 +159,8 @@ mod tests {
     /// The primary of view 1, whose backup n2 has the state.
     fn primary(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
-        node.hears(0, Message::View(view(1, 1, Some(2))));
-        node.hears(2, has(1, 0));
+        node.deliver_message(0, Message::View(view(1, 1, Some(2))));
+        node.deliver_message(2, has(1, 0));
         node
     }
 
@@ -169,26 +169,26 @@ mod tests {
         let mut node = primary(None);
         let forward = "-> n2 Forward(view 1, after 0, [c1#1 put x 1])";
         assert_eq!(
-            node.asked(1, PUT),
+            node.deliver_request(1, PUT),
             ["write Operation(c1#1 put x 1)", "flush", forward, "timer Retry in 50ms"]
         );
-        assert_eq!(node.hears(2, has(1, 1)), ["=> c1#1 done"]);
-        assert!(node.hears(2, has(1, 1)).is_empty(), "a duplicate");
-        let reads = node.asked(2, GET);
+        assert_eq!(node.deliver_message(2, has(1, 1)), ["=> c1#1 done"]);
+        assert!(node.deliver_message(2, has(1, 1)).is_empty(), "a duplicate");
+        let reads = node.deliver_request(2, GET);
         assert_eq!(reads[2], "-> n2 Forward(view 1, after 1, [c1#2 get x])");
-        assert_eq!(node.hears(2, has(1, 2)), ["=> c1#2 1"]);
-        assert_eq!(node.asked(2, GET), ["reached answered_again", "=> c1#2 1"]);
+        assert_eq!(node.deliver_message(2, has(1, 2)), ["=> c1#2 1"]);
+        assert_eq!(node.deliver_request(2, GET), ["reached answered_again", "=> c1#2 1"]);
     }
 
     #[test]
     fn it_acknowledges_a_view_when_the_backup_has_the_state() {
         let mut node = node(1, None);
-        let begins = node.hears(0, Message::View(view(1, 1, Some(2))));
+        let begins = node.deliver_message(0, Message::View(view(1, 1, Some(2))));
         assert_eq!(begins[2..4], ["-> n2 State(view 1, after 0)", "timer Retry in 50ms"]);
         assert_eq!(begins[4], "-> n0 Ping(view 1)");
-        assert_eq!(node.asked(1, PUT).len(), 2, "the backup must have the state first");
+        assert_eq!(node.deliver_request(1, PUT).len(), 2, "the backup must have the state first");
         assert_eq!(
-            node.hears(2, has(1, 0)),
+            node.deliver_message(2, has(1, 0)),
             [
                 "-> n0 Ping(view 1, ready)",
                 "timer Ping in 50ms",
@@ -201,10 +201,10 @@ mod tests {
     #[test]
     fn a_primary_without_a_backup_replies_immediately() {
         let mut node = primary(None);
-        node.asked(1, PUT);
-        let alone = node.hears(0, Message::View(view(2, 1, None)));
+        node.deliver_request(1, PUT);
+        let alone = node.deliver_message(0, Message::View(view(2, 1, None)));
         assert_eq!(alone[2], "=> c1#1 done");
-        assert_eq!(node.asked(2, GET).last().expect("an answer"), "=> c1#2 1");
+        assert_eq!(node.deliver_request(2, GET).last().expect("an answer"), "=> c1#2 1");
     }
 
     #[test]
@@ -212,16 +212,16 @@ mod tests {
         let mut node = node(1, None);
         let operation = Operation { id: request(1), command: PUT };
         let records = [Record::View(view(1, 1, Some(2))), Record::Operation(operation)];
-        assert_eq!(node.finds(records)[0], "-> n2 State(view 1, after 1)");
-        assert!(node.hears(2, has(1, 0)).is_empty());
-        assert_eq!(node.hears(2, has(1, 1))[0], "-> n0 Ping(view 1, ready)");
+        assert_eq!(node.restart_from(records)[0], "-> n2 State(view 1, after 1)");
+        assert!(node.deliver_message(2, has(1, 0)).is_empty());
+        assert_eq!(node.deliver_message(2, has(1, 1))[0], "-> n0 Ping(view 1, ready)");
     }
 
     #[test]
     fn a_flawed_primary_replies_without_its_backup() {
         let mut flawed = primary(Some(Flaw::AnswersAlone));
-        assert_eq!(flawed.asked(1, PUT)[2], "=> c1#1 done");
+        assert_eq!(flawed.deliver_request(1, PUT)[2], "=> c1#1 done");
         let mut flawed = primary(Some(Flaw::ReadsAlone));
-        assert_eq!(flawed.asked(1, GET), ["=> c1#1 absent"]);
+        assert_eq!(flawed.deliver_request(1, GET), ["=> c1#1 absent"]);
     }
 }

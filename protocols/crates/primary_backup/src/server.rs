@@ -221,8 +221,8 @@ mod tests {
     /// The backup of view 1, which has the state.
     fn backup(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
-        node.hears(0, Message::View(view(1, 2, Some(1))));
-        let takes = node.hears(2, Message::State { view: 1, state: Box::default() });
+        node.deliver_message(0, Message::View(view(1, 2, Some(1))));
+        let takes = node.deliver_message(2, Message::State { view: 1, state: Box::default() });
         assert_eq!(takes.last().expect("an acknowledgement"), "-> n2 Acknowledge(view 1, 0)");
         node
     }
@@ -232,20 +232,23 @@ mod tests {
         let mut node = backup(None);
         let acknowledges = "-> n2 Acknowledge(view 1, 1)";
         assert_eq!(
-            node.hears(2, forward(1, 0, 1)),
+            node.deliver_message(2, forward(1, 0, 1)),
             ["write Operation(c1#1 put x 1)", "flush", acknowledges]
         );
-        assert_eq!(node.hears(2, forward(1, 0, 1)).last().expect("a reply"), acknowledges);
-        let late = node.hears(2, Message::State { view: 1, state: Box::default() });
+        assert_eq!(
+            node.deliver_message(2, forward(1, 0, 1)).last().expect("a reply"),
+            acknowledges
+        );
+        let late = node.deliver_message(2, Message::State { view: 1, state: Box::default() });
         assert_eq!(late, ["reached late_state", acknowledges]);
     }
 
     #[test]
     fn a_server_that_knows_a_later_view_refuses_an_old_primary() {
         let mut node = backup(None);
-        node.hears(0, Message::View(view(2, 1, None)));
+        node.deliver_message(0, Message::View(view(2, 1, None)));
         assert_eq!(
-            node.hears(2, forward(1, 0, 1)),
+            node.deliver_message(2, forward(1, 0, 1)),
             ["reached old_primary_refused", "-> n2 View(view 2, primary n1)"]
         );
     }
@@ -256,20 +259,20 @@ mod tests {
         let (ping, asks) = ("-> n0 Ping(view 1)", "-> n0 Ping(view 0)");
         let timer = "timer Ping in 50ms";
         for _ in 0..4 {
-            assert_eq!(node.rings(Timer::Ping), [ping, timer]);
+            assert_eq!(node.fire_timer(Timer::Ping), [ping, timer]);
         }
         for _ in 4..12 {
-            assert_eq!(node.rings(Timer::Ping), [asks, ping, timer]);
+            assert_eq!(node.fire_timer(Timer::Ping), [asks, ping, timer]);
         }
-        assert_eq!(node.rings(Timer::Ping), [asks, "reached hears_no_one", timer]);
-        assert!(node.hears(0, Message::View(view(1, 2, Some(1)))).is_empty());
-        assert_eq!(node.rings(Timer::Ping), [ping, timer]);
+        assert_eq!(node.fire_timer(Timer::Ping), [asks, "reached hears_no_one", timer]);
+        assert!(node.deliver_message(0, Message::View(view(1, 2, Some(1)))).is_empty());
+        assert_eq!(node.fire_timer(Timer::Ping), [ping, timer]);
     }
 
     #[test]
     fn a_backup_without_the_state_accepts_no_operations() {
         let mut node = node(1, None);
-        node.hears(0, Message::View(view(1, 2, Some(1))));
-        assert!(node.hears(2, forward(1, 0, 1)).is_empty());
+        node.deliver_message(0, Message::View(view(1, 2, Some(1))));
+        assert!(node.deliver_message(2, forward(1, 0, 1)).is_empty());
     }
 }

@@ -172,7 +172,7 @@ mod tests {
     use sim_protocol_parts::testing::request;
 
     fn asks(node: &mut Alone<Node>, number: u32) -> Vec<String> {
-        node.does(|node, cx| Protocol::on_request(node, cx, request(number), SumQuery(100)))
+        node.call_handler(|node, cx| Protocol::on_request(node, cx, request(number), SumQuery(100)))
     }
 
     #[test]
@@ -186,14 +186,14 @@ mod tests {
             "timer Task(c1:1, 1) in 300ms",
         ];
         assert_eq!(effects, gives);
-        let again = coordinator.rings(Timer::Task(run(1), 1));
+        let again = coordinator.fire_timer(Timer::Task(run(1), 1));
         assert_eq!(again[..2], ["reached retried", "-> n2 Execute(c1:1/1.2, 51..=100)"]);
-        coordinator.hears(2, Message::Finished(attempt(1, 2)));
-        let late = coordinator.hears(3, Message::Finished(attempt(1, 1)));
+        coordinator.deliver_message(2, Message::Finished(attempt(1, 2)));
+        let late = coordinator.deliver_message(3, Message::Finished(attempt(1, 1)));
         assert_eq!(late, ["reached executed_twice"]);
-        let all = coordinator.hears(2, Message::Finished(attempt(0, 1)));
+        let all = coordinator.deliver_message(2, Message::Finished(attempt(0, 1)));
         assert_eq!(all[1], "-> n1 Collect(c1:1, [c1:1/0.1, c1:1/1.2])");
-        let answers = coordinator.hears(1, Message::Collected(run(1), 5_050));
+        let answers = coordinator.deliver_message(1, Message::Collected(run(1), 5_050));
         assert_eq!(answers[0], "=> c1#1 5050");
         assert_eq!(asks(&mut coordinator, 1), ["=> c1#1 5050"], "a repeated request");
     }
@@ -201,14 +201,14 @@ mod tests {
     #[test]
     fn a_whole_query_is_executed_again_under_another_name() {
         let mut coordinator = node(0, None);
-        coordinator.does(|node, _| {
+        coordinator.call_handler(|node, _| {
             let Node::Coordinator(state) = node else { panic!("node 0 is the coordinator") };
             state.config.retry = Retry::Query;
         });
         asks(&mut coordinator, 1);
-        coordinator.hears(2, Message::Finished(attempt(0, 1)));
-        let again = coordinator.rings(Timer::Task(run(1), 1));
+        coordinator.deliver_message(2, Message::Finished(attempt(0, 1)));
+        let again = coordinator.fire_timer(Timer::Task(run(1), 1));
         assert_eq!(again[1], "-> n2 Execute(c1:2/0.1, 1..=50)");
-        assert!(coordinator.hears(3, Message::Finished(attempt(1, 1))).is_empty());
+        assert!(coordinator.deliver_message(3, Message::Finished(attempt(1, 1))).is_empty());
     }
 }

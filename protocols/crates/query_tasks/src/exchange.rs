@@ -76,10 +76,10 @@ mod tests {
         let adds = |flaw| {
             let mut exchange = node(1, flaw);
             for (task, number, sum) in [(0, 1, 10), (0, 2, 10), (1, 1, 5)] {
-                exchange.hears(2, Message::Store(attempt(task, number), sum));
+                exchange.deliver_message(2, Message::Store(attempt(task, number), sum));
             }
             let selected = [attempt(0, 2), attempt(1, 1)];
-            exchange.hears(0, Message::Collect(run(1), selected.into()))
+            exchange.deliver_message(0, Message::Collect(run(1), selected.into()))
         };
         assert_eq!(adds(None), ["-> n0 Collected(c1:1, 15)"]);
         assert_eq!(adds(Some(Flaw::CountsEveryAttempt)), ["-> n0 Collected(c1:1, 25)"]);
@@ -88,14 +88,17 @@ mod tests {
     #[test]
     fn outputs_are_on_disk_until_they_are_forgotten() {
         let mut exchange = node(1, None);
-        let stored = exchange.hears(2, Message::Store(attempt(0, 1), 10));
+        let stored = exchange.deliver_message(2, Message::Store(attempt(0, 1), 10));
         assert_eq!(stored, ["write Output(c1:1/0.1, 10)", "flush", "-> n2 Stored(c1:1/0.1)"]);
-        assert_eq!(exchange.hears(2, Message::Store(attempt(0, 1), 10))[..1], ["flush"]);
+        assert_eq!(exchange.deliver_message(2, Message::Store(attempt(0, 1), 10))[..1], ["flush"]);
         let mut exchange = node(1, None);
-        assert_eq!(exchange.finds([Record::Output(attempt(0, 1), 10)]), ["reached exchange_back"]);
+        assert_eq!(
+            exchange.restart_from([Record::Output(attempt(0, 1), 10)]),
+            ["reached exchange_back"]
+        );
         let collect = Message::Collect(run(1), [attempt(0, 1)].into());
-        assert_eq!(exchange.hears(0, collect.clone()), ["-> n0 Collected(c1:1, 10)"]);
-        assert_eq!(exchange.hears(0, Message::Forget(run(1))), ["write Forgotten(c1:1)"]);
-        assert!(exchange.hears(0, collect).is_empty(), "the outputs were deleted");
+        assert_eq!(exchange.deliver_message(0, collect.clone()), ["-> n0 Collected(c1:1, 10)"]);
+        assert_eq!(exchange.deliver_message(0, Message::Forget(run(1))), ["write Forgotten(c1:1)"]);
+        assert!(exchange.deliver_message(0, collect).is_empty(), "the outputs were deleted");
     }
 }

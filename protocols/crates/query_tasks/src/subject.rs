@@ -33,7 +33,7 @@ impl Subject for QueryTasks {
         // The coordinator has no disk, so it derives execution IDs from its clock.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
-        .survives(Deaths::OneAfter(2))
+        .survives(PermanentFailures::OneAfter(2))
         // With a shorter timeout or more tasks, retries overload an exchange that has a slow disk.
         .configured(&[("patience", "1s")])
         .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])

@@ -44,13 +44,13 @@ mod tests {
     fn a_node_receives_missed_writes_from_another() {
         let mut nodes = [0, 1].map(|me| node(me, None));
         let write = Message::Write { id: request(1), key: X, stored: stored(1, 2, 7) };
-        nodes[0].hears(2, write);
-        let tells = nodes[0].rings(Timer::AntiEntropy);
+        nodes[0].deliver_message(2, write);
+        let tells = nodes[0].fire_timer(Timer::AntiEntropy);
         assert_eq!(tells[0].split_once(' ').expect("the effect has a destination").0, "->");
         assert!(tells[0].ends_with("Copies({x: 7 (1/n2)})"), "{tells:?}");
         let copies = Message::Copies(Rc::new(nodes[0].copies().clone()));
         let hears_it = ["write Copy(x = 7 (1/n2))", "reached caught_up", "flush"];
-        assert_eq!(nodes[1].hears(0, copies.clone()), hears_it);
-        assert!(nodes[1].hears(0, copies).is_empty());
+        assert_eq!(nodes[1].deliver_message(0, copies.clone()), hears_it);
+        assert!(nodes[1].deliver_message(0, copies).is_empty());
     }
 }

@@ -214,12 +214,13 @@ mod tests {
         let answers = |number| [Effect::Reply { request: request(number), reply: Output::Absent }];
         let nodes = [1, 2].map(|number| {
             let mut node = node(0, None);
-            node.asked(number, GET);
+            node.deliver_request(number, GET);
             node
         });
         let mut newer = node(0, None);
-        newer.hears(1, Message::Write { id: request(9), key: X, stored: stored(1, 1, 7) });
-        newer.asked(1, GET);
+        newer
+            .deliver_message(1, Message::Write { id: request(9), key: X, stored: stored(1, 1, 7) });
+        newer.deliver_request(1, GET);
         let mut check = AnswersNeverRegress::default();
         assert_eq!(check.observe(&step(0, &newer, &asks(1))), Ok(()));
         assert_eq!(check.clone().observe(&step(0, &nodes[0], &answers(1))), Ok(()), "the first");
@@ -263,11 +264,11 @@ mod tests {
         assert!(goal.met_since().is_some());
         let write = || Message::Write { id: request(1), key: X, stored: stored(1, 2, 7) };
         let written = [writes(stored(1, 2, 7), false)];
-        nodes[0].hears(2, write());
+        nodes[0].deliver_message(2, write());
         goal.observe(&step(0, &nodes[0], &written));
         assert_eq!(goal.met_since(), None);
         assert_eq!(goal.waiting_for(), "n0 stores {x: 1/n2}; n1 stores {}");
-        nodes[1].hears(2, write());
+        nodes[1].deliver_message(2, write());
         goal.observe(&step(1, &nodes[1], &written));
         assert!(goal.met_since().is_some());
     }

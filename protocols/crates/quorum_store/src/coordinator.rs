@@ -224,17 +224,17 @@ mod tests {
     use sim_protocol_parts::testing::request;
 
     fn has(node: &mut Node, from: u32, number: u32, stored: VersionedValue) -> Vec<String> {
-        node.hears(from, Message::Value { id: request(number), key: X, stored })
+        node.deliver_message(from, Message::Value { id: request(number), key: X, stored })
     }
 
     fn written(node: &mut Node, from: u32, number: u32, version: Version) -> Vec<String> {
-        node.hears(from, Message::Written { id: request(number), version })
+        node.deliver_message(from, Message::Written { id: request(number), version })
     }
 
     #[test]
     fn a_write_gets_a_higher_version_than_a_quorum_has_and_is_acknowledged_by_a_quorum() {
         let mut node = node(0, None);
-        assert_eq!(node.asked(1, PUT), ["-> {n1, n2} Read(c1#1, x)"]);
+        assert_eq!(node.deliver_request(1, PUT), ["-> {n1, n2} Read(c1#1, x)"]);
         let tells =
             ["write Chosen(c1#1, x = 1 (4/n0))", "flush", "-> {n1, n2} Write(c1#1, x = 1 (4/n0))"];
         assert_eq!(has(&mut node, 2, 1, stored(3, 1, 7)), tells);
@@ -246,28 +246,29 @@ mod tests {
         assert!(written(&mut node, 2, 1, stored(3, 0, 1).version).is_empty(), "another write");
         assert_eq!(written(&mut node, 2, 1, version), ["=> c1#1 done"]);
         assert!(written(&mut node, 1, 1, version).is_empty(), "the client has its reply");
-        assert_eq!(node.asked(1, PUT), ["reached answered_again", "=> c1#1 done"]);
+        assert_eq!(node.deliver_request(1, PUT), ["reached answered_again", "=> c1#1 done"]);
     }
 
     #[test]
     fn a_read_returns_the_newest_version_and_writes_it_back() {
         let mut reader = node(0, None);
-        reader.asked(1, GET);
+        reader.deliver_request(1, GET);
         assert_eq!(has(&mut reader, 1, 1, VersionedValue::NOTHING), ["=> c1#1 absent"]);
-        reader.asked(2, GET);
+        reader.deliver_request(2, GET);
         assert_eq!(has(&mut reader, 1, 1, VersionedValue::NOTHING), ["reached late_answer"]);
         // The coordinator was missing this version. Storing it completes a quorum of two.
         let catches_up = ["write Copy(x = 7 (1/n1))", "flush", "=> c1#2 7"];
         assert_eq!(has(&mut reader, 1, 2, stored(1, 1, 7)), catches_up);
         // No other node is known to have this version.
-        reader.hears(1, Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) });
+        reader
+            .deliver_message(1, Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) });
         let mut flawed = reader.clone();
-        reader.asked(3, GET);
+        reader.deliver_request(3, GET);
         let writes_back = ["reached wrote_back", "-> {n1, n2} Write(c1#3, x = 8 (2/n1))"];
         assert_eq!(has(&mut reader, 2, 3, stored(1, 1, 7)), writes_back);
         assert_eq!(written(&mut reader, 2, 3, stored(2, 1, 8).version), ["=> c1#3 8"]);
         flawed.flaw = Some(Flaw::NoWriteBack);
-        flawed.asked(3, GET);
+        flawed.deliver_request(3, GET);
         assert_eq!(has(&mut flawed, 2, 3, stored(1, 1, 7)), ["=> c1#3 8"]);
     }
 
@@ -275,11 +276,14 @@ mod tests {
     fn a_retry_after_a_crash_finds_the_same_write() {
         let mut restarted = node(0, None);
         let chosen_for = Some(request(5));
-        restarted.finds([Record { key: X, stored: stored(4, 0, 1), chosen_for }]);
+        restarted.restart_from([Record { key: X, stored: stored(4, 0, 1), chosen_for }]);
         let again = ["reached told_again", "-> {n1, n2} Write(c1#5, x = 1 (4/n0))"];
-        assert_eq!(restarted.asked(5, PUT), again);
-        assert!(restarted.asked(4, PUT).is_empty(), "its client has sent a later request");
-        restarted.asked(6, PUT);
+        assert_eq!(restarted.deliver_request(5, PUT), again);
+        assert!(
+            restarted.deliver_request(4, PUT).is_empty(),
+            "its client has sent a later request"
+        );
+        restarted.deliver_request(6, PUT);
         assert!(has(&mut restarted, 1, 6, VersionedValue::NOTHING)[0].ends_with("x = 1 (5/n0))"));
     }
 
@@ -287,11 +291,14 @@ mod tests {
     fn a_write_without_a_quorum_is_in_doubt() {
         let retries = |flaw| {
             let mut node = node(0, None);
-            node.hears(1, Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) });
-            node.asked(1, PUT);
+            node.deliver_message(
+                1,
+                Message::Write { id: request(9), key: X, stored: stored(2, 1, 8) },
+            );
+            node.deliver_request(1, PUT);
             has(&mut node, 2, 1, VersionedValue::NOTHING);
             node.flaw = flaw;
-            (node.asked(1, PUT).remove(1), node.copy(X).value)
+            (node.deliver_request(1, PUT).remove(1), node.copy(X).value)
         };
         let sent_again = "-> {n1, n2} Write(c1#1, x = 1 (3/n0))".to_owned();
         assert_eq!(retries(None), (sent_again, Some(1)));
@@ -303,6 +310,6 @@ mod tests {
     #[test]
     fn a_register_cannot_compare_and_set() {
         let command = Command::CompareAndSet { key: X, expected: 1, value: 2 };
-        assert_eq!(node(0, None).asked(1, command), ["=> c1#1 ask another"]);
+        assert_eq!(node(0, None).deliver_request(1, command), ["=> c1#1 ask another"]);
     }
 }

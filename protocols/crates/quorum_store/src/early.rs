@@ -1,13 +1,13 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally};
 use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
 use super::wire::Message;
 
 impl Durable for QuorumStore {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("copies", &self.copies);
     }
 }

@@ -61,7 +61,7 @@ mod tests {
 
     fn write(node: &mut Node, number: u64, by: u32, value: u64) -> Vec<String> {
         let stored = stored(number, by, value);
-        node.hears(1, Message::Write { id: request(1), key: X, stored })
+        node.deliver_message(1, Message::Write { id: request(1), key: X, stored })
     }
 
     #[test]
@@ -69,7 +69,7 @@ mod tests {
         let mut node = node(0, None);
         let durable = ["write Copy(x = 7 (1/n1))", "flush", "-> n1 Written(c1#1, 1/n1)"];
         assert_eq!(write(&mut node, 1, 1, 7), durable);
-        let again = node.hears(2, Message::Read { id: request(2), key: X });
+        let again = node.deliver_message(2, Message::Read { id: request(2), key: X });
         assert_eq!(again, ["-> n2 Value(c1#2, x = 7 (1/n1))"]);
     }
 

@@ -1,7 +1,7 @@
 //! Persistence and recovery. State is "updated on stable storage before responding to RPCs" (Raft, Figure 2), although
 //! a leader may write and replicate entries in parallel (dissertation §10.2.1).
 
-use sim_core::protocol::{DiskDone, Found, Tag};
+use sim_core::protocol::{DiskDone, RecoveredEntry, Tag};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
@@ -158,10 +158,10 @@ impl<M: Machine> Raft<M> {
     pub(super) fn restore_records(&mut self, found: Recovered<Record<M>>) {
         for found in found {
             match found {
-                Found::Record(record) => self.restore_record(record),
+                RecoveredEntry::Record(record) => self.restore_record(record),
                 // A torn write was never flushed, so no other node relies on it.
-                Found::Torn => {}
-                Found::Corrupt => self.disk_is_corrupt = true,
+                RecoveredEntry::Torn => {}
+                RecoveredEntry::Corrupt => self.disk_is_corrupt = true,
             }
         }
     }
@@ -202,7 +202,7 @@ mod tests {
     use super::super::{Message, Term};
     use super::*;
     use sim_protocol_parts::kv::Kv;
-    use sim_protocol_parts::testing::{request, told};
+    use sim_protocol_parts::testing::{formatted_effects, request};
 
     fn parallel() -> Raft<Kv> {
         let mut node = leader(1, &[]);
@@ -214,13 +214,13 @@ mod tests {
     fn send_request(node: &mut Raft<Kv>, number: u32) -> Vec<String> {
         let mut cx = cx();
         node.on_request(&mut cx, request(number), REQUEST);
-        told(&cx)
+        formatted_effects(&cx)
     }
 
     fn reports(node: &mut Raft<Kv>, done: DiskDone) -> Vec<String> {
         let mut cx = cx();
         node.on_disk(&mut cx, done);
-        told(&cx)
+        formatted_effects(&cx)
     }
 
     fn appended(node: &mut Raft<Kv>, from: u32, matched: u64) {
@@ -333,19 +333,19 @@ mod tests {
 
     #[test]
     fn a_node_with_a_corrupt_disk_does_not_start() {
-        let vote = Found::Record(Record::Vote { term: Term(3), vote: Some(NodeId(1)) });
-        let started = |found: Vec<Found<Record<Kv>>>, flaw| {
+        let vote = RecoveredEntry::Record(Record::Vote { term: Term(3), vote: Some(NodeId(1)) });
+        let started = |found: Vec<RecoveredEntry<Record<Kv>>>, flaw| {
             let (mut node, mut cx) = (node(&[]), cx());
             node.flaw = flaw;
             node.restore(Recovered::new(found));
             node.on_start(&mut cx);
-            told(&cx)
+            formatted_effects(&cx)
         };
-        let rotten = vec![vote.clone(), Found::Corrupt];
+        let rotten = vec![vote.clone(), RecoveredEntry::Corrupt];
         assert_eq!(started(rotten.clone(), None), ["reached corrupt_disk", "halt"]);
         let goes_on = ["reached restarted_with_vote", "timer Election in 150ms..300ms"];
         assert_eq!(
-            started(vec![vote, Found::Torn], None),
+            started(vec![vote, RecoveredEntry::Torn], None),
             goes_on,
             "a torn write was never acknowledged"
         );
@@ -361,7 +361,7 @@ mod tests {
         node.write_all(&mut cx);
         let effects = cx.take_effects();
         let [Effect::Checkpoint { records }] = &effects[..] else { panic!("{effects:?}") };
-        let found = records.iter().cloned().map(Found::Record).collect();
+        let found = records.iter().cloned().map(RecoveredEntry::Record).collect();
         let mut again = super::super::testing::node(&[]);
         again.restore(Recovered::new(found));
         assert_eq!((again.term, again.vote, again.log), (node.term, node.vote, node.log));

@@ -1,13 +1,13 @@
 //! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::{Message, Raft, Record, Role, Snapshot, Term, Timer};
 
 impl<M: Machine> Durable for Raft<M> {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("term", &self.term);
         state.part("vote", &self.vote);
         state.part("log", &(self.log.last(), self.log.digest()));

@@ -42,7 +42,7 @@ impl Subject for RaftKv {
         .without(&[Hazard::StoppedClocks, Hazard::SilentClients])
         .with(&[Hazard::DiskCorruption])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(Deaths::Minority)
+        .survives(PermanentFailures::Minority)
         .configured(&[("clock_bound", "200ppm")])
         .varies(&[
             ("max_batch", &["1", "8"]),

@@ -418,13 +418,13 @@ mod tests {
     #[test]
     fn a_recovered_entry_counts_as_stored() {
         let mut home = home(0, None);
-        home.asked(1, ask(ClientOperation::Put(X, 7)));
-        home.hears(1, has(Shard(0), 2));
+        home.deliver_request(1, ask(ClientOperation::Put(X, 7)));
+        home.deliver_message(1, has(Shard(0), 2));
         let mut check = Survives::default();
         assert!(check.observe(&step(0, &*home, &[])).is_err());
         let mut replica = node(1, None);
         let first = Entry { epoch: Epoch(1), write: Write::Home(NodeId(0), None) };
-        replica.finds([Record::Log(Shard(0), log(1, &[first, put(1, 1)]))]);
+        replica.restart_from([Record::Log(Shard(0), log(1, &[first, put(1, 1)]))]);
         assert!(check.observe(&step(1, &*replica, &[])).is_ok());
         assert!(check.observe(&step(0, &*home, &[])).is_ok());
     }
@@ -435,7 +435,7 @@ mod tests {
         let promises = [Effect::Send { to: Destination::One(NodeId(2)), message }];
         let (mut check, unbound, mut bound) =
             (PromisesAreKept::default(), node(1, None), node(1, None));
-        bound.finds([Record::Promised(Shard(0), Epoch(2))]);
+        bound.restart_from([Record::Promised(Shard(0), Epoch(2))]);
         let error = check.observe(&step(1, &unbound, &promises));
         assert_eq!(
             error,

@@ -1,12 +1,12 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally};
 use sim_protocol_parts::prelude::*;
 
 use super::{Epoch, Message, Server};
 
 impl Durable for Server {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         for (shard, replica) in &self.replicas {
             state.part("promised epoch", &(shard, replica.promised));
             state.part("log", &(shard, replica.version(), replica.log.last()));

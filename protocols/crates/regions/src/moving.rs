@@ -187,7 +187,7 @@ mod tests {
     fn a_replica_promises_only_after_the_lease_ends() {
         let promises = |given_up| {
             let claim = Claim { epoch: Epoch(2), given_up, asked: None, committed: 0 };
-            !node(1, None).hears(2, Message::Claim(X, claim)).is_empty()
+            !node(1, None).deliver_message(2, Message::Claim(X, claim)).is_empty()
         };
         assert!(!promises(None));
         assert!(promises(Some(Epoch(1))));
@@ -198,18 +198,18 @@ mod tests {
     fn a_new_leaseholder_adopts_the_latest_log() {
         let takes_over = |flaw| {
             let mut node = node(1, flaw);
-            node.hears(0, update(log(1, &[put(1, 1), put(1, 2), put(1, 3)]), 0));
+            node.deliver_message(0, update(log(1, &[put(1, 1), put(1, 2), put(1, 3)]), 0));
             let given_up = Some(Epoch(1));
             let claim = Claim { epoch: Epoch(2), given_up, asked: None, committed: 0 };
-            node.hears(2, Message::Claim(X, claim));
+            node.deliver_message(2, Message::Claim(X, claim));
             let asked = ForwardedRequest {
                 id: request(1),
                 by: NodeId(2),
                 ask: ClientOperation::Move(Key(0), NodeId(1)),
             };
-            node.hears(2, Message::HandOver(X, Epoch(2), asked));
+            node.deliver_message(2, Message::HandOver(X, Epoch(2), asked));
             let later = log(2, &[put(2, 4)]);
-            node.hears(2, Message::Promise(X, Epoch(4), Rc::new(later)));
+            node.deliver_message(2, Message::Promise(X, Epoch(4), Rc::new(later)));
             node.replicas[&X].log.len()
         };
         assert_eq!(takes_over(None), 2, "the adopted entry and the new epoch's");
@@ -221,10 +221,10 @@ mod tests {
             let mut node = node(me, None);
             let ask = ClientOperation::Move(Key(0), NodeId(me));
             let asked = ForwardedRequest { id: request(1), by: NodeId(0), ask };
-            node.hears(0, Message::HandOver(X, Epoch(1), asked));
+            node.deliver_message(0, Message::HandOver(X, Epoch(1), asked));
             let given_up = Some(Epoch(1));
             let claim = Claim { epoch: Epoch(epoch), given_up, asked: None, committed: 0 };
-            !node.hears(other, Message::Claim(X, claim)).is_empty()
+            !node.deliver_message(other, Message::Claim(X, claim)).is_empty()
         };
         assert!(promises(2, 1, 4));
         assert!(!promises(1, 2, 2));

@@ -133,11 +133,11 @@ mod tests {
     #[test]
     fn a_replica_keeps_what_is_committed_and_replaces_the_rest() {
         let mut node = node(1, None);
-        node.hears(0, update(log(1, &[put(1, 1), put(1, 2), put(1, 3)]), 1));
+        node.deliver_message(0, update(log(1, &[put(1, 1), put(1, 2), put(1, 3)]), 1));
         assert_eq!(lengths(&node), (3, 1));
-        node.hears(0, update(log(1, &[put(1, 1)]), 1));
+        node.deliver_message(0, update(log(1, &[put(1, 1)]), 1));
         assert_eq!(lengths(&node), (3, 1), "a delayed update does not truncate the log");
-        node.hears(2, update(log(2, &[put(1, 1), put(2, 4)]), 2));
+        node.deliver_message(2, update(log(2, &[put(1, 1), put(2, 4)]), 2));
         assert_eq!(lengths(&node), (2, 2));
     }
 
@@ -145,8 +145,8 @@ mod tests {
     fn a_stale_leaseholder_is_rejected() {
         let refuses = |flaw| {
             let mut node = node(1, flaw);
-            node.hears(2, update(log(2, &[put(2, 1)]), 0));
-            node.hears(0, update(log(1, &[put(1, 1), put(1, 2)]), 0));
+            node.deliver_message(2, update(log(2, &[put(2, 1)]), 0));
+            node.deliver_message(0, update(log(1, &[put(1, 1), put(1, 2)]), 0));
             lengths(&node).0 == 1
         };
         assert!(refuses(None));

@@ -167,24 +167,24 @@ mod tests {
     fn a_write_is_acknowledged_when_a_second_region_has_it() {
         let mut home = home(0, None);
         assert!(
-            home.asked(1, ask(ClientOperation::Put(X, 7)))
+            home.deliver_request(1, ask(ClientOperation::Put(X, 7)))
                 .iter()
                 .all(|effect| !effect.starts_with("=>"))
         );
         let mut again = home.clone();
-        assert!(again.asked(1, ask(ClientOperation::Put(X, 7))).is_empty(), "a retry");
-        assert_eq!(home.hears(1, has(Shard(0), 2)), ["=> c1#1 done"]);
-        assert_eq!(home.asked(1, ask(ClientOperation::Put(X, 7))), ["=> c1#1 done"]);
-        assert_eq!(home.asked(2, ask(ClientOperation::Get(X))), ["=> c1#2 7"]);
+        assert!(again.deliver_request(1, ask(ClientOperation::Put(X, 7))).is_empty(), "a retry");
+        assert_eq!(home.deliver_message(1, has(Shard(0), 2)), ["=> c1#1 done"]);
+        assert_eq!(home.deliver_request(1, ask(ClientOperation::Put(X, 7))), ["=> c1#1 done"]);
+        assert_eq!(home.deliver_request(2, ask(ClientOperation::Get(X))), ["=> c1#2 7"]);
     }
 
     #[test]
     fn an_asynchronous_write_is_acknowledged_at_once_and_read_when_it_is_committed() {
         let mut home = home(0, None);
-        let effects = home.asked(1, ask(ClientOperation::PutAsync(X, 7)));
+        let effects = home.deliver_request(1, ask(ClientOperation::PutAsync(X, 7)));
         assert_eq!(effects.last().map(String::as_str), Some("=> c1#1 done"));
-        assert!(home.asked(2, ask(ClientOperation::Get(X))).is_empty());
-        assert_eq!(home.hears(1, has(Shard(0), 2)), ["=> c1#2 7"]);
+        assert!(home.deliver_request(2, ask(ClientOperation::Get(X))).is_empty());
+        assert_eq!(home.deliver_message(1, has(Shard(0), 2)), ["=> c1#2 7"]);
     }
 
     #[test]
@@ -192,7 +192,7 @@ mod tests {
         let reads = |length, flaw| {
             let seen = Version { epoch: super::super::Epoch(1), length };
             let ask = ClientOperation::GetWithin(X, Duration::from_secs(1));
-            node(1, flaw).asked(1, Request { ask, seen }).remove(0)
+            node(1, flaw).deliver_request(1, Request { ask, seen }).remove(0)
         };
         assert!(reads(3, None).starts_with("-> n0 Ask"));
         assert_eq!(reads(3, Some(Flaw::ForgetsSessions)), "reached read_nearby");

@@ -91,8 +91,8 @@ mod tests {
     /// Returns a leaseholder that has started a split at `k3` and then received a write to that row.
     fn divides(flaw: Option<Flaw>) -> Node {
         let mut home = home(0, flaw);
-        home.asked(1, ask(ClientOperation::Split(K3)));
-        home.asked(2, ask(ClientOperation::Put(K3, 7)));
+        home.deliver_request(1, ask(ClientOperation::Split(K3)));
+        home.deliver_request(2, ask(ClientOperation::Put(K3, 7)));
         home
     }
 
@@ -100,11 +100,11 @@ mod tests {
     fn a_row_that_leaves_is_written_in_its_new_shard() {
         let mut home = divides(None);
         assert_eq!(home.replicas[&Shard(0)].length(), 2);
-        assert!(home.hears(1, has(Shard(0), 2)).contains(&"reached divided".to_owned()));
-        home.hears(1, has_new(1));
-        assert_eq!(home.hears(1, has_new(2)), ["=> c1#2 done"]);
-        assert_eq!(home.asked(3, ask(ClientOperation::Get(K3))), ["=> c1#3 7"]);
-        assert_eq!(home.asked(4, ask(ClientOperation::Get(X))), ["=> c1#4 absent"]);
+        assert!(home.deliver_message(1, has(Shard(0), 2)).contains(&"reached divided".to_owned()));
+        home.deliver_message(1, has_new(1));
+        assert_eq!(home.deliver_message(1, has_new(2)), ["=> c1#2 done"]);
+        assert_eq!(home.deliver_request(3, ask(ClientOperation::Get(K3))), ["=> c1#3 7"]);
+        assert_eq!(home.deliver_request(4, ask(ClientOperation::Get(X))), ["=> c1#4 absent"]);
         assert_eq!(divides(Some(Flaw::WritesWhatLeaves)).replicas[&Shard(0)].length(), 3);
     }
 
@@ -114,15 +114,18 @@ mod tests {
         let put = entry(Write::Put(request(1), K3, 7));
         let log = log(1, &[put, entry(Write::Split(K3, NodeId(0)))]);
         let mut replica = node(1, None);
-        replica.hears(0, update(log.clone(), 2));
+        replica.deliver_message(0, update(log.clone(), 2));
         let rows = |node: &Node, shard| node.replicas[&Shard(shard)].rows.clone();
         assert!(rows(&replica, 0).values.is_empty());
         let new = rows(&replica, 3);
         assert_eq!(new.values.get(&K3), Some(&7));
         assert!(new.is_past(request(1)), "a retry is not executed again");
         let mut replica = node(1, None);
-        replica.finds([Record::Log(Shard(0), log.clone()), Record::Divided(Shard(3), new.clone())]);
-        replica.hears(0, update(log, 2));
+        replica.restart_from([
+            Record::Log(Shard(0), log.clone()),
+            Record::Divided(Shard(3), new.clone()),
+        ]);
+        replica.deliver_message(0, update(log, 2));
         assert_eq!(rows(&replica, 3), new);
     }
 }

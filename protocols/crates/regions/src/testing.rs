@@ -18,14 +18,14 @@ pub(super) const Y: Key = Key(1);
 /// Starts one of three nodes, each in its own region. Node 0 holds the lease for `x`, and node 1 for `y`.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     let mut node = Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()));
-    node.starts();
+    node.boot();
     node
 }
 
 /// Returns a leaseholder whose first log entry has been committed.
 pub(super) fn home(me: u32, flaw: Option<Flaw>) -> Node {
     let mut node = node(me, flaw);
-    node.hears(2, has(Shard(me), 1));
+    node.deliver_message(2, has(Shard(me), 1));
     node
 }
 

@@ -188,37 +188,39 @@ mod tests {
     fn the_coordinator_commits_when_the_other_row_is_locked() {
         let mut home = home(0, None);
         let prepare = "-> n1 Prepare(c1#1 x,y = 7)";
-        assert_eq!(home.asked(1, ask(ClientOperation::PutBoth(X, Y, 7))), [prepare]);
-        assert!(home.hears(1, Message::AskOutcome(TXN)).is_empty(), "still undecided");
-        home.hears(1, Message::Prepared(TXN));
-        let effects = home.hears(1, has(Shard(0), 2));
+        assert_eq!(home.deliver_request(1, ask(ClientOperation::PutBoth(X, Y, 7))), [prepare]);
+        assert!(home.deliver_message(1, Message::AskOutcome(TXN)).is_empty(), "still undecided");
+        home.deliver_message(1, Message::Prepared(TXN));
+        let effects = home.deliver_message(1, has(Shard(0), 2));
         assert_eq!(effects, ["-> n1 Outcome(c1#1 x,y = 7, committed)", "=> c1#1 done"]);
         let unknown = Transaction { epoch: Epoch(0), ..TXN };
-        let effects = home.hears(1, Message::AskOutcome(unknown));
+        let effects = home.deliver_message(1, Message::AskOutcome(unknown));
         assert_eq!(effects, ["-> n1 Outcome(c1#1 x,y = 7, aborted)"]);
     }
 
     #[test]
     fn a_locked_row_is_read_when_the_outcome_is_known() {
         let mut home = home(1, None);
-        home.hears(0, Message::Prepare(TXN));
-        assert_eq!(home.hears(0, has(Shard(1), 2)), ["-> n0 Prepared(c1#1 x,y = 7)"]);
-        assert!(home.asked(2, ask(ClientOperation::Get(Y))).is_empty());
-        home.hears(0, Message::Outcome(TXN, true));
-        assert_eq!(home.hears(0, has(Shard(1), 3)), ["=> c1#2 7"]);
-        assert!(home.hears(0, Message::Prepare(TXN)).is_empty(), "a delayed duplicate");
+        home.deliver_message(0, Message::Prepare(TXN));
+        assert_eq!(home.deliver_message(0, has(Shard(1), 2)), ["-> n0 Prepared(c1#1 x,y = 7)"]);
+        assert!(home.deliver_request(2, ask(ClientOperation::Get(Y))).is_empty());
+        home.deliver_message(0, Message::Outcome(TXN, true));
+        assert_eq!(home.deliver_message(0, has(Shard(1), 3)), ["=> c1#2 7"]);
+        assert!(home.deliver_message(0, Message::Prepare(TXN)).is_empty(), "a delayed duplicate");
     }
     #[test]
     fn a_row_is_locked_in_the_order_of_the_requests_for_it() {
         let transaction = |number| Transaction { id: request(number), ..TXN };
         let mut home = home(1, None);
-        (1..=3).for_each(|number| drop(home.hears(0, Message::Prepare(transaction(number)))));
+        (1..=3).for_each(|number| {
+            drop(home.deliver_message(0, Message::Prepare(transaction(number))))
+        });
         for (number, length) in (1..=3).zip([2, 4, 6]) {
             let prepared = format!("-> n0 Prepared(c1#{number} x,y = 7)");
-            assert_eq!(home.hears(0, has(Shard(1), length)), [prepared]);
-            home.hears(0, Message::Prepare(transaction(3)));
-            home.hears(0, Message::Outcome(transaction(number), true));
-            home.hears(0, has(Shard(1), length + 1));
+            assert_eq!(home.deliver_message(0, has(Shard(1), length)), [prepared]);
+            home.deliver_message(0, Message::Prepare(transaction(3)));
+            home.deliver_message(0, Message::Outcome(transaction(number), true));
+            home.deliver_message(0, has(Shard(1), length + 1));
         }
     }
 }

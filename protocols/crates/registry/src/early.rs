@@ -1,11 +1,11 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
 use super::{DiscoveryNode, Timer};
 
 impl Durable for DiscoveryNode {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         if let Self::Registry(registry) = self {
             state.part("list of services", registry.list());
         }

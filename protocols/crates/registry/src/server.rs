@@ -160,26 +160,36 @@ mod tests {
 
     fn registry(flaw: Option<Flaw>) -> Alone<DiscoveryNode> {
         let mut node: Alone<DiscoveryNode> = Alone::new(0, 3, Config { flaw, ..Config::default() });
-        assert_eq!(node.hears(1, Message::Renew).last().map(String::as_str), Some("flush"));
+        assert_eq!(
+            node.deliver_message(1, Message::Renew).last().map(String::as_str),
+            Some("flush")
+        );
         node
     }
 
     #[test]
     fn a_watcher_is_notified_of_each_change() {
         let mut node = registry(None);
-        assert_eq!(node.asked(1, Request::Watch), ["=> c1#1 x"], "the first watch returns at once");
-        assert!(node.asked(2, Request::Watch).is_empty());
-        assert_eq!(node.hears(2, Message::Renew).last().map(String::as_str), Some("=> c1#2 x,y"));
-        assert_eq!(node.asked(2, Request::Watch), ["=> c1#2 x,y"], "the reply was lost");
+        assert_eq!(
+            node.deliver_request(1, Request::Watch),
+            ["=> c1#1 x"],
+            "the first watch returns at once"
+        );
+        assert!(node.deliver_request(2, Request::Watch).is_empty());
+        assert_eq!(
+            node.deliver_message(2, Message::Renew).last().map(String::as_str),
+            Some("=> c1#2 x,y")
+        );
+        assert_eq!(node.deliver_request(2, Request::Watch), ["=> c1#2 x,y"], "the reply was lost");
     }
 
     #[test]
     fn an_earlier_change_is_reported_immediately() {
         for (flaw, told) in [(None, 1), (Some(Flaw::WaitsForTheNext), 0)] {
             let mut node = registry(flaw);
-            node.asked(1, Request::List);
-            node.hears(2, Message::Renew);
-            assert_eq!(node.asked(2, Request::Watch).len(), told, "{flaw:?}");
+            node.deliver_request(1, Request::List);
+            node.deliver_message(2, Message::Renew);
+            assert_eq!(node.deliver_request(2, Request::Watch).len(), told, "{flaw:?}");
         }
     }
 }

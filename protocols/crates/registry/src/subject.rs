@@ -30,7 +30,7 @@ impl Subject for ServiceDiscovery {
         // Leases assume that clocks keep running.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[2, 3, 4, 6])
-        .survives(Deaths::OneAfter(1))
+        .survives(PermanentFailures::OneAfter(1))
         .varies(&[("lease", &["200ms", "2s"])])
         .may_not_answer(&["watch"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -267,8 +267,8 @@ mod tests {
     fn leader(me: u32, epoch: u64, epochs: &[u64]) -> Node {
         let mut node = node(me, None);
         let records = (0..).zip(epochs).map(|(offset, epoch)| record(offset, *epoch));
-        node.finds(records.map(DiskRecord::Appended));
-        node.hears(0, Message::LeaderAndIsr(registered(epoch, me, &[me])));
+        node.restart_from(records.map(DiskRecord::Appended));
+        node.deliver_message(0, Message::LeaderAndIsr(registered(epoch, me, &[me])));
         node
     }
 
@@ -315,13 +315,13 @@ mod tests {
 
         let mut node = node(1, None);
         let again = super::super::Record { offset: 1, ..record(0, 1) };
-        node.finds([record(0, 1), again].map(DiskRecord::Appended));
+        node.restart_from([record(0, 1), again].map(DiskRecord::Appended));
         let state = registered(1, 1, &[1]);
-        node.hears(0, Message::LeaderAndIsr(state));
+        node.deliver_message(0, Message::LeaderAndIsr(state));
         let error = AppendedOnce::default().observe(&step(1, &node, &[])).expect_err("two records");
         assert_eq!(error, "c1#1 was committed twice, at offsets 0 and 1");
         assert_eq!(NoGaps.observe(&step(1, &node, &[])), Ok(()));
-        node.finds([DiskRecord::Appended(record(5, 1))]);
+        node.restart_from([DiskRecord::Appended(record(5, 1))]);
         let error = NoGaps.observe(&step(1, &node, &[])).expect_err("a gap");
         assert_eq!(
             error,
@@ -334,10 +334,10 @@ mod tests {
     fn the_goal_is_met_when_the_controller_has_registered_all_replicas() {
         let mut goal = AllInSync::new(&Cluster::new(vec![Config::default(); 4]));
         let mut controller = node(0, None);
-        controller.starts();
+        controller.boot();
         goal.observe(&step(0, &controller, &[]));
         assert!(goal.met_since().is_some());
-        controller.rings(super::super::Timer::Silence(NodeId(3)));
+        controller.fire_timer(super::super::Timer::Silence(NodeId(3)));
         goal.observe(&step(0, &controller, &[]));
         assert_eq!(goal.met_since(), None);
         assert_eq!(goal.waiting_for(), "2 of 3 replicas are in sync");

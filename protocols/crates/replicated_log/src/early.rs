@@ -1,11 +1,11 @@
 //! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
 use super::{DiskRecord, ReplicatedLog, Timer};
 
 impl Durable for ReplicatedLog {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Controller(controller) => {
                 state.part("leader and in-sync replicas", &controller.state)

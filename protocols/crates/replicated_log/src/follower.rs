@@ -84,8 +84,8 @@ mod tests {
     /// A broker that follows n1 in epoch 1, and has fetched two records, of which one is committed.
     fn follower(flaw: Option<Flaw>) -> Node {
         let mut node = node(2, flaw);
-        node.hears(0, Message::LeaderAndIsr(registered(1, 1, &[1, 2, 3])));
-        node.hears(1, fetched(1, 0, &[record(0, 1), record(1, 1)], 1));
+        node.deliver_message(0, Message::LeaderAndIsr(registered(1, 1, &[1, 2, 3])));
+        node.deliver_message(1, fetched(1, 0, &[record(0, 1), record(1, 1)], 1));
         node
     }
 
@@ -101,7 +101,7 @@ mod tests {
     #[test]
     fn a_follower_has_on_disk_what_its_next_fetch_acknowledges() {
         let mut node = follower(None);
-        let takes = node.hears(1, fetched(1, 2, &[record(2, 1)], 2));
+        let takes = node.deliver_message(1, fetched(1, 2, &[record(2, 1)], 2));
         let next = [
             "write Appended(c1#3 = 3 at 2 (epoch 1))",
             "flush",
@@ -110,7 +110,7 @@ mod tests {
             "timer Fetch in 100ms",
         ];
         assert_eq!(takes, next);
-        let again = node.hears(1, fetched(1, 2, &[record(2, 1)], 2));
+        let again = node.deliver_message(1, fetched(1, 2, &[record(2, 1)], 2));
         assert_eq!(again, ["reached late_answer"]);
     }
 
@@ -118,17 +118,17 @@ mod tests {
     fn a_new_follower_removes_only_what_the_leader_lacks() {
         let follows = || Message::LeaderAndIsr(registered(2, 3, &[2, 3]));
         let mut node = follower(None);
-        assert_eq!(node.hears(0, follows())[2], "-> n3 Fetch(epoch 2, from 2 (epoch 1))");
+        assert_eq!(node.deliver_message(0, follows())[2], "-> n3 Fetch(epoch 2, from 2 (epoch 1))");
         let mut flawed = follower(Some(Flaw::TruncatesToHighWatermark));
-        flawed.hears(0, follows());
+        flawed.deliver_message(0, follows());
         assert_eq!((length(&node), length(&flawed)), (2, 1), "the second one may be committed");
 
         let diverged = |after, shared| Message::Diverged { epoch: Epoch(2), after, shared };
-        let removes = node.hears(3, diverged(end(2, 1), end(1, 1)));
+        let removes = node.deliver_message(3, diverged(end(2, 1), end(1, 1)));
         assert_eq!(removes[..2], ["reached truncated", "write Truncated(from 1)"]);
         assert_eq!(removes[3], "-> n3 Fetch(epoch 2, from 1 (epoch 1))");
-        node.hears(3, fetched(2, 1, &[record(1, 2)], 1));
-        let late = node.hears(3, diverged(end(2, 1), end(1, 1)));
+        node.deliver_message(3, fetched(2, 1, &[record(1, 2)], 1));
+        let late = node.deliver_message(3, diverged(end(2, 1), end(1, 1)));
         assert_eq!(late, ["reached late_answer"], "a duplicate must not remove the new record");
     }
 
@@ -136,8 +136,10 @@ mod tests {
     fn after_a_crash_it_follows_in_the_epoch_that_it_knew() {
         let mut node = node(2, None);
         let state = DiskRecord::LeaderAndIsr(registered(5, 3, &[2, 3]));
-        let starts = node.finds([state, DiskRecord::Appended(record(0, 1))]);
+        let starts = node.restart_from([state, DiskRecord::Appended(record(0, 1))]);
         assert_eq!(starts[0], "-> n3 Fetch(epoch 5, from 1 (epoch 1))");
-        assert!(node.hears(0, Message::LeaderAndIsr(registered(4, 1, &[1, 2]))).is_empty());
+        assert!(
+            node.deliver_message(0, Message::LeaderAndIsr(registered(4, 1, &[1, 2]))).is_empty()
+        );
     }
 }

@@ -284,14 +284,14 @@ mod tests {
     fn leader(epochs: &[u64], isr: &[u32], flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         let records = (0..).zip(epochs).map(|(offset, epoch)| record(offset, *epoch));
-        node.finds(records.map(DiskRecord::Appended));
-        node.hears(0, Message::LeaderAndIsr(registered(5, 1, isr)));
+        node.restart_from(records.map(DiskRecord::Appended));
+        node.deliver_message(0, Message::LeaderAndIsr(registered(5, 1, isr)));
         node
     }
 
     fn fetches(node: &mut Node, from: u32, offset: u64, epoch: u64) -> Vec<String> {
         let end = end(offset, epoch);
-        let mut effects = node.hears(from, Message::Fetch { epoch: Epoch(5), end });
+        let mut effects = node.deliver_message(from, Message::Fetch { epoch: Epoch(5), end });
         effects.retain(|effect| !effect.starts_with("timer"));
         effects
     }
@@ -300,15 +300,18 @@ mod tests {
     fn a_record_is_committed_when_all_in_sync_replicas_have_it() {
         let mut node = leader(&[], &[1, 2, 3], None);
         assert!(fetches(&mut node, 2, 0, 0).is_empty(), "there is nothing to send yet");
-        let produces = node.asked(1, Request::Produce(7));
+        let produces = node.deliver_request(1, Request::Produce(7));
         let sends = "-> n2 Fetched(epoch 5, 1 from 0, high watermark 0)";
         assert_eq!(produces[1..], ["flush", sends]);
-        assert_eq!(node.asked(2, Request::Consume(None)), ["=> c1#2 nothing"]);
+        assert_eq!(node.deliver_request(2, Request::Consume(None)), ["=> c1#2 nothing"]);
         assert!(fetches(&mut node, 2, 1, 5).is_empty());
         let commits = ["write HighWatermark(1)", "=> c1#1 offset 0"];
         assert_eq!(fetches(&mut node, 3, 1, 5), commits);
-        assert_eq!(node.asked(3, Request::Consume(None)), ["=> c1#3 7 at 0"]);
-        assert_eq!(node.asked(1, Request::Produce(7)), ["reached asked_again", "=> c1#1 offset 0"]);
+        assert_eq!(node.deliver_request(3, Request::Consume(None)), ["=> c1#3 7 at 0"]);
+        assert_eq!(
+            node.deliver_request(1, Request::Produce(7)),
+            ["reached asked_again", "=> c1#1 offset 0"]
+        );
         let repeats = ["-> n2 Fetched(epoch 5, 0 from 1, high watermark 1)"];
         assert_eq!(fetches(&mut node, 2, 1, 5), repeats);
     }
@@ -339,13 +342,13 @@ mod tests {
     fn a_slow_follower_counts_until_the_controller_has_removed_it() {
         for (flaw, answers) in [(None, false), (Some(Flaw::RemovesUnregistered), true)] {
             let mut node = leader(&[], &[1, 2], flaw);
-            let asks = node.rings(Timer::Lag(NodeId(2)));
+            let asks = node.fire_timer(Timer::Lag(NodeId(2)));
             assert_eq!(asks, ["-> n0 AlterIsr(version 5, {n1})"]);
-            let effects = node.asked(1, Request::Produce(7));
+            let effects = node.deliver_request(1, Request::Produce(7));
             assert_eq!(effects.contains(&"=> c1#1 offset 0".into()), answers, "{flaw:?}");
             let isr = [1].map(NodeId).into_iter().collect();
             let state = super::super::LeaderAndIsr { version: 6, isr, ..registered(5, 1, &[]) };
-            let effects = node.hears(0, Message::LeaderAndIsr(state));
+            let effects = node.deliver_message(0, Message::LeaderAndIsr(state));
             assert_eq!(effects.contains(&"=> c1#1 offset 0".into()), !answers, "{flaw:?}");
         }
     }

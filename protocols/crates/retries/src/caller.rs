@@ -109,33 +109,36 @@ mod tests {
     #[test]
     fn each_pause_is_twice_as_long_and_a_random_part_is_added() {
         let mut node = caller(None);
-        assert_eq!(node.asked(1, Request), ["-> n0 Call(c1#1, 1)", SILENCE]);
-        assert_eq!(node.rings(Timer::Silence(ID)), ["timer Pause(c1#1) in 1s..2s"]);
+        assert_eq!(node.deliver_request(1, Request), ["-> n0 Call(c1#1, 1)", SILENCE]);
+        assert_eq!(node.fire_timer(Timer::Silence(ID)), ["timer Pause(c1#1) in 1s..2s"]);
         let again = ["reached retried", "-> n0 Call(c1#1, 2)", SILENCE];
-        assert_eq!(node.rings(Timer::Pause(ID)), again);
-        assert_eq!(node.rings(Timer::Silence(ID)), ["timer Pause(c1#1) in 2s..3s"]);
-        node.rings(Timer::Pause(ID));
-        assert_eq!(node.rings(Timer::Silence(ID)), ["reached gave_up", "=> c1#1 gave up"]);
+        assert_eq!(node.fire_timer(Timer::Pause(ID)), again);
+        assert_eq!(node.fire_timer(Timer::Silence(ID)), ["timer Pause(c1#1) in 2s..3s"]);
+        node.fire_timer(Timer::Pause(ID));
+        assert_eq!(node.fire_timer(Timer::Silence(ID)), ["reached gave_up", "=> c1#1 gave up"]);
     }
 
     #[test]
     fn an_answer_ends_the_retries() {
         let mut node = caller(None);
-        node.asked(1, Request);
-        node.rings(Timer::Silence(ID));
+        node.deliver_request(1, Request);
+        node.fire_timer(Timer::Silence(ID));
         let answer = || Message::Answer(Attempt { id: ID, number: 1 });
-        assert_eq!(node.hears(0, answer()).last().map(String::as_str), Some("=> c1#1 answered"));
-        assert!(node.hears(0, answer()).is_empty(), "a duplicate");
+        assert_eq!(
+            node.deliver_message(0, answer()).last().map(String::as_str),
+            Some("=> c1#1 answered")
+        );
+        assert!(node.deliver_message(0, answer()).is_empty(), "a duplicate");
     }
 
     #[test]
     fn a_flawed_caller_makes_one_call_more() {
         let mut node = caller(Some(Flaw::CountsRetries));
-        node.asked(1, Request);
+        node.deliver_request(1, Request);
         for _ in 1..=3 {
-            node.rings(Timer::Silence(ID));
-            assert_eq!(node.rings(Timer::Pause(ID))[0], "reached retried");
+            node.fire_timer(Timer::Silence(ID));
+            assert_eq!(node.fire_timer(Timer::Pause(ID))[0], "reached retried");
         }
-        assert_eq!(node.rings(Timer::Silence(ID))[0], "reached gave_up");
+        assert_eq!(node.fire_timer(Timer::Silence(ID))[0], "reached gave_up");
     }
 }

@@ -324,7 +324,7 @@ mod tests {
         assert_eq!(observe(0, 0, &node(0, None), ended(Outcome::Booked)), Ok(()));
         let other = Record::Undone(RequestId { client: ClientId(1), number: 1 });
         assert!(observe(1, 1, &service, other).is_err(), "the seat was lost in the crash");
-        service.finds([DONE]);
+        service.restart_from([DONE]);
         assert_eq!(observe(1, 2, &service, other), Ok(()));
     }
 
@@ -345,7 +345,7 @@ mod tests {
     #[test]
     fn a_client_is_rejected_because_of_a_trip_that_is_undone_later() {
         let (mut check, mut service) = (Isolated::default(), node(1, None));
-        service.finds([DONE]);
+        service.restart_from([DONE]);
         let id = RequestId { client: ClientId(1), number: 1 };
         let begun = writes(&[Record::Begun { id, day: X }]);
         assert_eq!(check.observe(&step(0, &*node(0, None), &begun)), Ok(()));

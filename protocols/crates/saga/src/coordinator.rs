@@ -258,49 +258,49 @@ mod tests {
     fn a_trip_goes_from_one_service_to_the_next() {
         let mut node = coordinator(None);
         let begins = ["write Begun(c1#1, x)", "flush", "-> n1 Do(c1#1, x)", RETRY];
-        assert_eq!(node.asked(1, Trip(X)), begins);
-        assert!(node.asked(1, Trip(X)).is_empty(), "the request is in progress");
-        assert_eq!(node.hears(1, Message::Done(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
-        assert!(node.hears(1, Message::Done(ID)).is_empty(), "a duplicate");
+        assert_eq!(node.deliver_request(1, Trip(X)), begins);
+        assert!(node.deliver_request(1, Trip(X)).is_empty(), "the request is in progress");
+        assert_eq!(node.deliver_message(1, Message::Done(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
+        assert!(node.deliver_message(1, Message::Done(ID)).is_empty(), "a duplicate");
         let ends = ["cancel Silence(c1#1)", "write Ended(c1#1, booked)", "flush", "=> c1#1 booked"];
-        assert_eq!(node.hears(2, Message::Done(ID)), ends);
-        assert_eq!(node.asked(1, Trip(X)), ["=> c1#1 booked"]);
+        assert_eq!(node.deliver_message(2, Message::Done(ID)), ends);
+        assert_eq!(node.deliver_request(1, Trip(X)), ["=> c1#1 booked"]);
     }
 
     #[test]
     fn a_failed_trip_is_compensated_in_reverse_order() {
         let mut node = coordinator(None);
-        node.asked(1, Trip(X));
-        node.hears(1, Message::Done(ID));
-        let back = node.hears(2, Message::Full(ID));
+        node.deliver_request(1, Trip(X));
+        node.deliver_message(1, Message::Done(ID));
+        let back = node.deliver_message(2, Message::Full(ID));
         let failed = "write Failed(c1#1, sold_out)";
         assert_eq!(back, ["reached went_back", failed, "flush", "-> n2 Undo(c1#1)", RETRY]);
-        assert!(node.hears(2, Message::Done(ID)).is_empty(), "too late");
-        assert_eq!(node.hears(2, Message::Undone(ID)), ["-> n1 Undo(c1#1)", RETRY]);
+        assert!(node.deliver_message(2, Message::Done(ID)).is_empty(), "too late");
+        assert_eq!(node.deliver_message(2, Message::Undone(ID)), ["-> n1 Undo(c1#1)", RETRY]);
         for _ in 0..9 {
             let again = ["reached undo_unanswered", "-> n1 Undo(c1#1)", RETRY];
-            assert_eq!(node.rings(Timer::Silence(ID)), again);
+            assert_eq!(node.fire_timer(Timer::Silence(ID)), again);
         }
-        let ends = node.hears(1, Message::Undone(ID));
+        let ends = node.deliver_message(1, Message::Undone(ID));
         assert_eq!(ends.last(), Some(&"=> c1#1 sold_out".to_owned()));
     }
 
     #[test]
     fn an_unresponsive_service_may_have_performed_its_step() {
         let mut correct = coordinator(None);
-        correct.asked(1, Trip(X));
-        correct.hears(1, Message::Done(ID));
+        correct.deliver_request(1, Trip(X));
+        correct.deliver_message(1, Message::Done(ID));
         for _ in 0..2 {
-            assert_eq!(correct.rings(Timer::Silence(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
+            assert_eq!(correct.fire_timer(Timer::Silence(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
         }
         let mut flawed = correct.clone();
         if let Saga::Coordinator(coordinator) = &mut *flawed {
             coordinator.flaw = Some(Flaw::SkipsWhoIsSilent);
         }
-        let back = correct.rings(Timer::Silence(ID));
+        let back = correct.fire_timer(Timer::Silence(ID));
         assert_eq!(back[..2], ["reached gave_up", "reached went_back"]);
         assert_eq!(back[4..], ["-> n2 Undo(c1#1)", RETRY]);
-        assert_eq!(flawed.rings(Timer::Silence(ID))[6..], ["-> n1 Undo(c1#1)", RETRY]);
+        assert_eq!(flawed.fire_timer(Timer::Silence(ID))[6..], ["-> n1 Undo(c1#1)", RETRY]);
     }
 
     /// Regression test, found by a sweep: compensation began at the current service, while the
@@ -309,8 +309,8 @@ mod tests {
     fn after_a_crash_compensation_begins_at_the_last_service() {
         let begun = Record::Begun { id: ID, day: X };
         let mut node = coordinator(None);
-        assert_eq!(node.finds([begun]), ["reached began_again", "-> n1 Do(c1#1, x)", RETRY]);
-        assert_eq!(node.hears(1, Message::Full(ID))[3], "-> n2 Undo(c1#1)");
+        assert_eq!(node.restart_from([begun]), ["reached began_again", "-> n1 Do(c1#1, x)", RETRY]);
+        assert_eq!(node.deliver_message(1, Message::Full(ID))[3], "-> n2 Undo(c1#1)");
     }
 
     /// Regression test, found by a sweep: the trip was resumed, and the first service undid its
@@ -319,7 +319,7 @@ mod tests {
     fn a_trip_that_was_being_compensated_before_a_crash_still_is() {
         let begun = Record::Begun { id: ID, day: X };
         let failed = Record::Failed { id: ID, outcome: Outcome::GivenUp };
-        let back = coordinator(None).finds([begun, failed]);
+        let back = coordinator(None).restart_from([begun, failed]);
         assert_eq!(back, ["reached began_again", "-> n2 Undo(c1#1)", RETRY]);
     }
 }

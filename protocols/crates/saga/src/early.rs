@@ -1,12 +1,12 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
 use super::kinds::Node;
 use super::{Saga, Timer};
 
 impl Durable for Saga {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Coordinator(coordinator) => {
                 for (id, trip) in &coordinator.trips {
@@ -25,7 +25,7 @@ impl Durable for Saga {
 }
 
 impl Durable for Node {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         self.0.must_survive(state);
     }
 }

@@ -258,7 +258,7 @@ mod tests {
 
     fn define(node: &mut Alone<Node>, number: u32, steps: &[u32]) -> Vec<String> {
         let steps = steps.iter().copied().map(NodeId).collect();
-        node.asked(number, Request::Define(name(), steps))
+        node.deliver_request(number, Request::Define(name(), steps))
     }
 
     /// Returns a coordinator of three services, with `tour` defined to visit the third and then the first.
@@ -277,27 +277,31 @@ mod tests {
     fn a_trip_visits_the_services_of_its_definition_in_their_order() {
         let mut node = coordinator();
         let id = request(2);
-        let begins = node.asked(2, Request::BookAs(Trip(X), name()));
+        let begins = node.deliver_request(2, Request::BookAs(Trip(X), name()));
         assert_eq!(begins[0], "write Steps(c1#2, tour, n3,n1)");
         assert_eq!(sent(begins), ["-> n3 Do(c1#2, x)"]);
-        assert_eq!(sent(node.hears(3, Message::Done(id))), ["-> n1 Do(c1#2, x)"]);
-        assert_eq!(sent(node.hears(1, Message::Full(id))), ["-> n1 Undo(c1#2)"]);
-        assert_eq!(sent(node.hears(1, Message::Undone(id))), ["-> n3 Undo(c1#2)"]);
-        let ends = node.hears(3, Message::Undone(id));
+        assert_eq!(sent(node.deliver_message(3, Message::Done(id))), ["-> n1 Do(c1#2, x)"]);
+        assert_eq!(sent(node.deliver_message(1, Message::Full(id))), ["-> n1 Undo(c1#2)"]);
+        assert_eq!(sent(node.deliver_message(1, Message::Undone(id))), ["-> n3 Undo(c1#2)"]);
+        let ends = node.deliver_message(3, Message::Undone(id));
         assert_eq!(ends.last(), Some(&"=> c1#2 sold_out".to_owned()));
-        let other = node.asked(3, Request::BookAs(Trip(X), DefinitionName("walk".into())));
+        let other =
+            node.deliver_request(3, Request::BookAs(Trip(X), DefinitionName("walk".into())));
         assert_eq!(other, ["write Unknown(c1#3)", "flush", "=> c1#3 unknown"]);
-        assert_eq!(sent(node.asked(4, Request::Book(Trip(X)))), ["-> n1 Do(c1#4, x)"]);
+        assert_eq!(sent(node.deliver_request(4, Request::Book(Trip(X)))), ["-> n1 Do(c1#4, x)"]);
     }
 
     #[test]
     fn a_trip_keeps_the_steps_with_which_it_began() {
         let mut node = coordinator();
-        node.asked(2, Request::BookAs(Trip(X), name()));
+        node.deliver_request(2, Request::BookAs(Trip(X), name()));
         define(&mut node, 3, &[2]);
         assert_eq!(define(&mut node, 1, &[3, 1]), ["=> c1#1 defined"], "a delayed retry");
-        assert_eq!(sent(node.hears(3, Message::Done(request(2)))), ["-> n1 Do(c1#2, x)"]);
-        assert_eq!(sent(node.asked(4, Request::BookAs(Trip(X), name()))), ["-> n2 Do(c1#4, x)"]);
+        assert_eq!(sent(node.deliver_message(3, Message::Done(request(2)))), ["-> n1 Do(c1#2, x)"]);
+        assert_eq!(
+            sent(node.deliver_request(4, Request::BookAs(Trip(X), name()))),
+            ["-> n2 Do(c1#4, x)"]
+        );
     }
 
     #[test]
@@ -306,6 +310,6 @@ mod tests {
         let begun = Entry::Saga(Record::Begun { id: ID, day: X });
         let failed = Entry::Saga(Record::Failed { id: ID, outcome: Outcome::GivenUp });
         let mut node: Alone<Node> = Alone::new(0, 4, Config::default());
-        assert_eq!(sent(node.finds([steps, begun, failed])), ["-> n1 Undo(c1#1)"]);
+        assert_eq!(sent(node.restart_from([steps, begun, failed])), ["-> n1 Undo(c1#1)"]);
     }
 }

@@ -90,7 +90,7 @@ mod tests {
     }
 
     fn reserve(node: &mut Alone<Saga>, id: RequestId) -> Vec<String> {
-        node.hears(0, Message::Do { id, day: X })
+        node.deliver_message(0, Message::Do { id, day: X })
     }
 
     #[test]
@@ -102,7 +102,7 @@ mod tests {
         reserve(&mut node, id(1));
         reserve(&mut node, id(2));
         assert_eq!(reserve(&mut node, id(3)), ["-> n0 Full(c4#1)"]);
-        let undone = node.hears(0, Message::Undo(ID));
+        let undone = node.deliver_message(0, Message::Undo(ID));
         assert_eq!(undone, ["write Undone(c1#1)", "flush", "-> n0 Undone(c1#1)"]);
         assert_eq!(reserve(&mut node, id(3)).last(), Some(&"-> n0 Done(c4#1)".to_owned()));
     }
@@ -110,10 +110,10 @@ mod tests {
     #[test]
     fn a_request_that_arrives_after_its_trip_was_undone_is_ignored() {
         let mut node = service(None);
-        assert_eq!(node.hears(0, Message::Undo(ID))[0], "reached undone_unseen");
+        assert_eq!(node.deliver_message(0, Message::Undo(ID))[0], "reached undone_unseen");
         assert_eq!(reserve(&mut node, ID), ["reached came_too_late"]);
         let mut flawed = service(Some(Flaw::ForgetsWhatItUndid));
-        flawed.hears(0, Message::Undo(ID));
+        flawed.deliver_message(0, Message::Undo(ID));
         assert_eq!(reserve(&mut flawed, ID)[0], "write Done(c1#1, x)");
     }
 }

@@ -263,8 +263,8 @@ mod tests {
         let words = [typed(&mut nodes[0], 1, "Hello", 0), typed(&mut nodes[1], 1, "World", 0)];
         let [.., mut third] = nodes;
         let [hello, world] = words;
-        third.hears(0, hello);
-        third.hears(1, world.clone());
+        third.deliver_message(0, hello);
+        third.deliver_message(1, world.clone());
         (third, world)
     }
 
@@ -286,9 +286,9 @@ mod tests {
         let words = [typed(&mut nodes[0], 1, "a", 0), typed(&mut nodes[1], 1, "b", 0)];
         let mut check = SameEditsSameText::default();
         assert_eq!(check.observe(&step(0, &*nodes[0], &writes(&words[0]))), Ok(()));
-        nodes[0].hears(1, words[1].clone());
+        nodes[0].deliver_message(1, words[1].clone());
         assert_eq!(check.observe(&step(0, &*nodes[0], &writes(&words[1]))), Ok(()));
-        nodes[1].hears(0, words[0].clone());
+        nodes[1].deliver_message(0, words[0].clone());
         let error =
             check.observe(&step(1, &*nodes[1], &writes(&words[0]))).expect_err("by arrival");
         assert_eq!(

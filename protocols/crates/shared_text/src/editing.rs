@@ -70,20 +70,20 @@ mod tests {
             format!("-> * {edits}"),
             "=> c1#1 done".into(),
         ];
-        assert_eq!(node.asked(1, command("type hi at 0")), does);
-        assert_eq!(node.asked(2, command("read")), ["=> c1#2 hi"]);
+        assert_eq!(node.deliver_request(1, command("type hi at 0")), does);
+        assert_eq!(node.deliver_request(2, command("read")), ["=> c1#2 hi"]);
         let again = ["reached asked_again", "=> c1#1 done"];
-        assert_eq!(node.asked(1, command("type hi at 0")), again);
+        assert_eq!(node.deliver_request(1, command("type hi at 0")), again);
     }
 
     #[test]
     fn an_erased_letter_is_hidden_and_keeps_its_place() {
         let mut node = node(0, None);
-        node.asked(1, command("type hello at 0"));
-        node.asked(2, command("erase 3 at 1"));
-        assert_eq!(node.asked(3, command("read")), ["=> c1#3 ho"]);
-        node.asked(4, command("type app at 1"));
-        node.asked(5, command("erase 9 at 4"));
+        node.deliver_request(1, command("type hello at 0"));
+        node.deliver_request(2, command("erase 3 at 1"));
+        assert_eq!(node.deliver_request(3, command("read")), ["=> c1#3 ho"]);
+        node.deliver_request(4, command("type app at 1"));
+        node.deliver_request(5, command("erase 9 at 4"));
         assert_eq!(node.text().shown(), "happ");
         assert_eq!(node.text().letters().len(), 9);
     }

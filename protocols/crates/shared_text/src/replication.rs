@@ -140,10 +140,13 @@ mod tests {
         let mut writer = node(0, None);
         let (a, b) = (typed(&mut writer, 1, "a", 0), typed(&mut writer, 2, "b", 1));
         let mut other = node(1, None);
-        assert_eq!(other.hears(0, b.clone()), ["reached heard_too_early"]);
-        assert_eq!(other.hears(0, a.clone()), ["write Edits(a 1/n0 after the beginning)"]);
-        assert_eq!(other.hears(0, b), ["write Edits(b 2/n0 after 1/n0)"]);
-        assert_eq!(other.hears(0, a), ["reached heard_again"]);
+        assert_eq!(other.deliver_message(0, b.clone()), ["reached heard_too_early"]);
+        assert_eq!(
+            other.deliver_message(0, a.clone()),
+            ["write Edits(a 1/n0 after the beginning)"]
+        );
+        assert_eq!(other.deliver_message(0, b), ["write Edits(b 2/n0 after 1/n0)"]);
+        assert_eq!(other.deliver_message(0, a), ["reached heard_again"]);
         assert_eq!(other.text().shown(), "ab");
     }
 
@@ -151,14 +154,14 @@ mod tests {
     fn anti_entropy_sends_the_missing_edits() {
         let (mut writer, mut other) = (node(0, None), node(1, None));
         let a = typed(&mut writer, 1, "a", 0);
-        other.hears(0, a);
+        other.deliver_message(0, a);
         typed(&mut writer, 2, "b", 1);
-        assert!(other.rings(Timer::AntiEntropy)[0].ends_with("Known([1, 0, 0])"));
-        let effects = writer.hears(1, Message::Known([1, 0, 0].into()));
+        assert!(other.fire_timer(Timer::AntiEntropy)[0].ends_with("Known([1, 0, 0])"));
+        let effects = writer.deliver_message(1, Message::Known([1, 0, 0].into()));
         assert_eq!(effects, ["reached told_again", "-> n1 Edits(b 2/n0 after 1/n0)"]);
-        assert!(writer.hears(1, Message::Known([2, 0, 0].into())).is_empty());
+        assert!(writer.deliver_message(1, Message::Known([2, 0, 0].into())).is_empty());
         // The receiver is behind, so it replies with its own version vector.
-        let effects = other.hears(0, Message::Known([2, 0, 0].into()));
+        let effects = other.deliver_message(0, Message::Known([2, 0, 0].into()));
         assert_eq!(effects, ["-> {n0} Known([1, 0, 0])"]);
     }
 
@@ -167,45 +170,45 @@ mod tests {
         let settings = Settings { spread: Spread::State, ..Settings::default() };
         let mut nodes = [0, 1, 2].map(|me| Alone::<SharedText<Settings>>::new(me, 3, settings));
         let types = |word: &str| Command::Type { word: word.into(), at: 0 };
-        let does = nodes[0].asked(1, types("ab"));
+        let does = nodes[0].deliver_request(1, types("ab"));
         assert_eq!(does.len(), 3, "it writes, flushes and replies: {does:?}");
-        nodes[1].asked(1, types("c"));
-        nodes[1].asked(2, Command::Erase { letters: 1, at: 0 });
+        nodes[1].deliver_request(1, types("c"));
+        nodes[1].deliver_request(2, Command::Erase { letters: 1, at: 0 });
         let [one, other] = [0, 1].map(|at| Message::Edits(nodes[at].edits.as_slice().into()));
         for (from, state) in [(1, &other), (0, &one), (1, &other)] {
-            nodes[2].hears(from, state.clone());
+            nodes[2].deliver_message(from, state.clone());
         }
-        nodes[0].hears(1, other);
-        nodes[1].hears(0, one);
+        nodes[0].deliver_message(1, other);
+        nodes[1].deliver_message(0, one);
         for node in &nodes {
             assert_eq!((node.known(), node.text().shown().as_str()), (&[2, 2, 0][..], "ab"));
         }
-        assert!(nodes[0].rings(Timer::AntiEntropy)[0].contains("Edits(a 1/n0"));
+        assert!(nodes[0].fire_timer(Timer::AntiEntropy)[0].contains("Edits(a 1/n0"));
     }
 
     #[test]
     fn an_erased_letter_is_dropped_when_all_nodes_have_the_erasure_on_disk() {
         let settings = Settings { collect_tombstones: true, ..Settings::default() };
         let mut nodes = [0, 1, 2].map(|me| Alone::<SharedText<Settings>>::new(me, 3, settings));
-        nodes[0].asked(1, Command::Type { word: "abc".into(), at: 0 });
-        nodes[0].asked(2, Command::Erase { letters: 1, at: 1 });
+        nodes[0].deliver_request(1, Command::Type { word: "abc".into(), at: 0 });
+        nodes[0].deliver_request(2, Command::Erase { letters: 1, at: 1 });
         let edits = Message::Edits(nodes[0].edits.as_slice().into());
-        nodes[1].hears(0, edits.clone());
-        nodes[2].hears(0, edits);
+        nodes[1].deliver_message(0, edits.clone());
+        nodes[2].deliver_message(0, edits);
         let d = Command::Type { word: "d".into(), at: 0 };
-        nodes[2].asked(1, d);
+        nodes[2].deliver_request(1, d);
         let tombstones = |nodes: &mut [Alone<SharedText<Settings>>; 3]| {
-            nodes[0].rings(Timer::AntiEntropy);
+            nodes[0].fire_timer(Timer::AntiEntropy);
             nodes[0].text().tombstones()
         };
-        nodes[0].hears(1, Message::Known([4, 0, 0].into()));
+        nodes[0].deliver_message(1, Message::Known([4, 0, 0].into()));
         assert_eq!(tombstones(&mut nodes), 1, "the third node has not reported");
         // The third node made an edit before reporting, possibly next to the erased letter.
-        nodes[0].hears(2, Message::Known([4, 0, 1].into()));
+        nodes[0].deliver_message(2, Message::Known([4, 0, 1].into()));
         assert_eq!(tombstones(&mut nodes), 1, "an edit of the third node is missing");
         let d = Message::Edits(nodes[2].edits[4..].into());
-        nodes[0].hears(2, d);
-        nodes[0].hears(2, Message::Known([4, 0, 1].into()));
+        nodes[0].deliver_message(2, d);
+        nodes[0].deliver_message(2, Message::Known([4, 0, 1].into()));
         assert_eq!((tombstones(&mut nodes), nodes[0].edits.len()), (0, 1));
         assert_eq!(nodes[0].text().shown(), "dac");
     }
@@ -215,11 +218,11 @@ mod tests {
         let mut writer = node(0, None);
         let (a, b) = (typed(&mut writer, 1, "a", 0), typed(&mut writer, 2, "b", 0));
         let mut flawed = node(1, Some(Flaw::TakesTheLatest));
-        let hears_b = flawed.hears(0, b);
+        let hears_b = flawed.deliver_message(0, b);
         assert_eq!(hears_b[0], "reached heard_too_early", "b depends on a");
-        flawed.hears(0, a);
+        flawed.deliver_message(0, a);
         let erases = typed(&mut writer, 3, "c", 9);
-        flawed.hears(0, erases);
+        flawed.deliver_message(0, erases);
         assert_eq!((flawed.known(), flawed.text().shown().as_str()), (&[3, 0, 0][..], "ac"));
     }
 }

@@ -17,7 +17,7 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
 /// Types a word at `node`, and returns the message that it would broadcast.
 pub(super) fn typed(node: &mut Node, number: u32, word: &str, at: u32) -> Message {
     let known = node.edits.len();
-    node.asked(number, Command::Type { word: word.into(), at });
+    node.deliver_request(number, Command::Type { word: word.into(), at });
     let edits: Rc<[Edit]> = node.edits[known..].into();
     Message::Edits(edits)
 }

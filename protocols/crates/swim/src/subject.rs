@@ -32,7 +32,7 @@ impl Subject for Membership {
     const LAWS: &'static [Law<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 5, 8, 20])
-        .survives(Deaths::Minority)
+        .survives(PermanentFailures::Minority)
         .varies(&[
             ("helpers", &["1", "3"]),
             ("suspicion", &["500ms", "2s"]),

@@ -76,7 +76,7 @@ mod tests {
 
     use super::super::Config;
     use super::*;
-    use sim_protocol_parts::testing::told;
+    use sim_protocol_parts::testing::formatted_effects;
 
     const fn status(incarnation: u32, health: Health) -> Status {
         Status { incarnation, health }
@@ -85,7 +85,7 @@ mod tests {
     fn learns(member: &mut Swim, of: u32, reported: Status) -> Vec<String> {
         let mut cx = Context::bare(member.me, 3);
         member.learn(&mut cx, NodeId(of), reported);
-        told(&cx)
+        formatted_effects(&cx)
     }
 
     #[test]

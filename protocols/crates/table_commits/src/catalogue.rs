@@ -70,14 +70,14 @@ mod tests {
         };
         let second = |flaw| {
             let mut catalogue = node(0, flaw);
-            let done = catalogue.hears(2, commit(1, 0));
+            let done = catalogue.deliver_message(2, commit(1, 0));
             assert_eq!(done.last().map(String::as_str), Some("-> n2 Committed(c1#1 n2.1)"));
             assert_eq!(
-                catalogue.hears(2, commit(1, 0)),
+                catalogue.deliver_message(2, commit(1, 0)),
                 ["-> n2 Committed(c1#1 n2.1)"],
                 "a duplicate"
             );
-            catalogue.hears(3, commit(2, 0))
+            catalogue.deliver_message(3, commit(2, 0))
         };
         assert_eq!(second(None), ["reached conflict", "-> n3 Conflict(c1#1 n2.2)"]);
         assert_eq!(

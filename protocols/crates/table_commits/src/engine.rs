@@ -232,11 +232,15 @@ mod tests {
     /// An engine that has sent a commit.
     fn commits(flaw: Option<Flaw>) -> Alone<super::super::Node> {
         let mut engine = node(2, flaw);
-        assert_eq!(engine.asked(1, append()), ["-> n0 Load(c1#1 n2.1)"]);
-        assert_eq!(engine.hears(0, loaded(1, 7, None)), ["-> n1 Read(c1#1 n2.1, [n3.7])"]);
-        let writes = engine.hears(1, Message::Contents(attempt(1), vec![Some(List::default())]));
+        assert_eq!(engine.deliver_request(1, append()), ["-> n0 Load(c1#1 n2.1)"]);
+        assert_eq!(
+            engine.deliver_message(0, loaded(1, 7, None)),
+            ["-> n1 Read(c1#1 n2.1, [n3.7])"]
+        );
+        let writes =
+            engine.deliver_message(1, Message::Contents(attempt(1), vec![Some(List::default())]));
         assert_eq!(writes, ["-> n1 Write(c1#1 n2.1, [(n2.2, [c1#1])])"]);
-        let commit = engine.hears(1, Message::Written(attempt(1)));
+        let commit = engine.deliver_message(1, Message::Written(attempt(1)));
         assert_eq!(commit.len(), 1);
         assert!(commit[0].starts_with("-> n0 Commit(c1#1 n2.1, Snapshot { number: 8, parent: 7"));
         engine
@@ -247,8 +251,8 @@ mod tests {
         let reads = |flaw| {
             let mut engine = commits(flaw);
             let again = ["-> n1 Delete([n2.2])", "-> n0 Load(c1#1 n2.3)"];
-            assert_eq!(engine.hears(0, Message::Conflict(attempt(1))), again);
-            engine.hears(0, loaded(3, 9, None)).remove(0)
+            assert_eq!(engine.deliver_message(0, Message::Conflict(attempt(1))), again);
+            engine.deliver_message(0, loaded(3, 9, None)).remove(0)
         };
         assert_eq!(reads(None), "-> n1 Read(c1#1 n2.3, [n3.9])");
         assert_eq!(reads(Some(Flaw::RetriesOnOldSnapshot)), "-> n1 Read(c1#1 n2.3, [n3.7])");
@@ -256,16 +260,16 @@ mod tests {
 
     #[test]
     fn a_commit_in_doubt_is_not_made_a_second_time() {
-        let retry = |flaw| commits(flaw).asked(1, append());
+        let retry = |flaw| commits(flaw).deliver_request(1, append());
         assert!(retry(None)[0].starts_with("-> n0 Commit(c1#1 n2.1"), "the same commit");
         assert_eq!(retry(Some(Flaw::RepeatsInDoubt)), ["-> n0 Load(c1#1 n2.3)"]);
         assert_eq!(retry(Some(Flaw::DeletesInDoubt))[0], "-> n1 Delete([n2.2])");
 
         let mut engine = commits(None);
-        engine.hears(0, Message::Conflict(attempt(1)));
-        let learns = engine.hears(0, loaded(3, 9, Some(attempt(1))));
+        engine.deliver_message(0, Message::Conflict(attempt(1)));
+        let learns = engine.deliver_message(0, loaded(3, 9, Some(attempt(1))));
         assert_eq!(learns, ["reached already_committed", "=> c1#1 x []"]);
-        assert_eq!(engine.asked(1, append()), ["=> c1#1 x []"], "a retry");
+        assert_eq!(engine.deliver_request(1, append()), ["=> c1#1 x []"], "a retry");
         assert_eq!(request(1), attempt(1).id);
     }
 }

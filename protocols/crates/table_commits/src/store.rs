@@ -134,10 +134,10 @@ mod tests {
     fn effects(flaw: Option<Flaw>, seconds: u64, message: Message) -> Vec<String> {
         let mut store = node(1, flaw);
         let files = [1, 2].map(|number| (file(number), List::default())).to_vec();
-        let written = store.hears(2, Message::Write(attempt(1), files));
+        let written = store.deliver_message(2, Message::Write(attempt(1), files));
         assert_eq!(written.last().map(String::as_str), Some("-> n2 Written(c1#1 n2.1)"));
         let mut receive = |now: Time, message: Message| {
-            store.does(|store, cx| {
+            store.call_handler(|store, cx| {
                 cx.set_clocks(now, now);
                 store.on_message(cx, CATALOGUE, message);
             })

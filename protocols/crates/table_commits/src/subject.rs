@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
-use sim_core::check::consistency::{Keeps, Level};
+use sim_core::check::consistency::{Level, RequiredOrder};
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
@@ -44,7 +44,7 @@ impl Subject for TableCommits {
         // An engine derives the names of its files from its clock.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
-        .survives(Deaths::OneAfter(2))
+        .survives(PermanentFailures::OneAfter(2))
         // No fault may delay a commit for half of the retention period.
         .configured(&[("retention", "24s")])
         .varies(&[("clean", &["10ms"])]);
@@ -66,7 +66,7 @@ const PROPERTIES: &[Property<TableCommits>] = &[
     Property::of_the_history(
         "serializable",
         "transactions appear to run one at a time, each between its request and its reply",
-        || consistent(Level::Serializable, Keeps::Time),
+        || consistent(Level::Serializable, RequiredOrder::Time),
     ),
     Property::invariant::<StateIsDurable<Node>>(),
 ];

@@ -1,6 +1,6 @@
 //! Implements the traits behind the [early warnings](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::embed::Host;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
@@ -8,7 +8,7 @@ use sim_raft::{Raft, Term};
 use super::{Bank, Timer};
 
 impl Durable for Bank {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         self.guests().for_each(|raft| raft.must_survive(state));
     }
 }

@@ -185,7 +185,7 @@ mod tests {
     }
 
     fn asked(node: &mut Alone<TwoPhaseCommit>) -> Vec<String> {
-        node.asked(1, Request(both()))
+        node.deliver_request(1, Request(both()))
     }
 
     const fn vote(yes: bool) -> Message {
@@ -196,10 +196,10 @@ mod tests {
     fn a_commit_is_remembered_until_all_acknowledge_it() {
         let mut node = coordinator();
         assert_eq!(asked(&mut node), ["-> {n1, n2} Prepare(c1#1)", "timer Votes(c1#1) in 200ms"]);
-        assert!(node.hears(1, vote(true)).is_empty());
-        assert!(node.hears(1, vote(true)).is_empty(), "a duplicate counts once");
+        assert!(node.deliver_message(1, vote(true)).is_empty());
+        assert!(node.deliver_message(1, vote(true)).is_empty(), "a duplicate counts once");
         assert_eq!(
-            node.hears(2, vote(true)),
+            node.deliver_message(2, vote(true)),
             [
                 "cancel Votes(c1#1)",
                 "write Decided(c1#1, committed)",
@@ -209,7 +209,7 @@ mod tests {
                 "timer Acknowledgements(c1#1) in 200ms",
             ]
         );
-        let mut knows = |from| node.hears(from, Message::Acknowledge(ID));
+        let mut knows = |from| node.deliver_message(from, Message::Acknowledge(ID));
         assert!(knows(1).is_empty());
         assert_eq!(knows(2), ["cancel Acknowledgements(c1#1)", "write Ended(c1#1)"]);
     }
@@ -218,15 +218,15 @@ mod tests {
     fn one_no_or_silence_aborts() {
         let mut node = coordinator();
         asked(&mut node);
-        let aborts = node.hears(2, vote(false));
+        let aborts = node.deliver_message(2, vote(false));
         assert_eq!(aborts[1..4], ["write Decided(c1#1, aborted)", "flush", "=> c1#1 aborted"]);
         assert_eq!(aborts.len(), 5, "an abort needs no acknowledgement");
         let again = asked(&mut node);
         assert_eq!(again, ["reached answered_again", "=> c1#1 aborted"]);
         let mut node = coordinator();
         asked(&mut node);
-        node.hears(1, vote(true));
-        let aborts = node.rings(Timer::Votes(ID));
+        node.deliver_message(1, vote(true));
+        let aborts = node.fire_timer(Timer::Votes(ID));
         assert_eq!(aborts[0], "reached vote_missing");
         assert_eq!(aborts[2], "write Decided(c1#1, aborted)");
     }
@@ -237,16 +237,16 @@ mod tests {
         let record = Record::Decided { id, outcome: Outcome::Committed, participants: both() };
         let mut node = coordinator();
         let tells = "-> {n1, n2} Decision(c1#1, committed)";
-        assert_eq!(node.finds([record.clone()])[..2], ["reached commit_resumed", tells]);
-        assert_eq!(node.hears(2, vote(true)), ["-> n2 Decision(c1#1, committed)"]);
-        assert!(coordinator().finds([record, Record::Ended(ID)]).is_empty());
+        assert_eq!(node.restart_from([record.clone()])[..2], ["reached commit_resumed", tells]);
+        assert_eq!(node.deliver_message(2, vote(true)), ["-> n2 Decision(c1#1, committed)"]);
+        assert!(coordinator().restart_from([record, Record::Ended(ID)]).is_empty());
     }
 
     #[test]
     fn a_transaction_presumed_aborted_never_starts_again() {
         let mut node = coordinator();
         assert_eq!(
-            node.hears(1, vote(true)),
+            node.deliver_message(1, vote(true)),
             [
                 "reached abort_presumed",
                 "write Decided(c1#1, aborted)",

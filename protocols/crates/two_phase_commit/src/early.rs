@@ -1,12 +1,12 @@
 //! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
 
-use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
 use super::coordinator::Phase;
 use super::{Outcome, Record, Timer, TwoPhaseCommit};
 
 impl Durable for TwoPhaseCommit {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Coordinator(coordinator) => {
                 for (id, phase) in &coordinator.transactions {

@@ -140,11 +140,11 @@ mod tests {
     #[test]
     fn it_logs_its_yes_vote_and_then_follows_the_decision() {
         let mut node = participant(None);
-        let votes = node.hears(0, Message::Prepare(ID));
+        let votes = node.deliver_message(0, Message::Prepare(ID));
         assert_eq!(votes, [["write Prepared(c1#1)", "flush"], ASKS].concat());
         let commit = Message::Decision { id: ID, outcome: Outcome::Committed };
         assert_eq!(
-            node.hears(0, commit.clone()),
+            node.deliver_message(0, commit.clone()),
             [
                 "cancel Doubt(c1#1)",
                 "write Settled(c1#1, committed)",
@@ -152,29 +152,33 @@ mod tests {
                 "-> n0 Acknowledge(c1#1)",
             ]
         );
-        assert_eq!(node.hears(0, commit), ["-> n0 Acknowledge(c1#1)"], "the first was lost");
-        assert_eq!(node.hears(0, Message::Prepare(ID)), ["reached asked_again"]);
+        assert_eq!(
+            node.deliver_message(0, commit),
+            ["-> n0 Acknowledge(c1#1)"],
+            "the first was lost"
+        );
+        assert_eq!(node.deliver_message(0, Message::Prepare(ID)), ["reached asked_again"]);
     }
 
     #[test]
     fn a_no_is_final() {
         let mut node = participant(None);
-        let refuses = node.does(|node, cx| {
+        let refuses = node.call_handler(|node, cx| {
             cx.script(vec![1]);
             node.on_message(cx, COORDINATOR, Message::Prepare(ID));
         });
         let no = "-> n0 Vote(c1#1, no)";
         assert_eq!(refuses, ["write Settled(c1#1, aborted)", "flush", no]);
-        assert_eq!(node.hears(0, Message::Prepare(ID)), ["reached asked_again", no]);
+        assert_eq!(node.deliver_message(0, Message::Prepare(ID)), ["reached asked_again", no]);
     }
 
     #[test]
     fn a_participant_in_doubt_can_only_ask_even_after_a_crash() {
         let mut node = participant(None);
-        node.hears(0, Message::Prepare(ID));
-        let asks = node.rings(Timer::Doubt(ID));
+        node.deliver_message(0, Message::Prepare(ID));
+        let asks = node.fire_timer(Timer::Doubt(ID));
         assert_eq!(asks, [&["reached blocked_in_doubt"], &ASKS[..]].concat());
-        let asks = participant(None).finds([Record::Prepared(ID)]);
+        let asks = participant(None).restart_from([Record::Prepared(ID)]);
         assert_eq!(asks, [&["reached still_in_doubt"], &ASKS[..]].concat());
     }
 
@@ -184,8 +188,8 @@ mod tests {
             [(Flaw::AbortsWhenBlocked, "aborted"), (Flaw::CommitsWhenBlocked, "committed")]
         {
             let mut node = participant(Some(flaw));
-            node.hears(0, Message::Prepare(ID));
-            let decides = node.rings(Timer::Doubt(ID));
+            node.deliver_message(0, Message::Prepare(ID));
+            let decides = node.fire_timer(Timer::Doubt(ID));
             assert_eq!(decides[1], format!("write Settled(c1#1, {outcome})"));
         }
     }

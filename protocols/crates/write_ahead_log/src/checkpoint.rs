@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn nothing_is_removed_before_its_replacement_is_durable() {
         let (mut node, _) = Node::starting(1, Files::default());
-        node.asked(0, "put x 1");
+        node.deliver_request(0, "put x 1");
         let steps = [
             "=> c1#1 done",
             "write snapshot.next at 0: 80 bytes",
@@ -89,8 +89,8 @@ mod tests {
     #[test]
     fn entries_that_wait_stay_in_the_log_until_the_next_checkpoint() {
         let (mut node, _) = Node::starting(1, Files::default());
-        node.asked(0, "put x 1");
-        node.asked(1, "put y 2");
+        node.deliver_request(0, "put x 1");
+        node.deliver_request(1, "put y 2");
         node.synced(1);
         assert!(node.files.read("log.1").is_some());
         node.synced(2);

@@ -194,7 +194,7 @@ mod tests {
         let (mut past, mut kept) = (RecoversThePast::default(), AnsweredIsKept::default());
         let stores = [(0, "put x 1"), (1, "put y 2")].map(|(client, command)| {
             let (mut node, _) = Node::starting(100, Files::default());
-            node.asked(client, command);
+            node.deliver_request(client, command);
             node.synced(1);
             node
         });
@@ -229,7 +229,7 @@ mod tests {
         let (mut check, (mut node, _)) =
             (CoveredSegmentsAreRemoved::default(), Node::starting(1, Files::default()));
         assert_eq!(check.observe(&step(0, &node.process, &[begins("log.1")])), Ok(()));
-        node.asked(0, "put x 1");
+        node.deliver_request(0, "put x 1");
         node.synced(1);
         let error = check.clone().observe(&step(0, &node.process, &[begins("log.2")]));
         assert_eq!(

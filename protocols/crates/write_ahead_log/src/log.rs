@@ -105,21 +105,21 @@ mod tests {
             ]
         );
         let logs = ["write log.1 at 0: 64 bytes", "write fsync log.1", "sync 1"];
-        assert_eq!(node.asked(0, "put x 1"), logs);
-        assert_eq!(node.asked(0, "put x 1"), [""; 0], "the entry is already pending");
-        assert_eq!(node.asked(1, "get x"), ["=> c2#1 absent"]);
-        assert_eq!(node.asked(2, "put x 2")[0], "write log.1 at 512: 64 bytes");
+        assert_eq!(node.deliver_request(0, "put x 1"), logs);
+        assert_eq!(node.deliver_request(0, "put x 1"), [""; 0], "the entry is already pending");
+        assert_eq!(node.deliver_request(1, "get x"), ["=> c2#1 absent"]);
+        assert_eq!(node.deliver_request(2, "put x 2")[0], "write log.1 at 512: 64 bytes");
         assert_eq!(node.synced(2), ["=> c1#1 done", "=> c3#1 done"]);
         assert_eq!(node.synced(1), [""; 0]);
-        assert_eq!(node.asked(1, "get x"), ["=> c2#1 2"]);
-        assert_eq!(node.asked(0, "put x 1"), ["reached answered_again", "=> c1#1 done"]);
+        assert_eq!(node.deliver_request(1, "get x"), ["=> c2#1 2"]);
+        assert_eq!(node.deliver_request(0, "put x 1"), ["reached answered_again", "=> c1#1 done"]);
     }
 
     #[test]
     fn entries_whose_sync_failed_are_written_again_and_then_answered() {
         let (mut node, _) = Node::starting(100, Files::default());
-        node.asked(0, "put x 1");
-        node.asked(1, "put y 2");
+        node.deliver_request(0, "put x 1");
+        node.deliver_request(1, "put y 2");
         let again = [
             "reached sync_failed",
             "write log.1 at 0: 64 bytes",

@@ -91,11 +91,11 @@ mod tests {
     fn sample_files() -> Files {
         let (mut node, _) = Node::starting(2, Files::default());
         for (client, command) in (0..).zip(["put x 1", "put y 2"]) {
-            node.asked(client, command);
+            node.deliver_request(client, command);
         }
         node.synced(2);
         for (client, command) in (2..).zip(["put x 3", "delete y", "put z 4"]) {
-            node.asked(client, command);
+            node.deliver_request(client, command);
         }
         node.files
     }

@@ -4,7 +4,7 @@ use sim_core::files::Files;
 use sim_core::protocol::{DiskDone, Tag};
 use sim_protocol_parts::kv::parse_command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::told;
+use sim_protocol_parts::testing::formatted_effects;
 
 use super::{Config, WriteAheadLog};
 
@@ -22,11 +22,11 @@ impl Node {
         let process = WriteAheadLog::new(NodeId(0), &cluster);
         let mut node = Self { process, files: files.clone() };
         node.process.found = files;
-        let does = node.does(WriteAheadLog::on_start);
+        let does = node.call_handler(WriteAheadLog::on_start);
         (node, does)
     }
 
-    fn does(
+    fn call_handler(
         &mut self,
         run: impl FnOnce(&mut WriteAheadLog, &mut Context<WriteAheadLog>),
     ) -> Vec<String> {
@@ -37,21 +37,21 @@ impl Node {
                 self.files.apply(record);
             }
         }
-        told(&cx)
+        formatted_effects(&cx)
     }
 
     /// Delivers `command` as the first request of `client`.
-    pub(super) fn asked(&mut self, client: u32, command: &str) -> Vec<String> {
+    pub(super) fn deliver_request(&mut self, client: u32, command: &str) -> Vec<String> {
         let id = RequestId { client: ClientId(client), number: 1 };
         let command = parse_command(command).expect("a command");
-        self.does(|process, cx| process.on_request(cx, id, command))
+        self.call_handler(|process, cx| process.on_request(cx, id, command))
     }
 
     pub(super) fn synced(&mut self, lsn: u64) -> Vec<String> {
-        self.does(|process, cx| process.on_disk(cx, DiskDone::Synced(Tag(lsn))))
+        self.call_handler(|process, cx| process.on_disk(cx, DiskDone::Synced(Tag(lsn))))
     }
 
     pub(super) fn sync_fails(&mut self, lsn: u64) -> Vec<String> {
-        self.does(|process, cx| process.on_disk(cx, DiskDone::Failed(Tag(lsn))))
+        self.call_handler(|process, cx| process.on_disk(cx, DiskDone::Failed(Tag(lsn))))
     }
 }

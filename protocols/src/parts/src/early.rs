@@ -19,6 +19,6 @@ mod quorums;
 mod tests;
 mod timers;
 
-pub use self::durability::{Durable, StateIsDurable, Survey};
+pub use self::durability::{Durable, DurableState, StateIsDurable};
 pub use self::quorums::{Exchange, Quorums, RepliesAreFresh, Tally};
 pub use self::timers::{Timers, TimersAreSet};

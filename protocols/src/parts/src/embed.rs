@@ -11,9 +11,9 @@
 
 use std::marker::PhantomData;
 
-use sim_core::check::Shortcut;
+use sim_core::check::Unhashed;
 use sim_core::context::Lift;
-use sim_core::protocol::{Found, Tag};
+use sim_core::protocol::{RecoveredEntry, Tag};
 
 use crate::prelude::*;
 use crate::rows::grow_to;
@@ -109,24 +109,24 @@ pub fn whole_disk<H: Host<G>, G: Protocol>(guest: usize, records: Vec<G::Record>
 /// see it.
 pub fn records_of<H: Host<G>, G: Protocol>(
     guest: usize,
-    disk: &[Found<H::Record>],
+    disk: &[RecoveredEntry<H::Record>],
 ) -> Recovered<G::Record> {
     let mut own = Vec::new();
     for found in disk {
         match found {
-            Found::Record(record) => {
+            RecoveredEntry::Record(record) => {
                 match H::unwrap_record(record).filter(|(of, _)| *of == guest) {
                     Some((_, GuestRecords::Record(record))) => {
-                        own.push(Found::Record(record.clone()))
+                        own.push(RecoveredEntry::Record(record.clone()))
                     }
                     Some((_, GuestRecords::Checkpoint(records))) => {
-                        own = records.iter().cloned().map(Found::Record).collect();
+                        own = records.iter().cloned().map(RecoveredEntry::Record).collect();
                     }
                     None => {}
                 }
             }
-            Found::Torn => own.push(Found::Torn),
-            Found::Corrupt => own.push(Found::Corrupt),
+            RecoveredEntry::Torn => own.push(RecoveredEntry::Torn),
+            RecoveredEntry::Corrupt => own.push(RecoveredEntry::Corrupt),
         }
     }
     Recovered::new(own)
@@ -162,7 +162,7 @@ pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: Kind) -> Kind {
 pub struct GuestInvariant<G: Protocol, I, const MESSAGES: bool = true> {
     invariants: Vec<I>,
     /// A buffer for the messages of one guest in one step.
-    sent: Shortcut<Vec<Effect<G>>>,
+    sent: Unhashed<Vec<Effect<G>>>,
 }
 
 impl<G: Protocol, I: Described, const MESSAGES: bool> Described for GuestInvariant<G, I, MESSAGES> {
@@ -226,13 +226,13 @@ impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> I
 
 impl<G: Protocol, I, const MESSAGES: bool> Default for GuestInvariant<G, I, MESSAGES> {
     fn default() -> Self {
-        Self { invariants: Vec::new(), sent: Shortcut::default() }
+        Self { invariants: Vec::new(), sent: Unhashed::default() }
     }
 }
 
 impl<G: Protocol, I: Clone, const MESSAGES: bool> Clone for GuestInvariant<G, I, MESSAGES> {
     fn clone(&self) -> Self {
-        Self { invariants: self.invariants.clone(), sent: Shortcut::default() }
+        Self { invariants: self.invariants.clone(), sent: Unhashed::default() }
     }
 }
 

@@ -21,8 +21,9 @@ pub use sim_core::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
 pub use sim_core::protocol::{Cluster, Kind, Never, Protocol, Recovered};
 pub use sim_core::rng::Draw;
 pub use sim_core::subject::{
-    self, Check, Deaths, Described, ExploreOf, FaultModel, Flaws, Forgery, Gauge, Hazard, Law,
-    Named, Operations, OperationsOf, Point, Property, Quantity, Review, RunOf, Scope, Subject,
+    self, Check, Described, ExploreOf, FaultModel, Flaws, Forgery, Gauge, Hazard, Law, Named,
+    Operations, OperationsOf, PermanentFailures, Point, Property, Quantity, Review, RunOf, Scope,
+    Subject,
 };
 pub use sim_core::time::{Duration, Time};
 

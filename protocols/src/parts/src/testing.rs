@@ -2,12 +2,12 @@
 
 use std::ops::{Deref, DerefMut};
 
-use sim_core::protocol::Found;
+use sim_core::protocol::RecoveredEntry;
 
 use crate::prelude::*;
 
 /// Formats the effects recorded in `cx`.
-pub fn told<P: Protocol>(cx: &Context<P>) -> Vec<String> {
+pub fn formatted_effects<P: Protocol>(cx: &Context<P>) -> Vec<String> {
     cx.effects().iter().map(|effect| format!("{effect:?}")).collect()
 }
 
@@ -47,34 +47,34 @@ impl<P: Protocol> Alone<P> {
         Self { node: P::new(me, &cluster), me, nodes }
     }
 
-    pub fn does(&mut self, run: impl FnOnce(&mut P, &mut Context<P>)) -> Vec<String> {
+    pub fn call_handler(&mut self, run: impl FnOnce(&mut P, &mut Context<P>)) -> Vec<String> {
         let mut cx = Context::bare(self.me, self.nodes);
         run(&mut self.node, &mut cx);
-        told(&cx)
+        formatted_effects(&cx)
     }
 
     /// Restarts the node with these records on its disk.
-    pub fn finds(&mut self, records: impl IntoIterator<Item = P::Record>) -> Vec<String> {
-        let records = records.into_iter().map(Found::Record).collect();
+    pub fn restart_from(&mut self, records: impl IntoIterator<Item = P::Record>) -> Vec<String> {
+        let records = records.into_iter().map(RecoveredEntry::Record).collect();
         self.node.restore(Recovered::new(records));
-        self.starts()
+        self.boot()
     }
 
-    pub fn starts(&mut self) -> Vec<String> {
-        self.does(|node, cx| node.on_start(cx))
+    pub fn boot(&mut self) -> Vec<String> {
+        self.call_handler(|node, cx| node.on_start(cx))
     }
 
-    pub fn hears(&mut self, from: u32, message: P::Message) -> Vec<String> {
-        self.does(|node, cx| node.on_message(cx, NodeId(from), message))
+    pub fn deliver_message(&mut self, from: u32, message: P::Message) -> Vec<String> {
+        self.call_handler(|node, cx| node.on_message(cx, NodeId(from), message))
     }
 
-    pub fn rings(&mut self, timer: P::Timer) -> Vec<String> {
-        self.does(|node, cx| node.on_timer(cx, timer))
+    pub fn fire_timer(&mut self, timer: P::Timer) -> Vec<String> {
+        self.call_handler(|node, cx| node.on_timer(cx, timer))
     }
 
     /// Delivers a request from the first client.
-    pub fn asked(&mut self, number: u32, request: P::Request) -> Vec<String> {
-        self.does(|node, cx| node.on_request(cx, self::request(number), request))
+    pub fn deliver_request(&mut self, number: u32, request: P::Request) -> Vec<String> {
+        self.call_handler(|node, cx| node.on_request(cx, self::request(number), request))
     }
 }
 

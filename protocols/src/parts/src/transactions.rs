@@ -8,7 +8,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use sim_core::check::Judge;
-use sim_core::check::consistency::{Keeps, Level, ListAppend};
+use sim_core::check::consistency::{Level, ListAppend, RequiredOrder};
 use sim_core::history::{Access, Reading, Value};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::rng::Draw;
@@ -50,7 +50,7 @@ pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operat
 /// Creates a checker for an isolation level. `keeps` selects the ordering that must also be respected, such as real
 /// time.
 #[must_use]
-pub fn consistent(level: Level, keeps: Keeps) -> Box<dyn Judge<Transaction, ReadResults>> {
+pub fn consistent(level: Level, keeps: RequiredOrder) -> Box<dyn Judge<Transaction, ReadResults>> {
     Box::new(ListAppend::new(level, keeps, OPERATIONS.reading))
 }
 

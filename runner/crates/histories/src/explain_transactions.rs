@@ -1,6 +1,6 @@
 //! Explains transaction anomalies in English.
 
-use sim_core::check::consistency::{Anomaly, Dependency, Finding, Keeps, Kind};
+use sim_core::check::consistency::{Anomaly, Dependency, Finding, Kind, RequiredOrder};
 
 use super::symbols::Symbol;
 use super::verdict::{Edge, Explanation};
@@ -10,7 +10,7 @@ use super::{Access, AccessKind, RecordedHistory};
 pub(crate) fn explanation(
     recorded: &RecordedHistory,
     found: &Finding,
-    keeps: Keeps,
+    keeps: RequiredOrder,
 ) -> Explanation {
     let evidence = Evidence::new(recorded, found, keeps);
     let line = |index: u32| evidence.line(index);
@@ -87,12 +87,12 @@ pub(crate) fn explanation(
 struct Evidence<'a> {
     recorded: &'a RecordedHistory,
     found: &'a Finding,
-    keeps: Keeps,
+    keeps: RequiredOrder,
     transactions: Vec<(u32, Vec<Access>)>,
 }
 
 impl<'a> Evidence<'a> {
-    fn new(recorded: &'a RecordedHistory, found: &'a Finding, keeps: Keeps) -> Self {
+    fn new(recorded: &'a RecordedHistory, found: &'a Finding, keeps: RequiredOrder) -> Self {
         let accesses = |&index: &u32| {
             let mut accesses = Vec::new();
             // This call was already decoded successfully, so it cannot fail now.
@@ -234,10 +234,10 @@ impl<'a> Evidence<'a> {
             }
         }
         let [one, other] = [from, to].map(|index| &self.recorded.calls[index as usize]);
-        if self.keeps != Keeps::Nothing && from < to && one.process == other.process {
+        if self.keeps != RequiredOrder::Nothing && from < to && one.process == other.process {
             return Some(dependency(Kind::Session, None));
         }
         let is_over = one.ended.is_some_and(|ended| one.is_ok() && ended < other.invoked);
-        (self.keeps == Keeps::Time && is_over).then(|| dependency(Kind::Time, None))
+        (self.keeps == RequiredOrder::Time && is_over).then(|| dependency(Kind::Time, None))
     }
 }

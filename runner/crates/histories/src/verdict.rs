@@ -1,6 +1,6 @@
 //! A verdict on a history, and the operations that prove it.
 
-use sim_core::check::consistency::{Keeps, Level};
+use sim_core::check::consistency::{Level, RequiredOrder};
 
 use super::checking::inapplicable;
 use super::initial::InitialValues;
@@ -66,7 +66,7 @@ impl Consistency {
 
     /// Whether this consistency model depends on real-time order.
     const fn needs_times(self) -> bool {
-        matches!(self.level().1, Keeps::Time)
+        matches!(self.level().1, RequiredOrder::Time)
     }
 
     /// Whether this consistency model is defined for the given data type.
@@ -128,23 +128,27 @@ impl Consistency {
     }
 
     /// Returns the equivalent settings for the transaction checker.
-    pub(super) const fn level(self) -> (Level, Keeps) {
+    pub(super) const fn level(self) -> (Level, RequiredOrder) {
         match self {
-            Self::Linearizable | Self::StrictSerializable => (Level::Serializable, Keeps::Time),
-            Self::Sequential | Self::StrongSessionSerializable => {
-                (Level::Serializable, Keeps::Sessions)
+            Self::Linearizable | Self::StrictSerializable => {
+                (Level::Serializable, RequiredOrder::Time)
             }
-            Self::Serializable | Self::RepeatableRead => (Level::Serializable, Keeps::Nothing),
-            Self::StrongSnapshotIsolation => (Level::Snapshot, Keeps::Time),
-            Self::StrongSessionSnapshotIsolation => (Level::Snapshot, Keeps::Sessions),
-            Self::SnapshotIsolation => (Level::Snapshot, Keeps::Nothing),
-            Self::Causal => (Level::Causal, Keeps::Sessions),
-            Self::ReadAtomic => (Level::ReadAtomic, Keeps::Sessions),
-            Self::ReadCommitted => (Level::ReadCommitted, Keeps::Nothing),
-            Self::ReadYourWrites => (Level::ReadYourWrites, Keeps::Sessions),
-            Self::MonotonicReads => (Level::MonotonicReads, Keeps::Sessions),
-            Self::MonotonicWrites => (Level::MonotonicWrites, Keeps::Sessions),
-            Self::WritesFollowReads => (Level::WritesFollowReads, Keeps::Sessions),
+            Self::Sequential | Self::StrongSessionSerializable => {
+                (Level::Serializable, RequiredOrder::Sessions)
+            }
+            Self::Serializable | Self::RepeatableRead => {
+                (Level::Serializable, RequiredOrder::Nothing)
+            }
+            Self::StrongSnapshotIsolation => (Level::Snapshot, RequiredOrder::Time),
+            Self::StrongSessionSnapshotIsolation => (Level::Snapshot, RequiredOrder::Sessions),
+            Self::SnapshotIsolation => (Level::Snapshot, RequiredOrder::Nothing),
+            Self::Causal => (Level::Causal, RequiredOrder::Sessions),
+            Self::ReadAtomic => (Level::ReadAtomic, RequiredOrder::Sessions),
+            Self::ReadCommitted => (Level::ReadCommitted, RequiredOrder::Nothing),
+            Self::ReadYourWrites => (Level::ReadYourWrites, RequiredOrder::Sessions),
+            Self::MonotonicReads => (Level::MonotonicReads, RequiredOrder::Sessions),
+            Self::MonotonicWrites => (Level::MonotonicWrites, RequiredOrder::Sessions),
+            Self::WritesFollowReads => (Level::WritesFollowReads, RequiredOrder::Sessions),
         }
     }
 }

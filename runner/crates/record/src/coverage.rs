@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
-use sim_core::events::{Event, Follower};
+use sim_core::events::{Event, Observer};
 use sim_core::id::Seat;
 
 use crate::signature::handled;
@@ -104,7 +104,7 @@ impl CoverageRecorder {
     }
 }
 
-impl Follower for CoverageRecorder {
+impl Observer for CoverageRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
             Event::Input { seat, input, process } => {

@@ -1,7 +1,7 @@
 //! Records the fingerprint after each event, to find where two runs of the same seed diverge.
 
 use sim_core::Time;
-use sim_core::events::{Event, Follower};
+use sim_core::events::{Event, Observer};
 
 use super::words::headline;
 
@@ -18,7 +18,7 @@ impl FingerprintRecorder {
     }
 }
 
-impl Follower for FingerprintRecorder {
+impl Observer for FingerprintRecorder {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         let line = headline(event);
         if self.current.is_empty() {

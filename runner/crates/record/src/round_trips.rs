@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use sim_core::Time;
-use sim_core::events::{Effect, Event, Follower, Input};
+use sim_core::events::{Effect, Event, Input, Observer};
 use sim_core::history::Outcome;
 use sim_core::id::{NodeId, RequestId, Seat};
 
@@ -40,7 +40,7 @@ impl RoundTripRecorder {
     }
 }
 
-impl Follower for RoundTripRecorder {
+impl Observer for RoundTripRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
             Event::Asked { id, .. } => {

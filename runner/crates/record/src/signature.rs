@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use sim_core::events::{Effect, Event, Follower, Input};
+use sim_core::events::{Effect, Event, Input, Observer};
 use sim_core::id::Seat;
 use sim_core::{Status, Time};
 
@@ -138,7 +138,7 @@ impl SignatureRecorder {
     }
 }
 
-impl Follower for SignatureRecorder {
+impl Observer for SignatureRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
             Event::Input { seat, input, process } => self.begin(*seat, process.role, input),

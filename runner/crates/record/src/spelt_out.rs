@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use sim_core::decide::{Decider, MidStepCrash, Sent, StepBegun, StepCause};
-use sim_core::events::{Event, Follower};
+use sim_core::events::{Event, Observer};
 use sim_core::fault::Fault;
 use sim_core::id::{ClientId, NodeId, RequestId, Seat};
 use sim_core::schedule::StepName;
@@ -164,7 +164,7 @@ impl Decider for ChoiceRecorder {
     }
 }
 
-impl Follower for ChoiceRecorder {
+impl Observer for ChoiceRecorder {
     fn happened(&mut self, at: Time, event: &Event<'_>) {
         match event {
             Event::Sprung { fault, .. } => self.sprung.push((*fault).clone()),

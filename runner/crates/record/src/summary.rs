@@ -14,7 +14,7 @@ use sim_core::fault::Family;
 use sim_core::hash::Fingerprint;
 use sim_core::time::Duration;
 
-use self::over_time::{RunOverTime, TimeSeries};
+use self::over_time::{RunTimeSeries, TimeSeries};
 use crate::anomaly;
 use crate::coverage::{Coverage, Reached};
 use crate::estimate::Estimate;
@@ -326,7 +326,7 @@ impl Summary {
 
     /// Adds one run to the time series.
     #[doc(hidden)]
-    pub fn add_over_time(&mut self, run: &RunOverTime) {
+    pub fn add_over_time(&mut self, run: &RunTimeSeries) {
         self.over_time.add(run);
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::json;
 use sim_core::engine::Tracer;
-use sim_core::events::{Event, Follower, Input};
+use sim_core::events::{Event, Input, Observer};
 use sim_core::{NodeId, Seat, Time};
 
 use sim_text::names::Names;
@@ -28,7 +28,7 @@ impl TraceRecorder {
     }
 }
 
-impl Follower for TraceRecorder {
+impl Observer for TraceRecorder {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         match event {
             Event::Input { seat, input: Input::Start { found: Some(_) }, .. } => {

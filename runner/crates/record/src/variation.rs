@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use sim_core::decide::{Decider, Sent};
-use sim_core::events::{Event, Follower};
+use sim_core::events::{Event, Observer};
 use sim_core::id::Seat;
-use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Fate, Time};
 
@@ -14,7 +14,7 @@ use sim_core::{Duration, Fate, Time};
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Variation {
     /// Forced decisions, which take precedence over the scenario's schedule.
-    pub chosen: Vec<Chosen>,
+    pub chosen: Vec<ScheduledDecision>,
     /// The times at which the run switches to a different random seed.
     pub reseeds: Vec<Reseed>,
     /// If set, the run ends no later than this time.
@@ -24,7 +24,7 @@ pub struct Variation {
 impl Variation {
     /// A variation with one changed decision.
     #[must_use]
-    pub fn choosing(chosen: Chosen) -> Self {
+    pub fn choosing(chosen: ScheduledDecision) -> Self {
         Self { chosen: vec![chosen], ..Self::default() }
     }
 }
@@ -33,7 +33,7 @@ impl Variation {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Decision {
     /// The decision and its outcome.
-    pub chosen: Chosen,
+    pub chosen: ScheduledDecision,
     /// The number of alternatives for a choice, or zero for other kinds of decisions.
     pub of: u64,
     /// The 1-based number of the engine event in which the decision was made.
@@ -50,7 +50,7 @@ pub(crate) struct DecisionRecorder {
     syncs: BTreeMap<Seat, u64>,
     choices: BTreeMap<Seat, u64>,
     /// The decisions of the current event, each with its number of alternatives.
-    open: Vec<(Chosen, u64)>,
+    open: Vec<(ScheduledDecision, u64)>,
     noted: Vec<Decision>,
 }
 
@@ -62,13 +62,13 @@ impl DecisionRecorder {
 }
 
 /// Converts a delivery outcome into a decision. Returns `None` for a cut link, which is determined by the faults.
-pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<Chosen> {
+pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<ScheduledDecision> {
     let fate = match fate {
         Fate::Cut => return None,
-        Fate::Lost => ChosenFate::Lost,
-        Fate::Arrives { after, copy } => ChosenFate::Arrives { after: Some(after), copy },
+        Fate::Lost => ScheduledFate::Lost,
+        Fate::Arrives { after, copy } => ScheduledFate::Arrives { after: Some(after), copy },
     };
-    Some(Chosen::Message { sent: *sent, nth, fate })
+    Some(ScheduledDecision::Message { sent: *sent, nth, fate })
 }
 
 /// Increments the count for `key` and returns the new value.
@@ -88,24 +88,24 @@ impl Decider for DecisionRecorder {
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, is: Duration) -> Duration {
         let timer = format!("{timer:?}");
         let nth = next(&mut self.timers, (seat, timer.clone()));
-        self.open.push((Chosen::Timer { seat, timer, nth, is }, 0));
+        self.open.push((ScheduledDecision::Timer { seat, timer, nth, is }, 0));
         is
     }
 
     fn fsync(&mut self, seat: Seat, is: Duration) -> Duration {
         let nth = next(&mut self.syncs, seat);
-        self.open.push((Chosen::Sync { seat, nth, is }, 0));
+        self.open.push((ScheduledDecision::Sync { seat, nth, is }, 0));
         is
     }
 
     fn choice(&mut self, seat: Seat, of: u64, is: u64) -> u64 {
         let nth = next(&mut self.choices, seat);
-        self.open.push((Chosen::Choice { seat, nth, is }, of));
+        self.open.push((ScheduledDecision::Choice { seat, nth, is }, of));
         is
     }
 }
 
-impl Follower for DecisionRecorder {
+impl Observer for DecisionRecorder {
     fn happened(&mut self, _: Time, _: &Event<'_>) {}
 
     fn event_over(&mut self, event: u64, time: Time, _: u64) {

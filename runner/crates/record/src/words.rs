@@ -3,19 +3,19 @@
 use std::fmt;
 
 use sim_core::Duration;
-use sim_core::adversary::{How, Lie};
+use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::Chance;
 use sim_core::client::Answer;
 use sim_core::context::Destination;
 use sim_core::events::{Effect, Event, Input, Records};
-use sim_core::fault::{Ailment, Fault, FaultKind, Targets};
-use sim_core::protocol::{DiskDone, Found};
+use sim_core::fault::{DiskFault, Fault, FaultKind, Targets};
+use sim_core::protocol::{DiskDone, RecoveredEntry};
 use sim_core::trace::Undelivered;
 use sim_core::world::LinkSettings;
 
 use super::line::{Line, LineKind, LineStyle};
 use super::named_environment::NamedEnvironment;
-use sim_scenario::Kind;
+use sim_scenario::FaultDefinition;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;
 
@@ -148,12 +148,12 @@ pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
 
 /// Describes the start of a fault.
 pub(crate) fn fault_begins(named: &NamedEnvironment, kind: &FaultKind) -> String {
-    filled(named, kind, Kind::of(kind).beginning)
+    filled(named, kind, FaultDefinition::of(kind).beginning)
 }
 
 /// Describes the end of a fault.
 pub(crate) fn fault_ends(named: &NamedEnvironment, fault: &Fault) -> String {
-    match Kind::of(&fault.kind).end {
+    match FaultDefinition::of(&fault.kind).end {
         Some(end) => filled(named, &fault.kind, end),
         None => format!("end of: {}", fault_begins(named, &fault.kind)),
     }
@@ -186,8 +186,8 @@ fn settings(named: &NamedEnvironment, kind: &FaultKind) -> String {
             let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
             format!("{far} {}", if *by_nanos < 0 { "back" } else { "ahead" })
         }
-        FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => delay(*fsync),
-        FaultKind::Disk { ails: Ailment::Rots { place }, .. } => match *place {
+        FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => delay(*fsync),
+        FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => match *place {
             Chance::NEVER => "the oldest".into(),
             Chance::ALWAYS => "the newest".into(),
             _ => "a".into(),
@@ -203,20 +203,22 @@ pub(crate) fn sprung(named: &NamedEnvironment, fault: &Fault) -> String {
 }
 
 /// Describes a Byzantine node's behaviour and its victims.
-fn behaviour(named: &NamedEnvironment, lie: &Lie) -> String {
+fn behaviour(named: &NamedEnvironment, lie: &Attack) -> String {
     let to = |preposition: &str| match &lie.towards {
         Some(nodes) => format!(" {preposition} {}", named.set(nodes)),
         None => String::new(),
     };
     match lie.how {
-        How::Mute => format!("sends nothing{}", to("to")),
-        How::Late(late) => format!("its messages{} arrive {} late", to("to"), length(late)),
-        How::Replay => format!("replays its old messages{}", to("to")),
-        How::Equivocate => format!("equivocates{}", to("towards")),
-        How::Parrot => format!("sends other nodes' messages as its own{}", to("to")),
-        How::Twins => "a second process runs with the same identity".into(),
-        How::Amnesia => "loses all its state, including its disk".into(),
-        How::Forge(name) => format!("{name}{}", to("towards")),
+        ByzantineBehaviour::Mute => format!("sends nothing{}", to("to")),
+        ByzantineBehaviour::Late(late) => {
+            format!("its messages{} arrive {} late", to("to"), length(late))
+        }
+        ByzantineBehaviour::Replay => format!("replays its old messages{}", to("to")),
+        ByzantineBehaviour::Equivocate => format!("equivocates{}", to("towards")),
+        ByzantineBehaviour::Parrot => format!("sends other nodes' messages as its own{}", to("to")),
+        ByzantineBehaviour::Twins => "a second process runs with the same identity".into(),
+        ByzantineBehaviour::Amnesia => "loses all its state, including its disk".into(),
+        ByzantineBehaviour::Forge(name) => format!("{name}{}", to("towards")),
     }
 }
 
@@ -256,9 +258,9 @@ fn last_few(named: &NamedEnvironment, records: &dyn Records) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);
     let printed = |place| match records.record(place) {
-        Found::Record(record) => named.print(&record),
-        Found::Torn => "a torn record".into(),
-        Found::Corrupt => "a corrupt record".into(),
+        RecoveredEntry::Record(record) => named.print(&record),
+        RecoveredEntry::Torn => "a torn record".into(),
+        RecoveredEntry::Corrupt => "a corrupt record".into(),
     };
     let shown: Vec<String> = (hidden..records.count()).map(printed).collect();
     match (hidden, shown.is_empty()) {

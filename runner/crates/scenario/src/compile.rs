@@ -52,7 +52,7 @@ pub(super) use self::config::merged;
 use self::diagnostics::{Diagnostics, section};
 use self::expect::CalmPhase;
 pub(super) use self::kinds::KINDS;
-pub use self::kinds::{Kind, Operand};
+pub use self::kinds::{FaultDefinition, Operand};
 pub use self::roles::Roles;
 use self::topology::Topology;
 use super::de;

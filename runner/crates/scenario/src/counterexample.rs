@@ -5,7 +5,7 @@ use sim_core::check::builtin;
 use sim_core::explore::Counterexample;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::{NodeId, Seat};
-use sim_core::schedule::Chosen;
+use sim_core::schedule::ScheduledDecision;
 use sim_core::time::Time;
 use sim_yaml::{Node, document, list, map, scalar};
 
@@ -78,8 +78,8 @@ fn crash(fault: &Fault, names: &Names) -> Node {
     map([("crash", scalar(node)), ("at", since_start(fault.at))].into_iter().chain(until))
 }
 
-fn decision(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> Node {
-    if let Chosen::Crash { seat: Seat(seat), step, nth, crash } = chosen {
+fn decision(chosen: &ScheduledDecision, names: &Names, messages: &[&'static str]) -> Node {
+    if let ScheduledDecision::Crash { seat: Seat(seat), step, nth, crash } = chosen {
         let step = format!("{}#{nth}", step_name(step, messages));
         let node = names.node(NodeId(*seat));
         return mid_step_crash(&node, &step, crash.after, crash.lasting);

@@ -1,10 +1,10 @@
 //! Converts one run into a standalone scenario by writing out the faults and settings that its seed generated. The seed
 //! is kept, so all other random choices, and therefore the run, are unchanged.
 
-use sim_core::adversary::How;
+use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{Chance, Delay};
 use sim_core::engine::Facts;
-use sim_core::fault::{Ailment, Family, Fault, FaultKind, Outage, Targets};
+use sim_core::fault::{DiskFault, Family, Fault, FaultKind, Outage, Targets};
 use sim_core::id::{NodeId, Seat};
 use sim_core::rng::Keys;
 use sim_core::time::{Duration, Time};
@@ -12,7 +12,7 @@ use sim_core::trap::{Blow, Tampering, Trap, Trigger};
 use sim_core::world::{Endpoint, LinkSettings, Pace, World};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
-use super::compile::{Kind, merged};
+use super::compile::{FaultDefinition, merged};
 use super::knobs::Knobs;
 use super::schedule_entry::{Entry, step_name};
 use super::{swarm_all, yaml};
@@ -92,7 +92,8 @@ const ORDER: [&str; 18] = [
 /// Sets `regardless` on each outage, allowing it to hit a node that is already affected by another fault.
 pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
     for fault in faults {
-        let mut kinds = fault.entries().iter().filter_map(|(key, _)| Kind::called(key.text()?));
+        let mut kinds =
+            fault.entries().iter().filter_map(|(key, _)| FaultDefinition::called(key.text()?));
         // Faults with `when` can always overlap.
         let is_set = fault.get("regardless").or_else(|| fault.get("when")).is_some();
         if kinds.any(|kind| kind.family.outage().is_some()) && !is_set {
@@ -316,13 +317,15 @@ impl ScenarioBuilder<'_> {
             FaultKind::Link { link, .. } => link_entries(link),
             FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
             FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
-            FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => vec![("fsync", delay(*fsync))],
-            FaultKind::Disk { ails: Ailment::Rots { place }, .. } => {
+            FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => {
+                vec![("fsync", delay(*fsync))]
+            }
+            FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => {
                 vec![("place", scalar(place.to_string()))]
             }
             FaultKind::Corrupt { lie, .. } => {
                 let mut extra_keys = vec![("how", scalar(lie.how.name()))];
-                if let How::Late(late) = lie.how {
+                if let ByzantineBehaviour::Late(late) = lie.how {
                     extra_keys.push(("late", scalar(late.to_string())));
                 }
                 if let Some(nodes) = &lie.towards {

@@ -8,7 +8,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
 use sim_core::chance::Delay;
 
-use super::compile::{KINDS, Kind, Operand};
+use super::compile::{FaultDefinition, KINDS, Operand};
 use super::de::{OneOrMore, Spanned};
 use super::schema::{AllKeyword, FaultKeys, LinkEndpoints, NodeList, OptionalField, Sides};
 use super::shape::keys_of;
@@ -22,7 +22,7 @@ pub(super) struct FaultSpec {
 
 /// A fault type and its operand, such as `crash: A`, with the operand's source position.
 pub(super) struct FaultClause {
-    pub(super) kind: &'static Kind,
+    pub(super) kind: &'static FaultDefinition,
     pub(super) span: Range<usize>,
     pub(super) value: OperandValue,
 }
@@ -72,7 +72,7 @@ struct FaultTypeExtractor<A> {
 impl<'de, A: MapAccess<'de>> FaultTypeExtractor<A> {
     fn keep<T: Deserialize<'de>>(
         &mut self,
-        kind: &'static Kind,
+        kind: &'static FaultDefinition,
         given: fn(OptionalField<T>) -> OperandValue,
     ) -> Result<(), A::Error> {
         if let Some(at) = self.map.next_value::<OptionalField<T>>()? {
@@ -90,7 +90,7 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for FaultTypeExtractor<A> {
         seed: K,
     ) -> Result<Option<K::Value>, A::Error> {
         while let Some(key) = self.map.next_key::<String>()? {
-            let Some(kind) = Kind::called(&key) else {
+            let Some(kind) = FaultDefinition::called(&key) else {
                 return seed.deserialize(key.into_deserializer()).map(Some);
             };
             match kind.operand {

@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
-use sim_core::engine::{Facts, Tense, Terms};
+use sim_core::engine::{Facts, PropertyKind, ValueStore};
 
 use super::schema::Document;
 use super::shape::{Shape, shape_of, shape_read_by};
@@ -42,7 +42,7 @@ pub fn of_scenarios(protocols: &[DescribedName], parts: impl Iterator<Item = Val
 const NAMED: &str = "definitions";
 
 /// The schema of the parts of a scenario that depend on this protocol.
-pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
+pub fn of_protocol(facts: &Facts, terms: &mut dyn ValueStore) -> Value {
     let config = shape_read_by(|offer| {
         drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
     });
@@ -57,7 +57,8 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
     }
     let properties = |are_goals: bool| -> Vec<DescribedName> {
         let properties = facts.properties.iter();
-        let some = properties.filter(|property| (property.tense == Tense::Eventually) == are_goals);
+        let some =
+            properties.filter(|property| (property.tense == PropertyKind::Eventually) == are_goals);
         some.map(|property| [property.name, property.about]).collect()
     };
     let (invariants, goals) = (properties(false), properties(true));

@@ -49,13 +49,13 @@ use std::ops::Range;
 use serde::de::DeserializeOwned;
 use sim_core::chance::Chance;
 use sim_core::client::Scripted;
-use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, Terms, TermsOf};
+use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, Terms, ValueStoreOf};
 use sim_core::explore::Budget;
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::Cluster;
 use sim_core::rng::Keys;
-use sim_core::schedule::Chosen;
-use sim_core::subject::{ConfigOf, Subject, TaskOf, ToldOf};
+use sim_core::schedule::ScheduledDecision;
+use sim_core::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 use sim_core::swarm::Swarm;
 use sim_core::time::{Duration, Time};
 use sim_core::world::{Traffic, World};
@@ -63,7 +63,7 @@ use sim_yaml::{Node, Value};
 
 pub use self::added::{AddedEntry, LISTS};
 pub use self::built_in::BuiltIn;
-pub use self::compile::{Kind, Operand, Roles};
+pub use self::compile::{FaultDefinition, Operand, Roles};
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
 pub use self::counterexample::retell;
@@ -93,7 +93,7 @@ pub struct Scenario<S: Subject> {
     /// The nodes' configs for each combination of the [knobs](Outline::knobs); empty without knobs.
     pub turned: Vec<Configs<ConfigOf<S>>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
-    pub script: Vec<Scripted<TaskOf<S>, ToldOf<S>>>,
+    pub script: Vec<Scripted<TaskOf<S>, ResultOf<S>>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<Ask<TaskOf<S>>>>,
 }
@@ -187,7 +187,7 @@ pub struct Decision {
     /// The decision's name as written, such as `message: A -> B Vote#3`.
     pub anchor: String,
     /// The decision and its fixed outcome.
-    pub chosen: Chosen,
+    pub chosen: ScheduledDecision,
 }
 
 /// The protocol configs of a scenario: the cluster default, per-node overrides and upgrades.
@@ -316,7 +316,7 @@ impl CompiledScenario {
     }
 
     /// Replaces the IDs with the protocol's typed values.
-    fn typed<S: Subject>(self, terms: &TermsOf<S>) -> Scenario<S> {
+    fn typed<S: Subject>(self, terms: &ValueStoreOf<S>) -> Scenario<S> {
         let typed =
             |configs: &Configs<ConfigId>| configs.map(|config| terms.config_of(*config).clone());
         let ask = |ask: &Ask<TaskId>| Ask { at: ask.at, task: terms.task_of(ask.task).clone() };
@@ -441,7 +441,7 @@ where
     S: Subject,
     ConfigOf<S>: DeserializeOwned + Default,
 {
-    let mut terms = TermsOf::<S>::default();
+    let mut terms = ValueStoreOf::<S>::default();
     let compiled = compile(&ParsedScenario::new(source)?, &Facts::of::<S>(), &mut terms)?;
     let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();

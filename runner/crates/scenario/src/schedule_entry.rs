@@ -3,7 +3,7 @@
 use sim_core::Duration;
 use sim_core::decide::{Left, Parcel, Sent};
 use sim_core::id::{NodeId, Seat};
-use sim_core::schedule::{Chosen, ChosenFate, StepName};
+use sim_core::schedule::{ScheduledDecision, ScheduledFate, StepName};
 use sim_core::world::Endpoint;
 use sim_yaml::{Node, map, scalar};
 
@@ -19,14 +19,14 @@ fn left(left: &Left) -> Entry {
 }
 
 /// Converts a decision into a schedule entry.
-pub fn entry_of(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> Entry {
+pub fn entry_of(chosen: &ScheduledDecision, names: &Names, messages: &[&'static str]) -> Entry {
     let node = |seat: &Seat| names.node(NodeId(seat.0));
     let end = |end: Endpoint| match end {
         Endpoint::Seat(seat) => node(&seat),
         Endpoint::Client(client) => client.to_string(),
     };
     match chosen {
-        Chosen::Message { sent: Sent { from, to, what }, nth, fate } => {
+        ScheduledDecision::Message { sent: Sent { from, to, what }, nth, fate } => {
             let what = match what {
                 Parcel::Message(kind) => names::message(messages, *kind),
                 Parcel::Request => "request",
@@ -35,32 +35,32 @@ pub fn entry_of(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> En
             let mut entry =
                 vec![("message", format!("{} -> {} {what}#{nth}", end(*from), end(*to)))];
             match fate {
-                ChosenFate::Lost => entry.push(("drop", String::from("true"))),
-                ChosenFate::Arrives { after, copy } => {
+                ScheduledFate::Lost => entry.push(("drop", String::from("true"))),
+                ScheduledFate::Arrives { after, copy } => {
                     entry.extend(after.map(|after| ("delay", after.to_string())));
                     entry.extend(copy.map(|copy| ("copy", copy.to_string())));
                 }
             }
             entry
         }
-        Chosen::Timer { seat, timer, nth, is } => {
+        ScheduledDecision::Timer { seat, timer, nth, is } => {
             vec![("choice", format!("{} {timer}#{nth}", node(seat))), ("is", is.to_string())]
         }
-        Chosen::Choice { seat, nth, is } => {
+        ScheduledDecision::Choice { seat, nth, is } => {
             vec![("choice", format!("{}#{nth}", node(seat))), ("is", is.to_string())]
         }
-        Chosen::Sync { seat, nth, is } => {
+        ScheduledDecision::Sync { seat, nth, is } => {
             vec![("sync", format!("{}#{nth}", node(seat))), ("is", is.to_string())]
         }
-        Chosen::Left { seat, nth, is } => {
+        ScheduledDecision::Left { seat, nth, is } => {
             let mut entry = vec![("left", format!("{}#{nth}", node(seat)))];
             entry.extend(left(is));
             entry
         }
-        Chosen::Crash { seat, nth, crash, .. } => {
+        ScheduledDecision::Crash { seat, nth, crash, .. } => {
             vec![("crash", node(seat)), ("when", format!("#{nth}, after {}", crash.after))]
         }
-        Chosen::Gap { client, nth, is } => {
+        ScheduledDecision::Gap { client, nth, is } => {
             vec![("gap", format!("{client}#{nth}")), ("is", is.to_string())]
         }
     }

@@ -5,11 +5,11 @@
 
 use std::ops::Range;
 
-use sim_core::adversary::How;
+use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
-use sim_core::engine::{Facts, Tense};
-use sim_core::subject::{Deaths, FaultModel, Hazard};
-use sim_core::swarm::{Aim, Shape};
+use sim_core::engine::{Facts, PropertyKind};
+use sim_core::subject::{FaultModel, Hazard, PermanentFailures};
+use sim_core::swarm::{OutageTarget, Shape};
 use sim_core::time::Duration;
 use sim_yaml::{Node, Value, list, map, scalar};
 
@@ -195,7 +195,7 @@ impl Defaults<'_> {
             goals.push((builtin::REPLY, scalar(percent(calm, 25).to_string())));
         }
         for property in &self.facts.properties {
-            match (property.tense == Tense::Eventually, is_guaranteed(property.name)) {
+            match (property.tense == PropertyKind::Eventually, is_guaranteed(property.name)) {
                 // The time limit of the workloads' `converges` counts from the last request, and must end within the run.
                 (true, true) if property.name == "converges" => {
                     goals.push((property.name, scalar(percent(calm, 55).to_string())));
@@ -234,7 +234,7 @@ impl Defaults<'_> {
             ("drift", self.under(Hazard::ClockDrift, scalar("0ppm..200ppm"))),
         ]);
         // The nodes outside the remaining majority are paused or cut off, as well as crashed.
-        let remains = self.model.deaths == Deaths::Minority
+        let remains = self.model.deaths == PermanentFailures::Minority
             && [Hazard::Partitions, Hazard::Pauses]
                 .iter()
                 .all(|hazard| self.model.tolerates(*hazard))
@@ -332,7 +332,7 @@ impl Defaults<'_> {
     }
 
     fn crashes(&self) -> Option<Node> {
-        let minority_may_die = self.model.deaths == Deaths::Minority;
+        let minority_may_die = self.model.deaths == PermanentFailures::Minority;
         let (at_most, for_ever) = match (self.model.tolerates(Hazard::Restarts), minority_may_die) {
             (true, true) => ("any", "5%"),
             (true, false) => ("any", "0%"),
@@ -343,7 +343,7 @@ impl Defaults<'_> {
             ("every", self.range(300, 4_000)),
             ("lasting", self.range(10, 2_000)),
             ("at_most", scalar(at_most)),
-            ("aim", words(Aim::ALL.map(|(name, _)| name))),
+            ("aim", words(OutageTarget::ALL.map(|(name, _)| name))),
             ("mid_step", scalar("50%")),
             ("for_ever", scalar(for_ever)),
         ]))
@@ -351,7 +351,11 @@ impl Defaults<'_> {
 
     fn byzantine(&self) -> Node {
         let forgeries = self.facts.forgeries.iter().map(|[name, _]| *name);
-        let how = How::PLAIN.map(How::name).into_iter().chain(["late"]).chain(forgeries);
+        let how = ByzantineBehaviour::PLAIN
+            .map(ByzantineBehaviour::name)
+            .into_iter()
+            .chain(["late"])
+            .chain(forgeries);
         map([("at_most", scalar("f")), ("how", words(how)), ("late", self.range(10, 2_000))])
     }
 }

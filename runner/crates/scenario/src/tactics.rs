@@ -12,7 +12,7 @@ use sim_core::id::Seat;
 use sim_core::protocol::Kind;
 use sim_core::rng::{Draw, Keys};
 use sim_core::schedule::StepName;
-use sim_core::subject::{Deaths, Hazard};
+use sim_core::subject::{Hazard, PermanentFailures};
 use sim_core::swarm::{Outages, Span, Swarm};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{Blow, IT, REST, Tampering, Trap, Trigger, another};
@@ -38,7 +38,7 @@ pub(crate) struct SwarmTactics {
     latency: Duration,
     /// The time that a node needs to start.
     startup: Duration,
-    deaths: Deaths,
+    deaths: PermanentFailures,
     /// The number of message types.
     messages: usize,
     /// The number of message types, including those of embedded protocols. A trap can trigger when an embedded message
@@ -228,7 +228,7 @@ impl SwarmTactics {
 
     /// In a quarter of the runs, one of the nodes without a special role crashes and never restarts.
     fn kill_a_node(&self, swarm: &Swarm, world: &mut World, draw: &mut Draw) {
-        let Deaths::OneAfter(special) = self.deaths else { return };
+        let PermanentFailures::OneAfter(special) = self.deaths else { return };
         let ordinary = world.nodes.saturating_sub(special);
         if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
             return;

@@ -1,7 +1,7 @@
 //! The names that a protocol makes available to scenarios and reports.
 
 use sim_core::check::builtin;
-use sim_core::engine::{Facts, Tense};
+use sim_core::engine::{Facts, PropertyKind};
 use sim_core::subject::{Point, Subject};
 
 /// The name and description of each quantity that can be measured for any protocol.
@@ -77,8 +77,8 @@ impl Vocabulary {
         let (mut always, mut eventually) = (Vec::new(), Vec::new());
         for property in &facts.properties {
             match property.tense {
-                Tense::Eventually => eventually.push(property.name),
-                Tense::EachStep | Tense::History => always.push(property.name),
+                PropertyKind::Eventually => eventually.push(property.name),
+                PropertyKind::EachStep | PropertyKind::History => always.push(property.name),
             }
         }
         always.extend(ALWAYS_CHECKED);

@@ -21,14 +21,14 @@ use serde::Serialize;
 use sim_core::{Duration, Time};
 
 use crate::progress::Spinner;
-use sim_record::chronicle::{Chronicle, EventId, What};
+use sim_record::chronicle::{Chronicle, EventId, EventKind};
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::prepared::Prepared;
 use sim_record::variation::{Decision, Variation};
 
 use self::evidence::Evidence;
-pub use self::evidence::{Step, View};
-pub use self::link::Link;
+pub use self::evidence::{PeerView, Step};
+pub use self::link::EventSummary;
 use self::passing::PassingRuns;
 use self::recorded::RecordedRun;
 use self::workers::VariationRunner;
@@ -72,32 +72,32 @@ pub struct Explanation {
     /// The steps most relevant to the violation, in chronological order.
     pub evidence: Vec<Step>,
     /// The first step that behaves differently with the bug switched off, if there is a control.
-    pub first_difference: Option<Link>,
+    pub first_difference: Option<EventSummary>,
     /// The causal chains: one for each node or operation that the violation names, and one for the node at which it was
     /// detected.
-    pub chains: Vec<Chain>,
+    pub chains: Vec<CausalChain>,
     /// The faults that were active when the violation happened.
-    pub faults: Vec<Link>,
+    pub faults: Vec<EventSummary>,
     /// The closest run that differs in one decision and passes, or at least fails later.
-    pub sibling: Option<Sibling>,
+    pub sibling: Option<Counterfactual>,
     /// How likely the violation was at different points in the run.
-    pub futures: Option<Futures>,
+    pub futures: Option<FailureCurve>,
     /// Whether the analysis finished without running out of time or being interrupted.
     pub is_complete: bool,
 }
 
 /// The chain of causes that leads to an event.
 #[derive(Clone, Debug, Serialize)]
-pub struct Chain {
+pub struct CausalChain {
     /// The node (`B`), operation (`c1#7`) or property that the chain leads to.
     pub to: String,
     /// The events of the chain, oldest first.
-    pub links: Vec<Link>,
+    pub links: Vec<EventSummary>,
 }
 
 /// The same run with one decision changed, which prevents or at least delays the violation.
 #[derive(Clone, Debug, Serialize)]
-pub struct Sibling {
+pub struct Counterfactual {
     /// The changed decision, as an entry of a schedule.
     pub entry: Vec<(&'static str, String)>,
     /// The original decision.
@@ -110,33 +110,33 @@ pub struct Sibling {
     /// When this run violates the same property; `None` if it passes.
     pub breaks_ns: Option<u64>,
     /// The first difference between the two runs.
-    pub parting: Option<Parting>,
+    pub parting: Option<Divergence>,
 }
 
 /// The first event in which two runs differ.
 #[derive(Clone, Debug, Serialize)]
-pub struct Parting {
+pub struct Divergence {
     /// The event in the failing run; `None` if that run had already ended.
-    pub here: Option<Link>,
+    pub here: Option<EventSummary>,
     /// The event in the changed run; `None` if that run had already ended.
-    pub there: Option<Link>,
+    pub there: Option<EventSummary>,
 }
 
 /// The failure rate over time. Each point replays the run up to some time, continues it with fresh random choices, and
 /// counts the continuations that still fail.
 #[derive(Clone, Debug, Serialize)]
-pub struct Futures {
+pub struct FailureCurve {
     /// The number of continuations per point.
     pub of_each: u64,
     /// A continuation counts as failing if it violates the property by this time.
     pub until_ns: u64,
     /// The measured points, in chronological order.
-    pub points: Vec<Point>,
+    pub points: Vec<CurvePoint>,
     /// The interval in which the failure rate rises most, if it rises significantly.
-    pub lost: Option<Lost>,
+    pub lost: Option<DecisiveInterval>,
 }
 
-impl Futures {
+impl FailureCurve {
     /// Whether every continuation fails, which means that the violation does not depend on random choices.
     pub fn all_fail(&self) -> bool {
         self.points.iter().all(|point| point.failing == self.of_each)
@@ -145,7 +145,7 @@ impl Futures {
 
 /// The number of failing continuations from one point in time.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct Point {
+pub struct CurvePoint {
     /// The time from which the random choices differ.
     pub at_ns: u64,
     /// The number of runs that still fail.
@@ -154,11 +154,11 @@ pub struct Point {
 
 /// The interval between two adjacent points in which the failure rate rises most.
 #[derive(Clone, Debug, Serialize)]
-pub struct Lost {
+pub struct DecisiveInterval {
     /// The index of the later point.
     pub point: usize,
     /// The events between the two points.
-    pub events: Vec<Link>,
+    pub events: Vec<EventSummary>,
     /// The decisions made between the two points, formatted as schedule entries.
     pub decisions: Vec<Vec<(&'static str, String)>>,
 }
@@ -222,7 +222,7 @@ pub fn explain(
         let (other, _) = control.chronicle_with_lines(seed, &until_violation, has_states);
         divergence::first_difference(&run, &other)
     });
-    explanation.first_difference = difference.map(|id| Link::of(&run, id));
+    explanation.first_difference = difference.map(|id| EventSummary::of(&run, id));
     let steps = |passing: &PassingRuns| {
         evidence.iter().flat_map(|it| it.steps(passing, difference)).collect()
     };
@@ -256,24 +256,24 @@ pub fn explain(
     publish(&explanation, Some(&run));
 }
 
-fn chains(run: &Chronicle) -> Vec<Chain> {
-    let is_timeout = |id: &EventId| matches!(run.event(*id).what, What::Waited);
+fn chains(run: &Chronicle) -> Vec<CausalChain> {
+    let is_timeout = |id: &EventId| matches!(run.event(*id).what, EventKind::Waited);
     let chains = run.chains().into_iter().map(|chain| {
         let is_unanswered = chain.links.last().is_some_and(is_timeout);
-        let link = if is_unanswered { Link::with_undelivered } else { Link::of };
-        Chain { to: chain.to, links: chain.links.iter().map(|id| link(run, *id)).collect() }
+        let link = if is_unanswered { EventSummary::with_undelivered } else { EventSummary::of };
+        CausalChain { to: chain.to, links: chain.links.iter().map(|id| link(run, *id)).collect() }
     });
     chains.collect()
 }
 
 /// Returns the faults that were active at time `at`.
-fn faults(run: &Chronicle, at: Time) -> Vec<Link> {
+fn faults(run: &Chronicle, at: Time) -> Vec<EventSummary> {
     let ids = (0..run.events.len()).map(EventId);
     let there = ids.filter(|id| match &run.event(*id).what {
-        What::FaultBegins { fault, .. } => {
+        EventKind::FaultBegins { fault, .. } => {
             run.event(*id).time <= at && fault.until.is_none_or(|until| until > at)
         }
         _ => false,
     });
-    there.map(|id| Link::of(run, id)).collect()
+    there.map(|id| EventSummary::of(run, id)).collect()
 }

@@ -11,7 +11,7 @@ use sim_scenario::{ScenarioErrors, Source};
 
 /// How the loader handled an input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Loaded {
+pub enum LoadOutcome {
     /// The input was rejected with well-formed errors.
     Refused,
     /// The input is a valid scenario, and its first seed ran.
@@ -22,7 +22,7 @@ pub enum Loaded {
 ///
 /// # Errors
 /// Returns a description of the problem if the loader reports a malformed error, or the run panics.
-pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<Loaded, String> {
+pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<LoadOutcome, String> {
     let source = match Source::from_bytes(Path::new("x.yaml"), bytes.to_vec()) {
         Ok(source) => source,
         Err(errors) => return refused(&errors),
@@ -39,12 +39,12 @@ pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<Loaded, String> {
     };
     match scenario.worker().run(scenario.seeds().start).verdict {
         Verdict::Violated(failure) if failure.property == builtin::NO_PANIC => Err(failure.message),
-        _ => Ok(Loaded::Ran),
+        _ => Ok(LoadOutcome::Ran),
     }
 }
 
 /// Checks that every error has a position and a suggested fix, and fits in 80 columns.
-fn refused(errors: &ScenarioErrors) -> Result<Loaded, String> {
+fn refused(errors: &ScenarioErrors) -> Result<LoadOutcome, String> {
     if let Some(defect) = errors.defect() {
         return Err(defect);
     }
@@ -52,6 +52,6 @@ fn refused(errors: &ScenarioErrors) -> Result<Loaded, String> {
     match message.lines().find(|line| line.chars().count() > 80) {
         Some(wide) => Err(format!("this line has more than 80 columns: {wide}")),
         None if message.is_empty() => Err(String::from("the errors have no text")),
-        None => Ok(Loaded::Refused),
+        None => Ok(LoadOutcome::Refused),
     }
 }

@@ -7,7 +7,7 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use sim_core::Duration;
 
 use crate::budget::Budget;
-use crate::sweep::{SweepEvent, UnderWay, taking_long};
+use crate::sweep::{RunningSeed, SweepEvent, taking_long};
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
 use sim_record::summary::Summary;
 use sim_text::durations::spent;
@@ -94,7 +94,7 @@ impl Progress {
     }
 
     /// Shows the progress, including any slow seeds.
-    fn seen(&mut self, summary: &Summary, under_way: &[UnderWay]) {
+    fn seen(&mut self, summary: &Summary, under_way: &[RunningSeed]) {
         let Some(now) = self.line.due() else { return };
         let all = (!summary.is_endless()).then(|| summary.seeds.end - summary.seeds.start);
         let failed = failed(summary);
@@ -132,14 +132,14 @@ impl Progress {
 }
 
 /// Shows how many tasks are done.
-pub struct Tally {
+pub struct TaskProgress {
     line: StatusLine,
     what: &'static str,
     all: u64,
     done: u64,
 }
 
-impl Tally {
+impl TaskProgress {
     /// Creates the progress display for `all` tasks. `what` is the noun for one task, such as `search`.
     pub fn new(what: &'static str, all: u64, is_quiet: bool) -> Self {
         Self { line: StatusLine::drawn_as(|| bar(all), is_quiet), what, all, done: 0 }

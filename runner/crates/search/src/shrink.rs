@@ -51,7 +51,7 @@ use self::search::Search;
 use self::signature::{FailureSignature, Strictness};
 
 pub use self::control::{Control, ControlResult};
-pub use self::header::{Opening, Origin};
+pub use self::header::{Origin, ScenarioHeader};
 pub use self::size::Size;
 
 /// The run to shrink, and the resources that the search may use.
@@ -83,22 +83,22 @@ pub struct ShrinkOptions<'a> {
     /// The progress indicator.
     pub progress: &'a Spinner,
     /// Receives the best result so far while the search runs.
-    pub known: &'a Known,
+    pub known: &'a BestSoFar,
 }
 
 /// The best result so far, which a caller can take without waiting for the search to end.
 #[derive(Default)]
-pub struct Known(Mutex<Option<Shrunk>>);
+pub struct BestSoFar(Mutex<Option<ShrinkResult>>);
 
-impl Known {
+impl BestSoFar {
     /// Takes the smallest scenario so far.
-    pub fn take(&self) -> Option<Shrunk> {
+    pub fn take(&self) -> Option<ShrinkResult> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 }
 
 /// The result of shrinking.
-pub struct Shrunk {
+pub struct ShrinkResult {
     found: Counterexample,
     /// The size of the original run.
     pub before: Size,
@@ -107,7 +107,7 @@ pub struct Shrunk {
     /// The wall-clock time that the search took.
     pub elapsed: Duration,
     /// Why the search ended.
-    pub ending: Ending,
+    pub ending: StopReason,
     /// How many of the first [`SAMPLE`] seeds fail the shrunk scenario. `None` if the failure does not depend on random
     /// choices, or there was no time to count.
     pub failing_seeds: Option<u64>,
@@ -141,7 +141,7 @@ struct Counterexample {
 
 /// Why a search ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Ending {
+pub enum StopReason {
     /// Nothing more can be removed.
     Smallest,
     /// The time or the number of runs is used up.
@@ -172,7 +172,7 @@ const STRATEGIES: [Strategy; 5] = [
 const ALTERNATIVE_SEEDS: u64 = 24;
 
 /// Shrinks a run. Tries the strategies until one leads to a small scenario, and returns the smallest.
-pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
+pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
     let mut search = Search::of(options);
     prepare(&mut search);
     if servers::are_used_by(&search.best) {
@@ -203,7 +203,7 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
 
 /// Simplifies a run that is already as short as possible. Removes the settings and decisions that the failure does not
 /// need, but keeps all requests and faults.
-pub fn tidy(options: &ShrinkOptions<'_>) -> Shrunk {
+pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
     let mut search = Search::of(options);
     let whole = search.best.clone();
     if search.first_of(pins::EVERY, &[whole]).is_some() {
@@ -305,12 +305,12 @@ impl<'a> Search<'a> {
 
     /// Publishes the smallest scenario so far to the caller.
     fn publish(&self) {
-        let known = Shrunk {
+        let known = ShrinkResult {
             found: self.unfinished(self.smaller_of(Counterexample::of(self))),
             before: self.before,
             runs: self.budget.spent(),
             elapsed: self.deadline.elapsed(),
-            ending: Ending::Interrupted,
+            ending: StopReason::Interrupted,
             failing_seeds: None,
             control: match self.oracle.control {
                 Control::None => ControlResult::Absent,
@@ -322,16 +322,16 @@ impl<'a> Search<'a> {
     }
 
     /// Ends the search with this result.
-    fn end(&mut self, found: Counterexample) -> Shrunk {
+    fn end(&mut self, found: Counterexample) -> ShrinkResult {
         let ending = match (self.deadline.is_interrupted(), self.is_over()) {
-            (true, _) => Ending::Interrupted,
-            (false, true) => Ending::BudgetSpent,
-            (false, false) => Ending::Smallest,
+            (true, _) => StopReason::Interrupted,
+            (false, true) => StopReason::BudgetSpent,
+            (false, false) => StopReason::Smallest,
         };
         let found = match ending {
-            Ending::Smallest => found,
-            Ending::BudgetSpent => self.rounded(self.unfinished(found)),
-            Ending::Interrupted => self.unfinished(found),
+            StopReason::Smallest => found,
+            StopReason::BudgetSpent => self.rounded(self.unfinished(found)),
+            StopReason::Interrupted => self.unfinished(found),
         };
         self.progress.over();
         let found = Counterexample { draft: self.as_regression_test(found.draft), ..found };
@@ -347,7 +347,7 @@ impl<'a> Search<'a> {
         let (runs, elapsed) = (self.budget.spent(), self.deadline.elapsed());
         let has_unwritten_requests = self.cannot_write_requests && found.draft.has("clients");
         let before = self.before;
-        Shrunk {
+        ShrinkResult {
             found,
             before,
             runs,
@@ -408,7 +408,7 @@ impl Counterexample {
     }
 }
 
-impl Shrunk {
+impl ShrinkResult {
     /// The seed to run.
     pub const fn seed(&self) -> u64 {
         self.found.draft.seed

@@ -14,14 +14,14 @@ use std::thread;
 use sim_core::{Duration, Time};
 
 use crate::budget::Budget;
-use crate::unfinished::Unfinished;
+use crate::unfinished::UnfinishedSeeds;
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::prepared::{Notes, Prepared, Worker};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
-use sim_record::run::watch::{self, Pace, Position};
+use sim_record::run::watch::{self, RunProgress, WatchInterval};
 use sim_record::summary::Summary;
-use sim_record::summary::over_time::RunOverTime;
+use sim_record::summary::over_time::RunTimeSeries;
 use sim_text::durations::rough;
 use sim_text::words::{listed, many};
 
@@ -44,7 +44,7 @@ pub struct Plan<'a> {
 /// Whether a sweep's summary is broken down by simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
-pub enum Detail {
+pub enum SummaryDetail {
     /// Only totals over whole runs.
     Totals,
     /// Also the requests and faults in each time interval, which costs a second pass over each history.
@@ -74,7 +74,7 @@ pub fn sweep(
     plan: &Plan<'_>,
     mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
 ) -> Summary {
-    watched(scenario, plan, Detail::Totals, |summary, event| match event {
+    watched(scenario, plan, SummaryDetail::Totals, |summary, event| match event {
         SweepEvent::Counted(outcome) => seen(summary, outcome),
         SweepEvent::Waits(_) | SweepEvent::Overdue(_) => ControlFlow::Continue(()),
     })
@@ -86,16 +86,16 @@ pub enum SweepEvent<'a> {
     /// A seed's outcome was added to the summary.
     Counted(&'a Outcome),
     /// No seed has been counted for a while, and these seeds are still running.
-    Waits(&'a [UnderWay]),
+    Waits(&'a [RunningSeed]),
     /// The sweep was interrupted some seconds ago, and these seeds are still running. If the caller returns, the sweep
     /// waits for them.
-    Overdue(&'a [UnderWay]),
+    Overdue(&'a [RunningSeed]),
 }
 
 /// A seed that is running.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
-pub struct UnderWay {
+pub struct RunningSeed {
     pub(crate) seed: u64,
     /// The wall-clock time since the run started.
     pub(crate) elapsed: Duration,
@@ -107,9 +107,9 @@ pub struct UnderWay {
 /// Describes the slow seeds, as in `seed 3, 24s elapsed (1.2s simulated, 3,120,000 events)`. Returns an empty string if
 /// there are none.
 #[doc(hidden)]
-pub fn taking_long(under_way: &[UnderWay]) -> String {
+pub fn taking_long(under_way: &[RunningSeed]) -> String {
     const NAMED: usize = 8;
-    let long: Vec<&UnderWay> = under_way.iter().filter(|it| it.elapsed >= LONG).collect();
+    let long: Vec<&RunningSeed> = under_way.iter().filter(|it| it.elapsed >= LONG).collect();
     let Some(longest) = long.first() else { return String::new() };
     let mut seeds: Vec<String> = long.iter().map(|it| it.seed.to_string()).take(NAMED).collect();
     if long.len() > NAMED {
@@ -117,7 +117,7 @@ pub fn taking_long(under_way: &[UnderWay]) -> String {
     }
     let elapsed = in_seconds(longest.elapsed);
     match &long[..] {
-        [UnderWay { at, events, .. }] => {
+        [RunningSeed { at, events, .. }] => {
             let at = rough(at.since(Time::ZERO));
             format!(
                 "seed {}, {elapsed} elapsed ({at} simulated, {})",
@@ -134,7 +134,7 @@ pub fn taking_long(under_way: &[UnderWay]) -> String {
 pub fn watched(
     scenario: &dyn Prepared,
     plan: &Plan<'_>,
-    detail: Detail,
+    detail: SummaryDetail,
     on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
     collect_outcomes(scenario, &SharedState::new(plan, detail, false), on_event)
@@ -147,9 +147,9 @@ pub fn within(
     budget: Budget,
     scenario: &dyn Prepared,
     plan: &Plan<'_>,
-    detail: Detail,
+    detail: SummaryDetail,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
-) -> (Summary, Unfinished) {
+) -> (Summary, UnfinishedSeeds) {
     let work = SharedState::new(plan, detail, budget.left().is_some());
     let mut summary = collect_outcomes(scenario, &work, |summary, event| {
         on_event(summary, event);
@@ -160,7 +160,7 @@ pub fn within(
         ControlFlow::Continue(())
     });
     if !work.is_out_of_time.load(Ordering::Relaxed) {
-        return (summary, Unfinished::default());
+        return (summary, UnfinishedSeeds::default());
     }
     summary.seeds.end = summary.seeds.start + summary.ran;
     let unfinished = work.unfinished.into_inner().unwrap_or_else(PoisonError::into_inner);
@@ -242,7 +242,7 @@ fn collect_outcomes(
 /// The data that the threads of a sweep share.
 struct SharedState<'a> {
     plan: &'a Plan<'a>,
-    detail: Detail,
+    detail: SummaryDetail,
     clock: Stopwatch,
     /// The seed that each thread runs.
     running: Vec<ThreadStatus>,
@@ -255,7 +255,7 @@ struct SharedState<'a> {
     /// Whether the sweep has a budget. If it does, `is_out_of_time` also stops the seeds that are running.
     has_budget: bool,
     is_out_of_time: Arc<AtomicBool>,
-    unfinished: Mutex<Unfinished>,
+    unfinished: Mutex<UnfinishedSeeds>,
     /// The number of seeds that were counted.
     counted: Mutex<u64>,
     moved: Condvar,
@@ -277,7 +277,7 @@ struct AtomicPosition {
 }
 
 impl AtomicPosition {
-    fn store(&self, Position { now, events, .. }: Position) {
+    fn store(&self, RunProgress { now, events, .. }: RunProgress) {
         self.nanos.store(now.as_nanos(), Ordering::Relaxed);
         self.events.store(events, Ordering::Relaxed);
     }
@@ -292,13 +292,13 @@ impl ThreadStatus {
 struct OutcomeBatch {
     /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
-    outcomes: Vec<(Outcome, Option<RunOverTime>)>,
+    outcomes: Vec<(Outcome, Option<RunTimeSeries>)>,
     /// False if the sweep was stopped during this batch.
     complete: bool,
 }
 
 impl<'a> SharedState<'a> {
-    fn new(plan: &'a Plan<'a>, detail: Detail, has_budget: bool) -> Self {
+    fn new(plan: &'a Plan<'a>, detail: SummaryDetail, has_budget: bool) -> Self {
         let idle = |_| ThreadStatus {
             seed: AtomicU64::new(ThreadStatus::NONE),
             since: AtomicU64::new(0),
@@ -330,7 +330,7 @@ impl<'a> SharedState<'a> {
         // If this thread panics, its blocks never arrive, so the guard stops the other threads.
         let stops_others = SetOnDrop(&self.over);
         let mut worker = scenario.worker_noting(self.plan.notes);
-        let mut pace = Pace::SLOWEST;
+        let mut pace = WatchInterval::SLOWEST;
         'blocks: loop {
             let block = self.next.fetch_add(1, Ordering::Relaxed);
             if block >= self.blocks {
@@ -352,8 +352,8 @@ impl<'a> SharedState<'a> {
                     break 'blocks;
                 };
                 let over_time = match self.detail {
-                    Detail::Totals => None,
-                    Detail::OverTime => worker.over_time(),
+                    SummaryDetail::Totals => None,
+                    SummaryDetail::OverTime => worker.over_time(),
                 };
                 outcomes.push((outcome, over_time));
                 // Send the outcomes of slow runs without waiting for the rest of the block.
@@ -372,7 +372,12 @@ impl<'a> SharedState<'a> {
     }
 
     /// Runs a seed; `None` if the sweep has ended, or the budget stops the seed.
-    fn run_seed(&self, worker: &mut dyn Worker, seed: u64, pace: &mut Pace) -> Option<Outcome> {
+    fn run_seed(
+        &self,
+        worker: &mut dyn Worker,
+        seed: u64,
+        pace: &mut WatchInterval,
+    ) -> Option<Outcome> {
         if !self.should_continue() {
             return None;
         }
@@ -400,7 +405,7 @@ impl<'a> SharedState<'a> {
     }
 
     /// Returns the seeds that are running, longest-running first.
-    fn under_way(&self) -> Vec<UnderWay> {
+    fn under_way(&self) -> Vec<RunningSeed> {
         let now = self.clock.elapsed().as_nanos();
         let under_way = |running: &ThreadStatus| {
             let since = running.since.load(Ordering::Relaxed);
@@ -408,9 +413,9 @@ impl<'a> SharedState<'a> {
             let elapsed = Duration::from_nanos(now.saturating_sub(since));
             let at = Time::from_nanos(running.position.nanos.load(Ordering::Relaxed));
             let events = running.position.events.load(Ordering::Relaxed);
-            (seed != ThreadStatus::NONE).then_some(UnderWay { seed, elapsed, at, events })
+            (seed != ThreadStatus::NONE).then_some(RunningSeed { seed, elapsed, at, events })
         };
-        let mut seeds: Vec<UnderWay> = self.running.iter().filter_map(under_way).collect();
+        let mut seeds: Vec<RunningSeed> = self.running.iter().filter_map(under_way).collect();
         seeds.sort_by_key(|it| (std::cmp::Reverse(it.elapsed), it.seed));
         seeds
     }

@@ -7,14 +7,14 @@ use sim_text::words::listed;
 
 /// The seeds that a sweep started, and that its summary does not cover.
 #[derive(Clone, Default, Debug)]
-pub struct Unfinished {
+pub struct UnfinishedSeeds {
     /// The seeds that were stopped.
     stopped: BTreeSet<u64>,
     /// The lowest seed that violated each property.
     violated: BTreeMap<&'static str, u64>,
 }
 
-impl Unfinished {
+impl UnfinishedSeeds {
     pub(crate) fn stop(&mut self, seed: u64) {
         self.stopped.insert(seed);
     }

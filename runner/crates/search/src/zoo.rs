@@ -15,15 +15,15 @@ use anyhow::{Context as _, bail};
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::subject::Flaw;
 
-use crate::progress::Tally;
+use crate::progress::TaskProgress;
 use crate::threads::in_parallel;
 use sim_record::run::catalogue::{Catalogue, Entry};
 use sim_record::run::prepared::Prepared;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_text::{paths, suggest};
 
-pub use replies::{Swapped, Swaps, swap, swaps};
-pub use search::{Found, Search};
+pub use replies::{SwapResult, SwapTarget, swap, swaps};
+pub use search::{Detection, SearchResult};
 pub use strategy::Strategy;
 
 /// The number of searches, and their limits.
@@ -45,7 +45,7 @@ pub struct ZooOptions<'a> {
 }
 
 /// A flaw, and the scenarios that search for it.
-pub struct Target {
+pub struct FlawTarget {
     pub(crate) flaw: &'static Flaw,
     flawed: Box<dyn Prepared>,
     correct: Box<dyn Prepared>,
@@ -58,9 +58,9 @@ pub struct FlawResult {
     /// The flaw that was searched for.
     pub flaw: &'static Flaw,
     /// The searches that used the flaw's own scenario.
-    pub hunts: Vec<Search>,
+    pub hunts: Vec<SearchResult>,
     /// The searches that used the flaw's swarm, if it has one and they were requested.
-    pub swarms: Vec<(Strategy, Search)>,
+    pub swarms: Vec<(Strategy, SearchResult)>,
 }
 
 /// Selects flaws by flaw name or protocol name, and compiles their scenarios. An empty `names` selects all flaws.
@@ -68,7 +68,7 @@ pub fn targets(
     catalogue: &Catalogue,
     names: &[String],
     folder: &Path,
-) -> anyhow::Result<Vec<Target>> {
+) -> anyhow::Result<Vec<FlawTarget>> {
     let all = catalogue.entries();
     let all = all.flat_map(|entry| entry.flaws().iter().map(move |flaw| (entry.name(), flaw)));
     let all: Vec<(&'static str, &'static Flaw)> = all.collect();
@@ -84,10 +84,10 @@ pub fn targets(
         names.is_empty() || names.iter().any(|name| name == flaw.name || name == protocol)
     };
     let wanted = all.into_iter().filter(is_wanted);
-    wanted.map(|(_, flaw)| Target::new(catalogue, flaw, folder)).collect()
+    wanted.map(|(_, flaw)| FlawTarget::new(catalogue, flaw, folder)).collect()
 }
 
-impl Target {
+impl FlawTarget {
     fn new(catalogue: &Catalogue, flaw: &'static Flaw, folder: &Path) -> anyhow::Result<Self> {
         let prepare = |path: &Path, overrides: &[String]| -> Result<_, ScenarioErrors> {
             let source = catalogue.read(path)?.with_overrides(overrides)?;
@@ -143,17 +143,17 @@ fn path_of(folder: &Path, name: &str) -> PathBuf {
 type Task = (usize, Option<Strategy>, u64);
 
 /// The searches for all flaws, and their results so far.
-pub struct Hunt<'a> {
-    targets: &'a [Target],
+pub struct FlawSearcher<'a> {
+    targets: &'a [FlawTarget],
     options: &'a ZooOptions<'a>,
     tasks: Vec<Task>,
-    done: Mutex<Vec<(Task, Search)>>,
-    progress: Mutex<Tally>,
+    done: Mutex<Vec<(Task, SearchResult)>>,
+    progress: Mutex<TaskProgress>,
 }
 
-impl<'a> Hunt<'a> {
+impl<'a> FlawSearcher<'a> {
     /// Plans all searches for these flaws.
-    pub fn new(targets: &'a [Target], options: &'a ZooOptions<'a>) -> Self {
+    pub fn new(targets: &'a [FlawTarget], options: &'a ZooOptions<'a>) -> Self {
         let tasks = targets.iter().enumerate().flat_map(|(place, target)| {
             let own = (0..options.searches).map(move |nth| (place, None, nth));
             let swarms = target.swarms.iter().flat_map(move |(strategy, _)| {
@@ -162,7 +162,7 @@ impl<'a> Hunt<'a> {
             own.chain(swarms)
         });
         let tasks: Vec<Task> = tasks.collect();
-        let progress = Tally::new("attempt", tasks.len() as u64, options.is_quiet);
+        let progress = TaskProgress::new("attempt", tasks.len() as u64, options.is_quiet);
         Self { targets, options, tasks, done: Mutex::default(), progress: Mutex::new(progress) }
     }
 
@@ -201,14 +201,14 @@ fn locked<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
     value.lock().expect("no thread panics with the lock")
 }
 
-impl Target {
+impl FlawTarget {
     /// Runs the `nth` search, which has its own range of seeds. Returns `None` if it was interrupted.
     fn search(
         &self,
         strategy: Option<Strategy>,
         nth: u64,
         options: &ZooOptions<'_>,
-    ) -> Option<Search> {
+    ) -> Option<SearchResult> {
         let swarm = self.swarms.iter().find(|(known, _)| Some(*known) == strategy);
         let (flawed, correct, most) = match swarm {
             Some((_, swarm)) => (swarm, None, options.swarm_most),
@@ -223,12 +223,12 @@ impl Target {
 const SEED_STRIDE: u64 = 1_000_000;
 
 impl FlawResult {
-    fn nothing(target: &Target) -> Self {
+    fn nothing(target: &FlawTarget) -> Self {
         Self { flaw: target.flaw, hunts: Vec::new(), swarms: Vec::new() }
     }
 
     /// The violations found with the flaw's own scenario.
-    pub fn finds(&self) -> impl Iterator<Item = &Found> {
+    pub fn finds(&self) -> impl Iterator<Item = &Detection> {
         self.hunts.iter().filter_map(|search| search.found.as_ref())
     }
 
@@ -243,7 +243,7 @@ impl FlawResult {
     /// Returns the number of seeds on which the correct protocol reached the flaw's trigger, and the total number of
     /// seeds.
     pub fn triggered(&self) -> (u64, u64) {
-        let sum = |of: fn(&Search) -> u64| self.hunts.iter().map(of).sum();
+        let sum = |of: fn(&SearchResult) -> u64| self.hunts.iter().map(of).sum();
         (sum(|search| search.triggered), sum(|search| search.seeds))
     }
 
@@ -258,7 +258,7 @@ impl FlawResult {
                     "{name} was not found by {scenario} in {} seeds starting at {from}",
                     search.seeds
                 )),
-                Some(Found { property, seed, .. })
+                Some(Detection { property, seed, .. })
                     if property != breaks
                         && !or_breaks.contains(property)
                         && !EARLY_WARNINGS.contains(property) =>
@@ -306,13 +306,13 @@ mod tests {
         swarm: None,
     };
 
-    fn found(property: &'static str, triggered: u64) -> Search {
-        let found = Some(Found { seed: 3, property });
+    fn found(property: &'static str, triggered: u64) -> SearchResult {
+        let found = Some(Detection { seed: 3, property });
         let (seeds, simulated_ns, events, innocent_failed) = (4, 0, 0, None);
-        Search { from: 0, seeds, simulated_ns, events, found, triggered, innocent_failed }
+        SearchResult { from: 0, seeds, simulated_ns, events, found, triggered, innocent_failed }
     }
 
-    fn wrong(hunts: Vec<Search>) -> String {
+    fn wrong(hunts: Vec<SearchResult>) -> String {
         FlawResult { flaw: &FLAW, hunts, swarms: Vec::new() }.wrong().join("; ")
     }
 
@@ -326,9 +326,9 @@ mod tests {
         let vacuous =
             "without f, t was reached in only 1 of 8 seeds of s, although the flaw was found in 2";
         assert_eq!(wrong(vec![found("named", 1), found("named", 0)]), vacuous);
-        let innocent = Search { innocent_failed: Some((2, "named")), ..found("named", 1) };
+        let innocent = SearchResult { innocent_failed: Some((2, "named")), ..found("named", 1) };
         assert_eq!(wrong(vec![innocent]), "even without f, seed 2 of s violates named");
-        let missed = Search { found: None, ..found("named", 1) };
+        let missed = SearchResult { found: None, ..found("named", 1) };
         assert_eq!(wrong(vec![missed]), "f was not found by s in 4 seeds starting at 0");
     }
 }

@@ -10,7 +10,9 @@ use sim_core::{Duration, Time};
 
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::chronicle::Chronicle;
-use sim_search::explain::{Chain, Explanation, Futures, Link, Parting, Sibling};
+use sim_search::explain::{
+    CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureCurve,
+};
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, clipped, wrapped};
 
@@ -133,7 +135,7 @@ fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> 
     if explanation.chains.is_empty() && !explanation.is_complete {
         lines.extend(paragraph(about.why_not()));
     }
-    for Chain { to, links } in &explanation.chains {
+    for CausalChain { to, links } in &explanation.chains {
         let title = match to.strip_prefix("the state of ") {
             Some(node) => format!("Crashes, restarts and role changes of {node}:"),
             None if to == "the end" => String::from("Causal history of the violation:"),
@@ -155,7 +157,7 @@ fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> 
 
 /// Formats one event of a causal chain, such as `159.175ms  B  timer Election fires`, followed by the message's latency
 /// and the node's new role.
-fn link(link: &Link) -> Vec<String> {
+fn link(link: &EventSummary) -> Vec<String> {
     let who = Chronicle::place_label(&link.who);
     let head = format!("{:>13}  {who:<7} ", link.time().to_string());
     let mut lines = beside(&head, &link.what);
@@ -195,7 +197,7 @@ fn prevented(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<S
         lines.extend(paragraph(why));
         return lines;
     };
-    let Sibling { entry, was, is_threshold, breaks_ns, .. } = sibling;
+    let Counterfactual { entry, was, is_threshold, breaks_ns, .. } = sibling;
     let how = match breaks_ns {
         None => String::from("The run passes if just this one random decision is changed:"),
         Some(at) => format!(
@@ -219,7 +221,7 @@ fn prevented(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<S
     lines
 }
 
-fn parting(parting: &Parting) -> Vec<String> {
+fn parting(parting: &Divergence) -> Vec<String> {
     let mut lines =
         paragraph("The first event that differs, in the original run and then in the changed one:");
     let over = || vec![format!("{INDENT}{INDENT}(the run has ended)")];
@@ -234,7 +236,7 @@ fn lost(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String
         lines.extend(paragraph(about.why_not()));
         return lines;
     };
-    let Futures { of_each, until_ns, points, lost } = futures;
+    let FailureCurve { of_each, until_ns, points, lost } = futures;
     lines.extend(paragraph(&format!(
         "From each point in time below, the run was continued {of_each} times with new random \
          values. The bars show how many of these runs violate the property by {}:",

@@ -6,7 +6,9 @@ mod wording;
 
 use anstyle::{AnsiColor, Style};
 use serde_json::{Value as Json, json};
-use sim_histories::{Assumption, Edge, Explanation, Guarantee, Model, Recorded, Shown, Verdict};
+use sim_histories::{
+    Assumption, Edge, Explanation, FormattedOperation, Guarantee, Model, RecordedHistory, Verdict,
+};
 
 use self::wording::{capitalised, explanation_heading, title, weaker};
 use crate::terminal::{BAD, GOOD};
@@ -20,7 +22,7 @@ pub struct CheckedHistory {
     /// The name of the file, as shown to the user.
     pub file: String,
     /// The history that was checked.
-    pub history: Recorded,
+    pub history: RecordedHistory,
     /// The history's data type or workload.
     pub model: Model,
     /// The consistency model that was checked. A workload has its own guarantee instead.
@@ -181,8 +183,8 @@ fn table(found: &Explanation, place: &str) -> Vec<String> {
         format!("{}├{}{end}", " ".repeat(from), "─".repeat(to.saturating_sub(from + 1)))
     };
     let room = WIDTH.saturating_sub(moments.len() + 24).max(30);
-    let rows_of = |operation: &Shown| {
-        let Shown { process, line, returned, open, words } = operation;
+    let rows_of = |operation: &FormattedOperation| {
+        let FormattedOperation { process, line, returned, open, words } = operation;
         let lines =
             returned.map_or_else(|| line.to_string(), |returned| format!("{line}-{returned}"));
         let mut first = [format!("  {lines}"), clipped(process, 8), bar(*open)];
@@ -259,7 +261,8 @@ pub fn json(judged: &CheckedHistory) -> Json {
 
 /// Adds an anomaly with the operations that prove it.
 fn proof(object: &mut Json, found: &Explanation) {
-    let operation = |Shown { process, line, returned, words, .. }: &Shown| json!({ "process": process, "line": line, "returned": returned, "operation": words });
+    let operation =
+        |FormattedOperation { process, line, returned, words, .. }: &FormattedOperation| json!({ "process": process, "line": line, "returned": returned, "operation": words });
     object["anomaly"] = json!(found.anomaly);
     object["object"] = json!(found.object);
     object["violating"] = found.operations.iter().map(operation).collect();

@@ -3,7 +3,7 @@
 use anstyle::Style;
 
 use crate::terminal::BAD;
-use sim_search::zoo::{FlawResult, Search, Strategy, Swapped, ZooOptions};
+use sim_search::zoo::{FlawResult, SearchResult, Strategy, SwapResult, ZooOptions};
 use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::grouped;
@@ -20,7 +20,7 @@ struct FlawStatistics {
 }
 
 /// The search at this percentile of seeds needed, or `None` if too few searches found a violation.
-fn needed<'a>(searches: &[&'a Search], percent: usize) -> Option<&'a Search> {
+fn needed<'a>(searches: &[&'a SearchResult], percent: usize) -> Option<&'a SearchResult> {
     let mut sorted = searches.to_vec();
     sorted.sort_by_key(|search| (search.found.is_none(), search.seeds));
     let rank = (searches.len() * percent).div_ceil(100).max(1);
@@ -37,15 +37,15 @@ fn median<T: Ord>(values: impl Iterator<Item = T>) -> Option<T> {
 
 impl FlawStatistics {
     fn of(results: &FlawResult, options: &ZooOptions<'_>) -> Self {
-        let seeds = |searches: &[&Search], percent, most| match needed(searches, percent) {
+        let seeds = |searches: &[&SearchResult], percent, most| match needed(searches, percent) {
             _ if searches.is_empty() => String::from("–"),
             Some(search) => grouped(search.seeds),
             None => format!("> {}", grouped(most)),
         };
-        let hunts: Vec<&Search> = results.hunts.iter().collect();
+        let hunts: Vec<&SearchResult> = results.hunts.iter().collect();
         let by = |strategy| {
             let searches = results.swarms.iter().filter(|(other, _)| *other == strategy);
-            let searches: Vec<&Search> = searches.map(|(_, search)| search).collect();
+            let searches: Vec<&SearchResult> = searches.map(|(_, search)| search).collect();
             seeds(&searches, 50, options.swarm_most)
         };
         let (triggered, of) = results.triggered();
@@ -103,7 +103,7 @@ fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> 
 }
 
 /// Shows, for each request type, how many replies were swapped and how many of those swaps were detected.
-pub fn replies(swapped: &[Swapped]) -> Vec<String> {
+pub fn replies(swapped: &[SwapResult]) -> Vec<String> {
     let mut rows = vec![["replies to", "swapped", "detected", "by"].map(Cell::from)];
     for one in swapped {
         let style = if one.wrong().is_none() { Style::new() } else { BAD };
@@ -176,18 +176,26 @@ Each search starts at a different seed and stops at the first violation. The res
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_search::zoo::Found;
+    use sim_search::zoo::Detection;
 
-    fn took(seeds: u64, found: bool) -> Search {
-        let found = found.then_some(Found { seed: 7, property: "x" });
+    fn took(seeds: u64, found: bool) -> SearchResult {
+        let found = found.then_some(Detection { seed: 7, property: "x" });
         let (from, simulated_ns, events) = (0, 0, 0);
-        Search { from, seeds, simulated_ns, events, found, triggered: 0, innocent_failed: None }
+        SearchResult {
+            from,
+            seeds,
+            simulated_ns,
+            events,
+            found,
+            triggered: 0,
+            innocent_failed: None,
+        }
     }
 
     #[test]
     fn a_search_that_found_nothing_took_longer_than_all_that_did() {
         let searches = [took(9, true), took(5, false), took(3, true), took(1, true)];
-        let searches: Vec<&Search> = searches.iter().collect();
+        let searches: Vec<&SearchResult> = searches.iter().collect();
         let seeds = |percent| needed(&searches, percent).map(|search| search.seeds);
         assert_eq!([seeds(25), seeds(50), seeds(75), seeds(95)], [Some(1), Some(3), Some(9), None]);
         assert_eq!(median([4, 1, 3].into_iter()), Some(3));

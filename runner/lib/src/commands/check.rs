@@ -13,7 +13,7 @@ use std::path::Path;
 
 use anyhow::bail;
 use serde_json::{Value as Json, json};
-use sim_histories::{Verdict, Wrong};
+use sim_histories::{HistoryError, Verdict};
 
 use crate::commands::args::CheckArgs;
 use sim_record::checklist::{Checklist, Status};
@@ -70,7 +70,7 @@ fn history(
     if let Some(page) = &args.html {
         files::write_atomically(page, &judged::page::page(&judged)).map_err(|error| {
             let (what, help) = (error.to_string(), "pass a different path to --html".into());
-            CheckError::new(path, Wrong::Whole { what, help })
+            CheckError::new(path, HistoryError::Whole { what, help })
         })?;
     }
     let status = match &judged.verdict {
@@ -145,19 +145,19 @@ fn open(path: &Path) -> Result<InputFile, CheckError> {
 /// An error that prevented a file from being checked.
 struct CheckError {
     name: String,
-    wrong: Wrong,
+    wrong: HistoryError,
 }
 
 impl CheckError {
-    fn new(path: &Path, wrong: Wrong) -> Self {
+    fn new(path: &Path, wrong: HistoryError) -> Self {
         Self { name: name(path), wrong }
     }
 
     fn json(&self) -> Json {
         let (line, what, help) = match &self.wrong {
-            Wrong::File(error) => (None, format!("cannot read the file: {error}"), ""),
-            Wrong::Whole { what, help } => (None, what.clone(), &**help),
-            Wrong::Text { number, what, help, .. } => (Some(number), what.clone(), &**help),
+            HistoryError::File(error) => (None, format!("cannot read the file: {error}"), ""),
+            HistoryError::Whole { what, help } => (None, what.clone(), &**help),
+            HistoryError::Text { number, what, help, .. } => (Some(number), what.clone(), &**help),
         };
         json!({ "file": self.name, "verdict": "refused", "line": line, "why": what, "help": help })
     }
@@ -166,14 +166,14 @@ impl CheckError {
     fn errors(self) -> ScenarioErrors {
         let Self { name, wrong } = self;
         match wrong {
-            Wrong::File(error) => {
+            HistoryError::File(error) => {
                 let problem = Problem::new(format!("cannot read the file: {error}"));
                 ScenarioErrors::file(&name, problem.help("pass a file, or - for standard input"))
             }
-            Wrong::Whole { what, help } => {
+            HistoryError::Whole { what, help } => {
                 ScenarioErrors::file(&name, Problem::new(what).help(help))
             }
-            Wrong::Text { number, text, span, what, help } => {
+            HistoryError::Text { number, text, span, what, help } => {
                 // Pad with empty lines so that the reported line number is correct.
                 let before = usize::try_from(number - 1).unwrap_or(0);
                 let problem = Problem::at(span.start + before..span.end + before, what).help(help);

@@ -18,7 +18,7 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_scenario::Source;
 use sim_search::explain::{self, ExplainOptions, Explanation};
 use sim_search::progress::Spinner;
-use sim_search::shrink::{Control, ControlResult, Ending, Known, ShrinkOptions};
+use sim_search::shrink::{BestSoFar, Control, ControlResult, ShrinkOptions, StopReason};
 use sim_text::{files, paths};
 use sim_view::explanation;
 use sim_view::invocation::Invocation;
@@ -143,11 +143,11 @@ fn shrink_first(
             control,
             signals::install_handlers(),
             progress,
-            &Known::default(),
+            &BestSoFar::default(),
         )
     });
     let is_fair = !matches!(shrunk.control, ControlResult::Failed(_));
-    if shrunk.ending == Ending::Interrupted || !is_fair || !shrunk.is_much_smaller() {
+    if shrunk.ending == StopReason::Interrupted || !is_fair || !shrunk.is_much_smaller() {
         return Ok(None);
     }
     let path = file_of(run, args.scenario.path());

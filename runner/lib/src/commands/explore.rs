@@ -10,7 +10,9 @@ use std::sync::atomic::Ordering;
 
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
-use sim_core::explore::{Counterexample, Ending, Exploration, Explored, Found, Limits, Progress};
+use sim_core::explore::{
+    Counterexample, Exploration, Limits, Progress, SearchReport, SearchResult, StopReason,
+};
 
 use self::findings::Findings;
 use super::{cells, labelled, read, threads};
@@ -26,7 +28,7 @@ use sim_record::story_options::StoryOptions;
 use sim_scenario::Source;
 use sim_search::explore::Threads;
 use sim_search::progress::{Spinner, StatusLine};
-use sim_search::shrink::{self, Control, Known, Opening, Origin, ShrinkOptions};
+use sim_search::shrink::{self, BestSoFar, Control, Origin, ScenarioHeader, ShrinkOptions};
 use sim_text::durations::spent;
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
@@ -70,7 +72,7 @@ fn explore_one(
         let limits = Limits { depth, memory: args.memory << 20 };
         let (explored, took) = search(exploration, &limits, jobs, args.quiet)?;
         elapsed = elapsed + took;
-        if let Ending::Violated(counterexample) = &explored.found.ending {
+        if let StopReason::Violated(counterexample) = &explored.found.ending {
             let example = CounterexampleWriter { catalogue, args, source, counterexample, jobs };
             example.show(&*scenario, explored.found.depth, out)?;
         }
@@ -89,9 +91,9 @@ fn unseen(
     catalogue: &Catalogue,
     source: &Source,
     scenario: &dyn Prepared,
-    ending: &Ending,
+    ending: &StopReason,
 ) -> Vec<String> {
-    if !matches!(ending, Ending::Complete | Ending::TooDeep) {
+    if !matches!(ending, StopReason::Complete | StopReason::TooDeep) {
         return Vec::new();
     }
     let timer = scenario.expectations().words.timers.first().copied();
@@ -114,7 +116,7 @@ fn search(
     limits: &Limits,
     jobs: usize,
     is_quiet: bool,
-) -> anyhow::Result<(Explored, Duration)> {
+) -> anyhow::Result<(SearchReport, Duration)> {
     let stop = signals::install_handlers();
     let mut line = StatusLine::new(is_quiet);
     // The search's own accounting omits heap data inside protocol states, so also watch the process's memory.
@@ -135,8 +137,8 @@ fn search(
         let (place, message) = (place.unwrap_or_default(), panics::payload_message(&*panic));
         anyhow!("the search panicked at {place}: {message}. This is a bug in sim")
     })??;
-    if is_full && explored.found.ending == Ending::Stopped {
-        explored.found.ending = Ending::OutOfMemory;
+    if is_full && explored.found.ending == StopReason::Stopped {
+        explored.found.ending = StopReason::OutOfMemory;
     }
     Ok((explored, elapsed))
 }
@@ -192,13 +194,13 @@ impl CounterexampleWriter<'_> {
             runs: u64::MAX,
             stop: signals::install_handlers(),
             progress: &Spinner::new(self.args.quiet, "initial run"),
-            known: &Known::default(),
+            known: &BestSoFar::default(),
         });
         let Verdict::Violated(violation) = &tidied.outcome().verdict else {
             unreachable!("only what fails is taken")
         };
         let (shown, seed) = (paths::shown(&path), tidied.seed());
-        let opening = Opening {
+        let opening = ScenarioHeader {
             property,
             message: &violation.message,
             flaw,
@@ -233,7 +235,7 @@ impl CounterexampleWriter<'_> {
 }
 
 /// Formats the size and cost of the search.
-fn figures(found: &Found, elapsed: Duration, jobs: usize) -> Vec<String> {
+fn figures(found: &SearchResult, elapsed: Duration, jobs: usize) -> Vec<String> {
     let stand_for = match found.namings {
         1 => String::new(),
         ways => format!(

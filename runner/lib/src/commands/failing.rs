@@ -14,7 +14,7 @@ use sim_record::run::prepared::Notes;
 use sim_record::run::signals;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
-use sim_search::shrink::{Control, Known, ShrinkOptions};
+use sim_search::shrink::{BestSoFar, Control, ShrinkOptions};
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{Color, complain};
@@ -143,7 +143,7 @@ impl FailingRun {
         control: &'a Control,
         stop: &'a AtomicBool,
         progress: &'a Spinner,
-        known: &'a Known,
+        known: &'a BestSoFar,
     ) -> ShrinkOptions<'a> {
         ShrinkOptions {
             catalogue,

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use anstyle::{AnsiColor, Style};
 use anyhow::bail;
 use sim_core::Duration;
-use sim_core::adversary::How;
+use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
 use sim_core::subject::Point;
 
@@ -125,8 +125,8 @@ impl ListFormatter<'_> {
                 [self.of_all(QUANTITIES, &COMMON), own].concat()
             }
             Topic::Lies => {
-                let late = How::Late(Duration::ZERO);
-                let plain = How::PLAIN.into_iter().chain([late]);
+                let late = ByzantineBehaviour::Late(Duration::ZERO);
+                let plain = ByzantineBehaviour::PLAIN.into_iter().chain([late]);
                 let plain = plain.map(|how| [how.name(), how.about()]).collect::<Vec<_>>();
                 let own = self.of_each(|entry| vec![(BEHAVIOURS, entry.forgeries())]);
                 [self.of_all(BEHAVIOURS, &plain), own].concat()

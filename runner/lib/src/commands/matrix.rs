@@ -13,9 +13,9 @@ use sim_record::run::prepared::Prepared;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
 use sim_scenario::{Matrix, Source};
-use sim_search::progress::{Tally, so_far};
-use sim_search::sweep::{Detail, SweepEvent, UnderWay, taking_long, within};
-use sim_search::unfinished::Unfinished;
+use sim_search::progress::{TaskProgress, so_far};
+use sim_search::sweep::{RunningSeed, SummaryDetail, SweepEvent, taking_long, within};
+use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
 use sim_text::words::{listed, many};
 use sim_view::report::figures::EstimateReport;
@@ -45,7 +45,7 @@ pub(super) fn run(
         *task;
     let clock = Stopwatch::start();
     let path = paths::shown(&source.path);
-    let mut progress = Tally::new("cell", cells.len() as u64, args.quiet);
+    let mut progress = TaskProgress::new("cell", cells.len() as u64, args.quiet);
     let name = &source.name;
     let (rows, said, broken) = (Vec::new(), Vec::new(), Vec::new());
     let mut tables = InterimSchedule::default();
@@ -68,7 +68,7 @@ pub(super) fn run(
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
         let folder = grid::folder(name, place, cell);
-        let ended = |summary: &Summary, unfinished: &Unfinished, overdue: &[UnderWay]| {
+        let ended = |summary: &Summary, unfinished: &UnfinishedSeeds, overdue: &[RunningSeed]| {
             let interrupted =
                 stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
             let mut ending = FinalVerdict::of(summary, None, interrupted);
@@ -98,7 +98,7 @@ pub(super) fn run(
         };
         let mut so_far = InterimSchedule::default();
         let (summary, unfinished) =
-            within(budget, scenario, &plan, Detail::Totals, |summary, news| match news {
+            within(budget, scenario, &plan, SummaryDetail::Totals, |summary, news| match news {
                 SweepEvent::Counted(_) => {
                     progress.is_at(|| about(&labels, summary, &[]));
                     if so_far.is_due() {
@@ -109,8 +109,8 @@ pub(super) fn run(
                 SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
                 SweepEvent::Overdue(seeds) => {
                     progress.over();
-                    let ended =
-                        ended(summary, &Unfinished::default(), seeds).map(|cell| grid.add(cell));
+                    let ended = ended(summary, &UnfinishedSeeds::default(), seeds)
+                        .map(|cell| grid.add(cell));
                     task.leave(ended.and_then(|()| grid.report()));
                 }
             });
@@ -129,7 +129,7 @@ pub(super) fn run(
 }
 
 /// The progress of a cell: `raft, 2%: 120 of 1,000 seeds`.
-fn about(labels: &str, summary: &Summary, under_way: &[UnderWay]) -> String {
+fn about(labels: &str, summary: &Summary, under_way: &[RunningSeed]) -> String {
     let long = taking_long(under_way);
     let long = if long.is_empty() { long } else { format!(", still running {long}") };
     format!("now running ({labels}): {}{long}", so_far(summary))

@@ -9,7 +9,7 @@ use anyhow::Context as _;
 use super::{EXIT_ERROR, check_files, print, refuse};
 use crate::commands::args::Export;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_search::sweep::Detail;
+use sim_search::sweep::SummaryDetail;
 use sim_text::files::write_atomically;
 use sim_view::report::VerdictKind;
 use sim_view::report::format::ReportFormat;
@@ -52,10 +52,10 @@ impl<'a> Reports<'a> {
     }
 
     /// The level of detail that the requested formats need.
-    pub(super) fn detail(&self) -> Detail {
+    pub(super) fn detail(&self) -> SummaryDetail {
         match self.formats.iter().any(|export| export.format == ReportFormat::Html) {
-            true => Detail::OverTime,
-            false => Detail::Totals,
+            true => SummaryDetail::OverTime,
+            false => SummaryDetail::Totals,
         }
     }
 

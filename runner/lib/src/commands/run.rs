@@ -20,8 +20,10 @@ use sim_scenario::Source;
 use sim_search::budget::Budget;
 use sim_search::determinism::parting;
 use sim_search::progress::Progress;
-use sim_search::sweep::{Detail, Plan, SweepEvent, UnderWay, taking_long, watched, within};
-use sim_search::unfinished::Unfinished;
+use sim_search::sweep::{
+    Plan, RunningSeed, SummaryDetail, SweepEvent, taking_long, watched, within,
+};
+use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
 use sim_view::invocation::Invocation;
 use sim_view::report::scenario_report::ScenarioReport;
@@ -131,7 +133,7 @@ struct SweepRunner<'a> {
 impl SweepRunner<'_> {
     /// Runs the sweep. Returns the summary, the seeds cut off by the budget, the first fingerprints and the elapsed
     /// time.
-    fn first_time(&self) -> (Summary, Unfinished, Vec<u64>, Duration) {
+    fn first_time(&self) -> (Summary, UnfinishedSeeds, Vec<u64>, Duration) {
         let Task { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
             *self.task;
         let what = match reports.is_alone() {
@@ -155,7 +157,7 @@ impl SweepRunner<'_> {
                     }
                 }
                 SweepEvent::Overdue(overdue) => {
-                    let (unfinished, elapsed) = (&Unfinished::default(), progress.over());
+                    let (unfinished, elapsed) = (&UnfinishedSeeds::default(), progress.over());
                     let swept = SweepResult { summary, unfinished, overdue, elapsed };
                     self.task.leave(self.conclude(&swept, None));
                 }
@@ -174,7 +176,7 @@ impl SweepRunner<'_> {
         let is_quiet = self.task.args.quiet;
         let mut progress = Progress::new("rerun", count, is_quiet, Budget::new(None));
         let (mut first_time, mut differs) = (fingerprints.iter(), None);
-        let again = watched(self.scenario, &plan, Detail::Totals, |summary, news| {
+        let again = watched(self.scenario, &plan, SummaryDetail::Totals, |summary, news| {
             progress.update(summary, &news);
             match news {
                 SweepEvent::Counted(outcome) if first_time.next() != Some(&outcome.fingerprint) => {
@@ -246,20 +248,20 @@ pub(super) const MIN_SEEDS_FOR_REPEAT: u64 = 100;
 /// The result of a sweep, complete or not.
 struct SweepResult<'a> {
     summary: &'a Summary,
-    unfinished: &'a Unfinished,
+    unfinished: &'a UnfinishedSeeds,
     /// The seeds that were still running when an interrupted sweep stopped waiting.
-    overdue: &'a [UnderWay],
+    overdue: &'a [RunningSeed],
     elapsed: Duration,
 }
 
 /// Describes the seeds that an interrupted sweep did not wait for.
-pub(super) fn left_behind(overdue: &[UnderWay]) -> Option<String> {
+pub(super) fn left_behind(overdue: &[RunningSeed]) -> Option<String> {
     let seeds = taking_long(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
 }
 
 /// Describes the seeds that the budget stopped.
-pub(super) fn stopped(unfinished: &Unfinished) -> Option<String> {
+pub(super) fn stopped(unfinished: &UnfinishedSeeds) -> Option<String> {
     unfinished.stopped().map(|seeds| format!("stopped by --budget: {seeds}"))
 }
 
@@ -267,7 +269,7 @@ pub(super) fn stopped(unfinished: &Unfinished) -> Option<String> {
 pub(super) fn doubt_unfinished(
     ending: &mut FinalVerdict,
     summary: &Summary,
-    unfinished: &Unfinished,
+    unfinished: &UnfinishedSeeds,
 ) {
     if summary.ran == 0 && ending.word != VerdictKind::Interrupted && unfinished.stopped().is_some()
     {

@@ -15,7 +15,7 @@ use sim_record::summary::part::ShardSummary;
 use sim_scenario::Source;
 use sim_search::budget::Budget;
 use sim_search::progress::Progress;
-use sim_search::sweep::{Detail, Plan, SweepEvent, UnderWay, watched};
+use sim_search::sweep::{Plan, RunningSeed, SummaryDetail, SweepEvent, watched};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
@@ -38,7 +38,7 @@ pub(super) fn run(
     let folder = results::beside_failures(&args.out, &source.name).with_file_name("shards");
     let mut writer = Writer::new(&folder, shard)?;
     let program = program();
-    let interrupted = |summary: &Summary, overdue: &[UnderWay]| {
+    let interrupted = |summary: &Summary, overdue: &[RunningSeed]| {
         let mut ending = FinalVerdict::of(summary, None, true);
         ending.why.extend(left_behind(overdue));
         ending.why.push(format!("shard {shard} is incomplete and must be run again"));
@@ -48,7 +48,7 @@ pub(super) fn run(
     let seeds = plan.seeds.end - plan.seeds.start;
     let mut progress = Progress::new("run", seeds, args.quiet, Budget::new(None));
     // Only `sim merge` knows whether an HTML report is wanted, so a shard always has the data for one.
-    let summary = watched(scenario, &plan, Detail::OverTime, |summary, news| {
+    let summary = watched(scenario, &plan, SummaryDetail::OverTime, |summary, news| {
         progress.update(summary, &news);
         match news {
             SweepEvent::Counted(outcome) if !writer.add(outcome) => return ControlFlow::Break(()),

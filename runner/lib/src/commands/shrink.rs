@@ -17,7 +17,8 @@ use sim_record::run::{kept, signals, watch};
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{
-    self, Control, ControlResult, Ending, Known, Opening, Origin, ShrinkOptions, Shrunk,
+    self, BestSoFar, Control, ControlResult, Origin, ScenarioHeader, ShrinkOptions, ShrinkResult,
+    StopReason,
 };
 use sim_text::durations::spent;
 use sim_text::table::{Cell, aligned};
@@ -42,7 +43,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> 
     let control = run.control(catalogue, &args.control)?;
     let stop = signals::install_handlers();
     let jobs = threads(args.jobs);
-    let (known, progress) = (Known::default(), Spinner::new(args.quiet, "initial run"));
+    let (known, progress) = (BestSoFar::default(), Spinner::new(args.quiet, "initial run"));
     let left = args.budget.as_nanos().saturating_sub(clock.elapsed().as_nanos());
     let options = ShrinkOptions {
         jobs,
@@ -51,11 +52,11 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> 
         runs: args.runs.unwrap_or(u64::MAX),
         ..run.shrink_options(catalogue, &control, stop, &progress, &known)
     };
-    let report = |shrunk: &Shrunk| {
+    let report = |shrunk: &ShrinkResult| {
         write(&run, shrunk, &path, args.lesson)?;
         // Skip the verification run if the search was interrupted.
         let mut written = None;
-        if shrunk.ending != Ending::Interrupted {
+        if shrunk.ending != StopReason::Interrupted {
             let checked = watch::in_time(|| check(catalogue, &run, shrunk, &path));
             written = checked.transpose()?;
         }
@@ -75,8 +76,8 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, color: Color) -> 
     );
     report(&shrunk)?;
     Ok(match shrunk.ending {
-        Ending::Smallest | Ending::BudgetSpent => 0,
-        Ending::Interrupted => signals::exit_code(),
+        StopReason::Smallest | StopReason::BudgetSpent => 0,
+        StopReason::Interrupted => signals::exit_code(),
     })
 }
 
@@ -92,7 +93,7 @@ pub(super) fn default_path(run: &FailingRun, path: &Path) -> PathBuf {
 /// Writes the shrunk scenario, with a comment on where it came from.
 pub(super) fn write(
     run: &FailingRun,
-    shrunk: &Shrunk,
+    shrunk: &ShrinkResult,
     path: &Path,
     as_lesson: bool,
 ) -> anyhow::Result<()> {
@@ -100,7 +101,7 @@ pub(super) fn write(
         Verdict::Violated(violation) => violation.message.as_str(),
         _ => run.message.as_str(),
     };
-    let opening = Opening {
+    let opening = ScenarioHeader {
         property: run.property,
         message,
         flaw: run.flaw.filter(|_| shrunk.has_flaw()),
@@ -117,7 +118,7 @@ pub(super) fn write(
 pub(super) fn check(
     catalogue: &Catalogue,
     run: &FailingRun,
-    shrunk: &Shrunk,
+    shrunk: &ShrinkResult,
     path: &Path,
 ) -> anyhow::Result<FailingRun> {
     let source = Source::read(path)?;
@@ -165,7 +166,7 @@ pub(super) fn control_report(control: &Control, result: &ControlResult) -> Strin
 
 fn summary(
     run: &FailingRun,
-    (shrunk, control): (&Shrunk, &Control),
+    (shrunk, control): (&ShrinkResult, &Control),
     written: Option<&FailingRun>,
     jobs: usize,
     (file, replay): (&str, &str),
@@ -215,11 +216,11 @@ fn summary(
     lines.push(format!("file        {file}"));
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {
-        Ending::Smallest => (GOOD, "SHRUNK", "no further simplification was found"),
-        Ending::BudgetSpent => {
+        StopReason::Smallest => (GOOD, "SHRUNK", "no further simplification was found"),
+        StopReason::BudgetSpent => {
             (GOOD, "SHRUNK", "it may get smaller with a higher --budget or --runs")
         }
-        Ending::Interrupted => {
+        StopReason::Interrupted => {
             (DOUBTFUL, "INTERRUPTED", "this is the smallest scenario found so far")
         }
     };

@@ -9,7 +9,7 @@ use super::{INCONCLUSIVE, threads};
 use crate::commands::args::ZooArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
-use sim_search::zoo::{self, FlawResult, Hunt, Swapped, ZooOptions};
+use sim_search::zoo::{self, FlawResult, FlawSearcher, SwapResult, ZooOptions};
 use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, Color, DOUBTFUL, GOOD};
@@ -38,7 +38,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: Color) -> anyhow
         stop: signals::install_handlers(),
         is_quiet: args.quiet,
     };
-    let hunt = Hunt::new(&targets, &options);
+    let hunt = FlawSearcher::new(&targets, &options);
     let swapped = Mutex::new(Vec::new());
     let swapped = || swapped.lock().unwrap_or_else(PoisonError::into_inner);
     let show = || show(&hunt.results(), &swapped(), &options, file.as_deref(), color);
@@ -54,7 +54,7 @@ pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: Color) -> anyhow
 /// Prints the results, and writes them to a file if they are complete; returns the exit code.
 fn show(
     results: &[FlawResult],
-    swapped: &[Swapped],
+    swapped: &[SwapResult],
     options: &ZooOptions<'_>,
     file: Option<&Path>,
     color: Color,
@@ -70,7 +70,7 @@ fn show(
         writeln!(out)?;
     }
     let wrong = results.iter().flat_map(FlawResult::wrong);
-    let wrong: Vec<String> = wrong.chain(swapped.iter().filter_map(Swapped::wrong)).collect();
+    let wrong: Vec<String> = wrong.chain(swapped.iter().filter_map(SwapResult::wrong)).collect();
     out.print(wrong.iter().flat_map(|text| wrapped(text, WIDTH)))?;
     if let Some(file) = file.filter(|_| !interrupted) {
         files::write_atomically(file, &sim_view::zoo::markdown(results, options))?;

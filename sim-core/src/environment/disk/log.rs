@@ -4,11 +4,11 @@ use std::fmt;
 
 use super::{LostWrites, Unsynced};
 use crate::contract::decide::Left;
-use crate::contract::protocol::{Found, Recovered};
+use crate::contract::protocol::{Recovered, RecoveredEntry};
 
 #[derive(Clone, Hash)]
 pub(super) struct Log<R> {
-    durable: Vec<Found<R>>,
+    durable: Vec<RecoveredEntry<R>>,
 }
 
 /// A buffered write that is not yet durable.
@@ -65,7 +65,10 @@ impl<R: Clone + fmt::Debug> Log<R> {
     }
 
     pub(super) fn rot(&mut self, position: usize) -> bool {
-        !matches!(std::mem::replace(&mut self.durable[position], Found::Corrupt), Found::Corrupt)
+        !matches!(
+            std::mem::replace(&mut self.durable[position], RecoveredEntry::Corrupt),
+            RecoveredEntry::Corrupt
+        )
     }
 
     /// Makes a prefix of these writes durable; `leave` decides how many.
@@ -88,15 +91,15 @@ impl<R: Clone + fmt::Debug> Log<R> {
         let kept = usize::try_from(left.kept).unwrap_or(usize::MAX);
         for written in written.by_ref().take(kept) {
             match written {
-                BufferedWrite::Record(record) => self.durable.push(Found::Record(record)),
+                BufferedWrite::Record(record) => self.durable.push(RecoveredEntry::Record(record)),
                 BufferedWrite::Checkpoint(records) => {
                     self.durable.clear();
-                    self.durable.extend(records.into_iter().map(Found::Record));
+                    self.durable.extend(records.into_iter().map(RecoveredEntry::Record));
                 }
             }
         }
         if left.torn && !self.ends_torn() {
-            self.durable.push(Found::Torn);
+            self.durable.push(RecoveredEntry::Torn);
         }
         if let Some(losses) = losses {
             losses.extend(written.map(|lost| format!("{lost:?}")));
@@ -104,7 +107,7 @@ impl<R: Clone + fmt::Debug> Log<R> {
     }
 
     fn ends_torn(&self) -> bool {
-        matches!(self.durable.last(), Some(Found::Torn))
+        matches!(self.durable.last(), Some(RecoveredEntry::Torn))
     }
 
     pub(super) fn read(&self) -> Recovered<R> {

@@ -11,7 +11,7 @@ use crate::contract::protocol::Protocol;
 use crate::environment::network::{Link, LinkState, Port};
 use crate::environment::world::{Endpoint, Pace};
 use crate::observe::history::Outcome;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::timers::{Deadline, Expiry, TimerEntryAction};
 use crate::values::chance::Delay;
 use crate::values::fate::Fate;
@@ -291,7 +291,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         match self.state.link_state(link) {
             LinkState::Open => {
                 let from = self.nodes[from.index()].identity;
-                self.emit(|| Happening::Answered { client, from, id, answer: &answer });
+                self.emit(|| TraceEvent::Answered { client, from, id, answer: &answer });
                 self.drive(client, |machine, cx| machine.on_answer(cx, from, id, answer));
                 self.next_task(client);
             }
@@ -347,7 +347,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         match act {
             ClientAct::Invoke { id, asked } => {
                 self.state.fingerprint.absorb(content(&asked));
-                self.emit(|| Happening::Invoked { id, asked: &asked });
+                self.emit(|| TraceEvent::Invoked { id, asked: &asked });
                 let arrived = self.clients[client.index()].arrived;
                 if arrived < self.state.now {
                     self.state.late.push((self.history.operations().len(), arrived));
@@ -369,7 +369,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn send_request(&mut self, from: ClientId, to: NodeId, id: RequestId, request: &P::Request) {
-        self.emit(|| Happening::Asked { id, request, to });
+        self.emit(|| TraceEvent::Asked { id, request, to });
         let hash = content(request);
         // Twins share an identity: a request to one reaches both.
         self.send_request_to_seat(from, Seat(to.0), id, hash, request);
@@ -414,7 +414,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.fingerprint.absorb(content(&operation.outcome));
         if let Some(trace) = &mut self.trace {
             let (asked, outcome) = (&operation.asked, &operation.outcome);
-            trace.happened(self.state.now, &Happening::Completed { id, asked, outcome });
+            trace.happened(self.state.now, &TraceEvent::Completed { id, asked, outcome });
         }
         let line = self.clients[client.index()].busy.take().flatten();
         let expected = line.and_then(|line| self.script[line as usize].expect.as_ref());

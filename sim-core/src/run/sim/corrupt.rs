@@ -5,10 +5,10 @@ use crate::contract::choice::Stream;
 use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::Protocol;
-use crate::environment::adversary::{Adversary, GenericAdversary, How, Lie};
+use crate::environment::adversary::{Adversary, Attack, ByzantineBehaviour, GenericAdversary};
 use crate::environment::fault::Family;
 use crate::environment::world::World;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{ActiveAdversary, Input, Status};
 use crate::values::id::Endpoint;
@@ -53,7 +53,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn begin_corruption(&mut self, fault: u32, seat: Seat, lie: &Lie) {
+    pub(super) fn begin_corruption(&mut self, fault: u32, seat: Seat, lie: &Attack) {
         if self.nodes[seat.index()].status == Status::Left {
             return;
         }
@@ -61,23 +61,27 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = self.state.world.identity(seat);
         self.mark_byzantine(node);
         match lie.how {
-            How::Late(late) => {
+            ByzantineBehaviour::Late(late) => {
                 let (from, to) = links(&self.state.world, node, lie);
                 self.state.network.delay(fault as usize, &from, &to, late);
             }
-            How::Twins => {
+            ByzantineBehaviour::Twins => {
                 if let Some(twin) = twin(&self.state.world, node) {
                     self.start(twin);
                 }
             }
-            How::Amnesia => {
+            ByzantineBehaviour::Amnesia => {
                 self.nodes[seat.index()].wiped_by.hold(FaultCause::Fault(fault));
                 if self.nodes[seat.index()].status.is_alive() {
                     self.crash(seat);
                     self.start(seat);
                 }
             }
-            How::Mute | How::Replay | How::Equivocate | How::Parrot | How::Forge(_) => {
+            ByzantineBehaviour::Mute
+            | ByzantineBehaviour::Replay
+            | ByzantineBehaviour::Equivocate
+            | ByzantineBehaviour::Parrot
+            | ByzantineBehaviour::Forge(_) => {
                 let forge = self.forgery(lie.how);
                 // The key depends on the behaviour and the time rather than the fault's index, so that removing another
                 // fault does not change it.
@@ -92,19 +96,23 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn end_corruption(&mut self, fault: u32, seat: Seat, lie: &Lie) {
+    pub(super) fn end_corruption(&mut self, fault: u32, seat: Seat, lie: &Attack) {
         match lie.how {
-            How::Late(_) => self.state.network.end(fault as usize),
-            How::Twins => {
+            ByzantineBehaviour::Late(_) => self.state.network.end(fault as usize),
+            ByzantineBehaviour::Twins => {
                 let node = self.state.world.identity(seat);
                 if let Some(twin) = twin(&self.state.world, node) {
                     self.crash(twin);
                 }
             }
-            How::Amnesia => {
+            ByzantineBehaviour::Amnesia => {
                 self.nodes[seat.index()].wiped_by.release(FaultCause::Fault(fault));
             }
-            How::Mute | How::Replay | How::Equivocate | How::Parrot | How::Forge(_) => {
+            ByzantineBehaviour::Mute
+            | ByzantineBehaviour::Replay
+            | ByzantineBehaviour::Equivocate
+            | ByzantineBehaviour::Parrot
+            | ByzantineBehaviour::Forge(_) => {
                 let adversaries = &mut self.nodes[seat.index()].adversaries;
                 self.state.adversaries -= adversaries
                     .extract_if(.., |corruption| corruption.fault == Some(fault))
@@ -115,11 +123,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Looks up the protocol's message forger for a behaviour. Equivocation uses the first one.
-    fn forgery(&self, how: How) -> Option<crate::environment::adversary::Forge<P>> {
+    fn forgery(&self, how: ByzantineBehaviour) -> Option<crate::environment::adversary::Forge<P>> {
         let mut forgeries = self.forgeries.iter();
         let found = match how {
-            How::Forge(name) => forgeries.find(|(known, _)| *known == name),
-            How::Equivocate => forgeries.next(),
+            ByzantineBehaviour::Forge(name) => forgeries.find(|(known, _)| *known == name),
+            ByzantineBehaviour::Equivocate => forgeries.next(),
             _ => None,
         };
         found.map(|(_, forge)| *forge)
@@ -151,7 +159,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let lied = cx.effects();
             // Messages need not implement `PartialEq`, so their `Debug` output is compared.
             if format!("{honest:?}") != format!("{lied:?}") {
-                trace.happened(self.state.now, &Happening::Lied { seat, honest: &honest, lied });
+                trace.happened(self.state.now, &TraceEvent::Lied { seat, honest: &honest, lied });
             }
         }
     }
@@ -162,7 +170,7 @@ fn twin(world: &World, node: NodeId) -> Option<Seat> {
 }
 
 /// The source and destination endpoints of the links from a Byzantine node to its targets.
-fn links(world: &World, node: NodeId, lie: &Lie) -> (Vec<Endpoint>, Vec<Endpoint>) {
+fn links(world: &World, node: NodeId, lie: &Attack) -> (Vec<Endpoint>, Vec<Endpoint>) {
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
     let targets = match &lie.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),

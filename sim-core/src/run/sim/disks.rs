@@ -5,7 +5,7 @@ use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::{DiskDone, Protocol, Tag};
 use crate::environment::fault::Family;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{Input, Status};
 use crate::values::chance::Delay;
@@ -126,7 +126,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     pub(super) fn emit_losses(&mut self, seat: Seat, writes: &[String]) {
         if !writes.is_empty() {
-            self.emit(|| Happening::DiskLost { seat, writes });
+            self.emit(|| TraceEvent::DiskLost { seat, writes });
         }
     }
 

@@ -7,7 +7,7 @@ use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
 use crate::environment::fault::{Family, Fault, FaultKind};
 use crate::environment::network::LinkState;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::Status;
 use crate::values::id::Seat;
@@ -20,7 +20,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn begin_fault(&mut self, number: u32) {
         let fault = self.state.world.fault(number);
-        self.emit(|| Happening::FaultBegins { fault: &fault });
+        self.emit(|| TraceEvent::FaultBegins { fault: &fault });
         match &fault.kind {
             FaultKind::Partition { .. }
             | FaultKind::Cut { .. }
@@ -82,7 +82,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn end_fault(&mut self, number: u32) {
         let fault = self.state.world.fault(number);
-        self.emit(|| Happening::FaultEnds { fault: &fault });
+        self.emit(|| TraceEvent::FaultEnds { fault: &fault });
         match &fault.kind {
             FaultKind::Partition { .. }
             | FaultKind::Cut { .. }

@@ -6,7 +6,7 @@ use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::disk::Unsynced;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::node::{Input, Status};
 use crate::values::id::Seat;
 
@@ -69,7 +69,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let unplanned = node.unplanned.take();
         self.absorb(FingerprintTag::Crash, seat.0, 0);
         let parts = cut.as_ref().map(|step| (step.applied, step.effects.len()));
-        self.emit(|| Happening::Crashed { seat, cut: parts });
+        self.emit(|| TraceEvent::Crashed { seat, cut: parts });
         self.emit_losses(seat, &losses);
         self.state.running = None;
         if let Some(step) = cut {

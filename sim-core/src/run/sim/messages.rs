@@ -7,7 +7,7 @@ use crate::contract::context::Destination;
 use crate::contract::decide::{Parcel, Sent, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::network::{Link, LinkState, Port, position};
-use crate::observe::trace::{Happening, Undelivered};
+use crate::observe::trace::{TraceEvent, Undelivered};
 use crate::run::node::Input;
 use crate::values::fate::Fate;
 use crate::values::hash::content;
@@ -108,7 +108,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Queues the arrival of a message, request or reply, or counts its loss.
     #[inline(always)]
     pub(super) fn travel(&mut self, to: Endpoint, fate: Fate, event: impl Fn() -> Event<P>) {
-        self.emit(move || Happening::Fate { to, fate });
+        self.emit(move || TraceEvent::Fate { to, fate });
         match fate {
             Fate::Cut => self.state.counters.cut += 1,
             Fate::Lost => self.state.counters.lost += 1,
@@ -153,17 +153,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     pub(super) fn receiver_down(&mut self, (from, to): (Endpoint, Endpoint)) {
         self.state.counters.to_the_down += 1;
-        self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Down });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::Down });
     }
 
     pub(super) fn cut_in_flight(&mut self, (from, to): (Endpoint, Endpoint)) {
         self.state.counters.cut += 1;
-        self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Cut });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::Cut });
     }
 
     pub(super) fn hold(&mut self, link: Link, (from, to): (Endpoint, Endpoint), event: Event<P>) {
         self.state.counters.held += 1;
-        self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Held });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::Held });
         self.held.push((link, event));
     }
 }

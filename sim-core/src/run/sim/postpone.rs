@@ -6,7 +6,7 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::Port;
 use crate::environment::world::World;
-use crate::observe::trace::{Happening, Undelivered};
+use crate::observe::trace::{TraceEvent, Undelivered};
 use crate::run::node::Input;
 use crate::run::scheduler::{Due, PutsOff};
 use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
@@ -87,6 +87,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn emit_turn(&mut self, (from, to): (Endpoint, Endpoint), until: Time) {
-        self.emit(|| Happening::Undelivered { to, from, why: Undelivered::PutOff { until } });
+        self.emit(|| TraceEvent::Undelivered { to, from, why: Undelivered::PutOff { until } });
     }
 }

@@ -1,11 +1,11 @@
 //! Checks the properties of a run: invariants, liveness properties and the reply deadline.
 
 use super::Simulation;
-use crate::check::{Goal, Invariant, Step, Upcoming, builtin};
+use crate::check::{Goal, Invariant, Step, UpcomingStep, builtin};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::node::{Node, Status};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::time::{Duration, Time};
@@ -26,7 +26,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.is_byzantine {
             // Properties only apply to correct nodes.
             if let (Some(trace), Some(state)) = (&mut self.trace, state) {
-                trace.happened(self.state.now, &Happening::Stepped { seat, state });
+                trace.happened(self.state.now, &TraceEvent::Stepped { seat, state });
             }
             return;
         }
@@ -45,7 +45,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         if let (Some(trace), Some(state)) = (&mut self.trace, step.state) {
-            trace.happened(self.state.now, &Happening::Stepped { seat, state });
+            trace.happened(self.state.now, &TraceEvent::Stepped { seat, state });
         }
         for (name, invariant) in &mut self.properties.invariants {
             if let Err(message) = invariant.observe(&step) {
@@ -229,7 +229,7 @@ impl<P: Protocol> Properties<P> {
     }
 
     /// Notifies the invariants that a correct node is about to handle an input.
-    pub(super) fn before_step(&mut self, step: &Upcoming<'_, P>) {
+    pub(super) fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         for &position in &self.input_observers {
             self.invariants[position].1.before_step(step);
         }

@@ -3,12 +3,12 @@
 use super::disks::FlushStatus;
 use super::unplanned::InputKind;
 use super::{Event, Simulation, count};
-use crate::check::Upcoming;
+use crate::check::UpcomingStep;
 use crate::contract::client::{Answer, Client};
 use crate::contract::context::{Context, Effect};
 use crate::contract::decide::ask;
 use crate::contract::protocol::Protocol;
-use crate::observe::trace::{Cause, Happening};
+use crate::observe::trace::{Cause, TraceEvent};
 use crate::run::node::{Input, SuspendedStep};
 use crate::values::chance::Delay;
 use crate::values::hash::content;
@@ -138,12 +138,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             Input::Disk { done } => Cause::Disk { done: *done },
         };
         let state = node.process.as_ref().expect("only a running process takes a step");
-        let step = Upcoming { seat, node: node.identity, state, cause, cluster: &self.cluster };
+        let step = UpcomingStep { seat, node: node.identity, state, cause, cluster: &self.cluster };
         if !node.is_byzantine {
             self.properties.before_step(&step);
         }
         if let Some(trace) = &mut self.trace {
-            trace.happened(self.state.now, &Happening::Input { seat, cause: step.cause, state });
+            trace.happened(self.state.now, &TraceEvent::Input { seat, cause: step.cause, state });
         }
     }
 
@@ -250,7 +250,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let end = crash_after.unwrap_or_else(|| cx.effects().len());
         let mut left = cx.effects()[applied..end].iter();
         while let Some(effect) = left.next() {
-            self.emit(move || Happening::Effect { seat, effect });
+            self.emit(move || TraceEvent::Effect { seat, effect });
             // `running` stays set here, because a panic in a message's `Hash` or `Clone` is the protocol's fault too.
             let barrier = self.perform(seat, effect);
             if !matches!(barrier, FlushStatus::Over) {
@@ -304,7 +304,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         if let Some(step) = node.suspended.take() {
-            self.emit(|| Happening::Durable { seat });
+            self.emit(|| TraceEvent::Durable { seat });
             self.state.running = Some(seat);
             let mut cx = self.take_context();
             self.spare.push(std::mem::replace(cx.effects_mut(), step.effects));

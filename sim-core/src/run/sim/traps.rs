@@ -15,7 +15,7 @@ use crate::environment::fault::Fault;
 use crate::environment::schedule::StepName;
 use crate::environment::trap::{Blow, Tampering, Trap, TrapTargets, Trigger};
 use crate::environment::world::World;
-use crate::observe::trace::Happening;
+use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
 use crate::values::fate::Fate;
 use crate::values::id::Seat;
@@ -134,7 +134,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         let (fate, times) = self.state.tamper(kind, drawn);
         for _ in 0..times {
-            self.emit(|| Happening::Tampered);
+            self.emit(|| TraceEvent::Tampered);
         }
         fate
     }
@@ -193,7 +193,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for index in first..self.state.world.faults.len() {
             let fault = &self.state.world.faults[index];
             if let Some(trace) = &mut self.trace {
-                trace.happened(self.state.now, &Happening::Sprung { seat, fault });
+                trace.happened(self.state.now, &TraceEvent::Sprung { seat, fault });
             }
             let number = u32::try_from(index).expect("fewer than 2³² faults");
             self.queue.push_first(fault.at, Event::FaultBegins { fault: number });

@@ -1,6 +1,6 @@
 //! Tracks which updates each replica has received.
 
-use sim_core::check::Shortcut;
+use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 
 use crate::{Dot, Record, Register, Replica, Update};
@@ -13,7 +13,7 @@ pub(super) struct UpdateTracker {
     /// The incarnation in which each replica was last observed.
     incarnations: Vec<Option<u32>>,
     /// A reusable buffer for the result of `learn`.
-    new: Shortcut<Vec<(Update, Register)>>,
+    new: Unhashed<Vec<(Update, Register)>>,
 }
 
 #[derive(Clone, Default, Hash, Debug)]

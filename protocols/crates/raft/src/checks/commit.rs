@@ -1,7 +1,7 @@
 //! Invariants about committed entries: they are final, every later leader has them, and clients get no reply before the
 //! commit.
 
-use sim_core::check::Shortcut;
+use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
@@ -61,7 +61,7 @@ impl CommittedLog {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StateMachineSafety {
     committed: CommittedLog,
-    seen: Shortcut<LastSeen<(Index, u64)>>,
+    seen: Unhashed<LastSeen<(Index, u64)>>,
 }
 
 impl<N: Node> Invariant<N> for StateMachineSafety {

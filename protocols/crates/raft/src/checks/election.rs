@@ -1,6 +1,6 @@
 //! Election safety: at most one leader per term, because a node has one vote per term.
 
-use sim_core::check::Shortcut;
+use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 
 use super::LastSeen;
@@ -14,7 +14,7 @@ use crate::log::Term;
 pub struct OneLeaderPerTerm {
     leaders: BTreeMap<Term, NodeId>,
     /// Caches the most recently seen leader, which rarely changes.
-    latest: Shortcut<Option<(Term, NodeId)>>,
+    latest: Unhashed<Option<(Term, NodeId)>>,
 }
 
 impl<N: Node> Invariant<N> for OneLeaderPerTerm {
@@ -61,7 +61,7 @@ fn led_by<N: Node>(effect: &Effect<N>) -> Option<Term> {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVotePerTerm {
     votes: BTreeMap<(NodeId, Term), NodeId>,
-    latest: Shortcut<LastSeen<(Term, Option<NodeId>)>>,
+    latest: Unhashed<LastSeen<(Term, Option<NodeId>)>>,
 }
 
 impl<N: Node> Invariant<N> for OneVotePerTerm {

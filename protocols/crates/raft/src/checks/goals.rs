@@ -160,14 +160,14 @@ mod tests {
             goal.observe(&step(0, node, &[]));
             Goal::<Raft<Kv>>::met_since(&goal).is_some()
         };
-        node.rings(Timer::Election);
+        node.fire_timer(Timer::Election);
         assert!(!is_met(&node));
-        node.hears(1, Message::Vote { term: Term(1), granted: true });
+        node.deliver_message(1, Message::Vote { term: Term(1), granted: true });
         assert!(is_met(&node));
         let transfer = Request::Order(AdminCommand::Transfer(NodeId(1)));
-        node.does(|node, cx| node.on_request(cx, request(1), transfer));
+        node.call_handler(|node, cx| node.on_request(cx, request(1), transfer));
         assert!(!is_met(&node));
-        node.rings(Timer::Transfer);
+        node.fire_timer(Timer::Transfer);
         assert!(is_met(&node));
     }
 }

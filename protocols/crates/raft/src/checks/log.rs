@@ -1,6 +1,6 @@
 //! Log invariants: leaders only append, and two logs with the same last entry are identical.
 
-use sim_core::check::Shortcut;
+use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
@@ -67,7 +67,7 @@ impl LeaderAppendOnly {
 /// therefore recorded, along with the digest of the log up to that point.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogMatching {
-    seen: Shortcut<LastSeen<u64>>,
+    seen: Unhashed<LastSeen<u64>>,
     /// The term and prefix digest of the first entry seen at each index.
     first: Vec<Option<(Term, u64)>>,
     /// The prefix digests of entries whose index was first seen with a different term.

@@ -1,6 +1,6 @@
 //! Checks a leader's match indexes against what its followers have acknowledged.
 
-use sim_core::check::Shortcut;
+use sim_core::check::Unhashed;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
@@ -21,7 +21,7 @@ use crate::{Raft, Role};
 pub struct CountsItsOwnTerm {
     acknowledged: SortedMap<(Term, NodeId), Index>,
     /// Caches the entry of `acknowledged` that each node updated last.
-    latest: Shortcut<LastSeen<Option<(Term, Index)>>>,
+    latest: Unhashed<LastSeen<Option<(Term, Index)>>>,
 }
 
 impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {

@@ -1,8 +1,8 @@
 //! Checks that a node's state is durable whenever the node sends a message or a reply.
 
-use sim_core::check::Upcoming;
+use sim_core::check::UpcomingStep;
 use sim_core::hash::Fingerprint;
-use sim_core::protocol::{DiskDone, Found, Tag};
+use sim_core::protocol::{DiskDone, RecoveredEntry, Tag};
 use sim_core::trace::Cause;
 
 use crate::prelude::*;
@@ -16,7 +16,7 @@ use crate::rows::grow_to;
 pub trait Durable: Protocol {
     /// Names the parts of the state that a restart must restore, in the same order each time. For a long log, its length
     /// and a digest are enough.
-    fn must_survive(&self, state: &mut Survey);
+    fn must_survive(&self, state: &mut DurableState);
 
     /// Returns whether the protocol can afford to lose `record` in a crash, so that messages need not wait for it to be
     /// synced. If the record does survive, it must still restore the state.
@@ -40,13 +40,13 @@ pub trait Durable: Protocol {
 
 /// Collects the parts of a state that must survive a restart.
 #[derive(Default, Debug)]
-pub struct Survey {
+pub struct DurableState {
     hasher: CountingHasher,
     /// The name, the hash and the text of each part. They are collected only to explain a difference.
     parts: Option<Vec<(&'static str, u64, String)>>,
 }
 
-impl Survey {
+impl DurableState {
     /// Names one part of the state.
     #[inline]
     pub fn part<T: Hash + fmt::Debug + ?Sized>(&mut self, name: &'static str, value: &T) {
@@ -139,7 +139,7 @@ pub struct StateIsDurable<P: Durable> {
 /// A model of one process's disk: the records it recovered at startup and those it has written since.
 struct DiskModel<P: Protocol> {
     cluster: Cluster<P::Config>,
-    records: Vec<Found<P::Record>>,
+    records: Vec<RecoveredEntry<P::Record>>,
     /// The number of writes so far. A checkpoint counts as one write.
     writes: u64,
     /// The records that still need to be synced, each with its write number.
@@ -161,7 +161,7 @@ struct ShadowProcess<P> {
 }
 
 impl<P: Durable> DiskModel<P> {
-    fn new(cluster: Cluster<P::Config>, records: Vec<Found<P::Record>>) -> Self {
+    fn new(cluster: Cluster<P::Config>, records: Vec<RecoveredEntry<P::Record>>) -> Self {
         let (unsynced, syncs) = (VecDeque::new(), VecDeque::new());
         Self {
             cluster,
@@ -177,10 +177,10 @@ impl<P: Durable> DiskModel<P> {
 
     fn write(&mut self, process: &P, records: &[P::Record]) {
         // The next write overwrites a torn record.
-        self.records.pop_if(|last| matches!(last, Found::Torn));
+        self.records.pop_if(|last| matches!(last, RecoveredEntry::Torn));
         self.writes += 1;
         for record in records {
-            self.records.push(Found::Record(record.clone()));
+            self.records.push(RecoveredEntry::Record(record.clone()));
             if !process.may_lose(record) {
                 self.unsynced.push_back((self.writes, record.clone()));
             }
@@ -247,9 +247,9 @@ impl<P: Durable> DiskModel<P> {
         if is_new || shadow.records < self.records.len() {
             shadow.process.restore(Recovered::new(self.records[shadow.records..].to_vec()));
             // A torn record is about to be overwritten.
-            let is_torn = matches!(self.records.last(), Some(Found::Torn));
+            let is_torn = matches!(self.records.last(), Some(RecoveredEntry::Torn));
             shadow.records = self.records.len() - usize::from(is_torn);
-            shadow.hash = Survey::hash(&shadow.process).0;
+            shadow.hash = DurableState::hash(&shadow.process).0;
         }
         shadow
     }
@@ -260,7 +260,7 @@ impl<P: Durable> DiskModel<P> {
             return Ok(());
         }
         let hash;
-        (hash, self.debt) = Survey::hash(process);
+        (hash, self.debt) = DurableState::hash(process);
         if self.restored(node).hash == hash {
             return Ok(());
         }
@@ -270,7 +270,7 @@ impl<P: Durable> DiskModel<P> {
         if shadow.hash == hash {
             return Ok(());
         }
-        Err(difference(node, &Survey::parts(process), &Survey::parts(&shadow.process)))
+        Err(difference(node, &DurableState::parts(process), &DurableState::parts(&shadow.process)))
     }
 }
 
@@ -310,7 +310,7 @@ impl<P: Durable> Invariant<P> for StateIsDurable<P> {
         true
     }
 
-    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+    fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         match step.cause {
             Cause::Start { found } => {
                 let records = found.cloned().into_iter().flatten().collect();

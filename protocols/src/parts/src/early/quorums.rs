@@ -1,6 +1,6 @@
 //! Stale replies: a reply never counts towards the quorum of a later request.
 
-use sim_core::check::Upcoming;
+use sim_core::check::UpcomingStep;
 use sim_core::trace::Cause;
 
 use crate::prelude::*;
@@ -98,7 +98,7 @@ impl<P: Quorums> RepliesAreFresh<P> {
     /// Returns `PendingInput::StaleReply` if `reply` answers a round older than the one the receiver is counting.
     fn stale(
         &self,
-        step: &Upcoming<'_, P>,
+        step: &UpcomingStep<'_, P>,
         from: NodeId,
         reply: &P::Message,
     ) -> Option<PendingInput<P::Message, P::Round>> {
@@ -123,7 +123,7 @@ impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
         true
     }
 
-    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+    fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         let Cause::Message { from, message } = step.cause else { return };
         let from = NodeId(from.0);
         let input = match P::exchange(message) {

@@ -91,7 +91,7 @@ impl Protocol for PollingNode {
 }
 
 impl Durable for PollingNode {
-    fn must_survive(&self, state: &mut Survey) {
+    fn must_survive(&self, state: &mut DurableState) {
         state.part("round", &self.round);
     }
 

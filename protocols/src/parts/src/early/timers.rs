@@ -1,6 +1,6 @@
 //! Timers: a process that waits for something has a timer that ends the wait.
 
-use sim_core::check::Upcoming;
+use sim_core::check::UpcomingStep;
 use sim_core::trace::Cause;
 
 use crate::prelude::*;
@@ -27,7 +27,7 @@ impl<P: Timers> Invariant<P> for TimersAreSet<P> {
         true
     }
 
-    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+    fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         match &step.cause {
             Cause::Start { .. } => grow_to(&mut self.set, step.seat.index()).clear(),
             Cause::Timer { timer } => {

@@ -3,7 +3,9 @@
 use serde_json::Value;
 use sim_core::check::Judgement;
 use sim_core::history::Outcome;
-use sim_histories::{Consistency, Explanation, Format, Model, Question, Settings, Verdict, Wrong};
+use sim_histories::{
+    CheckRequest, Consistency, Explanation, Format, HistoryError, Model, Settings, Verdict,
+};
 
 use super::events::{JepsenHistory, NOTHING};
 use super::finals::{self, FaultsEnded, FinalReadFilter};
@@ -221,9 +223,9 @@ fn run(
         return Judgement::Unknown("no request could be checked".into());
     }
     let events = JepsenHistory::of(operations, is_final);
-    let check = || -> Result<_, Wrong> {
+    let check = || -> Result<_, HistoryError> {
         let mut history = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen))?;
-        let mut question = Question::of(&history, spec.model);
+        let mut question = CheckRequest::of(&history, spec.model);
         question.consistency = spec.consistency.unwrap_or(question.consistency);
         question.initial = spec.initial.map(String::from);
         let mut settings = Settings::from(question);
@@ -232,11 +234,11 @@ fn run(
     };
     let checked = match check() {
         Ok(checked) => checked,
-        Err(Wrong::Text { what, .. } | Wrong::Whole { what, .. }) => {
+        Err(HistoryError::Text { what, .. } | HistoryError::Whole { what, .. }) => {
             let what = events.named(&what);
             return Judgement::Violated(format!("the replies do not fit the workload: {what}"));
         }
-        Err(Wrong::File(error)) => unreachable!("the history is in memory: {error}"),
+        Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
         Verdict::Holds => Judgement::Holds,

@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 use sim_core::check::Violation;
 use sim_core::engine::Facts;
-use sim_core::events::{Event as EngineEvent, Follower, Input};
+use sim_core::events::{Event as EngineEvent, Input, Observer};
 use sim_core::id::ClientId;
 use sim_core::protocol::Tag;
 use sim_core::world::Endpoint;
@@ -335,7 +335,7 @@ fn own_name(role: &'static str) -> &'static str {
     if role == "node" { "" } else { role }
 }
 
-impl Follower for Recorder {
+impl Observer for Recorder {
     fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
         self.lines.record_event(what);
         if !self.is_wanted(time, what) {

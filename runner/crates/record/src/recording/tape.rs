@@ -11,7 +11,7 @@ use sim_core::decide::{Decider, Left, Parcel, Sent};
 use sim_core::id::{ClientId, NodeId, Seat};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::rng::Key;
-use sim_core::schedule::Chosen;
+use sim_core::schedule::ScheduledDecision;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Fate};
 
@@ -171,7 +171,7 @@ impl DecisionTape {
         &mut self,
         lane: &DecisionLane,
         drawn: T,
-        chosen: impl FnOnce(u64, T) -> Option<Chosen>,
+        chosen: impl FnOnce(u64, T) -> Option<ScheduledDecision>,
     ) -> T {
         let DecisionOutcome { is, instead } = self.decide(lane, drawn);
         let chosen = instead.and_then(|nth| chosen(nth as u64, is));
@@ -223,7 +223,7 @@ impl Decider for DecisionTape {
 
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timer = || format!("{timer:?}");
-        let chosen = |nth, is| Some(Chosen::Timer { seat, timer: timer(), nth, is });
+        let chosen = |nth, is| Some(ScheduledDecision::Timer { seat, timer: timer(), nth, is });
         let lane = DecisionLane::Timer(seat, timer());
         let is = self.decide_as(&lane, drawn, chosen);
         if self.is_replaying && lane.is_task_delay() && is == drawn && is > Duration::ZERO {
@@ -236,13 +236,13 @@ impl Decider for DecisionTape {
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
         self.decide_as(&DecisionLane::Sync(seat), drawn, |nth, is| {
-            Some(Chosen::Sync { seat, nth, is })
+            Some(ScheduledDecision::Sync { seat, nth, is })
         })
     }
 
     fn choice(&mut self, seat: Seat, _: u64, drawn: u64) -> u64 {
         self.decide_as(&DecisionLane::Choice(seat), drawn, |nth, is| {
-            Some(Chosen::Choice { seat, nth, is })
+            Some(ScheduledDecision::Choice { seat, nth, is })
         })
     }
 
@@ -260,7 +260,7 @@ impl Decider for DecisionTape {
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
         self.decide_as(&DecisionLane::Left(seat), drawn, |nth, is| {
-            Some(Chosen::Left { seat, nth, is })
+            Some(ScheduledDecision::Left { seat, nth, is })
         })
     }
 

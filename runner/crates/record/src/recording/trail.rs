@@ -10,7 +10,7 @@ use std::rc::Rc;
 use serde::{Deserialize, Serialize};
 use sim_core::client::Answer;
 use sim_core::context::Destination;
-use sim_core::events::{Effect, Event as EngineEvent, Follower, Input, Message, Undelivered};
+use sim_core::events::{Effect, Event as EngineEvent, Input, Message, Observer, Undelivered};
 use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::DiskDone;
@@ -190,7 +190,7 @@ impl EventLogRecorder {
     }
 }
 
-impl Follower for EventLogRecorder {
+impl Observer for EventLogRecorder {
     fn happened(&mut self, _: Time, what: &EngineEvent<'_>) {
         match what {
             EngineEvent::Input { seat, input, .. } => {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use serde_json::Value;
-use sim_core::engine::{self, Engine, Facts, Runnable, Tense, Tracer};
+use sim_core::engine::{self, Engine, Facts, PropertyKind, Runnable, Tracer};
 use sim_core::subject::{Flaw, Point};
 use sim_histories::{Model, Specification};
 
@@ -182,8 +182,8 @@ impl Entry for RegisteredProtocol {
 
     fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)> {
         let tense = |tense| match tense {
-            Tense::EachStep | Tense::History => "always",
-            Tense::Eventually => "eventually",
+            PropertyKind::EachStep | PropertyKind::History => "always",
+            PropertyKind::Eventually => "eventually",
         };
         self.facts
             .properties

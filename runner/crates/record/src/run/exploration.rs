@@ -1,6 +1,6 @@
 //! Prepares the exhaustive search of a small scenario.
 
-use sim_core::engine::{Facts, Terms};
+use sim_core::engine::{Facts, ValueStore};
 use sim_core::explore::Exploration;
 
 use sim_scenario::CompiledScenario;
@@ -9,7 +9,7 @@ use sim_scenario::CompiledScenario;
 pub(crate) fn exploration(
     scenario: &CompiledScenario,
     facts: &Facts,
-    terms: &dyn Terms,
+    terms: &dyn ValueStore,
     properties: &[&'static str],
 ) -> Result<(Exploration, u32), String> {
     if !facts.is_explorable {

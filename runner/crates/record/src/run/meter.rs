@@ -1,6 +1,6 @@
 //! Reads measured quantities from a finished run.
 
-use sim_core::engine::{Amount, Facts, QuantityFacts, Simulator};
+use sim_core::engine::{Facts, QuantityFacts, QuantityValue, Simulator};
 
 use crate::measure::Reading;
 use crate::outcome::Operations;
@@ -54,8 +54,8 @@ impl Meter {
             Self::Answered => Reading::Ratio(latencies.len() as u64, known.asked.count()),
             Self::Staleness => Reading::Lengths(staleness(run)),
             Self::Own(quantity) => match run.quantity(quantity.name) {
-                Some(Amount::Share(part, whole)) => Reading::Ratio(part, whole),
-                Some(Amount::Lengths(lengths)) => Reading::Lengths(lengths),
+                Some(QuantityValue::Share(part, whole)) => Reading::Ratio(part, whole),
+                Some(QuantityValue::Lengths(lengths)) => Reading::Lengths(lengths),
                 None => unreachable!("the protocol names this quantity"),
             },
         }

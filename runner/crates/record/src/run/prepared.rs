@@ -4,7 +4,7 @@ use std::io;
 use std::ops::Range;
 
 use sim_core::explore::{Counterexample, Exploration};
-use sim_core::schedule::Chosen;
+use sim_core::schedule::ScheduledDecision;
 
 use crate::chronicle::{Chronicle, Excerpt, Lines};
 use crate::history::Operation;
@@ -12,7 +12,7 @@ use crate::outcome::{Outcome, Verdict};
 use crate::recording::{Recording, Retraced};
 use crate::spelt_out::SpeltOut;
 use crate::story_options::StoryOptions;
-use crate::summary::over_time::RunOverTime;
+use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, Summary};
 use crate::sweep_verdict::SweepVerdict;
 use crate::variation::{Decision, Variation};
@@ -158,7 +158,7 @@ pub trait Prepared: Send + Sync {
     /// Runs a seed with a variation, and returns its decisions in order.
     fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision>;
     /// Converts a decision into the keys and values of a schedule entry.
-    fn entry(&self, chosen: &Chosen) -> Vec<(&'static str, String)>;
+    fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)>;
     /// Sets up an exhaustive search, and returns it with its depth limit.
     ///
     /// # Errors
@@ -200,7 +200,7 @@ pub trait Worker {
     }
     /// The requests and faults of the last run by simulated time, if this worker still has them.
     #[doc(hidden)]
-    fn over_time(&self) -> Option<RunOverTime> {
+    fn over_time(&self) -> Option<RunTimeSeries> {
         None
     }
     /// Runs a seed with a variation.

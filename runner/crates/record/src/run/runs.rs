@@ -10,11 +10,13 @@ use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 
 use sim_core::check::builtin;
-use sim_core::engine::{Demand, Facts, Load, Plan, Simulator, TaskId, Tense, Terms};
-use sim_core::events::Follower;
+use sim_core::engine::{
+    Facts, Load, Plan, PropertyKind, RequiredProperty, Simulator, TaskId, ValueStore,
+};
+use sim_core::events::Observer;
 use sim_core::id::{NodeId, RequestId};
 use sim_core::process::host::Caveat;
-use sim_core::schedule::{Chosen, Schedule};
+use sim_core::schedule::{Schedule, ScheduledDecision};
 use sim_core::world::{Pace, World};
 use tracing::Level;
 
@@ -34,7 +36,7 @@ use sim_text::names::Names;
 /// A compiled scenario, together with the protocol-specific values that it refers to.
 pub(crate) struct PreparedScenario {
     pub(crate) scenario: CompiledScenario,
-    pub(crate) terms: Box<dyn Terms + Send + Sync>,
+    pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
     pub(crate) facts: Facts,
     /// The scripted tasks of each client.
     listed: Vec<Vec<TaskId>>,
@@ -44,7 +46,7 @@ pub(crate) struct PreparedScenario {
 impl PreparedScenario {
     pub(crate) fn new(
         scenario: CompiledScenario,
-        terms: Box<dyn Terms + Send + Sync>,
+        terms: Box<dyn ValueStore + Send + Sync>,
         facts: Facts,
     ) -> Self {
         let asks = scenario.asks.iter();
@@ -131,12 +133,12 @@ impl PreparedScenario {
         for property in &self.facts.properties {
             let within = expect.within(property.name);
             let is_demanded = match property.tense {
-                Tense::EachStep => expect.judges(property.name),
-                Tense::Eventually => within.is_some(),
-                Tense::History => false,
+                PropertyKind::EachStep => expect.judges(property.name),
+                PropertyKind::Eventually => within.is_some(),
+                PropertyKind::History => false,
             };
             if is_demanded {
-                plan.demands.push(Demand { property: property.name, within });
+                plan.demands.push(RequiredProperty { property: property.name, within });
             }
         }
         plan.reply_within = expect.within(builtin::REPLY);
@@ -159,7 +161,7 @@ impl PreparedScenario {
     }
 
     /// Like `schedule`, with extra decisions that take precedence.
-    pub(crate) fn schedule_and(&self, more: &[Chosen]) -> Option<Rc<RefCell<Schedule>>> {
+    pub(crate) fn schedule_and(&self, more: &[ScheduledDecision]) -> Option<Rc<RefCell<Schedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
         let schedule = outline::schedule_and(self.outline(), &times, more)?;
@@ -186,7 +188,7 @@ impl PreparedScenario {
     }
 
     /// The properties of the given kind that the scenario checks.
-    pub(crate) fn judged(&self, tense: Tense) -> impl Iterator<Item = &'static str> + '_ {
+    pub(crate) fn judged(&self, tense: PropertyKind) -> impl Iterator<Item = &'static str> + '_ {
         let properties =
             self.facts.properties.iter().filter(move |property| property.tense == tense);
         let expect = &self.outline().expect;
@@ -210,21 +212,21 @@ impl PreparedScenario {
     pub(crate) fn inapplicable(&self) -> Vec<&'static str> {
         let is_inapplicable =
             |name: &&str| self.clients() == 0 && self.scenario.implied.contains(name);
-        self.judged(Tense::History).filter(is_inapplicable).collect()
+        self.judged(PropertyKind::History).filter(is_inapplicable).collect()
     }
 
     /// The properties that are checked against a run's history. Those expected to be violated come last, so that they
     /// cannot mask other violations.
     pub(crate) fn history_properties(&self) -> Vec<&'static str> {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
-        let mut properties: Vec<&str> = self.judged(Tense::History).chain(answers).collect();
+        let mut properties: Vec<&str> = self.judged(PropertyKind::History).chain(answers).collect();
         properties.sort_by_key(|property| self.outline().expect.violated.contains(property));
         properties
     }
 
     /// The properties that are checked at each step, and so hold in a run that reaches its end.
     pub(crate) fn step_properties(&self) -> Vec<&'static str> {
-        let mut judged: Vec<&str> = self.judged(Tense::EachStep).collect();
+        let mut judged: Vec<&str> = self.judged(PropertyKind::EachStep).collect();
         let expect = &self.outline().expect;
         let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
         judged.extend(builtin.into_iter().filter(|property| expect.judges(property)));
@@ -306,7 +308,7 @@ impl PreparedScenario {
     }
 
     /// Runs and checks a seed with an observer attached, and returns the outcome and the observer.
-    pub(crate) fn followed<F: Follower + 'static>(
+    pub(crate) fn followed<F: Observer + 'static>(
         &self,
         seed: u64,
         begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
@@ -326,7 +328,7 @@ impl PreparedScenario {
     pub(crate) fn unjudged(
         &self,
         plan: Plan,
-        follower: Box<dyn Follower>,
+        follower: Box<dyn Observer>,
     ) -> Box<dyn Simulator + '_> {
         let mut simulation = self.simulator();
         simulation.begin(plan);

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use sim_core::check::{Judgement, Violation, builtin};
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{Plan, Simulator};
-use sim_core::events::Follower;
+use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::Seat;
 use sim_core::process::host::Caveat;
@@ -24,7 +24,7 @@ use crate::run::meter::{Meter, RunMeasurements};
 use crate::run::prepared::{Notes, Worker};
 use crate::run::{panics, watch};
 use crate::signature::{Signature, SignatureRecorder};
-use crate::summary::over_time::RunOverTime;
+use crate::summary::over_time::RunTimeSeries;
 use crate::variation::Variation;
 
 /// Runs seeds one after another, reusing its buffers.
@@ -55,7 +55,7 @@ impl Worker for SeedRunner<'_> {
         let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
         let coverage = self.notes.coverage.then(recorder);
         let round_trips = Rc::clone(&self.round_trips);
-        let mut followers: Vec<Box<dyn Follower>> = Vec::new();
+        let mut followers: Vec<Box<dyn Observer>> = Vec::new();
         if let Some(coverage) = &coverage {
             followers.push(Box::new(Rc::clone(coverage)));
         }
@@ -75,8 +75,8 @@ impl Worker for SeedRunner<'_> {
         outcome
     }
 
-    fn over_time(&self) -> Option<RunOverTime> {
-        Some(RunOverTime::of(&*self.simulation))
+    fn over_time(&self) -> Option<RunTimeSeries> {
+        Some(RunTimeSeries::of(&*self.simulation))
     }
 
     fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome {

@@ -19,7 +19,7 @@ use crate::run::{panics, signals};
 
 /// The progress of a run.
 #[derive(Clone, Copy, Debug)]
-pub struct Position {
+pub struct RunProgress {
     /// The current simulated time.
     pub now: Time,
     /// The simulated time at which the run will end.
@@ -28,13 +28,13 @@ pub struct Position {
     pub events: u64,
 }
 
-type Watcher = Rc<dyn Fn(Position) -> ControlFlow<()>>;
+type Watcher = Rc<dyn Fn(RunProgress) -> ControlFlow<()>>;
 
 thread_local! {
     /// The watcher for runs on this thread.
     static WATCH: RefCell<Option<Watcher>> = const { RefCell::new(None) };
     /// The adaptive batch size, set only during a call to [`closely`].
-    static PACE: Cell<Option<Pace>> = const { Cell::new(None) };
+    static PACE: Cell<Option<WatchInterval>> = const { Cell::new(None) };
 }
 
 /// The maximum number of events between calls to the watcher.
@@ -43,9 +43,9 @@ const MAX_BATCH: u64 = 1_000;
 /// The number of events between watcher calls under [`closely`]. It adapts to the run's speed, because an event takes
 /// nanoseconds in a state machine but up to a second in an interpreted program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Pace(u64);
+pub struct WatchInterval(u64);
 
-impl Pace {
+impl WatchInterval {
     /// The initial batch size, used until the run's speed is known.
     pub const SLOWEST: Self = Self(1);
 
@@ -99,7 +99,7 @@ pub(crate) fn run_until(
 fn go(
     simulation: &mut dyn Simulator,
     watch: Option<&Watcher>,
-    pace: &Cell<Option<Pace>>,
+    pace: &Cell<Option<WatchInterval>>,
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
     loop {
@@ -112,7 +112,7 @@ fn go(
         }
         let Some(watch) = watch else { continue };
         let (now, end) = (simulation.now(), simulation.world().end);
-        if watch(Position { now, end, events: simulation.counters().events }).is_break() {
+        if watch(RunProgress { now, end, events: simulation.counters().events }).is_break() {
             resume_unwind(Box::new(Cancellation));
         }
     }
@@ -121,7 +121,7 @@ fn go(
 /// Calls `work`, reporting the progress of its runs to `watch`. Returns `None` if `watch` cancels a run. Any enclosing
 /// watcher is called too.
 pub fn watched<T>(
-    watch: impl Fn(Position) -> ControlFlow<()> + 'static,
+    watch: impl Fn(RunProgress) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
 ) -> Option<T> {
     let outer = WATCH.take();
@@ -145,12 +145,12 @@ pub fn watched<T>(
 
 /// Like [`watched`], but stays responsive even if events are slow. `pace` carries over to the next call.
 pub fn closely<T>(
-    pace: &mut Pace,
-    watch: impl Fn(Position) -> ControlFlow<()> + 'static,
+    pace: &mut WatchInterval,
+    watch: impl Fn(RunProgress) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
 ) -> Option<T> {
     /// Restores the previous batch size, even if an enclosing watcher cancels the work.
-    struct BatchSizeGuard(Option<Pace>);
+    struct BatchSizeGuard(Option<WatchInterval>);
     impl Drop for BatchSizeGuard {
         fn drop(&mut self) {
             PACE.set(self.0);
@@ -158,7 +158,7 @@ pub fn closely<T>(
     }
     let _outer = BatchSizeGuard(PACE.replace(Some(*pace)));
     let done = watched(watch, work);
-    *pace = PACE.get().unwrap_or(Pace::SLOWEST);
+    *pace = PACE.get().unwrap_or(WatchInterval::SLOWEST);
     done
 }
 
@@ -177,10 +177,10 @@ mod tests {
 
     #[test]
     fn the_pace_grows_while_events_are_fast_and_drops_when_they_are_slow() {
-        let fast = |pace: Pace, _| pace.after(Duration::from_micros(1));
-        assert_eq!((0..3).fold(Pace::SLOWEST, fast), Pace(8));
-        let fastest = (0..100).fold(Pace::SLOWEST, fast);
-        assert_eq!(fastest, Pace(MAX_BATCH));
-        assert_eq!(fastest.after(Duration::from_secs(1)), Pace::SLOWEST);
+        let fast = |pace: WatchInterval, _| pace.after(Duration::from_micros(1));
+        assert_eq!((0..3).fold(WatchInterval::SLOWEST, fast), WatchInterval(8));
+        let fastest = (0..100).fold(WatchInterval::SLOWEST, fast);
+        assert_eq!(fastest, WatchInterval(MAX_BATCH));
+        assert_eq!(fastest.after(Duration::from_secs(1)), WatchInterval::SLOWEST);
     }
 }

@@ -25,7 +25,7 @@ const JOINED_BUCKETS: usize = 4;
 
 /// The requests and faults of one run.
 #[derive(Clone, Debug)]
-pub struct RunOverTime {
+pub struct RunTimeSeries {
     ended: Time,
     /// Each request with the time of its arrival.
     requests: Vec<(Time, Outcome<Duration>)>,
@@ -57,7 +57,7 @@ pub struct Interval {
     latencies: BTreeMap<u16, u64>,
 }
 
-impl RunOverTime {
+impl RunTimeSeries {
     /// Reads a run that has ended.
     pub(crate) fn of(run: &dyn Simulator) -> Self {
         let mut requests = Vec::new();
@@ -134,7 +134,7 @@ impl TimeSeries {
         &self.intervals
     }
 
-    pub(super) fn add(&mut self, run: &RunOverTime) {
+    pub(super) fn add(&mut self, run: &RunTimeSeries) {
         self.runs += 1;
         // A request that arrives at the very end belongs to the last interval.
         let last = run.ended.as_nanos().saturating_sub(1);
@@ -245,7 +245,7 @@ mod tests {
     }
 
     /// A run of up to 17 minutes, with a crash and some requests.
-    fn run(seed: u64) -> RunOverTime {
+    fn run(seed: u64) -> RunTimeSeries {
         let mut draw = Key::new(seed).draw();
         let scale = draw.below(21);
         let end = draw.below(1 << scale);
@@ -258,7 +258,7 @@ mod tests {
             (at(draw.below(end + 1)), outcome)
         };
         let requests = (0..20).map(request).collect();
-        RunOverTime {
+        RunTimeSeries {
             ended: at(end),
             requests,
             faults: vec![(Family::Crash, at(end / 3)..at(end))],
@@ -294,7 +294,7 @@ mod tests {
         let requests = (1..=100).map(answered).chain([(at(20_000), Outcome::Refused)]).collect();
         let faults = vec![(Family::Crash, at(5_100)..at(8_000))];
         let mut sum = TimeSeries::default();
-        sum.add(&RunOverTime { ended: at(20_000), requests, faults });
+        sum.add(&RunTimeSeries { ended: at(20_000), requests, faults });
         assert_eq!((sum.width(), sum.intervals.len()), (Duration::from_millis(125), 160));
         let interval = &sum.intervals[40];
         assert_eq!((interval.answered(), interval.faulty_ns["crash"]), (100, 25_000_000));

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use sim_core::engine::{ConfigId, Plan, Terms};
+use sim_core::engine::{ConfigId, Plan, ValueStore};
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::Cluster;
 use sim_core::time::Time;
@@ -75,7 +75,7 @@ pub(super) fn names(
 pub(super) fn warn(
     check: &mut Diagnostics<'_>,
     ambiguous: &[AmbiguousName],
-    terms: &dyn Terms,
+    terms: &dyn ValueStore,
     cluster: &Cluster<ConfigId>,
 ) {
     let mut warned: Vec<&str> = Vec::new();
@@ -101,7 +101,7 @@ pub(super) fn warn(
 }
 
 /// Returns the node that starts in `role`, if there is exactly one.
-fn alone_in(role: &str, terms: &dyn Terms, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
+fn alone_in(role: &str, terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
     let nodes = cluster.size();
     let mut start = terms.simulator();
     start.begin(Plan::new(0, World::calm(nodes, Time::from_nanos(1)), cluster.clone()));

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use sim_core::adversary::How;
+use sim_core::adversary::ByzantineBehaviour;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::Seat;
-use sim_core::swarm::Liars;
+use sim_core::swarm::ByzantineNodes;
 use sim_core::time::Duration;
 
 use super::diagnostics::{Diagnostics, given, section};
@@ -22,15 +22,15 @@ pub(super) fn how(
     forgeries: &[&'static str],
     at: &Range<usize>,
     FaultKeys { how, late, .. }: &FaultKeys,
-) -> Option<How> {
+) -> Option<ByzantineBehaviour> {
     let Some(written) = how else {
-        let first = How::PLAIN[0].name();
+        let first = ByzantineBehaviour::PLAIN[0].name();
         let help = set("how", first).because(format!("the choices are {}", known(forgeries)));
         check.error(at, "`corrupt` is missing the required key `how`", help);
         return None;
     };
     let how = named(check, forgeries, written.value.as_deref()?, &written.span, given(late))?;
-    if let (Some(late), false) = (late, matches!(how, How::Late(_))) {
+    if let (Some(late), false) = (late, matches!(how, ByzantineBehaviour::Late(_))) {
         let help = remove("late").because("only `how: late` delays messages");
         check.error(&late.span, format!("`{}` does not accept the key `late`", how.name()), help);
     }
@@ -44,9 +44,11 @@ pub(super) fn named(
     name: &str,
     span: &Range<usize>,
     late: Option<Duration>,
-) -> Option<How> {
-    let plain = How::PLAIN.into_iter().find(|how| how.name() == name);
-    let forged = || forgeries.iter().find(|known| **known == name).map(|name| How::Forge(name));
+) -> Option<ByzantineBehaviour> {
+    let plain = ByzantineBehaviour::PLAIN.into_iter().find(|how| how.name() == name);
+    let forged = || {
+        forgeries.iter().find(|known| **known == name).map(|name| ByzantineBehaviour::Forge(name))
+    };
     if let Some(how) = plain.or_else(forged) {
         return Some(how);
     }
@@ -58,10 +60,13 @@ pub(super) fn named(
                 set("late", "500ms"),
             );
         }
-        return late.map(How::Late);
+        return late.map(ByzantineBehaviour::Late);
     }
-    let all =
-        How::PLAIN.iter().map(|how| how.name()).chain([LATE]).chain(forgeries.iter().copied());
+    let all = ByzantineBehaviour::PLAIN
+        .iter()
+        .map(|how| how.name())
+        .chain([LATE])
+        .chain(forgeries.iter().copied());
     let help = meant(name, all, "The choices are");
     check.error(span, format!("unknown Byzantine behaviour `{name}`"), help);
     None
@@ -73,13 +78,16 @@ pub(super) fn drawn(
     document: &Document,
     forgeries: &[&'static str],
     tolerated: &[(u32, usize)],
-) -> Option<Liars> {
+) -> Option<ByzantineNodes> {
     let faults = section(&section(&document.swarm)?.faults)?;
     let at = faults.corrupt.as_ref()?;
     let spec = at.value.as_ref()?;
     let late = given(&spec.late).map(|range| (range.from, range.to));
     let Some(list) = &spec.how else {
-        let help = set("how", format!("[{}]", How::PLAIN.map(How::name).join(", ")));
+        let help = set(
+            "how",
+            format!("[{}]", ByzantineBehaviour::PLAIN.map(ByzantineBehaviour::name).join(", ")),
+        );
         check.error(&at.span, "`corrupt` is missing the required key `how`", help);
         return None;
     };
@@ -113,12 +121,15 @@ pub(super) fn drawn(
             return None;
         }
     };
-    Some(Liars { at_most, at_least, how, late: late.unwrap_or_default() })
+    Some(ByzantineNodes { at_most, at_least, how, late: late.unwrap_or_default() })
 }
 
 fn known(forgeries: &[&'static str]) -> String {
-    let all =
-        How::PLAIN.iter().map(|how| how.name()).chain([LATE]).chain(forgeries.iter().copied());
+    let all = ByzantineBehaviour::PLAIN
+        .iter()
+        .map(|how| how.name())
+        .chain([LATE])
+        .chain(forgeries.iter().copied());
     suggest::list(all, "or")
 }
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::client::{Expected, Scripted};
-use sim_core::engine::{ResultId, TaskId, Terms};
+use sim_core::engine::{ResultId, TaskId, ValueStore};
 use sim_core::id::{ClientId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
@@ -273,7 +273,7 @@ pub(super) fn script(
     (topology, words): (&Topology, &Vocabulary),
     document: &Document,
     end: Time,
-    terms: &mut dyn Terms,
+    terms: &mut dyn ValueStore,
 ) -> (Script, ClientScripts) {
     let (mut script, mut asks) = (Vec::new(), Vec::new());
     if has_client_scripts(document) {
@@ -363,7 +363,7 @@ fn parse_operation(
     check: &mut Diagnostics<'_>,
     (topology, words): (&Topology, &Vocabulary),
     at: &Spanned<String>,
-    terms: &mut dyn Terms,
+    terms: &mut dyn ValueStore,
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
     let what = format!("`{text}` is not a valid operation for protocol `{}`", words.protocol);
@@ -397,7 +397,7 @@ fn expected(
     check: &mut Diagnostics<'_>,
     words: &Vocabulary,
     at: &Spanned<String>,
-    terms: &mut dyn Terms,
+    terms: &mut dyn ValueStore,
 ) -> Option<Expected<ResultId>> {
     let text = at.value.as_deref()?;
     match text {
@@ -428,7 +428,7 @@ const WHOLE: u64 = 1_000_000;
 const NO_NODE: NodeId = NodeId(1 << 20);
 
 /// Registers the words in the script that look like node IDs but are data, so that `names` does not rename them.
-pub(super) fn register_script_data(tree: &Node, names: Names, terms: &dyn Terms) -> Names {
+pub(super) fn register_script_data(tree: &Node, names: Names, terms: &dyn ValueStore) -> Names {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());
     let tasks = tasks.filter(|task| task.contains('n'));

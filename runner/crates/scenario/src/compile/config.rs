@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::engine::{ConfigId, Terms};
+use sim_core::engine::{ConfigId, ValueStore};
 use sim_core::id::NodeId;
 use sim_yaml::{Node, Value};
 
@@ -15,7 +15,7 @@ use crate::{Configs, de};
 
 /// Parses protocol configs and validates their flaw names.
 pub(super) struct ConfigReader<'a> {
-    pub(super) terms: &'a mut dyn Terms,
+    pub(super) terms: &'a mut dyn ValueStore,
     pub(super) flaws: &'a [&'static str],
 }
 
@@ -136,7 +136,7 @@ fn known_flaw(
     check: &mut Diagnostics<'_>,
     node: &Node,
     flaws: &[&'static str],
-    terms: &dyn Terms,
+    terms: &dyn ValueStore,
 ) -> Option<Node> {
     let mut config = node.clone();
     match node.get("flaw").and_then(|flaw| Some((&flaw.span, flaw.text()?))) {

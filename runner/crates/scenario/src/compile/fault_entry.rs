@@ -1,8 +1,8 @@
 //! Converts an entry of `faults` into engine faults. The table in `kinds` is built from these methods.
 
-use sim_core::adversary::{How, Lie};
+use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::Delay;
-use sim_core::fault::{Ailment, FaultKind};
+use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, NodeId, Seat};
 use sim_core::trap::{self, Blow};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
@@ -263,25 +263,25 @@ impl FaultEntry<'_, '_> {
         Some(FaultKind::Jump { seats: seats?, by_nanos })
     }
 
-    pub(super) fn disks(&mut self, ails: fn(&mut Self) -> Option<Ailment>) -> Option<FaultKind> {
+    pub(super) fn disks(&mut self, ails: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
         let (seats, ails) = (self.seats(), ails(self));
         Some(FaultKind::Disk { seats: seats?, ails: ails? })
     }
 
-    pub(super) fn slowness(&mut self) -> Option<Ailment> {
+    pub(super) fn slowness(&mut self) -> Option<DiskFault> {
         self.needs("fsync", &self.keys.fsync, set("fsync", "50ms..200ms"));
         let at = self.keys.fsync.as_ref()?;
         let fsync = at.value.filter(|fsync| *fsync != Delay::NONE);
         if fsync.is_none() {
             self.check.error(&at.span, "`fsync` must be greater than 0", write("50ms"));
         }
-        fsync.map(|fsync| Ailment::Slow { fsync })
+        fsync.map(|fsync| DiskFault::Slow { fsync })
     }
 
-    pub(super) fn rot(&mut self) -> Option<Ailment> {
+    pub(super) fn rot(&mut self) -> Option<DiskFault> {
         let help = set("place", "100%").because("100% is the newest record, and 0% is the oldest");
         self.needs("place", &self.keys.place, help);
-        given(&self.keys.place).map(|place| Ailment::Rots { place })
+        given(&self.keys.place).map(|place| DiskFault::Rots { place })
     }
 
     /// Builds a `corrupt` fault from the Byzantine nodes, their behaviour and their victims.
@@ -290,7 +290,9 @@ impl FaultEntry<'_, '_> {
         let how = byzantine::how(self.check, &self.vocabulary.forgeries, &self.named.span, keys);
         let towards = self.nodes(&keys.towards).map(|nodes| nodes.into_iter().collect());
         let how = how?;
-        if let (Some(span), How::Twins | How::Amnesia) = (span(&keys.towards), how) {
+        if let (Some(span), ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia) =
+            (span(&keys.towards), how)
+        {
             let what = format!("`{}` does not support `towards`", how.name());
             self.check.error(
                 &span,
@@ -298,7 +300,7 @@ impl FaultEntry<'_, '_> {
                 remove("towards").because("this behaviour affects all nodes in the same way"),
             );
         }
-        Some(FaultKind::Corrupt { seats: seats?, lie: Lie { how, towards } })
+        Some(FaultKind::Corrupt { seats: seats?, lie: Attack { how, towards } })
     }
 }
 

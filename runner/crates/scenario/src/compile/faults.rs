@@ -13,7 +13,7 @@ use sim_yaml::Node;
 use super::ambiguous::{self, AmbiguousName};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
 use super::fault_entry::FaultEntry;
-use super::kinds::{KINDS, Kind};
+use super::kinds::{FaultDefinition, KINDS};
 use super::topology::Topology;
 use super::traps;
 use crate::de::Spanned;
@@ -162,7 +162,7 @@ fn only_kind<'k>(
 }
 
 /// Rejects keys that belong to another kind of fault.
-fn check_extra_keys(check: &mut Diagnostics<'_>, kind: &Kind, written: &Node) {
+fn check_extra_keys(check: &mut Diagnostics<'_>, kind: &FaultDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
             check.error(

@@ -4,7 +4,7 @@
 //! more engine faults. Their [`Family`] determines whether the fault has a duration, can be triggered, and counts as an
 //! outage.
 
-use sim_core::fault::{Ailment, Family, FaultKind};
+use sim_core::fault::{DiskFault, Family, FaultKind};
 use sim_core::id::{Endpoint, Seat};
 use sim_core::trap::{IT, REST, Tampering};
 
@@ -14,86 +14,125 @@ use super::fault_entry::FaultEntry;
 use crate::remedy::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
-pub(crate) static KINDS: &[Kind] = &[
-    Kind::new(Family::Partition, Sides, One(|entry| entry.partition())).ends("heal {targets}"),
-    Kind { key: "isolate", ..Kind::new(Family::Partition, Nodes, One(isolate)) },
-    Kind::new(
+pub(crate) static KINDS: &[FaultDefinition] = &[
+    FaultDefinition::new(Family::Partition, Sides, One(|entry| entry.partition()))
+        .ends("heal {targets}"),
+    FaultDefinition {
+        key: "isolate",
+        ..FaultDefinition::new(Family::Partition, Nodes, One(isolate))
+    },
+    FaultDefinition::new(
         Family::Cut,
         Link,
         One(|entry| entry.link().map(|(from, to)| FaultKind::Cut { from, to })),
     )
     .ends("heal {targets}"),
-    Kind::new(
+    FaultDefinition::new(
         Family::Clog,
         Link,
         One(|entry| entry.link().map(|(from, to)| FaultKind::Clog { from, to })),
     )
     .begins("clog {targets}: messages are held")
     .ends("{targets}: no longer clogged, held messages arrive"),
-    Kind::new(Family::Link, Link, Many(|entry| entry.changed_links()))
+    FaultDefinition::new(Family::Link, Link, Many(|entry| entry.changed_links()))
         .with(&["latency", "loss", "duplicate", "reorder"])
         .begins("{targets}: {settings}")
         .ends("{targets}: as before"),
-    Kind::new(Family::Crash, Nodes, One(|entry| entry.crash()))
+    FaultDefinition::new(Family::Crash, Nodes, One(|entry| entry.crash()))
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
         .ends("restart {targets}"),
-    Kind { key: "kill", ..Kind::new(Family::Crash, Nodes, Many(|entry| entry.kills())) }
-        .ends("restart {targets}"),
-    Kind::new(
+    FaultDefinition {
+        key: "kill",
+        ..FaultDefinition::new(Family::Crash, Nodes, Many(|entry| entry.kills()))
+    }
+    .ends("restart {targets}"),
+    FaultDefinition::new(
         Family::Restart,
         Nodes,
         One(|entry| Some(FaultKind::Restart { seats: entry.seats()? })),
     ),
-    Kind::new(Family::Upgrade, Nodes, Many(|entry| entry.upgrades()))
+    FaultDefinition::new(Family::Upgrade, Nodes, Many(|entry| entry.upgrades()))
         .with(&["config"])
         .ends("restart {targets}, upgraded"),
-    Kind::new(Family::Pause, Nodes, One(|entry| Some(FaultKind::Pause { seats: entry.seats()? })))
-        .ends("resume {targets}"),
-    Kind::new(
+    FaultDefinition::new(
+        Family::Pause,
+        Nodes,
+        One(|entry| Some(FaultKind::Pause { seats: entry.seats()? })),
+    )
+    .ends("resume {targets}"),
+    FaultDefinition::new(
         Family::Resume,
         Nodes,
         One(|entry| Some(FaultKind::Resume { seats: entry.seats()? })),
     ),
-    Kind::new(Family::Start, Nodes, One(|entry| Some(FaultKind::Start { seats: entry.seats()? }))),
-    Kind::new(Family::Leave, Nodes, One(|entry| Some(FaultKind::Leave { seats: entry.seats()? })))
-        .begins("{targets} leaves permanently"),
-    Kind::new(Family::Jump, Nodes, One(|entry| entry.jump()))
+    FaultDefinition::new(
+        Family::Start,
+        Nodes,
+        One(|entry| Some(FaultKind::Start { seats: entry.seats()? })),
+    ),
+    FaultDefinition::new(
+        Family::Leave,
+        Nodes,
+        One(|entry| Some(FaultKind::Leave { seats: entry.seats()? })),
+    )
+    .begins("{targets} leaves permanently"),
+    FaultDefinition::new(Family::Jump, Nodes, One(|entry| entry.jump()))
         .with(&["by"])
         .begins("the wall clock of {targets} jumps {settings}"),
-    Kind::new(
+    FaultDefinition::new(
         Family::ClockStops,
         Nodes,
         One(|entry| Some(FaultKind::ClockStops { seats: entry.seats()? })),
     )
     .begins("the clock of {targets} stops")
     .ends("the clock of {targets} runs again"),
-    Kind::new(Family::DiskFails, Nodes, One(|entry| entry.disks(|_| Some(Ailment::Fails))))
-        .begins("the disk of {targets} fails")
-        .ends("the disk of {targets} works again"),
-    Kind::new(Family::DiskFull, Nodes, One(|entry| entry.disks(|_| Some(Ailment::Full))))
-        .begins("the disk of {targets} is full")
-        .ends("the disk of {targets} has free space again"),
-    Kind::new(Family::DiskSlow, Nodes, One(|entry| entry.disks(FaultEntry::slowness)))
+    FaultDefinition::new(
+        Family::DiskFails,
+        Nodes,
+        One(|entry| entry.disks(|_| Some(DiskFault::Fails))),
+    )
+    .begins("the disk of {targets} fails")
+    .ends("the disk of {targets} works again"),
+    FaultDefinition::new(
+        Family::DiskFull,
+        Nodes,
+        One(|entry| entry.disks(|_| Some(DiskFault::Full))),
+    )
+    .begins("the disk of {targets} is full")
+    .ends("the disk of {targets} has free space again"),
+    FaultDefinition::new(Family::DiskSlow, Nodes, One(|entry| entry.disks(FaultEntry::slowness)))
         .with(&["fsync"])
         .begins("the disk of {targets} is slow: an fsync takes {settings}")
         .ends("the disk of {targets} is back to normal speed"),
-    Kind::new(Family::DiskRots, Nodes, One(|entry| entry.disks(FaultEntry::rot)))
+    FaultDefinition::new(Family::DiskRots, Nodes, One(|entry| entry.disks(FaultEntry::rot)))
         .with(&["place"])
         .begins("{settings} record on the disk of {targets} is corrupted"),
-    Kind::new(Family::DiskForgets, Nodes, One(|entry| entry.disks(|_| Some(Ailment::Forgets))))
-        .begins("the disk of {targets} loses all its data"),
-    Kind::new(Family::Buggify, Sites, Many(|entry| entry.sites()))
+    FaultDefinition::new(
+        Family::DiskForgets,
+        Nodes,
+        One(|entry| entry.disks(|_| Some(DiskFault::Forgets))),
+    )
+    .begins("the disk of {targets} loses all its data"),
+    FaultDefinition::new(Family::Buggify, Sites, Many(|entry| entry.sites()))
         .begins("buggify {targets}: at random")
         .ends("buggify {targets} ends"),
-    Kind::new(Family::Corrupt, Nodes, One(|entry| entry.corruption()))
+    FaultDefinition::new(Family::Corrupt, Nodes, One(|entry| entry.corruption()))
         .with(&["how", "towards", "late"])
         .begins("corrupt {targets}: {settings}")
         .ends("{targets} follows its protocol again"),
-    Kind::new(Family::Heal, All, One(|_| Some(FaultKind::Heal))),
-    Kind::new(Family::Drop, Truth, Tamper(|entry| entry.is_true().then_some(Tampering::Drop))),
-    Kind::new(Family::Delay, Length, Tamper(|entry| entry.length().map(Tampering::Delay))),
-    Kind::new(Family::Copy, Length, Tamper(|entry| entry.length().map(Tampering::Copy))),
+    FaultDefinition::new(Family::Heal, All, One(|_| Some(FaultKind::Heal))),
+    FaultDefinition::new(
+        Family::Drop,
+        Truth,
+        Tamper(|entry| entry.is_true().then_some(Tampering::Drop)),
+    ),
+    FaultDefinition::new(
+        Family::Delay,
+        Length,
+        Tamper(|entry| entry.length().map(Tampering::Delay)),
+    ),
+    FaultDefinition::new(Family::Copy, Length, Tamper(|entry| entry.length().map(Tampering::Copy))),
 ];
 
 /// Builds a partition that puts each selected node on its own side, and all remaining nodes on another.
@@ -127,7 +166,7 @@ fn isolate(entry: &mut FaultEntry<'_, '_>) -> Option<FaultKind> {
 }
 
 /// A type of fault that a scenario can use.
-pub struct Kind {
+pub struct FaultDefinition {
     /// The key that selects this type in an entry of `faults`.
     pub(crate) key: &'static str,
     /// The family of the resulting engine faults.
@@ -170,7 +209,7 @@ pub(super) enum FaultBuilder {
     Tamper(fn(&mut FaultEntry<'_, '_>) -> Option<Tampering>),
 }
 
-impl Kind {
+impl FaultDefinition {
     const fn new(family: Family, operand: Operand, build: FaultBuilder) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
         Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
@@ -216,7 +255,10 @@ mod tests {
     #[test]
     fn each_family_has_a_row_and_each_key_one() {
         for family in Family::ALL {
-            assert_eq!(Kind::called(family.name()).map(|kind| kind.family), Some(family));
+            assert_eq!(
+                FaultDefinition::called(family.name()).map(|kind| kind.family),
+                Some(family)
+            );
         }
         for kind in KINDS {
             assert_eq!(

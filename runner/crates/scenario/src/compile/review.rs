@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::engine::{ConfigId, Terms};
+use sim_core::engine::{ConfigId, ValueStore};
 use sim_core::id::NodeId;
 use sim_core::protocol::Cluster;
 use sim_core::subject::{Finding, Remark};
@@ -30,7 +30,7 @@ pub(super) struct ClusterVariants<'a> {
 pub(super) fn review(
     check: &mut Diagnostics<'_>,
     tree: &Node,
-    terms: &dyn Terms,
+    terms: &dyn ValueStore,
     all: &ClusterVariants<'_>,
 ) {
     let mut reporter = Reporter { check, tree, topology: all.topology, seen: BTreeSet::new() };

@@ -1,7 +1,7 @@
 //! Initial node roles. Many protocols assign roles by position: for example, the first node in `cache` is the database.
 //! A node that specifies a `role` is moved to a matching position.
 
-use sim_core::engine::{ConfigId, Plan, Terms};
+use sim_core::engine::{ConfigId, Plan, ValueStore};
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::Cluster;
 use sim_core::time::{Duration, Time};
@@ -20,7 +20,7 @@ pub struct Roles(Vec<Option<&'static str>>);
 
 impl Roles {
     /// Starts the cluster's nodes and queries their roles.
-    pub fn of(terms: &dyn Terms, cluster: &Cluster<ConfigId>) -> Self {
+    pub fn of(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
         let mut world = World::calm(cluster.size(), Time::from_nanos(1));
         world.network.link.latency = Duration::from_secs(1).into();
         let mut start = terms.simulator();
@@ -75,7 +75,7 @@ pub(super) fn arranged(
     text: &str,
     tree: &Node,
     words: &Vocabulary,
-    terms: &mut dyn Terms,
+    terms: &mut dyn ValueStore,
 ) -> Option<Node> {
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
     wanted.iter().flatten().next()?;

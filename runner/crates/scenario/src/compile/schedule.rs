@@ -5,7 +5,7 @@ use std::ops::Range;
 use sim_core::decide::{Left, MidStepCrash, Parcel, Sent};
 use sim_core::id::Seat;
 use sim_core::protocol::Kind;
-use sim_core::schedule::{Chosen, ChosenFate, StepName};
+use sim_core::schedule::{ScheduledDecision, ScheduledFate, StepName};
 use sim_core::world::Endpoint;
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
@@ -113,7 +113,7 @@ fn check_extras(check: &mut Diagnostics<'_>, key: &str, spec: &DecisionSpec) {
     }
 }
 
-fn message(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+fn message(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
     let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
     let fate = fate(check, at, spec);
     let Some((from, rest)) = word.split_once("->") else {
@@ -164,10 +164,14 @@ fn message(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chos
             help.because("clients use connections, which never duplicate messages"),
         );
     }
-    Some(Chosen::Message { sent: Sent { from, to, what }, nth, fate: fate? })
+    Some(ScheduledDecision::Message { sent: Sent { from, to, what }, nth, fate: fate? })
 }
 
-fn fate(check: &mut Diagnostics<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Option<ChosenFate> {
+fn fate(
+    check: &mut Diagnostics<'_>,
+    at: &Range<usize>,
+    spec: &DecisionSpec,
+) -> Option<ScheduledFate> {
     let (after, copy) = (check.length(&spec.delay), check.length(&spec.copy));
     match &spec.drop {
         Some(drop) if drop.value == Some(false) => {
@@ -181,16 +185,16 @@ fn fate(check: &mut Diagnostics<'_>, at: &Range<usize>, spec: &DecisionSpec) -> 
             let rest = given.map(|(key, _)| remove(key)).reduce(Suggestion::and);
             check.reject(&drop.span, what, remove("drop").or(rest.unwrap_or_default()))
         }
-        Some(drop) => drop.value.map(|_| ChosenFate::Lost),
+        Some(drop) => drop.value.map(|_| ScheduledFate::Lost),
         None if spec.delay.is_none() && spec.copy.is_none() => {
             let help = set("delay", "120ms").or(set("copy", "5ms")).or(set("drop", "true"));
             check.reject(at, "this entry does not specify what happens to the message", help)
         }
-        None => Some(ChosenFate::Arrives { after, copy }),
+        None => Some(ScheduledFate::Arrives { after, copy }),
     }
 }
 
-fn choice(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+fn choice(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
     let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
     let Some(is) = &spec.is else {
         let is_timer = word.text.contains(' ');
@@ -205,14 +209,14 @@ fn choice(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chose
                 .because("options are numbered from 0; for a yes-or-no choice, 1 means yes");
             return check.reject(&is.span, "`is` must be a number here, not a duration", help);
         };
-        return Some(Chosen::Choice { seat, nth, is });
+        return Some(ScheduledDecision::Choice { seat, nth, is });
     };
     let seat = seat(check, topology, &node);
     let (timer, nth) = numbered(check, &timer)?;
     check_timer(check, vocabulary, &timer)?;
     match is_a(check, is, "180ms")? {
         ChoiceValue::Length(is) => {
-            Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is })
+            Some(ScheduledDecision::Timer { seat: seat?, timer: timer.text.into(), nth, is })
         }
         ChoiceValue::Pick(_) => check.reject(
             &is.span,
@@ -222,7 +226,7 @@ fn choice(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chose
     }
 }
 
-fn sync(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+fn sync(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
     let ScheduleEntry { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
         let help = set("is", "20ms").because("`is` sets how long the sync takes");
@@ -231,7 +235,7 @@ fn sync(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen>
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
     match is_a(check, is, "20ms")? {
-        ChoiceValue::Length(is) => Some(Chosen::Sync { seat, nth, is }),
+        ChoiceValue::Length(is) => Some(ScheduledDecision::Sync { seat, nth, is }),
         ChoiceValue::Pick(_) => check.reject(
             &is.span,
             "the duration of a sync must include a unit",
@@ -241,7 +245,7 @@ fn sync(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen>
 }
 
 /// Compiles a `left` entry, which sets how many unsynced writes survive a crash.
-fn left(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+fn left(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
     let ScheduleEntry { topology, spec, at, word, .. } = entry;
     let Some(kept) = &spec.kept else {
         let help = set("kept", "0");
@@ -254,10 +258,10 @@ fn left(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen>
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
     let torn = given(&spec.torn) == Some(true);
-    Some(Chosen::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
+    Some(ScheduledDecision::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
 }
 
-fn crash(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen> {
+fn crash(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
     let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
     let seat = seat(check, topology, &word);
     let lasting = check.length(&spec.lasting);
@@ -273,7 +277,12 @@ fn crash(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Chosen
         return check.reject(&when.span, "`when` is missing the required key `after_effect`", help);
     };
     let after = usize::try_from(after.value?).ok()?;
-    Some(Chosen::Crash { seat: seat?, step, nth, crash: MidStepCrash { after, lasting } })
+    Some(ScheduledDecision::Crash {
+        seat: seat?,
+        step,
+        nth,
+        crash: MidStepCrash { after, lasting },
+    })
 }
 
 fn step(
@@ -413,23 +422,31 @@ fn is_a(
     at.value
 }
 
-fn is_about_the_same(one: &Chosen, other: &Chosen) -> bool {
+fn is_about_the_same(one: &ScheduledDecision, other: &ScheduledDecision) -> bool {
     match (one, other) {
-        (Chosen::Message { sent: a, nth: i, .. }, Chosen::Message { sent: b, nth: j, .. }) => {
-            (a, i) == (b, j)
-        }
         (
-            Chosen::Timer { seat: a, timer: s, nth: i, .. },
-            Chosen::Timer { seat: b, timer: t, nth: j, .. },
+            ScheduledDecision::Message { sent: a, nth: i, .. },
+            ScheduledDecision::Message { sent: b, nth: j, .. },
+        ) => (a, i) == (b, j),
+        (
+            ScheduledDecision::Timer { seat: a, timer: s, nth: i, .. },
+            ScheduledDecision::Timer { seat: b, timer: t, nth: j, .. },
         ) => (a, s, i) == (b, t, j),
-        (Chosen::Choice { seat: a, nth: i, .. }, Chosen::Choice { seat: b, nth: j, .. })
-        | (Chosen::Sync { seat: a, nth: i, .. }, Chosen::Sync { seat: b, nth: j, .. })
-        | (Chosen::Left { seat: a, nth: i, .. }, Chosen::Left { seat: b, nth: j, .. }) => {
-            (a, i) == (b, j)
-        }
         (
-            Chosen::Crash { seat: a, step: s, nth: i, .. },
-            Chosen::Crash { seat: b, step: t, nth: j, .. },
+            ScheduledDecision::Choice { seat: a, nth: i, .. },
+            ScheduledDecision::Choice { seat: b, nth: j, .. },
+        )
+        | (
+            ScheduledDecision::Sync { seat: a, nth: i, .. },
+            ScheduledDecision::Sync { seat: b, nth: j, .. },
+        )
+        | (
+            ScheduledDecision::Left { seat: a, nth: i, .. },
+            ScheduledDecision::Left { seat: b, nth: j, .. },
+        ) => (a, i) == (b, j),
+        (
+            ScheduledDecision::Crash { seat: a, step: s, nth: i, .. },
+            ScheduledDecision::Crash { seat: b, step: t, nth: j, .. },
         ) => (a, s, i) == (b, t, j),
         _ => false,
     }

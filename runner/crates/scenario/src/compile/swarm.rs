@@ -2,7 +2,8 @@
 
 use sim_core::chance::Chance;
 use sim_core::swarm::{
-    Aim, AtMost, Clogs, Decay, Disks, Liars, Outages, Partitions, Priorities, Shape, Span, Swarm,
+    AtMost, ByzantineNodes, Clogs, DataLoss, Disks, OutageTarget, Outages, Partitions, Priorities,
+    Shape, Span, Swarm,
 };
 use sim_core::time::{Duration, Time};
 use sim_core::units::Between;
@@ -22,7 +23,7 @@ use crate::swarm_all::{ALL, EXTENDS};
 pub(super) fn swarm(
     check: &mut Diagnostics<'_>,
     (tree, document): (&Node, &Document),
-    corrupt: Option<Liars>,
+    corrupt: Option<ByzantineNodes>,
     chaos: Option<Time>,
 ) -> Option<Swarm> {
     let at = document.swarm.as_ref()?;
@@ -179,7 +180,7 @@ fn crashes(check: &mut Diagnostics<'_>, faults: &SwarmFaults, chaos: Time) -> Op
     let spec = at.value.as_ref()?;
     let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
     let unknown = |text: &str| format!("unknown crash target `{text}`");
-    let aims = choices(check, ("aim", &spec.aim), &Aim::ALL, "The choices are", unknown);
+    let aims = choices(check, ("aim", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
     Some(Outages { mid_step, aims, for_ever, ..outages? })
@@ -220,11 +221,11 @@ fn decay(
     what: &str,
     field: &OptionalField<SwarmDataLoss>,
     chaos: Time,
-) -> Option<Decay> {
+) -> Option<DataLoss> {
     let (at, spec) = (field.as_ref()?, section(field)?);
     let every = how_often(check, what, at, &spec.every, chaos);
     let at_most = at_most(check, at, &spec.at_most);
-    Some(Decay { every: every?, at_most: at_most? })
+    Some(DataLoss { every: every?, at_most: at_most? })
 }
 
 fn clogs(check: &mut Diagnostics<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Clogs> {

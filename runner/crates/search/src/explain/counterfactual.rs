@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::decide::{Parcel, Sent};
 use sim_core::rng::Key;
-use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::schedule::{Chosen, ScheduledFate};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
-use super::{FailingRun, Link, Parting, Sibling};
+use super::{Counterfactual, Divergence, EventSummary, FailingRun};
 use crate::threads::in_parallel;
 use sim_record::chronicle::lines::Line;
 use sim_record::chronicle::{Chronicle, EventId};
@@ -33,7 +33,7 @@ struct Candidate<'a> {
 
 /// Finds the most similar run that passes or, if none does, the one that violates the property latest. Also returns the
 /// source lines that it executes.
-pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
+pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet<Line>)> {
     let FailingRun { ref workers, run, violated_at, .. } = *case;
     workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
     let mut instants: BTreeMap<Time, Vec<&Decision>> = BTreeMap::new();
@@ -77,7 +77,7 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Sibling, BTreeSet<Line>)
     let number = candidate.decision.event;
     let event = run.events.iter().position(|event| event.number == number);
     let event = event.expect("relevant events are recorded");
-    let sibling = Sibling {
+    let sibling = Counterfactual {
         entry: workers.scenario.entry(&chosen),
         was: workers.scenario.entry(&candidate.decision.chosen),
         at_ns: candidate.decision.time.as_nanos(),
@@ -176,7 +176,7 @@ const fn hides_the_violation(chosen: &Chosen) -> bool {
         Chosen::Message { sent: Sent { what: Parcel::Reply, .. }, .. }
             | Chosen::Message {
                 sent: Sent { what: Parcel::Request, .. },
-                fate: ChosenFate::Lost,
+                fate: ScheduledFate::Lost,
                 ..
             }
     )
@@ -228,7 +228,7 @@ const ROUND_NS: u64 = 10_000;
 /// The duration that a decision sets, in nanoseconds.
 const fn length(chosen: &Chosen) -> Option<u64> {
     match chosen {
-        Chosen::Message { fate: ChosenFate::Arrives { after: Some(after), .. }, .. } => {
+        Chosen::Message { fate: ScheduledFate::Arrives { after: Some(after), .. }, .. } => {
             Some(after.as_nanos())
         }
         Chosen::Timer { is, .. } | Chosen::Sync { is, .. } => Some(is.as_nanos()),
@@ -240,7 +240,7 @@ fn with_length(chosen: &Chosen, nanos: u64) -> Chosen {
     let mut other = chosen.clone();
     let length = Duration::from_nanos(nanos);
     match &mut other {
-        Chosen::Message { fate: ChosenFate::Arrives { after, .. }, .. } => *after = Some(length),
+        Chosen::Message { fate: ScheduledFate::Arrives { after, .. }, .. } => *after = Some(length),
         Chosen::Timer { is, .. } | Chosen::Sync { is, .. } => *is = length,
         _ => {}
     }
@@ -248,12 +248,13 @@ fn with_length(chosen: &Chosen, nanos: u64) -> Chosen {
 }
 
 /// The first event in which two runs differ.
-fn parting(run: &Chronicle, other: &Chronicle) -> Option<Parting> {
+fn parting(run: &Chronicle, other: &Chronicle) -> Option<Divergence> {
     let shown = |run: &Chronicle, id: EventId| {
         run.events.get(id.0).map(|event| (event.time, event.place, run.headline(id)))
     };
     let longest = run.events.len().max(other.events.len());
     let parted = (0..longest).map(EventId).find(|id| shown(run, *id) != shown(other, *id))?;
-    let link = |run: &Chronicle| (parted.0 < run.events.len()).then(|| Link::of(run, parted));
-    Some(Parting { here: link(run), there: link(other) })
+    let link =
+        |run: &Chronicle| (parted.0 < run.events.len()).then(|| EventSummary::of(run, parted));
+    Some(Divergence { here: link(run), there: link(other) })
 }

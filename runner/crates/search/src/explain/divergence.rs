@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_record::chronicle::{Chronicle, Effect, Event, EventId, Part, What};
+use sim_record::chronicle::{Chronicle, Effect, Event, EventId, EventKind, Part};
 
 use super::evidence::step_start;
 
@@ -26,7 +26,7 @@ pub(super) fn first_difference(run: &Chronicle, control: &Chronicle) -> Option<E
             return Some(step_start(run, id));
         };
         let mut differing = differing_parts(&event.changed, &other.changed);
-        if matches!(event.what, What::Start { found: None }) {
+        if matches!(event.what, EventKind::Start { found: None }) {
             configuration.extend(differing.by_ref());
         }
         if differing.any(|path| !configuration.contains(path))

@@ -28,14 +28,14 @@ use serde::Serialize;
 use sim_core::Time;
 
 use self::describer::{Description, StepDescriber};
-pub use self::exchange::View;
+pub use self::exchange::PeerView;
 pub(super) use self::focus::step_start;
 use self::focus::{Focus, triggering_line};
 pub(super) use self::shapes::shapes;
 use self::terms::{Term, TermIndex};
 use super::passing::PassingRuns;
 use sim_record::chronicle::lines::{self, Line};
-use sim_record::chronicle::{Chronicle, Effect, EventId, Lines, What};
+use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Lines};
 
 /// A step of the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
@@ -69,7 +69,7 @@ pub struct Step {
     pub(crate) step: usize,
     /// For the last messages exchanged with a lagging node: what the sender knows about the receiver.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub view: Option<View>,
+    pub view: Option<PeerView>,
     /// Whether this is the first step that behaves differently with the bug switched off.
     pub is_first_difference: bool,
 }
@@ -101,7 +101,7 @@ struct EvidenceRow {
     line: Option<Line>,
     /// How informative this kind of row is.
     importance: f64,
-    view: Option<View>,
+    view: Option<PeerView>,
 }
 
 impl EvidenceRow {
@@ -142,7 +142,7 @@ impl<'a> Evidence<'a> {
     /// Collects the candidate steps of a run. Returns `None` if the run has no violation.
     pub(super) fn of(run: &'a Chronicle, lines: &Lines, past: &BTreeSet<EventId>) -> Option<Self> {
         let violation = run.violation?;
-        let What::Violation { message, .. } = &run.event(violation).what else { return None };
+        let EventKind::Violation { message, .. } = &run.event(violation).what else { return None };
         let (describer, focus) = (StepDescriber::of(run), Focus::of(run, violation, past));
         let (terms, rows, stuck) = (TermIndex::default(), Vec::new(), Vec::new());
         let mut evidence = Self { run, describer, focus, terms, rows, stuck };

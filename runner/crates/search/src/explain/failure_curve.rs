@@ -8,7 +8,7 @@ use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
-use super::{FailingRun, Futures, Link, Lost, Point};
+use super::{CurvePoint, DecisiveInterval, EventSummary, FailingRun, FailureCurve};
 use sim_record::chronicle::EventId;
 use sim_record::variation::Variation;
 
@@ -23,7 +23,7 @@ const MIN_RISE: u64 = RUNS_PER_POINT / 4;
 const MAX_EVENTS: usize = 6;
 
 /// Measures the failure rate over time. Returns `None` if the run has no random choices, or the budget runs out.
-pub(super) fn draw(case: &FailingRun<'_>) -> Option<Futures> {
+pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureCurve> {
     let FailingRun { ref workers, run, ref past, ref decisions, violated_at } = *case;
     workers.progress.is_at(|| String::from("finding when the violation became inevitable"));
     // Reseeding only takes effect at the next random choice, so only the times of those choices need testing.
@@ -57,16 +57,16 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<Futures> {
             since <= time && time < until && past.contains(id)
         });
         let made = case.relevant_decisions().filter(|it| since <= it.time && it.time < until);
-        Lost {
+        DecisiveInterval {
             point: point.expect("the steepest rise ends at a measured point"),
-            events: happened.take(MAX_EVENTS).map(|id| Link::of(run, id)).collect(),
+            events: happened.take(MAX_EVENTS).map(|id| EventSummary::of(run, id)).collect(),
             decisions: made.take(MAX_EVENTS).map(|it| workers.scenario.entry(&it.chosen)).collect(),
         }
     });
     let points = shares.iter();
-    let points =
-        points.map(|(place, failing)| Point { at_ns: drawn[*place].as_nanos(), failing: *failing });
-    Some(Futures {
+    let points = points
+        .map(|(place, failing)| CurvePoint { at_ns: drawn[*place].as_nanos(), failing: *failing });
+    Some(FailureCurve {
         of_each: RUNS_PER_POINT,
         until_ns: until.as_nanos(),
         points: points.collect(),

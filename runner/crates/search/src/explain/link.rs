@@ -3,11 +3,11 @@
 use serde::Serialize;
 use sim_core::{Duration, Time};
 
-use sim_record::chronicle::{Chronicle, EventId, What};
+use sim_record::chronicle::{Chronicle, EventId, EventKind};
 
 /// A summary of one event, for display in an explanation.
 #[derive(Clone, Debug, Serialize)]
-pub struct Link {
+pub struct EventSummary {
     /// The index of the event in the recorded run.
     pub(crate) event: usize,
     pub(crate) time_ns: u64,
@@ -24,7 +24,7 @@ pub struct Link {
     pub undelivered: Vec<String>,
 }
 
-impl Link {
+impl EventSummary {
     pub(super) fn of(run: &Chronicle, id: EventId) -> Self {
         let event = run.event(id);
         Self {
@@ -51,7 +51,7 @@ impl Link {
 
 /// Returns the latency of the message that arrived in an event.
 fn travelled(run: &Chronicle, id: EventId) -> Option<Duration> {
-    let What::Received(message) = run.event(id).what else { return None };
+    let EventKind::Received(message) = run.event(id).what else { return None };
     let sent = run.event(run.message(message).sent);
     Some(run.event(id).time.since(sent.time))
 }

@@ -8,7 +8,7 @@ use super::workers::VariationRunner;
 use sim_record::chronicle::{Chronicle, Lines};
 use sim_record::outcome::Outcome;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_record::run::watch::{self, Position};
+use sim_record::run::watch::{self, RunProgress};
 use sim_record::variation::Variation;
 
 /// The events of the failing run, and the source lines that it executed.
@@ -33,11 +33,11 @@ impl RecordedRun {
         };
         let allowed = Duration::from_nanos(workers.deadline.left().as_nanos() / 2);
         let (clock, all) = (Stopwatch::start(), outcome.counters.events);
-        let watch = move |at: Position| match is_too_slow(clock.elapsed(), allowed, at.events, all)
-        {
-            true => ControlFlow::Break(()),
-            false => ControlFlow::Continue(()),
-        };
+        let watch =
+            move |at: RunProgress| match is_too_slow(clock.elapsed(), allowed, at.events, all) {
+                true => ControlFlow::Break(()),
+                false => ControlFlow::Continue(()),
+            };
         watch::watched(watch, || record(true)).unwrap_or_else(|| record(false))
     }
 }

@@ -5,10 +5,10 @@ use sim_core::subject::Flaw;
 use sim_text::words::wrapped;
 
 use super::size::Size;
-use super::{Ending, SAMPLE, Shrunk};
+use super::{SAMPLE, ShrinkResult, StopReason};
 
 /// The information for the header comment of a shrunk scenario.
-pub struct Opening<'a> {
+pub struct ScenarioHeader<'a> {
     /// The violated property.
     pub property: &'a str,
     /// The checker's description of the violation.
@@ -40,7 +40,7 @@ pub enum Origin {
 /// The width of the comment.
 const WIDTH: usize = 98;
 
-impl Opening<'_> {
+impl ScenarioHeader<'_> {
     /// The description of the scenario.
     pub fn about(&self) -> String {
         let property = self.property;
@@ -68,7 +68,7 @@ impl Opening<'_> {
     }
 
     /// The text of the comment.
-    pub fn comment(&self, shrunk: &Shrunk) -> String {
+    pub fn comment(&self, shrunk: &ShrinkResult) -> String {
         let under =
             self.flaw.map(|flaw| format!(" under the flaw {}", flaw.name)).unwrap_or_default();
         let (message, details) = self.split_message();
@@ -90,8 +90,8 @@ impl Opening<'_> {
         let (how, sizes) = match self.origin {
             Origin::Seed(seed) => {
                 let less = match shrunk.ending {
-                    Ending::Smallest => "",
-                    Ending::BudgetSpent | Ending::Interrupted => " (stopped early)",
+                    StopReason::Smallest => "",
+                    StopReason::BudgetSpent | StopReason::Interrupted => " (stopped early)",
                 };
                 let how = format!("Shrunk{less} from seed {seed} of {}{with}:", self.from);
                 (how, vec![size("from", &shrunk.before), size("to  ", shrunk.after())])

@@ -3,7 +3,7 @@
 
 use sim_core::decide::Sent;
 use sim_core::id::Endpoint;
-use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 use sim_core::{Duration, Time};
 
 use sim_record::variation::Variation;
@@ -65,8 +65,11 @@ fn losses(search: &Search<'_>, draft: &Draft) -> Vec<LostMessage> {
     };
     let decisions = scenario.decisions(draft.seed, &Variation::default());
     let losses = decisions.iter().filter_map(|decision| {
-        let Chosen::Message { sent: Sent { from, to, .. }, fate: ChosenFate::Lost, .. } =
-            decision.chosen
+        let ScheduledDecision::Message {
+            sent: Sent { from, to, .. },
+            fate: ScheduledFate::Lost,
+            ..
+        } = decision.chosen
         else {
             return None;
         };
@@ -102,7 +105,7 @@ fn replaced(
 mod tests {
     use std::sync::atomic::AtomicBool;
 
-    use super::super::{Control, Known, ShrinkOptions};
+    use super::super::{BestSoFar, Control, ShrinkOptions};
     use super::*;
     use crate::progress::Spinner;
     use sim_record::run::catalogue::Catalogue;
@@ -143,7 +146,7 @@ expect: { always: [one_leader_per_term] }
             runs: u64::MAX,
             stop: &AtomicBool::new(false),
             progress: &Spinner::new(true, ""),
-            known: &Known::default(),
+            known: &BestSoFar::default(),
         };
         let mut search = Search::of(&options);
         assert!(replace_by_fault(&mut search));

@@ -6,7 +6,7 @@ use sim_core::Duration;
 use sim_core::id::Endpoint;
 use sim_yaml::{Node, Value, map, scalar};
 
-use sim_scenario::{Kind, Operand};
+use sim_scenario::{FaultDefinition, Operand};
 use sim_text::names::Names;
 
 use super::draft::Draft;
@@ -150,7 +150,7 @@ fn without(entry: &Node, name: &str, is_fault: bool) -> Option<Node> {
     for (key, value) in entries {
         let Some(text) = value.text() else { continue };
         let key = key.text().unwrap_or_default();
-        let operand = Kind::called(key).filter(|_| is_fault).map(|kind| kind.operand);
+        let operand = FaultDefinition::called(key).filter(|_| is_fault).map(|kind| kind.operand);
         let changed = match (operand, key) {
             (Some(Operand::Sides), _) => sides(text, name),
             (Some(Operand::Link), _) if text != "all" => arrow(text, name),

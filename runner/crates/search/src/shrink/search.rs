@@ -10,7 +10,7 @@ use super::budget::Budget;
 use super::draft::{Draft, Path};
 use super::oracle::{Oracle, SeedPolicy, TrialResult};
 use super::size::Size;
-use super::{Counterexample, Known};
+use super::{BestSoFar, Counterexample};
 
 /// The state of a shrinking search.
 pub(super) struct Search<'a> {
@@ -19,7 +19,7 @@ pub(super) struct Search<'a> {
     /// The overall deadline, which includes the rounding and the final checks.
     pub(super) deadline: Deadline<'a>,
     pub(super) progress: &'a Spinner,
-    pub(super) known: &'a Known,
+    pub(super) known: &'a BestSoFar,
     /// The size of the original run.
     pub(super) before: Size,
     /// The smallest result of the strategies so far.

@@ -18,7 +18,7 @@ use sim_record::run::prepared::Prepared;
 use sim_scenario::Source;
 
 /// A protocol and the scenario in which its replies are swapped.
-pub struct Swaps {
+pub struct SwapTarget {
     protocol: &'static str,
     /// The kinds of requests whose replies cannot be checked, each with the reason.
     unjudged: &'static [Point],
@@ -27,7 +27,7 @@ pub struct Swaps {
 
 /// The result of swapping the replies to one kind of request.
 #[derive(Clone, Debug)]
-pub struct Swapped {
+pub struct SwapResult {
     /// The protocol's name.
     pub protocol: &'static str,
     /// The kind of request, such as `Get`.
@@ -46,7 +46,11 @@ pub struct Swapped {
 const MIN_SWAPS: u64 = 5;
 
 /// Prepares the named protocols, or all protocols if `names` is empty. Protocols without a swarm are skipped.
-pub fn swaps(catalogue: &Catalogue, names: &[String], folder: &Path) -> anyhow::Result<Vec<Swaps>> {
+pub fn swaps(
+    catalogue: &Catalogue,
+    names: &[String],
+    folder: &Path,
+) -> anyhow::Result<Vec<SwapTarget>> {
     let is_wanted =
         |entry: &&dyn Entry| names.is_empty() || names.iter().any(|it| it == entry.name());
     let mut swaps = Vec::new();
@@ -56,21 +60,21 @@ pub fn swaps(catalogue: &Catalogue, names: &[String], folder: &Path) -> anyhow::
             let about = || format!("cannot swap replies of {}", entry.name());
             let source = catalogue.read(&path).with_context(about)?;
             let scenario = catalogue.prepare(&source).with_context(about)?;
-            swaps.push(Swaps { protocol: entry.name(), unjudged: entry.unjudged(), scenario });
+            swaps.push(SwapTarget { protocol: entry.name(), unjudged: entry.unjudged(), scenario });
         }
     }
     Ok(swaps)
 }
 
 /// Swaps a reply in each of `runs` runs per protocol. A protocol whose runs were interrupted has no results.
-pub fn swap(swaps: &[Swaps], runs: u64, options: &ZooOptions<'_>) -> Vec<Swapped> {
+pub fn swap(swaps: &[SwapTarget], runs: u64, options: &ZooOptions<'_>) -> Vec<SwapResult> {
     let swap = |place: usize| swaps[place].run(runs, options);
     let swapped = in_parallel(options.jobs, swaps.len(), || swap, |_| false);
     swapped.into_iter().flatten().flatten().collect()
 }
 
-impl Swaps {
-    fn run(&self, runs: u64, options: &ZooOptions<'_>) -> Option<Vec<Swapped>> {
+impl SwapTarget {
+    fn run(&self, runs: u64, options: &ZooOptions<'_>) -> Option<Vec<SwapResult>> {
         let mut kinds: BTreeMap<String, (u64, BTreeMap<&'static str, u64>)> = BTreeMap::new();
         let mut worker = self.scenario.worker();
         for seed in 0..runs {
@@ -85,7 +89,7 @@ impl Swaps {
                 *noticed.entry(violation.property).or_default() += 1;
             }
         }
-        let swapped = kinds.into_iter().map(|(kind, (runs, noticed))| Swapped {
+        let swapped = kinds.into_iter().map(|(kind, (runs, noticed))| SwapResult {
             protocol: self.protocol,
             excuse: self.unjudged.iter().find(|it| it.name == kind).map(|it| it.about),
             kind,
@@ -97,7 +101,7 @@ impl Swaps {
     }
 }
 
-impl Swapped {
+impl SwapResult {
     /// Describes the problem, if the result is unexpected.
     pub fn wrong(&self) -> Option<String> {
         let Self { protocol, kind, runs, noticed, excuse, .. } = self;
@@ -122,7 +126,7 @@ mod tests {
     fn an_unchecked_kind_of_reply_is_reported() {
         let wrong = |runs, noticed, excuse| {
             let (protocol, kind, by) = ("raft", String::from("Get"), None);
-            Swapped { protocol, kind, runs, noticed, by, excuse }.wrong()
+            SwapResult { protocol, kind, runs, noticed, by, excuse }.wrong()
         };
         assert_eq!(
             [wrong(9, 1, None), wrong(4, 0, None), wrong(9, 0, Some("why"))],

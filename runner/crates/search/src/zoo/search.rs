@@ -10,7 +10,7 @@ use sim_record::run::prepared::Prepared;
 
 /// The result of one search.
 #[derive(Clone, Debug)]
-pub struct Search {
+pub struct SearchResult {
     /// The first seed of the search.
     pub from: u64,
     /// The number of seeds that ran, including the one that failed.
@@ -20,7 +20,7 @@ pub struct Search {
     /// The total number of events in all runs.
     pub events: u64,
     /// The violation, if there was one.
-    pub found: Option<Found>,
+    pub found: Option<Detection>,
     /// The number of seeds on which the correct protocol reached the flaw's trigger.
     pub triggered: u64,
     /// The first of these seeds that fails without the flaw, and the property that it violates.
@@ -29,7 +29,7 @@ pub struct Search {
 
 /// The violation that ended a search.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct Detection {
     /// The seed that failed.
     pub seed: u64,
     /// The first property that the run violated.
@@ -43,7 +43,7 @@ pub(super) fn search(
     trigger: &str,
     seeds: Range<u64>,
     stop: &AtomicBool,
-) -> Option<Search> {
+) -> Option<SearchResult> {
     let messages = flawed.expectations().words.messages;
     let kind = messages.iter().position(|message| *message == trigger);
     let is_triggered = |outcome: &Outcome| {
@@ -51,7 +51,7 @@ pub(super) fn search(
         let sent = kind.and_then(|kind| counters.kinds.get(kind)).copied().unwrap_or(0);
         sent > 0 || counters.reached.iter().any(|(point, _)| *point == trigger)
     };
-    let mut search = Search {
+    let mut search = SearchResult {
         from: seeds.start,
         seeds: 0,
         simulated_ns: 0,
@@ -76,7 +76,7 @@ pub(super) fn search(
             search.innocent_failed = search.innocent_failed.or(failed);
         }
         if let Verdict::Violated(violation) = &outcome.verdict {
-            search.found = Some(Found { seed, property: violation.property });
+            search.found = Some(Detection { seed, property: violation.property });
             break;
         }
     }
@@ -92,7 +92,7 @@ const fn failure(outcome: &Outcome) -> Option<&'static str> {
     }
 }
 
-impl Search {
+impl SearchResult {
     /// The simulated time of all runs, as a duration.
     pub fn simulated(&self) -> Duration {
         Duration::from_nanos(u64::try_from(self.simulated_ns).unwrap_or(u64::MAX))

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use sim_core::Duration;
-use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 
 use super::model::Session;
 use sim_record::variation::Decision;
@@ -12,8 +12,8 @@ use sim_text::{files, paths};
 /// Describes the valid inputs for a decision.
 pub(super) fn hint(decision: &Decision) -> String {
     match &decision.chosen {
-        Chosen::Message { .. } => String::from("drop, or a delay such as 5ms"),
-        Chosen::Choice { .. } => format!("a number below {}", decision.of),
+        ScheduledDecision::Message { .. } => String::from("drop, or a delay such as 5ms"),
+        ScheduledDecision::Choice { .. } => format!("a number below {}", decision.of),
         _ => String::from("a duration such as 5ms"),
     }
 }
@@ -22,27 +22,31 @@ pub(super) fn hint(decision: &Decision) -> String {
 ///
 /// # Errors
 /// Fails if the value is invalid. The error lists the valid ones.
-pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> {
+pub(super) fn parse(decision: &Decision, typed: &str) -> Result<ScheduledDecision, String> {
     let typed = typed.trim();
     let length = || typed.parse::<Duration>().map_err(|_| format!("enter {}", hint(decision)));
     Ok(match &decision.chosen {
-        Chosen::Message { sent, nth, .. } => {
+        ScheduledDecision::Message { sent, nth, .. } => {
             let fate = match typed {
-                "drop" => ChosenFate::Lost,
-                _ => ChosenFate::Arrives { after: Some(length()?), copy: None },
+                "drop" => ScheduledFate::Lost,
+                _ => ScheduledFate::Arrives { after: Some(length()?), copy: None },
             };
-            Chosen::Message { sent: *sent, nth: *nth, fate }
+            ScheduledDecision::Message { sent: *sent, nth: *nth, fate }
         }
-        Chosen::Timer { seat, timer, nth, .. } => {
-            Chosen::Timer { seat: *seat, timer: timer.clone(), nth: *nth, is: length()? }
+        ScheduledDecision::Timer { seat, timer, nth, .. } => {
+            ScheduledDecision::Timer { seat: *seat, timer: timer.clone(), nth: *nth, is: length()? }
         }
-        Chosen::Sync { seat, nth, .. } => Chosen::Sync { seat: *seat, nth: *nth, is: length()? },
-        Chosen::Choice { seat, nth, .. } => {
+        ScheduledDecision::Sync { seat, nth, .. } => {
+            ScheduledDecision::Sync { seat: *seat, nth: *nth, is: length()? }
+        }
+        ScheduledDecision::Choice { seat, nth, .. } => {
             let is = typed.parse().ok().filter(|is| *is < decision.of);
             let is = is.ok_or_else(|| format!("enter {}", hint(decision)))?;
-            Chosen::Choice { seat: *seat, nth: *nth, is }
+            ScheduledDecision::Choice { seat: *seat, nth: *nth, is }
         }
-        Chosen::Left { .. } | Chosen::Crash { .. } | Chosen::Gap { .. } => {
+        ScheduledDecision::Left { .. }
+        | ScheduledDecision::Crash { .. }
+        | ScheduledDecision::Gap { .. } => {
             return Err("this decision cannot be changed".into());
         }
     })

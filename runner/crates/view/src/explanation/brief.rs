@@ -4,7 +4,7 @@
 use super::abridged::Fields;
 use super::arrows::spelt_out;
 use super::{BAD, DOUBTFUL, ExplanationContext, INDENT, outcome, time, with_short_durations};
-use sim_search::explain::{Explanation, Sibling, Step};
+use sim_search::explain::{Counterfactual, Explanation, Step};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
 /// The target height of the output. A long violation message can exceed it.
@@ -189,7 +189,7 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
 
 /// Describes the single change that makes the run pass, if there is one.
 fn decided(explanation: &Explanation) -> Vec<String> {
-    let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling else {
+    let Some(Counterfactual { entry, was, breaks_ns: None, .. }) = &explanation.sibling else {
         return Vec::new();
     };
     wrapped(&format!("The run passes if {}.", change(entry, was)), WIDTH)

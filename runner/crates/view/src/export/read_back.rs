@@ -1,7 +1,7 @@
 //! Checks an exported history as `sim check` would, and compares the verdict with that of the run.
 
 use sim_core::check::consistency::Anomaly;
-use sim_histories::{Model, Question, Recorded, Settings, Verdict, Wrong};
+use sim_histories::{CheckRequest, HistoryError, Model, RecordedHistory, Settings, Verdict};
 
 use sim_record::outcome::{Outcome, Verdict as RunVerdict};
 
@@ -55,10 +55,10 @@ pub(super) fn compare(text: &str, outcome: &Outcome, properties: &[&str]) -> Com
 }
 
 fn compared(
-    history: &mut Recorded,
+    history: &mut RecordedHistory,
     outcome: &Outcome,
     properties: &[&str],
-) -> Result<Comparison, Wrong> {
+) -> Result<Comparison, HistoryError> {
     let violated = match &outcome.verdict {
         RunVerdict::Violated(violation) => Some(violation.property),
         _ => None,
@@ -70,7 +70,7 @@ fn compared(
     let property = equivalent.map(|(property, _)| property);
 
     // The default check is the strongest one, so a file only asks for another if it needs to.
-    let usual = Question::about(history).map(Settings::from);
+    let usual = CheckRequest::about(history).map(Settings::from);
     let other = equivalent
         .and_then(|(_, name)| Some((name, Settings::named(history, name).ok()?)))
         .filter(|(_, settings)| usual.as_ref().ok() != Some(settings));
@@ -127,7 +127,7 @@ fn compared(
 }
 
 /// Checks the history with a step budget rather than a time limit, so that the export is the same on every machine.
-fn verdict(history: &mut Recorded, mut settings: Settings) -> Result<Verdict, Wrong> {
+fn verdict(history: &mut RecordedHistory, mut settings: Settings) -> Result<Verdict, HistoryError> {
     if settings.model.has_transactions() {
         settings.budget = TRANSACTION_BUDGET;
     }
@@ -135,10 +135,10 @@ fn verdict(history: &mut Recorded, mut settings: Settings) -> Result<Verdict, Wr
 }
 
 /// The error without its line number, which would refer to a file that may never be written.
-fn reason(wrong: Wrong) -> String {
+fn reason(wrong: HistoryError) -> String {
     let what = match wrong {
-        Wrong::File(error) => error.to_string(),
-        Wrong::Text { what, .. } | Wrong::Whole { what, .. } => what,
+        HistoryError::File(error) => error.to_string(),
+        HistoryError::Text { what, .. } | HistoryError::Whole { what, .. } => what,
     };
     let rest = what.strip_prefix("line ").and_then(|rest| rest.split_once(": "));
     format!("reading it back fails with \"{}\"", rest.map_or(&*what, |(_, rest)| rest))

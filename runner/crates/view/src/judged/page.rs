@@ -1,7 +1,7 @@
 //! The HTML report for a checked history, with a timeline of the offending operations and any dependency cycle. It
 //! needs no network access or scripts.
 
-use sim_histories::{Explanation, Shown, Verdict};
+use sim_histories::{Explanation, FormattedOperation, Verdict};
 
 use super::CheckedHistory;
 use super::wording::{capitalised, title, weaker};
@@ -96,7 +96,7 @@ fn proof(found: &Explanation, place: &str) -> String {
         "<tr><th>{place}</th><th>returned</th><th>client</th><th>operation</th></tr>\n"
     ));
     for (place, operation) in operations.iter().enumerate() {
-        let Shown { process, returned, words, .. } = operation;
+        let FormattedOperation { process, returned, words, .. } = operation;
         let returned = returned.map_or_else(|| "never".to_owned(), |line| line.to_string());
         let [process, words] = [process, words].map(|text| escaped(text));
         let class = if *stuck == Some(place) { " class=\"stuck\"" } else { "" };
@@ -109,13 +109,13 @@ fn proof(found: &Explanation, place: &str) -> String {
     page
 }
 
-fn number(operation: &Shown) -> String {
+fn number(operation: &FormattedOperation) -> String {
     format!("<i>{}</i>", operation.line)
 }
 
 /// A lane for each client, with its operations as bars from their invocations to their returns.
-fn bars(operations: &[Shown], stuck: Option<usize>) -> String {
-    let ends = |it: &Shown| [Some(it.open.0), it.open.1];
+fn bars(operations: &[FormattedOperation], stuck: Option<usize>) -> String {
+    let ends = |it: &FormattedOperation| [Some(it.open.0), it.open.1];
     let mut moments: Vec<u64> = operations.iter().flat_map(ends).flatten().collect();
     moments.sort_unstable();
     let all = moments.len().max(1);

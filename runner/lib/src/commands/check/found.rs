@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use sim_histories::Wrong;
+use sim_histories::HistoryError;
 
 use sim_text::paths::shown;
 
@@ -12,7 +12,7 @@ const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
 
 /// Finds the history in a folder such as `store/etcd/20240302T100000`, following `latest` if there are several tests. A
 /// path to a file is returned unchanged.
-pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
+pub(super) fn history(path: &Path) -> Result<PathBuf, HistoryError> {
     let mut folder = path.to_owned();
     // Limit the depth, because symbolic links can form a cycle.
     for _ in 0..MAX_DEPTH {
@@ -26,7 +26,7 @@ pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
             return Ok(history);
         }
         let latest = folder.join("latest");
-        folder = match &folders_in(&folder).map_err(Wrong::File)?[..] {
+        folder = match &folders_in(&folder).map_err(HistoryError::File)?[..] {
             _ if latest.is_dir() => latest,
             [only] => only.clone(),
             folders => return Err(nothing_in(&folder, folders)),
@@ -53,7 +53,7 @@ fn folders_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(folders)
 }
 
-fn nothing_in(folder: &Path, folders: &[PathBuf]) -> Wrong {
+fn nothing_in(folder: &Path, folders: &[PathBuf]) -> HistoryError {
     let what = format!("there is no history in the folder {}", shown(folder));
     let help = match folders {
         [] => "pass a test folder that contains history.edn or jepsen.log, or the file itself"
@@ -62,5 +62,5 @@ fn nothing_in(folder: &Path, folders: &[PathBuf]) -> Wrong {
             format!("pass one of the {} folders in it, such as {}", folders.len(), shown(first))
         }
     };
-    Wrong::Whole { what, help }
+    HistoryError::Whole { what, help }
 }

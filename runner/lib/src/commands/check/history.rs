@@ -5,7 +5,8 @@ use std::path::Path;
 use sim_core::Duration;
 use sim_core::check::consistency::Anomaly;
 use sim_histories::{
-    Assumption, GoesOn, Guarantee, Model, Question, Recorded, Settings, Verdict, Wrong,
+    Assumption, CheckRequest, Guarantee, HistoryError, Model, RecordedHistory, Settings,
+    ShouldContinue, Verdict,
 };
 
 use super::promise::ConsistencyArg;
@@ -49,7 +50,7 @@ fn check_file(
     path: &Path,
 ) -> Result<(CheckedHistory, bool), CheckError> {
     let (file, source) = open(path)?;
-    let wrong = |wrong: Wrong| CheckError::new(path, wrong);
+    let wrong = |wrong: HistoryError| CheckError::new(path, wrong);
     let mut history = sim_histories::read(source, args.format).map_err(wrong)?;
     let (mut settings, requested) = chosen(catalogue, args, &history).map_err(wrong)?;
     settings.initial.clone_from(&args.initial);
@@ -99,8 +100,8 @@ fn check_file(
 fn chosen(
     catalogue: &Catalogue,
     args: &CheckArgs,
-    history: &Recorded,
-) -> Result<(Settings, Option<Assumption>), Wrong> {
+    history: &RecordedHistory,
+) -> Result<(Settings, Option<Assumption>), HistoryError> {
     let own = || catalogue.models().iter().copied().find(|model| model.describes(history));
     let model = args.model.as_ref().map(|name| model::find(catalogue, name)).transpose()?;
     let model: Model = match (model.or_else(own), args.consistency, history.requested_check()) {
@@ -112,17 +113,17 @@ fn chosen(
             );
             return Ok((Settings::named(history, name)?, Some(Assumption::new("check", text))));
         }
-        (None, ..) => Question::about(history)?.model,
+        (None, ..) => CheckRequest::about(history)?.model,
     };
     Ok((ConsistencyArg::settings(args.consistency, history, model)?, None))
 }
 
 /// The verdict for another guarantee; `None` if that does not apply to the history.
 fn verdict(
-    history: &mut Recorded,
+    history: &mut RecordedHistory,
     settings: &Settings,
     guarantee: Guarantee,
-    goes_on: GoesOn<'_>,
+    goes_on: ShouldContinue<'_>,
 ) -> Option<Verdict> {
     let mut settings = settings.clone();
     (settings.guarantee, settings.lists_anomalies) = (guarantee, false);
@@ -130,7 +131,11 @@ fn verdict(
 }
 
 /// All guarantees that apply to the history, grouped by their verdicts.
-fn all(history: &mut Recorded, settings: &Settings, goes_on: GoesOn<'_>) -> ModelsByVerdict {
+fn all(
+    history: &mut RecordedHistory,
+    settings: &Settings,
+    goes_on: ShouldContinue<'_>,
+) -> ModelsByVerdict {
     let mut promises = ModelsByVerdict::default();
     // A workload has only its own guarantee.
     for guarantee in Guarantee::all().filter(|_| settings.model.promise().is_none()) {

@@ -4,13 +4,13 @@ use std::ffi::OsStr;
 
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, TypedValueParser};
-use sim_histories::{Model, Wrong};
+use sim_histories::{HistoryError, Model};
 
 use sim_record::run::catalogue::Catalogue;
 use sim_text::suggest::closest;
 
 /// Looks up a model by name.
-pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
+pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, HistoryError> {
     let own = || catalogue.models().iter().copied();
     let known = Model::from_str(name, false).ok();
     let known = known.or_else(|| own().find(|model| model.name() == name));
@@ -21,7 +21,7 @@ pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
             Some(closest) => format!("did you mean {closest}?"),
             None => format!("the models are {}", names.join(", ")),
         };
-        Wrong::Whole { what: format!("unknown model `{name}`"), help }
+        HistoryError::Whole { what: format!("unknown model `{name}`"), help }
     })
 }
 

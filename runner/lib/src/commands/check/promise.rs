@@ -4,7 +4,9 @@ use std::sync::LazyLock;
 
 use clap::ValueEnum;
 use clap::builder::PossibleValue;
-use sim_histories::{Guarantee, Model, Question, Recorded, Settings, Wrong, inapplicable};
+use sim_histories::{
+    CheckRequest, Guarantee, HistoryError, Model, RecordedHistory, Settings, inapplicable,
+};
 
 /// The value of `--consistency`: either an ordering guarantee or eventual consistency.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,16 +44,16 @@ impl ConsistencyArg {
     /// The settings that check this guarantee or, if there is none, the usual one for the model.
     pub(super) fn settings(
         promise: Option<Self>,
-        history: &Recorded,
+        history: &RecordedHistory,
         model: Model,
-    ) -> Result<Settings, Wrong> {
+    ) -> Result<Settings, HistoryError> {
         let (name, checked) = match promise {
-            None => return Ok(Question::of(history, model).into()),
+            None => return Ok(CheckRequest::of(history, model).into()),
             Some(Self::InTheEnd) => ("eventual".to_owned(), model.in_the_end()),
             Some(Self::InOrder(guarantee)) => (guarantee.name(), model.in_order()),
         };
         let checked = checked.ok_or_else(|| inapplicable(&name, model))?;
-        let mut settings = Settings::from(Question::of(history, checked));
+        let mut settings = Settings::from(CheckRequest::of(history, checked));
         if let Some(Self::InOrder(guarantee)) = promise {
             settings.guarantee = guarantee;
         }

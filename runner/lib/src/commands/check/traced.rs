@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 use sim_core::NodeId;
-use sim_histories::{Wrong, unreadable};
+use sim_histories::{HistoryError, unreadable};
 
 use super::InputFile;
 use super::etcd::EtcdTrace;
@@ -17,7 +17,7 @@ use sim_text::suggest::closest;
 use sim_view::judged::traced::{CheckedTrace, InvariantResult};
 
 /// A parse error, with the index of the file that caused it.
-pub(super) type TraceParseError = (usize, Wrong);
+pub(super) type TraceParseError = (usize, HistoryError);
 
 /// Checks the log files of one run against a protocol's invariants.
 pub(super) fn judge(
@@ -33,7 +33,7 @@ pub(super) fn judge(
             Some(closest) => format!("did you mean {closest}?"),
             None => format!("the supported protocols are: {}", names.join(", ")),
         };
-        return Err((0, Wrong::Whole { what, help }));
+        return Err((0, HistoryError::Whole { what, help }));
     };
     let (files, texts) = read(sources)?;
     let events = events(&texts)?;
@@ -96,17 +96,17 @@ pub(super) struct Event<'a> {
 }
 
 /// Parses a line as a JSON object.
-fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, Wrong> {
+fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, HistoryError> {
     serde_json::from_str(text).map_err(|error| {
         mistake(text, number, "this is not a JSON object".into(), error.column().max(1) - 1)
     })
 }
 
 /// Builds an error that points at a line.
-fn mistake(text: &str, number: u64, what: String, from: usize) -> Wrong {
+fn mistake(text: &str, number: u64, what: String, from: usize) -> HistoryError {
     let help = r#"an event looks like {"node": "n1", "event": "leader", "term": 3} (see sim check --help)"#;
     let span = from.min(text.len())..text.len();
-    Wrong::Text { number, text: text.to_owned(), span, what, help: help.into() }
+    HistoryError::Text { number, text: text.to_owned(), span, what, help: help.into() }
 }
 
 /// Reads all files, and returns their names and contents.
@@ -123,7 +123,7 @@ fn read(sources: Vec<InputFile>) -> Result<(Vec<String>, Vec<String>), TracePars
         if text.trim().is_empty() {
             let help = "a trace needs one line of JSON for each event";
             let what = "the trace is empty".into();
-            return Err((place, Wrong::Whole { what, help: help.into() }));
+            return Err((place, HistoryError::Whole { what, help: help.into() }));
         }
         files.push(name);
         texts.push(text.to_owned());

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use sim_core::check::builtin;
-use sim_core::explore::{Ending, Explored, Found};
+use sim_core::explore::{SearchReport, SearchResult, StopReason};
 
 use crate::commands::INCONCLUSIVE;
 use sim_record::checklist::{Checklist, ChecklistItem, Conclusion, Exemption, Status};
@@ -56,11 +56,11 @@ impl Findings {
     }
 
     /// Records the result of a search. Returns whether another one is needed.
-    pub(super) fn add(&mut self, explored: &Explored) -> bool {
-        let Found { ending, points, .. } = &explored.found;
+    pub(super) fn add(&mut self, explored: &SearchReport) -> bool {
+        let SearchResult { ending, points, .. } = &explored.found;
         self.reached.extend(points);
-        let is_over = matches!(ending, Ending::Complete | Ending::TooDeep);
-        if let Ending::Violated(it) = ending {
+        let is_over = matches!(ending, StopReason::Complete | StopReason::TooDeep);
+        if let StopReason::Violated(it) = ending {
             if !self.scenario.is_lesson(it.property) {
                 self.checklist.record((ExpectationKind::Always, it.property), Status::Violated);
                 return false;
@@ -83,10 +83,10 @@ impl Findings {
     }
 
     /// The result of an item after a search that found no violation within its bounds.
-    fn status(&self, (tense, name): ChecklistItem, explored: &Explored) -> Option<Status> {
-        let Found { ending, depth, stand_for, .. } = &explored.found;
+    fn status(&self, (tense, name): ChecklistItem, explored: &SearchReport) -> Option<Status> {
+        let SearchResult { ending, depth, stand_for, .. } = &explored.found;
         let missing = |what: String| match ending {
-            Ending::Complete => Status::Unmet(what),
+            StopReason::Complete => Status::Unmet(what),
             _ => Status::NotChecked(format!("{what} within {depth} steps; raise explore.depth")),
         };
         let was_searched = self.open.contains(&name) || name == builtin::NO_PANIC;
@@ -104,20 +104,20 @@ impl Findings {
     }
 
     /// The last lines of the report, and the exit code. `last` is the result of the last search.
-    pub(super) fn verdict(&self, last: &Found) -> (Vec<String>, u8) {
+    pub(super) fn verdict(&self, last: &SearchResult) -> (Vec<String>, u8) {
         let (states, depth) = (many(last.stand_for, "state"), last.depth);
         let (style, word, mut why, code) = match (self.checklist.conclusion(), &last.ending) {
-            (Conclusion::Violated, Ending::Violated(it)) => {
+            (Conclusion::Violated, StopReason::Violated(it)) => {
                 let why =
                     format!("{} after {depth} steps; no shorter run violates it", it.property);
                 (BAD, "VIOLATED", vec![why], 1)
             }
             (Conclusion::Violated, _) => unreachable!("a violation ends the last search"),
-            (_, Ending::OutOfMemory) => {
+            (_, StopReason::OutOfMemory) => {
                 let why = format!("out of memory after {states}; raise the limit with --memory MB");
                 (DOUBTFUL, "INCONCLUSIVE", vec![why], INCONCLUSIVE)
             }
-            (_, Ending::Stopped) => {
+            (_, StopReason::Stopped) => {
                 let why = format!("no violation in {states}");
                 (DOUBTFUL, "INTERRUPTED", vec![why], signals::exit_code())
             }
@@ -139,9 +139,9 @@ impl Findings {
     }
 
     /// The verdict label for a pass, and a description of which runs it covers.
-    fn passed(&self, ending: &Ending, states: &str, depth: u32) -> (&'static str, String) {
+    fn passed(&self, ending: &StopReason, states: &str, depth: u32) -> (&'static str, String) {
         let extent = match ending {
-            Ending::TooDeep => {
+            StopReason::TooDeep => {
                 format!("in all runs of up to {depth} steps; longer runs were not explored")
             }
             _ => format!("in all {states}"),

@@ -12,7 +12,7 @@ use crate::commands::failing::FailingRun;
 use sim_record::outcome::Verdict;
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
-use sim_search::shrink::{self, Control, Known, ShrinkOptions};
+use sim_search::shrink::{self, BestSoFar, Control, ShrinkOptions};
 
 /// The maximum number of runs to spend on shrinking for a hint.
 pub(super) const RUNS: u64 = 500;
@@ -45,7 +45,13 @@ pub(super) fn check(
     let shrunk = shrink::shrink(&ShrinkOptions {
         jobs: judge.jobs,
         runs: RUNS,
-        ..run.shrink_options(judge.catalogue, &Control::None, &stop, &progress, &Known::default())
+        ..run.shrink_options(
+            judge.catalogue,
+            &Control::None,
+            &stop,
+            &progress,
+            &BestSoFar::default(),
+        )
     });
     let text = shrunk.text("A shrunk failure.", false);
     let scenario = judge.prepare(Source::new("shrunk.yaml", text.clone()), reference)?;

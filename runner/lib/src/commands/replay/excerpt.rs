@@ -10,7 +10,7 @@ use sim_core::{Duration, Time};
 use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
 use sim_record::chronicle::{Chronicle, Excerpt};
-use sim_record::run::watch::{self, Position};
+use sim_record::run::watch::{self, RunProgress};
 use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
@@ -33,7 +33,7 @@ pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<Ch
     let (line, reached) = (Rc::new(RefCell::new(StatusLine::new(false))), Rc::new(Cell::default()));
     let watch = {
         let (line, reached, seed) = (Rc::clone(&line), Rc::clone(&reached), run.seed);
-        move |Position { now, end, events }| {
+        move |RunProgress { now, end, events }| {
             reached.set(now);
             line.borrow_mut().update(|_| {
                 let [now, end] = [now, end].map(|time| rough(time.since(Time::ZERO)));

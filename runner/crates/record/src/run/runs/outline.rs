@@ -6,7 +6,7 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::fault::Family;
 use sim_core::id::ClientId;
-use sim_core::schedule::{Chosen, Schedule};
+use sim_core::schedule::{Schedule, ScheduledDecision};
 use sim_core::swarm::Swarm;
 
 use crate::measure::Measure;
@@ -19,11 +19,11 @@ use sim_scenario::vocabulary::Vocabulary;
 pub(super) fn schedule_and(
     outline: &Outline,
     asked: &[Vec<Time>],
-    more: &[Chosen],
+    more: &[ScheduledDecision],
 ) -> Option<Rc<RefCell<Schedule>>> {
     let chosen = outline.schedule.iter().map(|decision| decision.chosen.clone());
     let gaps = (0..).map(ClientId).zip(asked).flat_map(|(client, times)| gaps(client, times));
-    let chosen: Vec<Chosen> = chosen.chain(gaps).chain(more.iter().cloned()).collect();
+    let chosen: Vec<ScheduledDecision> = chosen.chain(gaps).chain(more.iter().cloned()).collect();
     (!chosen.is_empty()).then(|| Rc::new(RefCell::new(Schedule::new(&chosen))))
 }
 
@@ -61,7 +61,7 @@ fn families(outline: &Outline) -> Vec<Family> {
 }
 
 /// The decisions that make a client send requests at these times, and none afterwards.
-fn gaps(client: ClientId, times: &[Time]) -> impl Iterator<Item = Chosen> {
+fn gaps(client: ClientId, times: &[Time]) -> impl Iterator<Item = ScheduledDecision> {
     let mut last = Time::ZERO;
     let gaps = times.iter().map(move |&at| {
         let gap = at.since(last);
@@ -69,5 +69,5 @@ fn gaps(client: ClientId, times: &[Time]) -> impl Iterator<Item = Chosen> {
         gap
     });
     let gaps = (1..).zip(gaps.chain([sim_core::Duration::MAX]));
-    gaps.map(move |(nth, is)| Chosen::Gap { client, nth, is })
+    gaps.map(move |(nth, is)| ScheduledDecision::Gap { client, nth, is })
 }

@@ -7,10 +7,10 @@ use std::rc::Rc;
 
 use sim_core::check::builtin;
 use sim_core::decide::SharedDecider;
-use sim_core::engine::{Simulator, Tense};
+use sim_core::engine::{PropertyKind, Simulator};
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::process::host::TASK_DELAY;
-use sim_core::schedule::Chosen;
+use sim_core::schedule::ScheduledDecision;
 
 use crate::chained::chained;
 use crate::chronicle::{Chronicle, Excerpt, Lines, Recorder};
@@ -112,7 +112,7 @@ impl Prepared for PreparedScenario {
         let decisions =
             self.draws_task_delays().then(|| self.decisions(seed, &Variation::default()));
         let delays = decisions.iter().flatten().map(|decision| &decision.chosen).filter(|chosen| {
-            matches!(chosen, Chosen::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
+            matches!(chosen, ScheduledDecision::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
         });
         let entries: Vec<_> = delays.map(|delay| self.entry(delay)).collect();
         let worlds = (&self.outline().world, &self.world_of(seed));
@@ -300,7 +300,7 @@ impl Prepared for PreparedScenario {
         recorder.borrow_mut().noted()
     }
 
-    fn entry(&self, chosen: &Chosen) -> Vec<(&'static str, String)> {
+    fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)> {
         schedule_entry::entry_of(chosen, self.names(), self.facts.messages)
     }
 
@@ -310,7 +310,7 @@ impl Prepared for PreparedScenario {
 
     fn explorable(&self) -> Vec<&'static str> {
         let mut properties: Vec<&str> =
-            self.judged(Tense::EachStep).chain(self.judged(Tense::History)).collect();
+            self.judged(PropertyKind::EachStep).chain(self.judged(PropertyKind::History)).collect();
         // Early warnings need each step's input, which an exhaustive search does not pass to invariants.
         properties.retain(|name| !builtin::EARLY_WARNINGS.contains(name));
         let inapplicable = self.inapplicable();

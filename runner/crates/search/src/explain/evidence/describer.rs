@@ -6,7 +6,9 @@ use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
 use super::focus::step_start;
-use sim_record::chronicle::{Chronicle, Effect, End, EventId, Message, MessageId, Part, What};
+use sim_record::chronicle::{
+    Chronicle, DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, Part,
+};
 use sim_text::durations::rough;
 
 /// A message counts as late if it takes more than this many times the median latency.
@@ -48,7 +50,7 @@ impl<'a> StepDescriber<'a> {
         let mut overtaken = BTreeSet::new();
         let mut earliest: BTreeMap<(Endpoint, Endpoint), EventId> = BTreeMap::new();
         for (place, message) in run.messages.iter().enumerate().rev() {
-            let End::Received(at) = message.end else { continue };
+            let DeliveryStatus::Received(at) = message.end else { continue };
             let first = earliest.entry((message.from, message.to)).or_insert(at);
             if *first < at {
                 overtaken.insert(MessageId(place));
@@ -61,7 +63,7 @@ impl<'a> StepDescriber<'a> {
         latencies.sort_unstable();
         let median_latency = latencies.get(latencies.len() / 2).copied().unwrap_or(Duration::MAX);
         let events = (0..run.events.len()).map(EventId);
-        let continued = events.filter(|id| matches!(run.event(*id).what, What::Durable));
+        let continued = events.filter(|id| matches!(run.event(*id).what, EventKind::Durable));
         let ended = continued.map(|id| (step_start(run, id), id)).collect();
         Self { run, overtaken, median_latency, ended }
     }
@@ -70,8 +72,8 @@ impl<'a> StepDescriber<'a> {
     pub(super) fn input(&self, id: EventId) -> Option<Description> {
         let (event, what) = (self.run.event(id), self.run.headline(id));
         let message = match event.what {
-            What::Received(message) => message,
-            What::Timer(_) | What::Start { .. } | What::Disk { .. } => {
+            EventKind::Received(message) => message,
+            EventKind::Timer(_) | EventKind::Start { .. } | EventKind::Disk { .. } => {
                 return Some(Description { gist: what.clone(), what, importance: INPUT });
             }
             _ => return None,
@@ -104,7 +106,7 @@ impl<'a> StepDescriber<'a> {
     /// Describes the state changes of a step, such as `term = 3` or `votes[1] removed`. A start event has none.
     pub(super) fn changes(&self, id: EventId) -> impl Iterator<Item = String> + '_ {
         let event = self.run.event(id);
-        let most = if matches!(event.what, What::Start { .. }) { 0 } else { MAX_CHANGES };
+        let most = if matches!(event.what, EventKind::Start { .. }) { 0 } else { MAX_CHANGES };
         let end = self.ended.get(&id).map(|end| &self.run.event(*end).changed);
         event.changed.iter().chain(end.into_iter().flatten()).take(most).map(|Part { path, is }| {
             match is {
@@ -169,7 +171,7 @@ impl<'a> StepDescriber<'a> {
         let mark = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
         let importance = match message.end {
             _ if message.kind == "redirect" => MINOR,
-            End::Received(_) | End::UnderWay => EFFECT,
+            DeliveryStatus::Received(_) | DeliveryStatus::UnderWay => EFFECT,
             _ => MAJOR,
         };
         Some(Description { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, importance })

@@ -9,11 +9,11 @@ use serde::Serialize;
 use sim_core::world::Endpoint;
 
 use super::{Evidence, EvidenceRow};
-use sim_record::chronicle::{Chronicle, Effect, EventId, Message, Part, What};
+use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Message, Part};
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]
-pub struct View {
+pub struct PeerView {
     /// The other node.
     pub of: String,
     /// The parts, as `path = value`.
@@ -48,7 +48,7 @@ impl Evidence<'_> {
         };
         let of = run.name(to);
         let parts = parts_about(run, from, to);
-        let view = (!parts.is_empty()).then_some(View { of, parts });
+        let view = (!parts.is_empty()).then_some(PeerView { of, parts });
         Some(EvidenceRow { view, ..self.rows.iter().find(is_it)?.clone() })
     }
 }
@@ -86,7 +86,7 @@ fn parts_about(run: &Chronicle, node: Endpoint, other: Endpoint) -> Vec<String> 
         if event.place != Some(node) {
             continue;
         }
-        if matches!(event.what, What::Start { .. }) {
+        if matches!(event.what, EventKind::Start { .. }) {
             state.clear();
         }
         for Part { path, is } in &event.changed {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Chronicle, Effect, EventId, Lines, Operation, What};
+use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Lines, Operation};
 
 /// The maximum number of operations whose final events are always shown.
 const MAX_OPERATIONS: usize = 3;
@@ -49,9 +49,9 @@ impl Focus {
         let mut causes = BTreeMap::new();
         for last in ends.iter().copied().chain(seen) {
             let cause = |id: &EventId| match run.event(*id).what {
-                What::Invoked(_) | What::Start { .. } | What::Waited => None,
+                EventKind::Invoked(_) | EventKind::Start { .. } | EventKind::Waited => None,
                 // The chain stops at a timer, which fires regardless of what happened since it was set.
-                What::Timer(_) if *id != step_start(run, last) => None,
+                EventKind::Timer(_) if *id != step_start(run, last) => None,
                 _ => earlier(run, *id).map(|cause| step_start(run, cause)),
             };
             let chain = std::iter::successors(Some(step_start(run, last)), cause).take(MAX_CAUSES);
@@ -120,13 +120,13 @@ fn seen_at(run: &Chronicle, violation: EventId) -> Option<EventId> {
 pub(super) fn triggering_line(run: &Chronicle, lines: &Lines, event: EventId) -> Option<Line> {
     let what = &run.event(event).what;
     let cause = match what {
-        What::Received(id) => run.message(*id).sent,
-        What::Timer(_) => earlier(run, event)?,
+        EventKind::Received(id) => run.message(*id).sent,
+        EventKind::Timer(_) => earlier(run, event)?,
         _ => return None,
     };
     let is_it = |effect: &Effect| match (what, effect) {
-        (What::Received(id), Effect::Sent(sent)) => id == sent,
-        (What::Timer(name), Effect::SetTimer { timer, .. }) => name == timer,
+        (EventKind::Received(id), Effect::Sent(sent)) => id == sent,
+        (EventKind::Timer(name), Effect::SetTimer { timer, .. }) => name == timer,
         _ => false,
     };
     let place = run.event(cause).effects.iter().rposition(is_it)?;
@@ -141,7 +141,7 @@ fn earlier(run: &Chronicle, event: EventId) -> Option<EventId> {
 
 /// Returns the event in which a step began. This differs from `event` only if the step resumed after a disk sync.
 pub(in crate::explain) fn step_start(run: &Chronicle, mut event: EventId) -> EventId {
-    while matches!(run.event(event).what, What::Durable)
+    while matches!(run.event(event).what, EventKind::Durable)
         && let Some(step) = earlier(run, event)
     {
         event = step;

@@ -1,7 +1,7 @@
 //! Selects the restarts that belong in the evidence, and the writes lost in the preceding crashes.
 
 use super::{Evidence, EvidenceRow};
-use sim_record::chronicle::{Effect, What};
+use sim_record::chronicle::{Effect, EventKind};
 
 impl Evidence<'_> {
     /// Returns the restarts between the best steps that may have made a node lose data, most relevant first.
@@ -14,7 +14,7 @@ impl Evidence<'_> {
         let first = best.iter().map(|it| it.event).chain(blamed.map(|it| it.invoked)).min();
         let last = best.iter().map(|it| it.event).max();
         let is_between = |it: &&EvidenceRow| {
-            matches!(self.run.event(it.event).what, What::Start { found: Some(_) })
+            matches!(self.run.event(it.event).what, EventKind::Start { found: Some(_) })
                 && it.place.is_none()
                 && self.focus.is_cause(it.event)
                 && first < Some(it.event)
@@ -48,7 +48,7 @@ impl Evidence<'_> {
         let place = self.run.event(restart.event).place;
         let earlier = &self.rows[..self.rows.partition_point(|it| it.event < restart.event)];
         let here = earlier.iter().rev().filter(|it| self.run.event(it.event).place == place);
-        here.take_while(|it| !matches!(self.run.event(it.event).what, What::Start { .. }))
+        here.take_while(|it| !matches!(self.run.event(it.event).what, EventKind::Start { .. }))
             .find(|it| matches!(it.effect(self.run), Some(Effect::Loses { .. })))
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::step_start;
-use sim_record::chronicle::{Chronicle, Effect, EventId, What};
+use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind};
 
 /// The shape of each step of a run, by the event in which the step began.
 pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
@@ -15,7 +15,7 @@ pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
         let parts = parts.entry(step_start(run, id)).or_default();
         parts.extend(event.effects.iter().filter_map(|effect| kind(run, effect)));
         // A start event lists the node's whole state rather than changes.
-        if !matches!(event.what, What::Start { .. }) {
+        if !matches!(event.what, EventKind::Start { .. }) {
             parts.extend(event.changed.iter().map(|part| first_word(&part.path)));
         }
     }
@@ -27,11 +27,11 @@ pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
 
 fn kind_of_input(run: &Chronicle, step: EventId) -> String {
     match &run.event(step).what {
-        What::Received(id) if run.message(*id).kind == "request" => {
+        EventKind::Received(id) if run.message(*id).kind == "request" => {
             format!("request {}", first_word(&run.message(*id).text))
         }
-        What::Received(id) => run.message(*id).kind.to_owned(),
-        What::Timer(timer) => first_word(timer).to_owned(),
+        EventKind::Received(id) => run.message(*id).kind.to_owned(),
+        EventKind::Timer(timer) => first_word(timer).to_owned(),
         _ => first_word(&run.headline(step)).to_owned(),
     }
 }

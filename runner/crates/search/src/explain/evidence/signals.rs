@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim_core::world::Endpoint;
 
 use super::{Evidence, EvidenceRow, PassingRuns, shapes, step_start};
-use sim_record::chronicle::{Effect, EventId, What};
+use sim_record::chronicle::{Effect, EventId, EventKind};
 
 /// No earlier step has the same [shape](super::shapes). A faulty branch behaves in a way that the run has not shown
 /// before, whereas the tenth heartbeat is like the first.
@@ -75,7 +75,7 @@ impl Evidence<'_> {
             let occurrence = occurrences.entry(shape.clone()).or_default();
             *occurrence += 1;
             let is_silent = event.effects.is_empty();
-            let is_first_start = matches!(event.what, What::Start { found: None });
+            let is_first_start = matches!(event.what, EventKind::Start { found: None });
             let facts = [
                 (FIRST_OF_ITS_SHAPE, *occurrence == 1),
                 (SECOND_OF_ITS_SHAPE, *occurrence == 2 && !is_first_start),

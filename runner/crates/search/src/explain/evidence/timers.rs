@@ -9,7 +9,7 @@ use sim_core::world::Endpoint;
 use super::describer::Description;
 use super::{Evidence, EvidenceRow};
 use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Chronicle, Effect, EventId, Lines, What};
+use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Lines};
 
 /// The maximum number of timers to show.
 const MAX_TIMERS: usize = 2;
@@ -40,11 +40,11 @@ impl<'a> Timers<'a> {
             let Some(node) = event.place else { continue };
             timers.roles.insert(node, event.role);
             match &event.what {
-                What::Timer(name) => {
+                EventKind::Timer(name) => {
                     timers.firings.entry(name).or_default().0 += 1;
                     timers.settings.entry((node, name)).and_modify(|it| it.ended = Some(id));
                 }
-                What::Crash { .. } => {
+                EventKind::Crash { .. } => {
                     let its = timers.settings.iter_mut().filter(|((at, _), _)| *at == node);
                     its.for_each(|(_, it)| it.ended = it.ended.or(Some(id)));
                 }
@@ -96,7 +96,7 @@ impl Evidence<'_> {
                 continue;
             }
             let what = match run.event(ended).what {
-                What::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
+                EventKind::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
                 _ => format!("timer {name} fires (never set again)"),
             };
             let description = Description { gist: what.clone(), what, importance: 1.0 };
