@@ -26,7 +26,17 @@ impl ConfigReader<'_> {
         tree: &Node,
         upgrades: &[Upgrade],
     ) -> Option<Configs<ConfigId>> {
-        let cluster = tree.get("config");
+        self.configs_with(check, tree, tree.get("config"), upgrades)
+    }
+
+    /// Reads the configs as if the scenario's top-level `config` were `cluster`.
+    fn configs_with(
+        &mut self,
+        check: &mut Diagnostics<'_>,
+        tree: &Node,
+        cluster: Option<&Node>,
+        upgrades: &[Upgrade],
+    ) -> Option<Configs<ConfigId>> {
         let usual = match cluster {
             Some(node) => self.read(check, node)?,
             None => self.terms.usual_config(),
@@ -64,18 +74,17 @@ impl ConfigReader<'_> {
         if !varies_config(check, tree, knobs) {
             return variants;
         }
+        let mut read = |drawn: &Node| {
+            self.configs_with(check, tree, Some(&merged(tree.get("config"), drawn)), upgrades)
+        };
         // Validate each value separately first, so that an error is not repeated for every combination.
         let mut is_right = true;
         for drawn in knobs.singly() {
-            is_right &= self.configs(check, &with(tree, &drawn), upgrades).is_some();
+            is_right &= read(&drawn).is_some();
         }
         if is_right {
             for combination in 0..knobs.combinations() {
-                variants.extend(self.configs(
-                    check,
-                    &with(tree, &knobs.set(combination)),
-                    upgrades,
-                ));
+                variants.extend(read(&knobs.set(combination)));
             }
         }
         variants
@@ -117,13 +126,6 @@ fn varies_config(check: &mut Diagnostics<'_>, tree: &Node, knobs: &Knobs) -> boo
 }
 
 const MAX_COMBINATIONS: usize = 1_024;
-
-/// The scenario with these config values set.
-fn with(tree: &Node, drawn: &Node) -> Node {
-    let mut tree = tree.clone();
-    tree.set("config", Some(merged(tree.get("config"), drawn)));
-    tree
-}
 
 /// The items of a top-level list, or an empty slice if it is absent.
 pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
