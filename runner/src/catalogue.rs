@@ -8,7 +8,8 @@ use sim_runner_lib::{self as library, Specification};
 
 #[doc(inline)]
 pub use sim_runner_lib::catalogue::{
-    Asked, Begun, Cut, Entry, Notes, Prepared, Retraced, Runnable, SpeltOut, Worker,
+    Asked, Begun, Cut, Entry, ExplicitChoices, GeneratedOperation, InterruptedStep, Notes,
+    Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, SpeltOut, StepStart, Worker,
 };
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
@@ -66,7 +67,7 @@ impl Catalogue {
     ///
     /// # Errors
     /// All errors in the scenario, each with its position.
-    pub fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors> {
+    pub fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         self.0.prepare(source)
     }
 }

@@ -28,10 +28,10 @@ use crate::values::hash::{Names, content};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::time::Time;
 
-/// The released name of [`ExplorableInvariant`].
+/// The former name of [`ExplorableInvariant`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ExplorableInvariant as Remembers;
-/// The released name of [`Unhashed`].
+/// The former name of [`Unhashed`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use Unhashed as Shortcut;
 

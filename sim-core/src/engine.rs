@@ -32,19 +32,19 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 
-/// The released name of [`PropertyKind`].
+/// The former name of [`PropertyKind`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use PropertyKind as Tense;
-/// The released name of [`QuantityValue`].
+/// The former name of [`QuantityValue`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use QuantityValue as Amount;
-/// The released name of [`RequiredProperty`].
+/// The former name of [`RequiredProperty`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use RequiredProperty as Demand;
-/// The released name of [`ValueStore`].
+/// The former name of [`ValueStore`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ValueStore as Terms;
-/// The released name of [`ValueStoreOf`].
+/// The former name of [`ValueStoreOf`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ValueStoreOf as TermsOf;
 

@@ -61,16 +61,16 @@ use crate::contract::client::{Client, Scripted};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::values::id::NodeId;
 
-/// The released name of [`SearchResult`].
+/// The former name of [`SearchResult`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use SearchResult as Found;
-/// The released name of [`SingleThread`].
+/// The former name of [`SingleThread`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use SingleThread as Alone;
-/// The released name of [`StopReason`].
+/// The former name of [`StopReason`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use StopReason as Ending;
-/// The released name of [`Workers`].
+/// The former name of [`Workers`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use Workers as Crew;
 

@@ -134,13 +134,13 @@ use crate::environment::adversary::Forge;
 use crate::explore::{Exploration, Model};
 #[cfg(feature = "serde")]
 use crate::observe::tracer::Tracer;
-use crate::run::scheduler::PutsOff;
+use crate::run::scheduler::DelayPredicate;
 use crate::values::id::NodeId;
 
-/// The released name of [`InvocationOf`].
+/// The former name of [`InvocationOf`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use InvocationOf as AskedOf;
-/// The released name of [`ResultOf`].
+/// The former name of [`ResultOf`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ResultOf as ToldOf;
 
@@ -531,7 +531,7 @@ pub struct Scheduler<S: Subject + ?Sized> {
     /// A one-line description of the scheduler's strategy.
     pub about: &'static str,
     /// Decides whether to delay a message that is about to be delivered.
-    pub puts_off: PutsOff<S::Protocol>,
+    pub puts_off: DelayPredicate<S::Protocol>,
 }
 
 /// A known bug that a config can switch on.

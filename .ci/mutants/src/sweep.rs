@@ -41,7 +41,8 @@ pub struct Outcome {
     pub why: Option<String>,
     pub events: u64,
     pub fingerprints: String,
-    /// The number of runs that reached each expected coverage point or violation, by cell and name.
+    /// The number of runs that reached each expected coverage point or violation. The key combines its name with the
+    /// cell of the scenario's matrix.
     pub reached: BTreeMap<String, u64>,
     /// The confidence interval of each measurement that has a theoretical or expected value, by cell and name.
     pub figures: BTreeMap<String, (f64, f64)>,

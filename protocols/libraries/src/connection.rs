@@ -36,7 +36,7 @@ pub(crate) struct Packet<M> {
 }
 
 /// The result of receiving a packet.
-pub(crate) struct Arrived<M> {
+pub(crate) struct ReceivedMessage<M> {
     /// Whether the peer is a new incarnation. Messages to the previous one are lost.
     pub(crate) is_new: bool,
     /// The messages that can now be delivered in order.
@@ -65,12 +65,12 @@ impl<M: Clone> Connection<M> {
         (first..).zip(messages).map(move |(number, message)| self.packet(me, number, Some(message)))
     }
 
-    pub(crate) fn receive(&mut self, me: Process, packet: Packet<M>) -> Arrived<M> {
+    pub(crate) fn receive(&mut self, me: Process, packet: Packet<M>) -> ReceivedMessage<M> {
         let is_new = packet.from > self.other;
         if is_new {
             *self = Self::to(packet.from);
         }
-        let mut arrived = Arrived { is_new, messages: Vec::new(), acknowledges: None };
+        let mut arrived = ReceivedMessage { is_new, messages: Vec::new(), acknowledges: None };
         if packet.from < self.other {
             return arrived;
         }

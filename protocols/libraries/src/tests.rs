@@ -36,7 +36,10 @@ fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
 fn finds_its_flaws<S: Subject>() {
     for flaw in S::FLAWS {
         let found = catch_unwind(|| sweep::<S>(flaw.scenario, 100, Some(flaw.name)));
-        let report = found.expect_err(flaw.name).downcast::<String>().expect("the panic payload is a report");
+        let report = found
+            .expect_err(flaw.name)
+            .downcast::<String>()
+            .expect("the panic payload is a report");
         assert!(report.contains("FAILED: "), "{}: {report}", flaw.name);
     }
 }

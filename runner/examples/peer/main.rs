@@ -18,10 +18,11 @@ use std::process::ExitCode;
 
 use sim_runner::Catalogue;
 
-use subject::Of;
+use subject::WorkloadSubject;
 use workloads::{Heartbeat, PingPong, Storm};
 
 fn main() -> ExitCode {
-    let workloads = Catalogue::empty().with::<Of<PingPong>>().with::<Of<Storm>>();
-    run::main(&workloads.with::<Of<Heartbeat>>())
+    let workloads =
+        Catalogue::empty().with::<WorkloadSubject<PingPong>>().with::<WorkloadSubject<Storm>>();
+    run::main(&workloads.with::<WorkloadSubject<Heartbeat>>())
 }

@@ -7,7 +7,7 @@ use sim_runner::Catalogue;
 use sim_runner::outcome::{Outcome, Verdict};
 use sim_runner::scenario::Source;
 
-use crate::subject::Seen;
+use crate::subject::NodeCounts;
 
 #[expect(clippy::print_stdout, clippy::print_stderr, reason = "printing one line is its purpose")]
 pub(crate) fn main(catalogue: &Catalogue) -> ExitCode {
@@ -51,7 +51,7 @@ struct Counts {
     delivered: u64,
     fired: u64,
     simulated_ns: u64,
-    seen: Seen,
+    seen: NodeCounts,
 }
 
 impl Workload {
@@ -105,7 +105,7 @@ impl Workload {
             counts.add(&worker.run(seed.wrapping_add(run)));
         }
         drop(worker);
-        counts.seen = Seen::take();
+        counts.seen = NodeCounts::take();
         if matches!(self, Self::W1) {
             counts.simulated_ns = counts.seen.last.as_nanos();
         }

@@ -38,7 +38,7 @@ pub(crate) struct Config {
 
 /// Counts that only the nodes know.
 #[derive(Clone, Copy, Default, Debug)]
-pub(crate) struct Seen {
+pub(crate) struct NodeCounts {
     /// Timers that were reset while they were pending.
     pub(crate) resets: u64,
     /// When the last message arrived.
@@ -46,10 +46,10 @@ pub(crate) struct Seen {
 }
 
 thread_local! {
-    static SEEN: Cell<Seen> = const { Cell::new(Seen { resets: 0, last: Time::ZERO }) };
+    static SEEN: Cell<NodeCounts> = const { Cell::new(NodeCounts { resets: 0, last: Time::ZERO }) };
 }
 
-impl Seen {
+impl NodeCounts {
     /// The counts of all nodes that were dropped since the last call.
     pub(crate) fn take() -> Self {
         SEEN.take()
@@ -58,25 +58,25 @@ impl Seen {
 
 /// The counts of one node, which are added to those of the others when it is dropped.
 #[derive(Default, Debug)]
-pub(crate) struct Tally(pub(crate) Seen);
+pub(crate) struct Tally(pub(crate) NodeCounts);
 
 impl Drop for Tally {
     fn drop(&mut self) {
         let (sum, own) = (SEEN.get(), self.0);
-        SEEN.set(Seen { resets: sum.resets + own.resets, last: sum.last.max(own.last) });
+        SEEN.set(NodeCounts { resets: sum.resets + own.resets, last: sum.last.max(own.last) });
     }
 }
 
 /// A protocol with its name in scenarios.
-pub(crate) trait Named: Protocol<Config = Config> {
+pub(crate) trait NamedProtocol: Protocol<Config = Config> {
     const NAME: &'static str;
     const MESSAGES: &'static [&'static str] = &["Ping", "Append", "Reply"];
 }
 
 /// A workload as a subject, without clients.
-pub(crate) struct Of<P>(PhantomData<P>);
+pub(crate) struct WorkloadSubject<P>(PhantomData<P>);
 
-impl<P: Named> Subject for Of<P> {
+impl<P: NamedProtocol> Subject for WorkloadSubject<P> {
     type Protocol = P;
     type Client = NoClient;
 

@@ -4,7 +4,7 @@ use sim_core::chance::Delay;
 use sim_core::protocol::{Cluster, Kind, Never};
 use sim_core::{Context, Duration, NodeId, Protocol};
 
-use crate::subject::{APPEND, Config, Message, Named, PING, REPLY, Tally};
+use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
 
 /// A node of W1: sends every message back.
 #[derive(Debug)]
@@ -159,14 +159,14 @@ impl Heartbeat {
     }
 }
 
-impl Named for PingPong {
+impl NamedProtocol for PingPong {
     const NAME: &'static str = "ping_pong";
 }
 
-impl Named for Storm {
+impl NamedProtocol for Storm {
     const NAME: &'static str = "storm";
 }
 
-impl Named for Heartbeat {
+impl NamedProtocol for Heartbeat {
     const NAME: &'static str = "heartbeat";
 }

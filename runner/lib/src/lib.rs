@@ -56,15 +56,20 @@ pub mod scenario {
 pub mod catalogue {
     pub use sim_core::engine::Runnable;
 
-    pub use sim_record::recording::Retraced;
+    pub use sim_record::recording::{ReplayResult, Retraced};
     pub use sim_record::run::catalogue::{Catalogue, Entry};
-    pub use sim_record::run::prepared::{Notes, Prepared, Worker};
-    pub use sim_record::spelt_out::{Asked, Begun, Cut, SpeltOut};
+    pub use sim_record::run::prepared::{Notes, Prepared, PreparedScenario, Worker};
+    pub use sim_record::spelt_out::{
+        Asked, Begun, Cut, ExplicitChoices, GeneratedOperation, InterruptedStep, SpeltOut,
+        StepStart,
+    };
 }
 
 /// The recorded decisions and events of a saved failure.
 pub mod kept {
-    pub use sim_record::recording::{Decisions, Departure, Event, Recording, Trail};
+    pub use sim_record::recording::{
+        Decisions, Departure, Event, Recording, ReplayDivergence, Trail,
+    };
 }
 
 /// Helpers for fuzzing the scenario loader and testing its suggested fixes. Not part of the public API.
@@ -86,7 +91,9 @@ pub mod story {
 /// The result of a sweep.
 pub mod summary {
     pub use sim_record::coverage::Reached;
-    pub use sim_record::summary::{Expectations, Failure, Failures, Summary, Undecided, Way};
+    pub use sim_record::summary::{
+        Expectations, Failure, FailureGroup, Failures, Summary, Undecided, Way,
+    };
     pub use sim_record::sweep_verdict::SweepVerdict;
 }
 

@@ -16,7 +16,7 @@ use crate::root;
 
 /// The minimum percentage of held-out flaws whose faulty step must appear in the short explanation. `docs/figures.md`
 /// has the measured value.
-const MIN_PERCENT: usize = 75;
+const MIN_PERCENT: usize = 78;
 /// Fewer flaws do not give a meaningful percentage.
 const MIN_FLAWS: usize = 100;
 

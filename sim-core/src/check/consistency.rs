@@ -49,7 +49,7 @@ pub use self::graph::{Dependency, Kind};
 pub use self::list_append::{ListAppend, ReadingOf};
 use self::reads::{AMBIGUOUS, Reads, Versions};
 
-/// The released name of [`RequiredOrder`].
+/// The former name of [`RequiredOrder`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use RequiredOrder as Keeps;
 

@@ -45,7 +45,9 @@ use std::fmt;
 use std::hash::Hash;
 
 use self::counterexample::explain;
-pub use self::counterexample::{Counterexample, Entry, Misfit, Placed};
+pub use self::counterexample::{
+    ConflictingState, Counterexample, Entry, LinearizedOperation, Misfit, Placed,
+};
 use self::partition::Partition;
 use self::plan::{Plan, Role};
 use self::search::{EASY, Search, SearchOutcome, ShouldContinue};

@@ -114,7 +114,7 @@ impl Choices {
         self.made.clear();
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn below(&mut self, of: u64) -> u64 {
         let picked = match self.source {
             Source::Drawn => self.stream.next().below(of),

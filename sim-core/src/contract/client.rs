@@ -228,12 +228,12 @@ pub struct ClientContext<P: Protocol, C: Client<P>> {
     pub(crate) setup: ClientSetup,
     pub(crate) now: Time,
     pub(crate) draw: Draw,
-    pub(crate) acts: Vec<ClientAct<P, C>>,
+    pub(crate) acts: Vec<ClientAction<P, C>>,
     /// The source location of each traced action. Only collected in traced runs.
     pub(crate) lines: Option<Vec<Line>>,
 }
 
-pub(crate) enum ClientAct<P: Protocol, C: Client<P>> {
+pub(crate) enum ClientAction<P: Protocol, C: Client<P>> {
     Invoke { id: RequestId, asked: C::Asked },
     Complete { outcome: Outcome<C::Told> },
     Send { to: NodeId, id: RequestId, request: P::Request },
@@ -267,19 +267,19 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
     /// Records the start of an operation, which may take effect from now on.
     #[track_caller]
     pub fn invoke(&mut self, id: RequestId, asked: C::Asked) {
-        self.record(|| ClientAct::Invoke { id, asked });
+        self.record(|| ClientAction::Invoke { id, asked });
     }
 
     /// Records the outcome of the current operation.
     #[track_caller]
     pub fn complete(&mut self, outcome: Outcome<C::Told>) {
-        self.record(|| ClientAct::Complete { outcome });
+        self.record(|| ClientAction::Complete { outcome });
     }
 
     /// Sends a request to a node.
     #[track_caller]
     pub fn send(&mut self, to: NodeId, id: RequestId, request: P::Request) {
-        self.record(|| ClientAct::Send { to, id, request });
+        self.record(|| ClientAction::Send { to, id, request });
     }
 
     /// Sends a request to every node.
@@ -292,18 +292,18 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
 
     /// Sets the client's timer, replacing any pending deadline.
     pub fn set_timer(&mut self, after: Duration) {
-        self.acts.push(ClientAct::SetTimer { after });
+        self.acts.push(ClientAction::SetTimer { after });
     }
 
     /// Cancels the timer.
     pub fn cancel_timer(&mut self) {
-        self.acts.push(ClientAct::CancelTimer);
+        self.acts.push(ClientAction::CancelTimer);
     }
 
     /// Records an action that appears in traces.
     #[track_caller]
     #[inline(always)]
-    fn record(&mut self, act: impl FnOnce() -> ClientAct<P, C>) {
+    fn record(&mut self, act: impl FnOnce() -> ClientAction<P, C>) {
         if let Some(lines) = &mut self.lines {
             lines.push(Location::caller());
         }

@@ -39,7 +39,7 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, Parcel, Sent};
+/// use sim_core::decide::{Decider, TrafficKind, Sent};
 /// use sim_core::world::Endpoint;
 /// use sim_core::{Fate, Seat, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
@@ -50,7 +50,7 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// impl Decider for Deaf {
 ///     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
 ///         match sent.what {
-///             Parcel::Message(_) if sent.to == Endpoint::Seat(self.0) => Fate::Lost,
+///             TrafficKind::Message(_) if sent.to == Endpoint::Seat(self.0) => Fate::Lost,
 ///             _ => drawn,
 ///         }
 ///     }
@@ -95,7 +95,11 @@ pub trait Decider {
 
     /// Decides whether an unscheduled crash interrupts a step. `drawn` is the crash that a trap has requested, if any.
     /// Called after the handler has returned, but before any of its effects is applied.
-    fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
+    fn crash(
+        &mut self,
+        step: &PendingStep<'_>,
+        drawn: Option<MidStepCrash>,
+    ) -> Option<MidStepCrash> {
         let _ = step;
         drawn
     }
@@ -114,7 +118,7 @@ pub trait Decider {
 
     /// Decides which writes survive a crash or a failed sync. For a disk with files, this is called separately for each
     /// sector and each metadata change.
-    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
+    fn left(&mut self, seat: Seat, drawn: SurvivingWrites) -> SurvivingWrites {
         let _ = seat;
         drawn
     }
@@ -138,7 +142,7 @@ pub trait Decider {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, Parcel, Sent};
+/// use sim_core::decide::{Decider, TrafficKind, Sent};
 /// use sim_core::protocol::Kind;
 /// use sim_core::world::Endpoint;
 /// use sim_core::{Fate, Seat, Simulation};
@@ -159,7 +163,7 @@ pub trait Decider {
 /// setup.decider = Some(notes.clone());
 /// Simulation::new(setup).run();
 /// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
-/// assert_eq!(notes.borrow().0[0], Sent { from, to, what: Parcel::Message(Kind(0)) });
+/// assert_eq!(notes.borrow().0[0], Sent { from, to, what: TrafficKind::Message(Kind(0)) });
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Sent {
@@ -168,25 +172,25 @@ pub struct Sent {
     /// The receiver.
     pub to: Endpoint,
     /// The kind of content.
-    pub what: Parcel,
+    pub what: TrafficKind,
 }
 
 /// The kind of content that travels on the network.
 ///
 /// ```
-/// use sim_core::decide::Parcel;
+/// use sim_core::decide::TrafficKind;
 /// use sim_core::protocol::Kind;
 ///
 /// const MESSAGES: [&str; 1] = ["Number"];
 /// let word = |what| match what {
-///     Parcel::Message(Kind(kind)) => MESSAGES[usize::from(kind)],
-///     Parcel::Request => "request",
-///     Parcel::Reply => "reply",
+///     TrafficKind::Message(Kind(kind)) => MESSAGES[usize::from(kind)],
+///     TrafficKind::Request => "request",
+///     TrafficKind::Reply => "reply",
 /// };
-/// assert_eq!(word(Parcel::Message(Kind(0))), "Number");
+/// assert_eq!(word(TrafficKind::Message(Kind(0))), "Number");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Parcel {
+pub enum TrafficKind {
     /// A message of this kind between nodes.
     Message(Kind),
     /// The request of a client.
@@ -195,13 +199,16 @@ pub enum Parcel {
     Reply,
 }
 
+/// The former name of [`TrafficKind`], kept for backward compatibility.
+pub use self::TrafficKind as Parcel;
+
 /// A step whose handler has returned, but whose effects have not been applied yet.
 ///
 /// ```
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, MidStepCrash, StepBegun, StepCause};
+/// use sim_core::decide::{Decider, MidStepCrash, PendingStep, StepCause};
 /// use sim_core::{Duration, Seat, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
@@ -211,7 +218,7 @@ pub enum Parcel {
 /// impl Decider for Mute {
 ///     fn crash(
 ///         &mut self,
-///         step: &StepBegun<'_>,
+///         step: &PendingStep<'_>,
 ///         _: Option<MidStepCrash>,
 ///     ) -> Option<MidStepCrash> {
 ///         let (after, lasting) = (step.effects - 1, Some(Duration::from_millis(5)));
@@ -225,7 +232,7 @@ pub enum Parcel {
 /// assert!(run.history().operations()[0].ended.is_none(), "no client has a reply");
 /// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(7), "but it was on disk");
 /// ```
-pub struct StepBegun<'a> {
+pub struct PendingStep<'a> {
     /// The seat of the process.
     pub seat: Seat,
     /// The input of the handler.
@@ -233,6 +240,9 @@ pub struct StepBegun<'a> {
     /// The number of effects.
     pub effects: usize,
 }
+
+/// The former name of [`PendingStep`], kept for backward compatibility.
+pub use self::PendingStep as StepBegun;
 
 /// The input of a handler, without its contents.
 ///
@@ -295,7 +305,7 @@ pub struct MidStepCrash {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, Left};
+/// use sim_core::decide::{Decider, SurvivingWrites};
 /// use sim_core::{Seat, Simulation};
 /// # use sim_core::fault::{Fault, FaultKind};
 /// # use sim_core::{Duration, Time};
@@ -311,8 +321,8 @@ pub struct MidStepCrash {
 /// struct Lucky;
 ///
 /// impl Decider for Lucky {
-///     fn left(&mut self, _: Seat, _: Left) -> Left {
-///         Left::ALL
+///     fn left(&mut self, _: Seat, _: SurvivingWrites) -> SurvivingWrites {
+///         SurvivingWrites::ALL
 ///     }
 /// }
 ///
@@ -323,14 +333,17 @@ pub struct MidStepCrash {
 /// assert_eq!(run.process(Seat(0)).map(|node| node.seen), Some(7));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Left {
+pub struct SurvivingWrites {
     /// The number of writes that survive, from the oldest.
     pub kept: u64,
     /// Whether the next write is torn. In a log it leaves a damaged record, and in a file only its first half.
     pub torn: bool,
 }
 
-impl Left {
+/// The former name of [`SurvivingWrites`], kept for backward compatibility.
+pub use self::SurvivingWrites as Left;
+
+impl SurvivingWrites {
     /// All writes survive, as if they had been synced.
     pub const ALL: Self = Self { kept: u64::MAX, torn: false };
     /// All writes are lost.

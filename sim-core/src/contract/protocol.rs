@@ -7,7 +7,7 @@ use crate::contract::context::Context;
 use crate::contract::files::Call;
 use crate::values::id::{NodeId, Peers, RequestId};
 
-/// The released name of [`RecoveredEntry`].
+/// The former name of [`RecoveredEntry`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use RecoveredEntry as Found;
 

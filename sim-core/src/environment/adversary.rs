@@ -15,10 +15,10 @@ use crate::values::chance::Chance;
 use crate::values::id::{NodeId, NodeSet, Peers};
 use crate::values::time::Duration;
 
-/// The released name of [`Attack`].
+/// The former name of [`Attack`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use Attack as Lie;
-/// The released name of [`ByzantineBehaviour`].
+/// The former name of [`ByzantineBehaviour`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ByzantineBehaviour as How;
 

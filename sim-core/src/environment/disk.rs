@@ -10,7 +10,7 @@ use std::hash::{Hash, Hasher};
 use self::log::{BufferedWrite, Log};
 pub use self::settings::DiskSettings;
 use self::volume::{ChooseSurvivors, Volume};
-use crate::contract::decide::Left;
+use crate::contract::decide::SurvivingWrites;
 use crate::contract::protocol::{Cluster, Protocol, Recovered, RecoveredEntry};
 use crate::environment::fault::DiskFault;
 use crate::values::chance::{Chance, Delay};
@@ -47,7 +47,7 @@ pub(crate) type LostWrites<'a> = Option<&'a mut Vec<String>>;
 
 /// A sequence of unsynced writes to a log, a sector or a piece of metadata. Only a prefix of it survives a crash.
 #[derive(Clone, Copy)]
-pub(crate) struct Unsynced {
+pub(crate) struct UnsyncedWrites {
     pub(crate) writes: u64,
     /// Whether the first lost write can be torn.
     pub(crate) may_tear: bool,
@@ -55,16 +55,16 @@ pub(crate) struct Unsynced {
     pub(crate) has_room: bool,
 }
 
-impl Unsynced {
+impl UnsyncedWrites {
     /// Decides at random which writes survive.
-    pub(crate) fn left(self, settings: &DiskSettings, draw: &mut Draw) -> Left {
+    pub(crate) fn left(self, settings: &DiskSettings, draw: &mut Draw) -> SurvivingWrites {
         if !self.has_room {
-            return Left::NOTHING;
+            return SurvivingWrites::NOTHING;
         }
         let lost = draw.chance(settings.lose_unsynced);
         let kept = if lost { 0 } else { draw.below(self.writes + 1) };
         let may_tear = self.may_tear && kept < self.writes && !settings.torn_write.is_never();
-        Left { kept, torn: may_tear && draw.chance(settings.torn_write) }
+        SurvivingWrites { kept, torn: may_tear && draw.chance(settings.torn_write) }
     }
 }
 
@@ -246,7 +246,7 @@ impl<P: Protocol> Disk<P> {
 
     /// Makes the first `upto` writes durable.
     pub(crate) fn settle(&mut self, upto: u64) {
-        self.pass(self.covered(upto), |_| Left::ALL, None);
+        self.pass(self.covered(upto), |_| SurvivingWrites::ALL, None);
     }
 
     /// Applies a failed sync: the writes that it covered are lost for good, except those that `leave` keeps. Returns
@@ -254,13 +254,13 @@ impl<P: Protocol> Disk<P> {
     pub(crate) fn fail(
         &mut self,
         upto: u64,
-        mut leave: impl FnMut(Unsynced) -> Left,
+        mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         losses: LostWrites<'_>,
     ) -> bool {
         let (covered, has_room) = (self.covered(upto), self.has_room());
         let leave: ChooseSurvivors<'_> = &mut |lost| {
-            let left = leave(Unsynced { may_tear: false, has_room, ..lost });
-            Left { torn: false, ..left }
+            let left = leave(UnsyncedWrites { may_tear: false, has_room, ..lost });
+            SurvivingWrites { torn: false, ..left }
         };
         self.pass(covered, leave, losses);
         covered > 0
@@ -271,7 +271,7 @@ impl<P: Protocol> Disk<P> {
     fn pass(
         &mut self,
         count: usize,
-        mut leave: impl FnMut(Unsynced) -> Left,
+        mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         mut losses: LostWrites<'_>,
     ) {
         let written = self.buffered.drain(..count);
@@ -290,11 +290,11 @@ impl<P: Protocol> Disk<P> {
     /// The process crashed: `leave` decides which unsynced writes survive.
     pub(crate) fn crash(
         &mut self,
-        mut leave: impl FnMut(Unsynced) -> Left,
+        mut leave: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         losses: LostWrites<'_>,
     ) {
         let has_room = self.has_room();
-        let leave: ChooseSurvivors<'_> = &mut |lost| leave(Unsynced { has_room, ..lost });
+        let leave: ChooseSurvivors<'_> = &mut |lost| leave(UnsyncedWrites { has_room, ..lost });
         if !self.is_clean() {
             // The numbering is only reset if there were unsynced writes. Recorded runs depend on this, because a failed
             // sync derives its random key from the number.
@@ -382,10 +382,10 @@ mod tests {
     fn a_kill_makes_the_records_of_a_log_durable_unless_the_disk_fails() {
         let mut disk = Disk::<Highest>::new();
         disk.write(1);
-        disk.kill(&mut |_| Left::NOTHING, None);
+        disk.kill(&mut |_| SurvivingWrites::NOTHING, None);
         disk.write(2);
         disk.add_fault(0, DiskFault::Fails);
-        disk.kill(&mut |_| Left::NOTHING, None);
+        disk.kill(&mut |_| SurvivingWrites::NOTHING, None);
         crash(&mut disk, DiskSettings::default(), 0);
         assert_eq!(records(&disk), [1]);
     }
@@ -436,8 +436,11 @@ mod tests {
         let covered = disk.written();
         disk.write(2);
         let mut losses = Vec::new();
-        assert!(disk.fail(covered, |_| Left::NOTHING, Some(&mut losses)), "it covered a write");
-        assert!(!disk.fail(covered, |_| Left::ALL, None), "it is gone already");
+        assert!(
+            disk.fail(covered, |_| SurvivingWrites::NOTHING, Some(&mut losses)),
+            "it covered a write"
+        );
+        assert!(!disk.fail(covered, |_| SurvivingWrites::ALL, None), "it is gone already");
         disk.settle(disk.written());
         assert_eq!((records(&disk), losses), (vec![2], vec![String::from("1")]));
     }
@@ -462,7 +465,7 @@ mod tests {
     #[test]
     fn the_next_write_overwrites_a_torn_record() {
         let mut disk = Disk::<Highest>::new();
-        let torn = Left { kept: 0, torn: true };
+        let torn = SurvivingWrites { kept: 0, torn: true };
         disk.write(1);
         disk.crash(|_| torn, None);
         disk.write(2);

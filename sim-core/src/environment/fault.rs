@@ -10,7 +10,7 @@ mod disk_fault;
 
 pub use self::disk_fault::DiskFault;
 
-/// The released name of [`DiskFault`].
+/// The former name of [`DiskFault`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use DiskFault as Ailment;
 

@@ -7,7 +7,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::contract::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, StepCause};
+use crate::contract::decide::{
+    Decider, MidStepCrash, PendingStep, Sent, StepCause, SurvivingWrites,
+};
 use crate::contract::process::host::TASK_DELAY;
 use crate::contract::protocol::Kind;
 use crate::values::fate::Fate;
@@ -15,10 +17,10 @@ use crate::values::id::{ClientId, Seat};
 use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
-/// The released name of [`ScheduledDecision`].
+/// The former name of [`ScheduledDecision`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ScheduledDecision as Chosen;
-/// The released name of [`ScheduledFate`].
+/// The former name of [`ScheduledFate`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ScheduledFate as ChosenFate;
 
@@ -90,7 +92,7 @@ pub enum ScheduledDecision {
         /// separately.
         nth: u64,
         /// The writes that survive.
-        is: Left,
+        is: SurvivingWrites,
     },
     /// A crash in the middle of a step.
     Crash {
@@ -117,7 +119,7 @@ pub enum ScheduledDecision {
 /// What a schedule does with a message, request or reply. It cannot deliver anything over a cut link.
 ///
 /// ```
-/// use sim_core::decide::{Parcel, Sent};
+/// use sim_core::decide::{TrafficKind, Sent};
 /// use sim_core::protocol::Kind;
 /// use sim_core::schedule::{ScheduledDecision, ScheduledFate};
 /// use sim_core::world::Endpoint;
@@ -127,7 +129,7 @@ pub enum ScheduledDecision {
 ///
 /// // The second message from n0 to n1 arrives as drawn, and once more after 5 ms.
 /// let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
-/// let sent = Sent { from, to, what: Parcel::Message(Kind(0)) };
+/// let sent = Sent { from, to, what: TrafficKind::Message(Kind(0)) };
 /// let fate = ScheduledFate::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
 /// let chosen = ScheduledDecision::Message { sent, nth: 2, fate };
 /// # setup.decider = Some(Rc::new(RefCell::new(Schedule::new(&[chosen]))));
@@ -205,7 +207,7 @@ pub struct Schedule {
     timers: SmallMap<Seat, SmallMap<String, Overrides<Duration>>>,
     choices: SmallMap<Seat, Overrides<u64>>,
     syncs: SmallMap<Seat, Overrides<Duration>>,
-    surviving_writes: SmallMap<Seat, Overrides<Left>>,
+    surviving_writes: SmallMap<Seat, Overrides<SurvivingWrites>>,
     crashes: SmallMap<Seat, SmallMap<StepName, Overrides<MidStepCrash>>>,
     gaps: SmallMap<ClientId, Overrides<Duration>>,
     /// For each decision, whether it was applied.
@@ -339,7 +341,7 @@ impl Decider for Schedule {
         self.syncs.get_mut(&seat).and_then(Overrides::next).map_or(drawn, |it| self.take(it))
     }
 
-    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
+    fn left(&mut self, seat: Seat, drawn: SurvivingWrites) -> SurvivingWrites {
         self.surviving_writes
             .get_mut(&seat)
             .and_then(Overrides::next)
@@ -353,7 +355,11 @@ impl Decider for Schedule {
         }
     }
 
-    fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
+    fn crash(
+        &mut self,
+        step: &PendingStep<'_>,
+        drawn: Option<MidStepCrash>,
+    ) -> Option<MidStepCrash> {
         let Some(crashes) = self.crashes.get_mut(&step.seat) else { return drawn };
         let name = match step.cause {
             StepCause::Start => StepName::Start,

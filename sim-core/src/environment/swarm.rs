@@ -28,13 +28,13 @@ use crate::values::id::{ClientId, Seat};
 use crate::values::rng::{Draw, Key, Keys};
 use crate::values::time::{Duration, Time};
 
-/// The released name of [`ByzantineNodes`].
+/// The former name of [`ByzantineNodes`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ByzantineNodes as Liars;
-/// The released name of [`DataLoss`].
+/// The former name of [`DataLoss`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use DataLoss as Decay;
-/// The released name of [`OutageTarget`].
+/// The former name of [`OutageTarget`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use OutageTarget as Aim;
 
@@ -423,7 +423,7 @@ fn pick<'a, T>(from: &'a [T], draw: &mut Draw) -> &'a T {
 mod tests {
     use super::*;
     use crate::contract::protocol::Kind;
-    use crate::environment::trap::{Blow, Tampering, Trap, Trigger};
+    use crate::environment::trap::{Tampering, Trap, TrapAction, Trigger};
 
     fn swarm() -> Swarm {
         let ms = Duration::from_millis;
@@ -534,7 +534,7 @@ mod tests {
                 })
             };
             alone += u32::from(world.faults.iter().any(wakes_alone));
-            let is_copy = |trap: &Trap| matches!(trap.blow, Blow::Tamper(Tampering::Copy(_)));
+            let is_copy = |trap: &Trap| matches!(trap.blow, TrapAction::Tamper(Tampering::Copy(_)));
             copies += u32::from(world.traps.iter().any(is_copy));
         }
         assert!(alone > 150 && copies > 150, "{alone} and {copies} of 1,000 seeds");

@@ -21,13 +21,13 @@ use crate::values::time::{Duration, Time};
 /// ```
 /// use sim_core::fault::{Family, FaultKind};
 /// use sim_core::protocol::Kind;
-/// use sim_core::trap::{Blow, IT, Trap, Trigger};
+/// use sim_core::trap::{TrapAction, IT, Trap, Trigger};
 /// use sim_core::{Duration, Seat, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The sender of the third message crashes a millisecond later, for ever.
 /// let crash = FaultKind::Crash { seats: vec![IT], mid_step: false };
-/// let trap = Trap::set(Trigger::Message(Kind(0)), Blow::Fault(crash), Time::MAX);
+/// let trap = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(crash), Time::MAX);
 /// let after = Duration::from_millis(1).into();
 /// setup.world.traps.push(Trap { nth: Some(3), after, ..trap });
 /// let mut run = Simulation::new(setup);
@@ -60,14 +60,14 @@ pub struct Trap {
     /// The duration of the fault; `None` if it is permanent or instantaneous.
     pub lasting: Option<Delay>,
     /// The effect of the trap.
-    pub blow: Blow,
+    pub blow: TrapAction,
 }
 
 impl Trap {
     /// Creates a trap that is armed from the start until `until`, fires at every occurrence, and causes a permanent
     /// fault.
     #[must_use]
-    pub const fn set(when: Trigger, blow: Blow, until: Time) -> Self {
+    pub const fn set(when: Trigger, blow: TrapAction, until: Time) -> Self {
         Self {
             when,
             nth: None,
@@ -127,19 +127,19 @@ pub enum Trigger {
 ///
 /// ```
 /// use sim_core::protocol::Kind;
-/// use sim_core::trap::{Blow, Trap, Trigger, Tampering};
+/// use sim_core::trap::{TrapAction, Trap, Trigger, Tampering};
 /// use sim_core::{Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The first message is lost.
-/// let lost = Trap::set(Trigger::Message(Kind(0)), Blow::Tamper(Tampering::Drop), Time::MAX);
+/// let lost = Trap::set(Trigger::Message(Kind(0)), TrapAction::Tamper(Tampering::Drop), Time::MAX);
 /// setup.world.traps.push(Trap { nth: Some(1), ..lost });
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.counters().lost, 1);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Blow {
+pub enum TrapAction {
     /// A fault. Its seats may be [`IT`], [`RECEIVER`], [`another`] and [`REST`].
     Fault(FaultKind),
     /// Crashes the node during the same step: right after the triggering effect, or at a random point if the trigger
@@ -149,7 +149,10 @@ pub enum Blow {
     Tamper(Tampering),
 }
 
-impl Blow {
+/// The former name of [`TrapAction`], kept for backward compatibility.
+pub use self::TrapAction as Blow;
+
+impl TrapAction {
     /// The fault family under which this action is counted.
     #[must_use]
     pub const fn family(&self) -> Family {
@@ -168,9 +171,9 @@ impl Blow {
 /// ```
 /// use sim_core::Duration;
 /// use sim_core::fault::Family;
-/// use sim_core::trap::{Blow, Tampering};
+/// use sim_core::trap::{TrapAction, Tampering};
 ///
-/// let late = Blow::Tamper(Tampering::Delay(Duration::from_millis(120).into()));
+/// let late = TrapAction::Tamper(Tampering::Delay(Duration::from_millis(120).into()));
 /// assert_eq!(late.family(), Family::Delay);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -196,13 +199,13 @@ pub const REST: Seat = Seat(u32::MAX - 2);
 /// ```
 /// use sim_core::fault::FaultKind;
 /// use sim_core::protocol::Kind;
-/// use sim_core::trap::{Blow, Trap, Trigger, another};
+/// use sim_core::trap::{TrapAction, Trap, Trigger, another};
 /// use sim_core::{Seat, Simulation, Status, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The two nodes that did not send the first message crash.
 /// let crash = FaultKind::Crash { seats: vec![another(0), another(1)], mid_step: false };
-/// let trap = Trap::set(Trigger::Message(Kind(0)), Blow::Fault(crash), Time::MAX);
+/// let trap = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(crash), Time::MAX);
 /// setup.world.traps.push(Trap { nth: Some(1), ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();

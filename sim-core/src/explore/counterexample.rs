@@ -7,7 +7,7 @@ use super::node_state::{Environment, HandlerCall, Input, StepResult};
 use super::search::Move;
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
-use crate::contract::decide::{Left, MidStepCrash, Sent};
+use crate::contract::decide::{MidStepCrash, Sent, SurvivingWrites};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::schedule::{ScheduledDecision, ScheduledFate, StepName};
 use crate::values::hash::content;
@@ -171,7 +171,7 @@ impl CounterexampleBuilder {
         self.overrides.push(ScheduledDecision::Choice { seat: Seat(node.0), nth, is: picked });
     }
 
-    fn left(&mut self, node: NodeId, left: Left) {
+    fn left(&mut self, node: NodeId, left: SurvivingWrites) {
         let nth = next(&mut self.lefts, node);
         self.overrides.push(ScheduledDecision::Left { seat: Seat(node.0), nth, is: left });
     }

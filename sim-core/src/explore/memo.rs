@@ -64,7 +64,7 @@ pub(super) struct StepMemo {
     /// For each message, its receiver, and whether the network may duplicate it.
     pub(super) envelopes: Vec<(u32, bool)>,
     pub(super) outcomes: Vec<Outcome>,
-    /// Each value's contribution to the [hashes](super::symmetry::Hashes) of a global state.
+    /// Each value's contribution to the [hashes](super::symmetry::PermutationHashes) of a global state.
     pub(super) parts: HashTerms,
     sent: Vec<u32>,
     calls: Vec<u32>,

@@ -7,11 +7,11 @@ use std::hash::Hash;
 use super::Explorable;
 use super::clients::ClientEvent;
 use crate::contract::choice::Choice;
-use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup};
+use crate::contract::client::{Answer, Client, ClientAction, ClientContext, ClientSetup};
 use crate::contract::context::{Context, Destination, Effect};
-use crate::contract::decide::{Left, Parcel};
+use crate::contract::decide::{SurvivingWrites, TrafficKind};
 use crate::contract::protocol::{Cluster, DiskDone, Protocol, Tag};
-use crate::environment::disk::{Disk, Unsynced};
+use crate::environment::disk::{Disk, UnsyncedWrites};
 use crate::environment::schedule::StepName;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
@@ -101,22 +101,22 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
     pub(super) choices: Vec<Choice>,
     /// The writes that survived a crash, for each unsynced part of the files.
-    pub(super) left: Vec<SurvivingWrites>,
+    pub(super) left: Vec<CrashOutcomes>,
 }
 
 /// The writes to one part of a file that survive a crash, and the choice that selected them.
 #[derive(Clone, Copy)]
-pub(super) struct SurvivingWrites {
-    pub(super) left: Left,
+pub(super) struct CrashOutcomes {
+    pub(super) left: SurvivingWrites,
     pub(super) way: Choice,
 }
 
-impl SurvivingWrites {
+impl CrashOutcomes {
     /// Any number of writes may survive, and the first lost one may be torn.
-    fn of(lost: Unsynced, picked: u64) -> Self {
-        let kept = (0..=lost.writes).map(|kept| Left { kept, torn: false });
-        let torn = (0..lost.writes).map(|kept| Left { kept, torn: true });
-        let all: Vec<Left> = kept.chain(torn.filter(|_| lost.may_tear)).collect();
+    fn of(lost: UnsyncedWrites, picked: u64) -> Self {
+        let kept = (0..=lost.writes).map(|kept| SurvivingWrites { kept, torn: false });
+        let torn = (0..lost.writes).map(|kept| SurvivingWrites { kept, torn: true });
+        let all: Vec<SurvivingWrites> = kept.chain(torn.filter(|_| lost.may_tear)).collect();
         let left = all[usize::try_from(picked).expect("the choice is a valid index")];
         Self { left, way: Choice { of: all.len() as u64, picked } }
     }
@@ -196,7 +196,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
 
     /// Crashes the process. A log keeps only its synced records. For files, `ways` selects which unsynced writes
     /// survive.
-    fn crash(&mut self, ways: &[u64]) -> Vec<SurvivingWrites> {
+    fn crash(&mut self, ways: &[u64]) -> Vec<CrashOutcomes> {
         self.process = None;
         self.incarnation += 1;
         self.timers.clear();
@@ -205,10 +205,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         self.disk.crash(
             |lost| {
                 if P::DISK.files.is_none() {
-                    return Left::NOTHING;
+                    return SurvivingWrites::NOTHING;
                 }
-                let place =
-                    SurvivingWrites::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
+                let place = CrashOutcomes::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
                 remains.push(place);
                 place.left
             },
@@ -406,18 +405,18 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         act(client, &mut cx);
         for act in cx.acts {
             match act {
-                ClientAct::SetTimer { .. } | ClientAct::CancelTimer => {}
-                ClientAct::Invoke { id, asked } => {
+                ClientAction::SetTimer { .. } | ClientAction::CancelTimer => {}
+                ClientAction::Invoke { id, asked } => {
                     self.result.events.push(ClientEvent::Invoke(id, asked));
                 }
-                ClientAct::Complete { outcome } => {
+                ClientAction::Complete { outcome } => {
                     client.is_busy = false;
                     self.result.events.push(ClientEvent::Complete(client.me, outcome));
                 }
-                ClientAct::Send { to, id, request } if to == me => {
+                ClientAction::Send { to, id, request } if to == me => {
                     self.due.push_back(Call::Node(NodeInput::Request(id, request)));
                 }
-                ClientAct::Send { to, id, request } => {
+                ClientAction::Send { to, id, request } => {
                     let (from, payload) =
                         (Endpoint::Client(client.me), Payload::Request(id, request));
                     self.result.sent.push(Envelope { from, to, payload });
@@ -429,11 +428,11 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
 
 impl<P: Protocol> Envelope<P> {
     /// Returns the kind of payload, in the form that schedules use.
-    pub(super) fn parcel(&self) -> Parcel {
+    pub(super) fn parcel(&self) -> TrafficKind {
         match &self.payload {
-            Payload::Message(message) => Parcel::Message(P::kind(message)),
-            Payload::Request(..) => Parcel::Request,
-            Payload::Answer(..) => Parcel::Reply,
+            Payload::Message(message) => TrafficKind::Message(P::kind(message)),
+            Payload::Request(..) => TrafficKind::Request,
+            Payload::Answer(..) => TrafficKind::Reply,
         }
     }
 

@@ -14,7 +14,7 @@ use super::budget::{Budget, spend};
 use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
 use super::stepper::DynStepper;
-use super::symmetry::Hashes;
+use super::symmetry::PermutationHashes;
 use super::table::{SHARDS, Shard, mix};
 use super::{Limits, Progress, SearchReport, SearchResult, StopReason, Unexplorable, Workers};
 
@@ -105,7 +105,7 @@ struct Expansion {
     /// Scratch space for the states of the invariants after the current step.
     memories: Vec<u32>,
     /// Scratch space for the hashes of the global state after the current step.
-    hashes: Hashes,
+    hashes: PermutationHashes,
 }
 
 /// The read-only data that is shared between threads.
@@ -125,7 +125,7 @@ struct Expander<'a> {
     number: u32,
     hash: u64,
     /// The state's hash under each renaming, excluding the budget. Empty if there is no symmetry.
-    hashes: Hashes,
+    hashes: PermutationHashes,
     left: u64,
     expansion: &'a mut Expansion,
     /// Whether a cache miss left the expansion incomplete.
@@ -141,8 +141,8 @@ impl SharedView<'_> {
     }
 
     /// The hashes of a state under all renamings, without the budget.
-    fn hashes(&self, state: &[u32]) -> Hashes {
-        let (mut hashes, parts) = (Hashes::of_nothing(self.namings), &self.memo.parts);
+    fn hashes(&self, state: &[u32]) -> PermutationHashes {
+        let (mut hashes, parts) = (PermutationHashes::of_nothing(self.namings), &self.memo.parts);
         if !hashes.is_empty() {
             let all = [
                 (&state[self.memories.clone()], &parts.memories),

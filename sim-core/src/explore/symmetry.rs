@@ -56,9 +56,9 @@ fn permutations(
 
 /// A state's additive hash under each renaming. Empty if there is no symmetry, in which case the plain hash is enough.
 #[derive(Clone, Default)]
-pub(super) struct Hashes(Vec<u64>);
+pub(super) struct PermutationHashes(Vec<u64>);
 
-impl Hashes {
+impl PermutationHashes {
     pub(super) fn of_nothing(ways: usize) -> Self {
         Self(if ways > 1 { vec![0; ways] } else { Vec::new() })
     }

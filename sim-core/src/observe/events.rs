@@ -26,7 +26,7 @@ pub use observer::Observer;
 pub use untyped::Untyped;
 pub use values::{Message, Payload, Process, Records, State};
 
-/// The released name of [`Observer`].
+/// The former name of [`Observer`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use Observer as Follower;
 

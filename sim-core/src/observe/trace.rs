@@ -17,7 +17,7 @@ use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
 use crate::values::time::Time;
 
-/// The released name of [`TraceEvent`].
+/// The former name of [`TraceEvent`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use TraceEvent as Happening;
 

@@ -225,7 +225,7 @@ mod tests {
     #[test]
     fn nothing_leaves_after_the_end() {
         let mut queue = Queue::new();
-        queue.push(Time::from_nanos(2), ());
+        queue.push(Time::from_nanos(2), || ());
         assert!(pop(&mut queue, Time::from_nanos(1)).is_none());
         assert!(pop(&mut queue, Time::from_nanos(2)).is_some());
     }

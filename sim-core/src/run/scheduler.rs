@@ -10,12 +10,15 @@ use crate::run::node::Node;
 use crate::values::id::NodeId;
 
 /// A function that decides whether to delay a message that is about to be delivered.
-pub type PutsOff<P> = fn(&Due<'_, P>) -> bool;
+pub type DelayPredicate<P> = fn(&Due<'_, P>) -> bool;
+
+/// The former name of [`DelayPredicate`], kept for backward compatibility.
+pub use self::DelayPredicate as PutsOff;
 
 /// A message that is about to be delivered, with access to the state of all nodes (rule 9).
 ///
 /// ```
-/// use sim_core::scheduler::{Due, PutsOff};
+/// use sim_core::scheduler::{Due, DelayPredicate};
 /// use sim_core::{Duration, Seat, Simulation, Time};
 /// # use sim_core::example::Highest;
 /// # let mut setup = sim_core::example::asking(&[7]);
@@ -27,7 +30,7 @@ pub type PutsOff<P> = fn(&Due<'_, P>) -> bool;
 /// }
 ///
 /// let late = Duration::from_millis(20);
-/// setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as PutsOff<Highest>)];
+/// setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<Highest>)];
 /// setup.world.network.scheduler = Some(("keep_in_the_dark", late));
 /// let mut run = Simulation::new(setup);
 /// while run.process(Seat(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}

@@ -36,7 +36,7 @@ use crate::observe::trace::{Trace, TraceEvent};
 use crate::run::counters::Counters;
 use crate::run::node::{Input, Node, Status};
 use crate::run::queue::{Arrival, Queue};
-use crate::run::scheduler::PutsOff;
+use crate::run::scheduler::DelayPredicate;
 use crate::run::timers::{Deadline, TimerEntryAction};
 use crate::values::hash::content;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
@@ -87,7 +87,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     trace: Option<Box<dyn Trace<P, C>>>,
     forgeries: Vec<(&'static str, Forge<P>)>,
     /// The adversarial scheduler and the delay that it imposes, if one is configured.
-    scheduler: Option<(PutsOff<P>, Duration)>,
+    scheduler: Option<(DelayPredicate<P>, Duration)>,
     /// The input of the current step, if there is a decider or a trap.
     cause: Option<unplanned::InputKind<P::Timer>>,
 }

@@ -46,12 +46,12 @@ pub(crate) struct Slot<T> {
     key: Key,
     /// How many times the timer has been set.
     count: u64,
-    pub(crate) expiry: Expiry,
+    pub(crate) expiry: TimerState,
 }
 
 /// The deadline of a timer, which can be moved or cancelled.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Expiry {
+pub(crate) struct TimerState {
     /// When the timer fires, if it is set.
     deadline: Option<Deadline>,
     /// The timer's current queue entry, which is never later than the deadline.
@@ -104,7 +104,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         let key = process.about(name);
         let slot = self.slots.len();
         let number = u32::try_from(slot).expect("more than 2³² timers");
-        self.slots.push(Slot { timer, name, key, count: 0, expiry: Expiry::default() });
+        self.slots.push(Slot { timer, name, key, count: 0, expiry: TimerState::default() });
         if slot >= FEW {
             self.by_name.insert(name, number);
         }
@@ -155,7 +155,7 @@ impl<T> Slot<T> {
     }
 }
 
-impl Expiry {
+impl TimerState {
     /// Sets the deadline, and returns whether a new queue entry is needed.
     #[inline]
     pub(crate) fn set(&mut self, deadline: Deadline) -> bool {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::chance::{Chance, Delay};
-use sim_core::decide::{Decider, Left, MidStepCrash, Parcel, Sent};
+use sim_core::decide::{Decider, MidStepCrash, Sent, SurvivingWrites, TrafficKind};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
 use sim_core::protocol::Kind;
@@ -51,7 +51,7 @@ fn scheduled(
 fn message(nth: u64, fate: ScheduledFate) -> ScheduledDecision {
     let (from, to) = (Endpoint::Seat(Seat(0)), Endpoint::Seat(Seat(1)));
     ScheduledDecision::Message {
-        sent: Sent { from, to, what: Parcel::Message(Kind(0)) },
+        sent: Sent { from, to, what: TrafficKind::Message(Kind(0)) },
         nth,
         fate,
     }
@@ -210,9 +210,9 @@ impl Decider for FixedDecider {
         drawn
     }
 
-    fn left(&mut self, _: Seat, drawn: Left) -> Left {
+    fn left(&mut self, _: Seat, drawn: SurvivingWrites) -> SurvivingWrites {
         self.seen.push(format!("{drawn:?}"));
-        Left { kept: 1, torn: true }
+        SurvivingWrites { kept: 1, torn: true }
     }
 
     fn crash_point(&mut self, _: Seat, effects: usize, _: usize) -> usize {

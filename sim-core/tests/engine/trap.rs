@@ -10,7 +10,7 @@ use sim_core::fault::{Family, Fault, FaultKind};
 use sim_core::protocol::Kind;
 use sim_core::rng::Key;
 use sim_core::schedule::StepName;
-use sim_core::trap::{Blow, IT, RECEIVER, Tampering, Trap, Trigger};
+use sim_core::trap::{IT, RECEIVER, Tampering, Trap, TrapAction, Trigger};
 use sim_core::world::{Endpoint, World};
 use sim_core::{Context, NodeId, Seat, Status, Time};
 
@@ -37,8 +37,8 @@ fn two() -> World {
     world
 }
 
-fn crash(seats: &[Seat]) -> Blow {
-    Blow::Fault(FaultKind::Crash { seats: seats.to_vec(), mid_step: false })
+fn crash(seats: &[Seat]) -> TrapAction {
+    TrapAction::Fault(FaultKind::Crash { seats: seats.to_vec(), mid_step: false })
 }
 
 fn trapped(traps: &[Trap]) -> (TestSimulation, EventLog) {
@@ -74,7 +74,8 @@ fn a_fault_without_delay_begins_after_the_step() {
 #[test]
 fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
     let cut = |when| {
-        let (_, log) = trapped(&[Trap { nth: Some(1), ..Trap::set(when, Blow::CutStep, at(90)) }]);
+        let (_, log) =
+            trapped(&[Trap { nth: Some(1), ..Trap::set(when, TrapAction::CutStep, at(90)) }]);
         log.starting("s1! crashes")
     };
     // A step that writes, waits for the disk, reaches the point, and answers.
@@ -103,7 +104,7 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
 #[test]
 fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
     let with = |tampering, nth| {
-        let set = Trap::set(Trigger::Message(Kind(0)), Blow::Tamper(tampering), at(90));
+        let set = Trap::set(Trigger::Message(Kind(0)), TrapAction::Tamper(tampering), at(90));
         trapped(&[Trap { nth: Some(nth), ..set }])
     };
     let (run, log) = with(Tampering::Drop, 1);
@@ -121,7 +122,7 @@ fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
 fn a_trap_respects_its_limit_cooldown_and_window() {
     let sprung = |trap: Trap| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
     let pause = FaultKind::Pause { seats: vec![Seat(1)] };
-    let set = Trap::set(started(), Blow::Fault(pause), at(1_000));
+    let set = Trap::set(started(), TrapAction::Fault(pause), at(1_000));
     let set = Trap { lasting: Some(ms(1).into()), ..set };
     // The timer fires at 10, 20, …, 90 and 100 ms.
     assert_eq!(sprung(set.clone()), 10);
@@ -142,7 +143,7 @@ fn the_faults_of_a_trap_end_with_it() {
 
 #[test]
 fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
-    let cut = Trap::set(Trigger::Reached("kept"), Blow::CutStep, at(40));
+    let cut = Trap::set(Trigger::Reached("kept"), TrapAction::CutStep, at(40));
     let mut world = two();
     world.traps = vec![Trap { lasting: Some(ms(500).into()), times: 1, ..cut }];
     let kind = FaultKind::Pause { seats: vec![Seat(1)] };
@@ -156,7 +157,7 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
 fn a_trap_can_affect_the_receiver_of_the_message() {
     let ends = |seat| vec![Endpoint::Seat(seat)];
     let cut = FaultKind::Cut { from: ends(RECEIVER), to: ends(IT) };
-    let set = Trap::set(Trigger::Message(Kind(0)), Blow::Fault(cut), at(90));
+    let set = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(cut), at(90));
     let (run, log) = trapped(&[Trap { nth: Some(1), ..set }]);
     assert_eq!(log.when("s0 <- s1 2").len(), 0);
     assert_eq!(run.counters().faults[Family::Cut as usize], 1);
@@ -175,7 +176,7 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
     let latency = Delay::Uniform { from: ms(1), to: ms(7) };
     world.network.link.latency = latency;
     let pause = FaultKind::Pause { seats: vec![IT] };
-    let set = Trap::set(Trigger::Message(Kind(0)), Blow::Fault(pause), at(90));
+    let set = Trap::set(Trigger::Message(Kind(0)), TrapAction::Fault(pause), at(90));
     let (after, lasting) = (Delay::Uniform { from: ms(0), to: ms(9) }, Some(ms(3).into()));
     world.traps = vec![Trap { after, lasting, chance: Chance::from_percent(60), ..set }];
     let (run, trapped) = simulate(test_setup(3, &world, sends));

@@ -79,12 +79,15 @@ impl Invariant<BenOr> for OneVote {
 
 /// `decides`: every node that is up has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Decides {
+pub struct AllNodesDecide {
     undecided: Waiting<()>,
     has_proposal: bool,
 }
 
-impl Goal<BenOr> for Decides {
+/// The former name of [`AllNodesDecide`], kept for backward compatibility.
+pub use self::AllNodesDecide as Decides;
+
+impl Goal<BenOr> for AllNodesDecide {
     fn observe(&mut self, step: &Step<'_, BenOr>) {
         let Some(state) = step.state else { return };
         self.has_proposal |= state.value.is_some();
@@ -200,7 +203,7 @@ mod tests {
 
     #[test]
     fn every_node_that_is_up_must_decide() {
-        let mut goal = Decides::default();
+        let mut goal = AllNodesDecide::default();
         let (undecided, decided) =
             (after_receiving(0, &[]), after_receiving(1, &[Message::Decided(Value::One)]));
         goal.observe(&step(1, 0, &undecided));

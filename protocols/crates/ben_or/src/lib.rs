@@ -51,7 +51,7 @@ use sim_protocol_parts::prelude::*;
 use self::detector::Detector;
 use self::rounds::PhaseMessages;
 
-pub use self::checks::{Agreement, Decides, OneVote, Validity};
+pub use self::checks::{Agreement, AllNodesDecide, Decides, OneVote, Validity};
 pub use self::released::Flaw;
 pub use self::subject::BinaryConsensus;
 pub use self::wire::{Message, Phase, Request, Value};

@@ -172,12 +172,12 @@ mod tests {
     use super::super::Config;
     use super::super::flaw::Flaw;
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     /// Returns node 0 of five, with the value 0. It waits for three nodes, and needs three votes to decide.
-    fn node(escape: Escape, flaw: Option<Flaw>) -> Alone<BenOr> {
+    fn node(escape: Escape, flaw: Option<Flaw>) -> TestNode<BenOr> {
         let config = Config { escape, ..Config::default() };
-        let mut node = Alone::<BenOr>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
+        let mut node = TestNode::<BenOr>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
         node.call_handler(|node, cx| node.begin(cx, Value::Zero));
         node
     }

@@ -8,7 +8,7 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::scheduler::SCHEDULERS;
 use super::wire::{Message, Request, Value};
-use super::{Agreement, BenOr, Config, Decides, OneVote, Timer, Validity, quorum};
+use super::{Agreement, AllNodesDecide, BenOr, Config, OneVote, Timer, Validity, quorum};
 
 /// Ben-Or's binary consensus.
 #[derive(Clone, Copy, Debug)]
@@ -84,5 +84,5 @@ const PROPERTIES: &[Property<BinaryConsensus>] = &[
     Property::invariant::<Agreement>(),
     Property::invariant::<Validity>(),
     Property::invariant::<TimeoutsGrow>(),
-    Property::goal::<Decides>(),
+    Property::goal::<AllNodesDecide>(),
 ];

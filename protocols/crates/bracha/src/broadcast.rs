@@ -169,13 +169,13 @@ mod tests {
     use super::super::flaw::Flaw;
     use super::super::{Config, Request};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     const ID: Id = Id { origin: NodeId(1), number: 1 };
 
     /// Returns node 0 of a four-node cluster.
-    fn node(flaw: Option<Flaw>) -> Alone<Bracha> {
-        Alone::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    fn node(flaw: Option<Flaw>) -> TestNode<Bracha> {
+        TestNode::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
     }
 
     fn initial(value: u32) -> Message {

@@ -64,11 +64,14 @@ fn obeyed(step: &Step<'_, General>) -> Option<Order> {
 
 /// `decided`: every loyal general attacks or retreats.
 #[derive(Clone, Default, Debug, Described)]
-pub struct Decided {
+pub struct LoyalGeneralsDecide {
     undecided: Waiting<()>,
 }
 
-impl Goal<General> for Decided {
+/// The former name of [`LoyalGeneralsDecide`], kept for backward compatibility.
+pub use self::LoyalGeneralsDecide as Decided;
+
+impl Goal<General> for LoyalGeneralsDecide {
     fn observe(&mut self, step: &Step<'_, General>) {
         let Some(state) = step.state else { return };
         self.undecided.see(step.time, step.node, state.obeys().is_none().then_some(()));
@@ -124,9 +127,9 @@ mod tests {
     use super::super::Messages;
     use super::super::testing::{config, in_round, signed};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, step};
+    use sim_protocol_parts::testing::{TestNode, step};
 
-    fn obeying(order: Option<Order>) -> Alone<General> {
+    fn obeying(order: Option<Order>) -> TestNode<General> {
         let mut general = in_round(2, config(Messages::Oral, 1));
         general.obeys = order;
         general
@@ -164,7 +167,7 @@ mod tests {
 
     #[test]
     fn all_generals_that_are_up_must_decide() {
-        let mut goal = Decided::default();
+        let mut goal = LoyalGeneralsDecide::default();
         goal.observe(&step(1, &obeying(None), &[]));
         assert_eq!((goal.met_since(), &*goal.waiting_for()), (None, "n1 has not decided"));
         goal.crashed(Time::from_nanos(2), NodeId(1));

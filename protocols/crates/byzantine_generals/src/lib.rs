@@ -57,7 +57,7 @@ mod written;
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Decided, LoyalCommanderObeyed, SameOrder};
+pub use self::checks::{Decided, LoyalCommanderObeyed, LoyalGeneralsDecide, SameOrder};
 pub use self::released::Flaw;
 pub use self::subject::ByzantineGenerals;
 pub use self::wire::{Message, Order, Request, Timer};

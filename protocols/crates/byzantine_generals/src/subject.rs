@@ -8,7 +8,8 @@ use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    COMMANDER, Config, Decided, General, LoyalCommanderObeyed, Messages, Order, Request, SameOrder,
+    COMMANDER, Config, General, LoyalCommanderObeyed, LoyalGeneralsDecide, Messages, Order,
+    Request, SameOrder,
 };
 
 /// The Byzantine generals of Lamport, Shostak and Pease.
@@ -98,5 +99,5 @@ const PROPERTIES: &[Property<ByzantineGenerals>] = &[
     Property::invariant::<LoyalCommanderObeyed>(),
     Property::invariant::<SameOrder>(),
     Property::invariant::<RelaysAreSound>(),
-    Property::goal::<Decided>(),
+    Property::goal::<LoyalGeneralsDecide>(),
 ];

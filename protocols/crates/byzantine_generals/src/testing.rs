@@ -2,7 +2,7 @@
 
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::{COMMANDER, Config, General, Message, Messages, Order, Request, Timer};
 
@@ -11,8 +11,8 @@ pub(super) fn config(messages: Messages, traitors: u32) -> Config {
 }
 
 /// Returns node 1 of a four-node cluster, in the given round.
-pub(super) fn in_round(round: u32, config: Config) -> Alone<General> {
-    let mut general = Alone::<General>::new(1, 4, config);
+pub(super) fn in_round(round: u32, config: Config) -> TestNode<General> {
+    let mut general = TestNode::<General>::new(1, 4, config);
     general.round = round;
     general
 }

@@ -22,9 +22,12 @@ fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
 
 /// `served_in_time`: no cached copy is served more than one TTL after the database last sent it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ServedInTime(BTreeMap<(Key, u64), Time>);
+pub struct TtlIsRespected(BTreeMap<(Key, u64), Time>);
 
-impl Invariant<Cache> for ServedInTime {
+/// The former name of [`TtlIsRespected`], kept for backward compatibility.
+pub use self::TtlIsRespected as ServedInTime;
+
+impl Invariant<Cache> for TtlIsRespected {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         self.0.extend(sent(step).map(|(key, row)| ((key, row.version), step.time)));
         if let Some(Cache::Node(node)) = step.state
@@ -48,9 +51,12 @@ impl Invariant<Cache> for ServedInTime {
 
 /// `served_is_committed`: every cached value that is served came from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ServedIsCommitted(BTreeMap<(Key, u64), Option<u64>>);
+pub struct CachedValuesAreCommitted(BTreeMap<(Key, u64), Option<u64>>);
 
-impl Invariant<Cache> for ServedIsCommitted {
+/// The former name of [`CachedValuesAreCommitted`], kept for backward compatibility.
+pub use self::CachedValuesAreCommitted as ServedIsCommitted;
+
+impl Invariant<Cache> for CachedValuesAreCommitted {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         self.0.extend(sent(step).map(|(key, row)| ((key, row.version), row.value)));
         let is_known =
@@ -96,9 +102,12 @@ impl Invariant<Cache> for InvalidationIsFinal {
 ///
 /// Otherwise, a delayed fill for the old lease would be accepted under the new one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeasesAreNew(SortedMap<NodeId, (u32, Lease)>);
+pub struct LeasesAreUnique(SortedMap<NodeId, (u32, Lease)>);
 
-impl Invariant<Cache> for LeasesAreNew {
+/// The former name of [`LeasesAreUnique`], kept for backward compatibility.
+pub use self::LeasesAreUnique as LeasesAreNew;
+
+impl Invariant<Cache> for LeasesAreUnique {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         let Some(Cache::Node(node)) = step.state else { return Ok(()) };
         let before = self.0.insert(step.node, (step.incarnation, node.lease));
@@ -118,11 +127,14 @@ impl Invariant<Cache> for LeasesAreNew {
 ///
 /// The check examines the recipient of every read, fill and invalidation.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct OnItsReplicas {
+pub struct KeysStayOnReplicas {
     ring: Ring,
 }
 
-impl OnItsReplicas {
+/// The former name of [`KeysStayOnReplicas`], kept for backward compatibility.
+pub use self::KeysStayOnReplicas as OnItsReplicas;
+
+impl KeysStayOnReplicas {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
@@ -132,7 +144,7 @@ impl OnItsReplicas {
     }
 }
 
-impl Invariant<Cache> for OnItsReplicas {
+impl Invariant<Cache> for KeysStayOnReplicas {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(to), message } = effect
@@ -250,7 +262,7 @@ mod tests {
     #[test]
     fn a_copy_is_served_only_if_the_database_had_it_and_nothing_newer_was_acknowledged() {
         let (database, node) = (node(0, None), serves(None));
-        let mut check = ServedIsCommitted::default();
+        let mut check = CachedValuesAreCommitted::default();
         let error = check.clone().observe(&step(1, &node, &[])).expect_err("unknown");
         assert_eq!(error, "n1 served x = 7 (version 1), which was never written to the database");
         let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
@@ -270,7 +282,7 @@ mod tests {
     #[test]
     fn a_copy_is_served_for_its_time_to_live() {
         let (database, node) = (node(0, None), serves(None));
-        let mut check = ServedInTime::default();
+        let mut check = TtlIsRespected::default();
         let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
         assert_eq!(check.observe(&step(0, &database, &sent)), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &[])), Ok(()));

@@ -69,7 +69,8 @@ use self::ring::Ring;
 use self::statistics::{Recency, Statistics};
 
 pub use self::checks::{
-    CopiesAgree, InvalidationIsFinal, LeasesAreNew, OnItsReplicas, ServedInTime, ServedIsCommitted,
+    CachedValuesAreCommitted, CopiesAgree, InvalidationIsFinal, KeysStayOnReplicas, LeasesAreNew,
+    LeasesAreUnique, OnItsReplicas, ServedInTime, ServedIsCommitted, TtlIsRespected,
 };
 pub use self::config::{Config, Level};
 pub use self::database::Database;

@@ -9,8 +9,8 @@ use super::released::MUTANTS;
 use super::statistics::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    Cache, Config, CopiesAgree, InvalidationIsFinal, LeasesAreNew, OnItsReplicas, ServedInTime,
-    ServedIsCommitted,
+    Cache, CachedValuesAreCommitted, Config, CopiesAgree, InvalidationIsFinal, KeysStayOnReplicas,
+    LeasesAreUnique, TtlIsRespected,
 };
 
 /// A distributed cache in front of a database.
@@ -67,12 +67,12 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<DistributedCache>] = &[
-    Property::invariant::<ServedInTime>(),
-    Property::invariant::<ServedIsCommitted>(),
+    Property::invariant::<TtlIsRespected>(),
+    Property::invariant::<CachedValuesAreCommitted>(),
     Property::invariant::<InvalidationIsFinal>(),
-    Property::invariant::<LeasesAreNew>(),
-    Property::of::<OnItsReplicas>(Check::Invariant(|cluster| {
-        Box::new(OnItsReplicas::new(cluster))
+    Property::invariant::<LeasesAreUnique>(),
+    Property::of::<KeysStayOnReplicas>(Check::Invariant(|cluster| {
+        Box::new(KeysStayOnReplicas::new(cluster))
     })),
     kv::linearizability(Kv::linearizable),
     Property::goal::<CopiesAgree>(),

@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::{Cache, Config, Row};
 
-pub(super) type Node = Alone<Cache>;
+pub(super) type Node = TestNode<Cache>;
 
 pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };

@@ -53,11 +53,14 @@ impl AppliedWrites {
 /// This costs one vector comparison per write and identifies the faulty node and step, whereas `causal` detects only
 /// what clients observe. However, it trusts the dependencies that each write declares.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CausesFirst {
+pub struct CausalVisibility {
     applied: AppliedWrites,
 }
 
-impl Invariant<CausalMemory> for CausesFirst {
+/// The former name of [`CausalVisibility`], kept for backward compatibility.
+pub use self::CausalVisibility as CausesFirst;
+
+impl Invariant<CausalMemory> for CausalVisibility {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let known = self.applied.before(step);
         for write in writes(step) {
@@ -120,11 +123,14 @@ impl SiblingModel {
 
 /// `nothing_unseen_is_lost`: a value is overwritten only by a client that has read it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NothingUnseenIsLost {
+pub struct NoLostUpdates {
     rule: SiblingModel,
 }
 
-impl Invariant<CausalMemory> for NothingUnseenIsLost {
+/// The former name of [`NoLostUpdates`], kept for backward compatibility.
+pub use self::NoLostUpdates as NothingUnseenIsLost;
+
+impl Invariant<CausalMemory> for NoLostUpdates {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let lost = |rule: &SortedSet<Dot>, siblings: &Siblings| {
             rule.iter().copied().find(|dot| !siblings.has(*dot))
@@ -143,11 +149,14 @@ impl Invariant<CausalMemory> for NothingUnseenIsLost {
 ///
 /// As a result, all of a key's values are concurrent, and a key has at most one value for each client that writes it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SeenIsReplaced {
+pub struct WritesResolveConflicts {
     rule: SiblingModel,
 }
 
-impl Invariant<CausalMemory> for SeenIsReplaced {
+/// The former name of [`WritesResolveConflicts`], kept for backward compatibility.
+pub use self::WritesResolveConflicts as SeenIsReplaced;
+
+impl Invariant<CausalMemory> for WritesResolveConflicts {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let left = |rule: &SortedSet<Dot>, siblings: &Siblings| {
             siblings.iter().map(|write| write.dot).find(|dot| !rule.contains(dot))
@@ -202,11 +211,14 @@ impl Invariant<CausalMemory> for WrittenOnce {
 
 /// `answered_is_kept`: after a crash, a node still has every write that its replies depended on.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept {
+pub struct AcknowledgedWritesSurvive {
     nodes: SortedMap<NodeId, (u32, VersionVector)>,
 }
 
-impl Invariant<CausalMemory> for AnsweredIsKept {
+/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
+
+impl Invariant<CausalMemory> for AcknowledgedWritesSurvive {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
@@ -230,13 +242,16 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
 /// `handed_over`: a node finishes retiring only after a remaining node has received all of its
 /// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HandedOver {
+pub struct HandoffIsComplete {
     applied: AppliedWrites,
     /// The nodes that have finished retiring and may be shut down.
     retired: NodeSet,
 }
 
-impl Invariant<CausalMemory> for HandedOver {
+/// The former name of [`HandoffIsComplete`], kept for backward compatibility.
+pub use self::HandoffIsComplete as HandedOver;
+
+impl Invariant<CausalMemory> for HandoffIsComplete {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let known = self.applied.before(step);
         writes(step).for_each(|write| known.insert(write.dot));
@@ -292,19 +307,19 @@ mod tests {
 
     #[test]
     fn a_write_replaces_what_its_client_had_read_and_nothing_else() {
-        assert_eq!(conflict::<NothingUnseenIsLost>(None), Ok(()));
-        assert_eq!(conflict::<SeenIsReplaced>(None), Ok(()));
+        assert_eq!(conflict::<NoLostUpdates>(None), Ok(()));
+        assert_eq!(conflict::<WritesResolveConflicts>(None), Ok(()));
         let lost = "n0 discarded write 1/n0 to x, although no client had read and \
                     then overwritten it";
-        assert_eq!(conflict::<NothingUnseenIsLost>(Some(Flaw::LastArrivalWins)), Err(lost.into()));
+        assert_eq!(conflict::<NoLostUpdates>(Some(Flaw::LastArrivalWins)), Err(lost.into()));
         let kept = "n0 kept write 1/n0 to x, although a client had read and then overwritten it";
-        assert_eq!(conflict::<SeenIsReplaced>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
+        assert_eq!(conflict::<WritesResolveConflicts>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
     }
 
     /// A node that has lost its disk reuses the dot of its first write.
     #[test]
     fn a_value_lost_through_a_reused_dot_is_detected() {
-        let (mut invariant, mut before) = (NothingUnseenIsLost::default(), node(0, None));
+        let (mut invariant, mut before) = (NoLostUpdates::default(), node(0, None));
         let mut ann = Client::default();
         assert_eq!(execute(&mut invariant, &mut before, &mut ann, "put x 1"), Ok(()));
         assert_eq!(execute(&mut invariant, &mut before, &mut ann, "put x 2"), Ok(()));
@@ -327,7 +342,7 @@ mod tests {
     #[test]
     fn a_write_comes_after_those_that_led_to_it() {
         let (mut causes, mut here, mut there) =
-            (CausesFirst::default(), node(0, None), node(1, None));
+            (CausalVisibility::default(), node(0, None), node(1, None));
         let (mut ann, mut fresh) = (Client::default(), node(2, Some(Flaw::ShowsAtOnce)));
         assert_eq!(execute(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
         assert_eq!(execute(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
@@ -367,9 +382,10 @@ mod tests {
 
     #[test]
     fn a_restarted_node_has_what_it_replied() {
-        let (mut kept, mut node, fresh) = (AnsweredIsKept::default(), node(0, None), node(0, None));
+        let (mut kept, mut node, fresh) =
+            (AcknowledgedWritesSurvive::default(), node(0, None), node(0, None));
         assert_eq!(execute(&mut kept, &mut node, &mut Client::default(), "put x 1"), Ok(()));
-        let restarts = |kept: &mut AnsweredIsKept, node: &Node| {
+        let restarts = |kept: &mut AcknowledgedWritesSurvive, node: &Node| {
             kept.observe(&Step { incarnation: 1, ..step(0, &**node, &[]) })
         };
         assert_eq!(restarts(&mut kept.clone(), &node), Ok(()));
@@ -380,7 +396,8 @@ mod tests {
 
     #[test]
     fn a_node_that_may_be_shut_down_has_handed_over() {
-        let (mut handed, mut node) = (HandedOver::default(), node(0, Some(Flaw::RetiresAtOnce)));
+        let (mut handed, mut node) =
+            (HandoffIsComplete::default(), node(0, Some(Flaw::RetiresAtOnce)));
         let mut ann = Client::default();
         assert_eq!(execute(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
         let error = "n0 retired before any remaining node had received all of its writes: [1/n0]";

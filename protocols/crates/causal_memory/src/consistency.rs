@@ -80,7 +80,7 @@ mod tests {
     use sim_core::time::Time;
 
     use super::super::testing::{node, parsed};
-    use super::super::{CausalMemory, CausesFirst, Flaw, Message, Past};
+    use super::super::{CausalMemory, CausalPast, CausalVisibility, Flaw, Message};
     use super::*;
     use sim_protocol_parts::client::Session as _;
     use sim_protocol_parts::testing::step;
@@ -92,10 +92,10 @@ mod tests {
         let mut below =
             |all: usize| usize::try_from(draw.below(all as u64)).expect("the number is small");
         let mut nodes = [0, 1, 2].map(|me| node(me, flaw));
-        let mut clients: [Past; 3] = Default::default();
+        let mut clients: [CausalPast; 3] = Default::default();
         let mut asked = [None; 3];
         let mut in_flight: Vec<(NodeId, usize, Message)> = Vec::new();
-        let (mut causes, mut kept) = (CausesFirst::default(), Ok(()));
+        let (mut causes, mut kept) = (CausalVisibility::default(), Ok(()));
         let mut history = History::<Request, OperationResult>::default();
         for number in 1..100 {
             let client = below(3);

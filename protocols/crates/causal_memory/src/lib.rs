@@ -72,22 +72,23 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 
-use self::quantities::Figures;
+use self::quantities::WriteMetrics;
 use self::retiring::RetirementStatus;
 
 pub use self::checks::{
-    AnsweredIsKept, CausesFirst, HandedOver, NothingUnseenIsLost, OneWritePerDot, SeenIsReplaced,
-    WrittenOnce,
+    AcknowledgedWritesSurvive, AnsweredIsKept, CausalVisibility, CausesFirst, HandedOver,
+    HandoffIsComplete, NoLostUpdates, NothingUnseenIsLost, OneWritePerDot, SeenIsReplaced,
+    WritesResolveConflicts, WrittenOnce,
 };
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::resolve::Resolve;
-pub use self::session::{OperationResult, Past};
+pub use self::session::{CausalPast, OperationResult, Past};
 pub use self::siblings::Siblings;
 pub use self::subject::CausallyConsistent;
 pub use self::wire::{Command, Message, Record, Reply, Request, Timer, Write};
 
-/// The released name of [`OperationResult`].
+/// The former name of [`OperationResult`], kept for backward compatibility.
 pub use self::session::OperationResult as Told;
 
 sim_protocol_parts::engine!(CausallyConsistent);
@@ -115,7 +116,7 @@ pub struct CausalMemory {
     standing: RetirementStatus,
     /// The nodes that are known to be retiring.
     retiring: NodeSet,
-    figures: Measured<Figures>,
+    figures: Measured<WriteMetrics>,
 }
 
 impl CausalMemory {

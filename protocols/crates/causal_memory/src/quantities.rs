@@ -7,14 +7,14 @@ use super::{CausalMemory, CausallyConsistent, Resolve};
 
 /// Records when a node made its writes, and which concurrent writes hid them.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Figures {
+pub(super) struct WriteMetrics {
     /// The time of each local write, by sequence number.
     made: SortedMap<u64, Time>,
     /// The sequence number of each hidden local write, and the write that hid it.
     hidden: Vec<(u64, Dot)>,
 }
 
-impl Figures {
+impl WriteMetrics {
     /// Records a local write.
     pub(super) fn makes(&mut self, number: u64, at: Time) {
         self.made.insert(number, at);

@@ -9,14 +9,17 @@ use super::{CausalMemory, Command, Reply, Request};
 
 /// The causal past of a client's next request.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct Past {
+pub struct CausalPast {
     /// The writes that the client has made or read, and their dependencies.
     known: VersionVector,
     /// For each key, the writes whose values the client last read.
     read: BTreeMap<Key, BTreeSet<Dot>>,
 }
 
-impl Session<CausalMemory, Command> for Past {
+/// The former name of [`CausalPast`], kept for backward compatibility.
+pub use self::CausalPast as Past;
+
+impl Session<CausalMemory, Command> for CausalPast {
     type Told = OperationResult;
 
     fn ask(&self, command: &Command) -> Request {

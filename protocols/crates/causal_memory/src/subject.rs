@@ -3,20 +3,21 @@
 use sim_causal_store::CausalKv;
 use sim_core::check::consistency::Level;
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::client::{MayBeRead as _, StaysWithIt};
+use sim_protocol_parts::client::{MayBeRead as _, StickyClient};
 use sim_protocol_parts::copies::SameCopies;
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::consistency::checker_for;
 use super::flaw::Flaw;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{
-    AnsweredIsKept, CausalMemory, CausesFirst, Command, Config, HandedOver, NothingUnseenIsLost,
-    OneWritePerDot, OperationResult, Past, Request, SeenIsReplaced, WrittenOnce,
+    AcknowledgedWritesSurvive, CausalMemory, CausalPast, CausalVisibility, Command, Config,
+    HandoffIsComplete, NoLostUpdates, OneWritePerDot, OperationResult, Request,
+    WritesResolveConflicts, WrittenOnce,
 };
 
 /// A store that is causally consistent across keys.
@@ -25,7 +26,7 @@ pub struct CausallyConsistent;
 
 impl Subject for CausallyConsistent {
     type Protocol = CausalMemory;
-    type Client = StaysWithIt<Command, Past>;
+    type Client = StickyClient<Command, CausalPast>;
 
     const NAME: &'static str = "causal_memory";
     const PROMISE: &'static str = "causal consistency across keys: no reader sees a write \
@@ -94,14 +95,14 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<CausallyConsistent>] = &[
-    Property::invariant::<CausesFirst>(),
-    Property::invariant::<NothingUnseenIsLost>(),
-    Property::invariant::<SeenIsReplaced>(),
+    Property::invariant::<CausalVisibility>(),
+    Property::invariant::<NoLostUpdates>(),
+    Property::invariant::<WritesResolveConflicts>(),
     Property::invariant::<OneWritePerDot>(),
     Property::invariant::<WrittenOnce>(),
-    Property::invariant::<AnsweredIsKept>(),
-    Property::invariant::<HandedOver>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::invariant::<AcknowledgedWritesSurvive>(),
+    Property::invariant::<HandoffIsComplete>(),
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the stored writes of the key: all values, their sum, or the last one",
     ),

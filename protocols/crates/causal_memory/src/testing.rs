@@ -4,11 +4,11 @@ use sim_causal_store::Dot;
 use sim_core::protocol::Protocol as _;
 use sim_protocol_parts::client::Session as _;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
-use super::{CausalMemory, Command, Config, Flaw, Past, Request, Write};
+use super::{CausalMemory, CausalPast, Command, Config, Flaw, Request, Write};
 
-pub(super) type Node = Alone<CausalMemory>;
+pub(super) type Node = TestNode<CausalMemory>;
 
 /// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
@@ -35,7 +35,7 @@ pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> Rc<Write> {
 #[derive(Default)]
 pub(super) struct Client {
     pub(super) id: u32,
-    pub(super) past: Past,
+    pub(super) past: CausalPast,
 }
 
 impl Client {

@@ -9,10 +9,13 @@ use super::{CausalStore, Dot, OperationResult, Record, Request, Siblings, Versio
 
 /// `nothing_unseen_is_lost`: a value is overwritten only by a client that has seen it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NothingUnseenIsLost {
+pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,
     incarnations: SortedMap<NodeId, u32>,
 }
+
+/// The former name of [`NoLostUpdates`], kept for backward compatibility.
+pub use self::NoLostUpdates as NothingUnseenIsLost;
 
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
@@ -38,7 +41,7 @@ impl KeyHistory {
     }
 }
 
-impl Invariant<CausalStore> for NothingUnseenIsLost {
+impl Invariant<CausalStore> for NoLostUpdates {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         if let Some(state) = step.state
             && self.incarnations.insert(step.node, step.incarnation) != Some(step.incarnation)
@@ -70,9 +73,12 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
 /// `overwritten_stays_away`: a value that a node has dropped as overwritten never reappears on that
 /// node.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OverwrittenStaysAway {
+pub struct NoResurrectedValues {
     nodes: SortedMap<NodeId, (u32, BTreeMap<Key, CopyDots>)>,
 }
+
+/// The former name of [`NoResurrectedValues`], kept for backward compatibility.
+pub use self::NoResurrectedValues as OverwrittenStaysAway;
 
 /// The parts of a copy that determine which writes it has overwritten.
 #[derive(Clone, Default, Hash, Debug)]
@@ -87,7 +93,7 @@ impl CopyDots {
     }
 }
 
-impl Invariant<CausalStore> for OverwrittenStaysAway {
+impl Invariant<CausalStore> for NoResurrectedValues {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, copies) = self.nodes.entry(step.node).or_default();
@@ -158,11 +164,14 @@ impl Invariant<CausalStore> for WrittenOnce {
 
 /// `answered_is_kept`: after a crash, a node still has every write that it has acknowledged.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept {
+pub struct AcknowledgedWritesSurvive {
     nodes: SortedMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
 }
 
-impl Invariant<CausalStore> for AnsweredIsKept {
+/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
+
+impl Invariant<CausalStore> for AcknowledgedWritesSurvive {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
@@ -190,9 +199,12 @@ impl Invariant<CausalStore> for AnsweredIsKept {
 /// `shows_what_was_seen`: a read reflects every write to the key that the client has previously made or read at any
 /// node. This combines *monotonic reads* and *read your writes* (Terry et al. 1994).
 #[derive(Clone, Copy, Default, Debug)]
-pub struct ShowsWhatWasSeen;
+pub struct SessionGuarantees;
 
-impl Judge<Request, OperationResult> for ShowsWhatWasSeen {
+/// The former name of [`SessionGuarantees`], kept for backward compatibility.
+pub use self::SessionGuarantees as ShowsWhatWasSeen;
+
+impl Judge<Request, OperationResult> for SessionGuarantees {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         for operation in history.operations() {
             let Outcome::Ok(result) = &operation.outcome else { continue };

@@ -6,7 +6,7 @@ use super::{CausalKv, CausalStore};
 
 /// A node's counters for sweep metrics.
 #[derive(Clone, Copy, Default, Debug)]
-pub(super) struct Figures {
+pub(super) struct NodeMetrics {
     /// The number of copies that this node would have sent if every exchange transferred all keys.
     full: u64,
     /// The number of copies actually sent.
@@ -19,7 +19,7 @@ pub(super) struct Figures {
     messages: u64,
 }
 
-impl Figures {
+impl NodeMetrics {
     /// Records that this node, which stores `copies` keys, started an exchange by sending its root hash.
     pub(super) const fn record_exchange(&mut self, copies: usize) {
         self.full += copies as u64;

@@ -72,11 +72,12 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 
-use self::figures::Figures;
+use self::figures::NodeMetrics;
 use self::tree::Tree;
 
 pub use self::checks::{
-    AnsweredIsKept, NothingUnseenIsLost, OneValuePerDot, OverwrittenStaysAway, ShowsWhatWasSeen,
+    AcknowledgedWritesSurvive, AnsweredIsKept, NoLostUpdates, NoResurrectedValues,
+    NothingUnseenIsLost, OneValuePerDot, OverwrittenStaysAway, SessionGuarantees, ShowsWhatWasSeen,
     WrittenOnce,
 };
 pub use self::config::Config;
@@ -90,9 +91,9 @@ pub use self::subject::CausalKv as SideBySide;
 pub use self::tree::Branch;
 pub use self::wire::{Message, Record, Request, Timer, Write};
 
-/// The released name of [`CausalContext`].
+/// The former name of [`CausalContext`], kept for backward compatibility.
 pub use self::session::CausalContext as HasSeen;
-/// The released name of [`OperationResult`].
+/// The former name of [`OperationResult`], kept for backward compatibility.
 pub use self::session::OperationResult as Told;
 
 sim_protocol_parts::engine!(CausalKv);
@@ -111,7 +112,7 @@ pub struct CausalStore {
     written: SortedMap<ClientId, (Key, Write)>,
     /// Reads that are waiting for this node to receive writes that the client has already seen.
     waiting: SortedMap<RequestId, (Key, VersionVector)>,
-    figures: Measured<Figures>,
+    figures: Measured<NodeMetrics>,
 }
 
 impl CausalStore {

@@ -1,7 +1,7 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::history::{Reading, Value};
-use sim_protocol_parts::client::{MayBeRead, StaysWithIt};
+use sim_protocol_parts::client::{MayBeRead, StickyClient};
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
@@ -12,8 +12,9 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AnsweredIsKept, CausalContext, CausalStore, Config, NothingUnseenIsLost, OneValuePerDot,
-    OperationResult, OverwrittenStaysAway, ShowsWhatWasSeen, VersionVector, WrittenOnce,
+    AcknowledgedWritesSurvive, CausalContext, CausalStore, Config, NoLostUpdates,
+    NoResurrectedValues, OneValuePerDot, OperationResult, SessionGuarantees, VersionVector,
+    WrittenOnce,
 };
 
 /// A store that keeps concurrent writes as siblings.
@@ -22,7 +23,7 @@ pub struct CausalKv;
 
 impl Subject for CausalKv {
     type Protocol = CausalStore;
-    type Client = StaysWithIt<Command, CausalContext>;
+    type Client = StickyClient<Command, CausalContext>;
 
     const NAME: &'static str = "causal_store";
     const PROMISE: &'static str = "an always-available store in which a write replaces only \
@@ -116,15 +117,15 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<CausalKv>] = &[
-    Property::invariant::<NothingUnseenIsLost>(),
-    Property::invariant::<OverwrittenStaysAway>(),
+    Property::invariant::<NoLostUpdates>(),
+    Property::invariant::<NoResurrectedValues>(),
     Property::invariant::<OneValuePerDot>(),
     Property::invariant::<WrittenOnce>(),
-    Property::invariant::<AnsweredIsKept>(),
+    Property::invariant::<AcknowledgedWritesSurvive>(),
     Property::of_the_history(
         "shows_what_was_seen",
         "a read at any node reflects every write that its client has previously made or read",
-        || Box::new(ShowsWhatWasSeen),
+        || Box::new(SessionGuarantees),
     ),
     Property::goal::<Convergence>(),
     Property::invariant::<StateIsDurable<CausalStore>>(),

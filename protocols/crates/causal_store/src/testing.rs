@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::{CausalStore, Config, Request, VersionVector};
 
-pub(super) type Node = Alone<CausalStore>;
+pub(super) type Node = TestNode<CausalStore>;
 
 /// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

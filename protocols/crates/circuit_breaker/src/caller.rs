@@ -17,12 +17,12 @@ pub struct Caller {
     calls: SortedMap<RequestId, Call>,
     /// The last reply to each client, for answering retries.
     told: Sessions<Outcome>,
-    pauses: Measured<Pauses>,
+    pauses: Measured<RetryDelays>,
 }
 
 /// Measurements of the delay between a failed call and the next attempt.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Pauses {
+pub(super) struct RetryDelays {
     since: SortedMap<RequestId, Time>,
     pub(super) lengths: Vec<Duration>,
 }
@@ -127,11 +127,11 @@ mod tests {
     use super::super::Pay;
     use super::super::testing::{self, ID};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const SILENCE: &str = "timer Silence(c1#1) in 200ms";
 
-    fn caller() -> Alone<PaymentNode> {
+    fn caller() -> TestNode<PaymentNode> {
         testing::node(1, None)
     }
 

@@ -94,11 +94,14 @@ impl OpenCircuits {
 /// `left_alone`: while its circuit is not closed, a caller makes at most one call per cool-down
 /// period (`rest`).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeftAlone {
+pub struct OpenCircuitLimitsCalls {
     callers: OpenCircuits,
 }
 
-impl Invariant<PaymentNode> for LeftAlone {
+/// The former name of [`OpenCircuitLimitsCalls`], kept for backward compatibility.
+pub use self::OpenCircuitLimitsCalls as LeftAlone;
+
+impl Invariant<PaymentNode> for OpenCircuitLimitsCalls {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         if let (Some(OpenCircuit { since, rest, .. }), Some(_)) =
             (self.callers.before(step), call(step))
@@ -120,13 +123,16 @@ impl Invariant<PaymentNode> for LeftAlone {
 
 /// `closes_when_answered`: a circuit closes only when the service answers the probe call.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ClosesWhenAnswered {
+pub struct CircuitClosesAfterProbe {
     callers: OpenCircuits,
     /// The calls that the service has answered, by attempt number and request.
     answered: SortedMap<u32, RequestTable<bool>>,
 }
 
-impl Invariant<PaymentNode> for ClosesWhenAnswered {
+/// The former name of [`CircuitClosesAfterProbe`], kept for backward compatibility.
+pub use self::CircuitClosesAfterProbe as ClosesWhenAnswered;
+
+impl Invariant<PaymentNode> for CircuitClosesAfterProbe {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         for Attempt { id, number } in answered(step) {
             *self.answered.entry(number).or_default().get_mut(id) = true;
@@ -148,13 +154,16 @@ impl Invariant<PaymentNode> for ClosesWhenAnswered {
 
 /// `opens_for_a_reason`: a circuit opens only after the configured number of consecutive failures.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OpensForAReason {
+pub struct CircuitOpensAtThreshold {
     /// For each caller, its last observed incarnation and its number of consecutive failures.
     failed: SortedMap<NodeId, (u32, u32)>,
     callers: OpenCircuits,
 }
 
-impl Invariant<PaymentNode> for OpensForAReason {
+/// The former name of [`CircuitOpensAtThreshold`], kept for backward compatibility.
+pub use self::CircuitOpensAtThreshold as OpensForAReason;
+
+impl Invariant<PaymentNode> for CircuitOpensAtThreshold {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         let Some(caller) = caller(step) else { return Ok(()) };
         let (incarnation, failed) = self.failed.entry(step.node).or_default();
@@ -187,14 +196,17 @@ impl Invariant<PaymentNode> for OpensForAReason {
 /// `backs_off`: a failed call is retried after a random back-off, whose upper limit doubles with
 /// each attempt.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct BacksOff {
+pub struct RetriesBackOff {
     /// The latest attempt number for each caller and request.
     called: SortedMap<NodeId, RequestTable<u32>>,
     /// The requests that are currently backing off.
     pausing: SortedSet<(NodeId, RequestId)>,
 }
 
-impl Invariant<PaymentNode> for BacksOff {
+/// The former name of [`RetriesBackOff`], kept for backward compatibility.
+pub use self::RetriesBackOff as BacksOff;
+
+impl Invariant<PaymentNode> for RetriesBackOff {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         let Some(caller) = caller(step) else { return Ok(()) };
         for effect in step.effects {
@@ -223,14 +235,17 @@ impl Invariant<PaymentNode> for BacksOff {
 /// `outcome_is_true`: a reply of `paid` means that the payment was made, and `turned_away` means
 /// that the service was never called.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OutcomeIsTrue {
+pub struct RepliesMatchOutcomes {
     /// The payments that the service has confirmed.
     made: RequestTable<bool>,
     /// For each caller and request, the last incarnation that called the service.
     called: SortedMap<NodeId, RequestTable<Option<u32>>>,
 }
 
-impl Invariant<PaymentNode> for OutcomeIsTrue {
+/// The former name of [`RepliesMatchOutcomes`], kept for backward compatibility.
+pub use self::RepliesMatchOutcomes as OutcomeIsTrue;
+
+impl Invariant<PaymentNode> for RepliesMatchOutcomes {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         answered(step).for_each(|attempt| *self.made.get_mut(attempt.id) = true);
         let (node, incarnation) = (step.node, step.incarnation);
@@ -256,13 +271,16 @@ impl Invariant<PaymentNode> for OutcomeIsTrue {
 
 /// `recovers`: eventually all circuits are closed and the service answers in time.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Recovers {
+pub struct CircuitsRecover {
     callers: OpenCircuits,
     is_overloaded: bool,
     since: Option<Time>,
 }
 
-impl Recovers {
+/// The former name of [`CircuitsRecover`], kept for backward compatibility.
+pub use self::CircuitsRecover as Recovers;
+
+impl CircuitsRecover {
     /// Returns a caller that is blocked until its probe is answered. An open circuit does not count: it allows a call
     /// after the cool-down, even if no request arrives to demonstrate that.
     fn waiting(&self) -> Option<NodeId> {
@@ -280,7 +298,7 @@ impl Recovers {
     }
 }
 
-impl Goal<PaymentNode> for Recovers {
+impl Goal<PaymentNode> for CircuitsRecover {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) {
         self.callers.update(step);
         if let Some(PaymentNode::Service(service)) = step.state {
@@ -317,12 +335,12 @@ mod tests {
     use super::super::Pay;
     use super::super::testing::{self, ID};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request, step};
+    use sim_protocol_parts::testing::{TestNode, request, step};
 
     const CALLER: u32 = 1;
 
     /// Returns a caller whose third consecutive call has just failed, and the effects of that failure.
-    fn opened() -> (Alone<PaymentNode>, [Effect<PaymentNode>; 1]) {
+    fn opened() -> (TestNode<PaymentNode>, [Effect<PaymentNode>; 1]) {
         let mut node = testing::node(CALLER, None);
         (1..=3).for_each(|number| drop(node.deliver_request(number, Pay)));
         (1..=3).for_each(|number| drop(node.fire_timer(Timer::Silence(request(number)))));
@@ -345,7 +363,7 @@ mod tests {
     fn at(
         millis: u64,
         check: &mut impl Invariant<PaymentNode>,
-        node: &Alone<PaymentNode>,
+        node: &TestNode<PaymentNode>,
         effects: &[Effect<PaymentNode>],
     ) -> Result<(), String> {
         let time = Time::ZERO + Duration::from_millis(millis);
@@ -369,7 +387,7 @@ mod tests {
 
     #[test]
     fn an_open_circuit_must_wait_for_the_cool_down() {
-        let (mut check, (node, failed)) = (LeftAlone::default(), opened());
+        let (mut check, (node, failed)) = (OpenCircuitLimitsCalls::default(), opened());
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
@@ -386,7 +404,7 @@ mod tests {
         let (node, failed) = opened();
         let closed = testing::node(CALLER, None);
         let answered = [Effect::CancelTimer { timer: Timer::Silence(ID) }];
-        let mut check = OpensForAReason::default();
+        let mut check = CircuitOpensAtThreshold::default();
         (1..=2).for_each(|_| assert_eq!(at(0, &mut check, &closed, &failed), Ok(())));
         let mut other = check.clone();
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
@@ -399,7 +417,7 @@ mod tests {
 
     #[test]
     fn a_circuit_closes_when_the_probing_call_is_answered() {
-        let (mut check, (node, failed)) = (ClosesWhenAnswered::default(), opened());
+        let (mut check, (node, failed)) = (CircuitClosesAfterProbe::default(), opened());
         let closed = testing::node(CALLER, None);
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
@@ -416,9 +434,9 @@ mod tests {
 
     #[test]
     fn recovery_requires_closed_circuits_and_no_overload() {
-        let (mut goal, (node, _)) = (Recovers::default(), opened());
+        let (mut goal, (node, _)) = (CircuitsRecover::default(), opened());
         let mut service = testing::node(SERVICE.0, None);
-        let mut update = |me, state: &Alone<PaymentNode>| {
+        let mut update = |me, state: &TestNode<PaymentNode>| {
             goal.observe(&step(me, state, &[]));
             let is_met = goal.met_since().is_some_and(|since| since <= Time::from_nanos(1));
             (is_met, goal.waiting_for())

@@ -58,7 +58,9 @@ use sim_protocol_parts::turns::in_turn;
 pub use self::breaker::{Breaker, Circuit};
 pub use self::caller::Caller;
 pub use self::checks::{
-    BacksOff, ClosesWhenAnswered, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce, Recovers,
+    BacksOff, CircuitClosesAfterProbe, CircuitOpensAtThreshold, CircuitsRecover,
+    ClosesWhenAnswered, LeftAlone, OpenCircuitLimitsCalls, OpensForAReason, OutcomeIsTrue,
+    PaidOnce, Recovers, RepliesMatchOutcomes, RetriesBackOff,
 };
 pub use self::released::{Flaw, Shielded};
 pub use self::service::Service;

@@ -1,6 +1,6 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of [`PaymentNode`](crate::PaymentNode).
+/// The former name of [`PaymentNode`](crate::PaymentNode), kept for backward compatibility.
 pub use crate::PaymentNode as Shielded;
 
 sim_protocol_parts::released_flaws! {

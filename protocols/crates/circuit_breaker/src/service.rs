@@ -52,11 +52,11 @@ mod tests {
     use super::super::testing::{self, ID};
     use super::super::wire::Record;
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const WORK: &str = "timer Work in 10ms";
 
-    fn service(flaw: Option<Flaw>) -> Alone<PaymentNode> {
+    fn service(flaw: Option<Flaw>) -> TestNode<PaymentNode> {
         testing::node(0, flaw)
     }
 

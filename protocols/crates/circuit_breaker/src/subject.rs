@@ -8,8 +8,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Pay, Timer};
 use super::{
-    BacksOff, ClosesWhenAnswered, Config, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce,
-    PaymentNode, Recovers,
+    CircuitClosesAfterProbe, CircuitOpensAtThreshold, CircuitsRecover, Config,
+    OpenCircuitLimitsCalls, PaidOnce, PaymentNode, RepliesMatchOutcomes, RetriesBackOff,
 };
 
 /// Payments at a service that can be overloaded.
@@ -101,12 +101,12 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<Payments>] = &[
     Property::invariant::<PaidOnce>(),
-    Property::invariant::<LeftAlone>(),
-    Property::invariant::<OpensForAReason>(),
-    Property::invariant::<ClosesWhenAnswered>(),
-    Property::invariant::<BacksOff>(),
-    Property::invariant::<OutcomeIsTrue>(),
-    Property::goal::<Recovers>(),
+    Property::invariant::<OpenCircuitLimitsCalls>(),
+    Property::invariant::<CircuitOpensAtThreshold>(),
+    Property::invariant::<CircuitClosesAfterProbe>(),
+    Property::invariant::<RetriesBackOff>(),
+    Property::invariant::<RepliesMatchOutcomes>(),
+    Property::goal::<CircuitsRecover>(),
     Property::invariant::<StateIsDurable<PaymentNode>>(),
 ];
 

@@ -1,7 +1,7 @@
 //! Helpers for the unit tests.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::{Config, PaymentNode};
@@ -9,6 +9,6 @@ use super::{Config, PaymentNode};
 pub(super) const ID: RequestId = request(1);
 
 /// Node `me` of a cluster of three.
-pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<PaymentNode> {
-    Alone::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<PaymentNode> {
+    TestNode::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

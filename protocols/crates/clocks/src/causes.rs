@@ -111,7 +111,7 @@ mod tests {
     use sim_core::time::{Duration, Time};
     use sim_core::world::World;
     use sim_core::{Setup, Simulation};
-    use sim_protocol_parts::client::StaysWithIt;
+    use sim_protocol_parts::client::StickyClient;
     use sim_protocol_parts::testing::{request, step};
 
     use super::super::{Config, Request, Stamp};
@@ -129,7 +129,7 @@ mod tests {
         let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: true };
         world.faults.push(Fault { at: at(50), until: Some(at(60)), kind });
         let cluster = Cluster::new(vec![Config::default(); 3]);
-        let mut setup = Setup::<Clocks, StaysWithIt<Request>>::new(seed, world, cluster);
+        let mut setup = Setup::<Clocks, StickyClient<Request>>::new(seed, world, cluster);
         let mut draw = Key::new(seed).draw();
         let mut node = || NodeId([0, 1, 2][draw.below(3) as usize]);
         for step in 0..25 {

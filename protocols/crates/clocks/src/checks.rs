@@ -206,9 +206,12 @@ impl Invariant<Clocks> for HybridNearWall {
 /// `final_stamps`: a client receives the timestamp of its own event, and that timestamp never
 /// changes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FinalStamps(CausalGraph<()>);
+pub struct TimestampsAreStable(CausalGraph<()>);
 
-impl Invariant<Clocks> for FinalStamps {
+/// The former name of [`TimestampsAreStable`], kept for backward compatibility.
+pub use self::TimestampsAreStable as FinalStamps;
+
+impl Invariant<Clocks> for TimestampsAreStable {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
         self.0.check(step, |_, _| Ok(()))?;
         for (request, reply) in step.replies() {
@@ -354,7 +357,7 @@ mod tests {
     fn a_client_gets_the_stamp_of_its_event() {
         let [sent, _] = pair(|_| {});
         let answer = |reply| [Effect::Reply { request: request(1), reply }];
-        let mut check = FinalStamps::default();
+        let mut check = TimestampsAreStable::default();
         let node = node(NodeId(0));
         let write = [Effect::Write { record: sent.clone() }, Effect::Flush];
         assert_eq!(check.observe(&step(0, &node, &write)), Ok(()));

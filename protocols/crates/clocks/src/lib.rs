@@ -69,7 +69,8 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    FinalStamps, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder, VectorOrder,
+    FinalStamps, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder,
+    TimestampsAreStable, VectorOrder,
 };
 pub use self::flaw::Flaw;
 pub use self::hybrid::Hybrid;
@@ -239,12 +240,12 @@ impl Clocks {
 mod tests {
     use sim_core::id::NodeId;
     use sim_core::time::Time;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     use super::*;
 
-    fn node(me: u32) -> Alone<Clocks> {
-        Alone::new(me, 2, Config::default())
+    fn node(me: u32) -> TestNode<Clocks> {
+        TestNode::new(me, 2, Config::default())
     }
 
     #[test]

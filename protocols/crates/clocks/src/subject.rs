@@ -1,6 +1,6 @@
 //! Makes this protocol available to scenarios as `clocks`.
 
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -10,8 +10,8 @@ use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Request};
 use super::{
-    Clocks, Config, FinalStamps, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder,
-    VectorOrder,
+    Clocks, Config, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder,
+    TimestampsAreStable, VectorOrder,
 };
 
 /// Lamport, vector and hybrid logical clocks.
@@ -20,7 +20,7 @@ pub struct LogicalClocks;
 
 impl Subject for LogicalClocks {
     type Protocol = Clocks;
-    type Client = StaysWithIt<Request>;
+    type Client = StickyClient<Request>;
 
     const NAME: &'static str = "clocks";
     const PROMISE: &'static str =
@@ -83,6 +83,6 @@ const PROPERTIES: &[Property<LogicalClocks>] = &[
     Property::invariant::<HybridOrder>(),
     Property::invariant::<HybridNearWall>(),
     Property::invariant::<HybridIsLatestReading>(),
-    Property::invariant::<FinalStamps>(),
+    Property::invariant::<TimestampsAreStable>(),
     Property::invariant::<StateIsDurable<Clocks>>(),
 ];

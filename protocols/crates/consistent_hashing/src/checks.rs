@@ -38,9 +38,12 @@ impl Invariant<Keeper> for ReplicasDiffer {
 
 /// `moves_little`: adding or removing a server never moves a key between two other servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct MovesLittle(Option<Rc<Ring>>);
+pub struct MinimalKeyMovement(Option<Rc<Ring>>);
 
-impl Invariant<Keeper> for MovesLittle {
+/// The former name of [`MinimalKeyMovement`], kept for backward compatibility.
+pub use self::MinimalKeyMovement as MovesLittle;
+
+impl Invariant<Keeper> for MinimalKeyMovement {
     fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
@@ -63,9 +66,12 @@ impl Invariant<Keeper> for MovesLittle {
 
 /// `counts_the_affected`: the reply to a membership change reports how many keys changed servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CountsTheAffected(Option<Rc<Ring>>);
+pub struct MovedKeysAreCounted(Option<Rc<Ring>>);
 
-impl Invariant<Keeper> for CountsTheAffected {
+/// The former name of [`MovedKeysAreCounted`], kept for backward compatibility.
+pub use self::MovedKeysAreCounted as CountsTheAffected;
+
+impl Invariant<Keeper> for MovedKeysAreCounted {
     fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
@@ -85,9 +91,12 @@ impl Invariant<Keeper> for CountsTheAffected {
 
 /// `changes_once`: a change is executed once, even if its request is duplicated or delayed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ChangesOnce(BTreeSet<RequestId>);
+pub struct ChangesApplyOnce(BTreeSet<RequestId>);
 
-impl Invariant<Keeper> for ChangesOnce {
+/// The former name of [`ChangesApplyOnce`], kept for backward compatibility.
+pub use self::ChangesApplyOnce as ChangesOnce;
+
+impl Invariant<Keeper> for ChangesApplyOnce {
     fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
         step.records()
             .find(|Record(id, _)| !self.0.insert(*id))

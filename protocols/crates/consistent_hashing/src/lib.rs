@@ -43,7 +43,8 @@ use std::num::{NonZeroU16, NonZeroUsize};
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    ChangesAreKept, ChangesOnce, CountsTheAffected, MovesLittle, ReplicasDiffer,
+    ChangesApplyOnce, ChangesAreKept, ChangesOnce, CountsTheAffected, MinimalKeyMovement,
+    MovedKeysAreCounted, MovesLittle, ReplicasDiffer,
 };
 pub use self::flaw::Flaw;
 use self::ring::Ring;

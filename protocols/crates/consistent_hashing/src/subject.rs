@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::wire::{Request, Weight};
 use super::{
-    ChangesAreKept, ChangesOnce, Config, CountsTheAffected, Flaw, Keeper, MovesLittle,
-    ReplicasDiffer,
+    ChangesApplyOnce, ChangesAreKept, Config, Flaw, Keeper, MinimalKeyMovement,
+    MovedKeysAreCounted, ReplicasDiffer,
 };
 
 /// A ring with virtual nodes, weights and MD5.
@@ -61,11 +61,11 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Reques
 
 const PROPERTIES: &[Property<ConsistentHashing>] = &[
     Property::invariant::<ReplicasDiffer>(),
-    Property::invariant::<MovesLittle>(),
-    Property::invariant::<CountsTheAffected>(),
-    Property::invariant::<ChangesOnce>(),
+    Property::invariant::<MinimalKeyMovement>(),
+    Property::invariant::<MovedKeysAreCounted>(),
+    Property::invariant::<ChangesApplyOnce>(),
     Property::invariant::<ChangesAreKept>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the state of the ring",
     ),

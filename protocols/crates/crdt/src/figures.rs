@@ -10,7 +10,7 @@ use super::{Config, ReplicatedData};
 
 /// A replica's measurements for sweep metrics.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Figures {
+pub(super) struct NodeMetrics {
     /// The number of tallies, set elements and register writes that this replica received.
     received: u64,
     /// How many of the received items were new.
@@ -21,7 +21,7 @@ pub(super) struct Figures {
     learned: Option<Time>,
 }
 
-impl Figures {
+impl NodeMetrics {
     pub(super) const fn updated(&mut self, now: Time) {
         self.updated = Some(now);
         self.learned = Some(now);
@@ -61,7 +61,7 @@ pub(super) const NUMBERS: &[&str] = &["deltas"];
 
 type Run = RunOf<ReplicatedData>;
 
-fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
+fn figures(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
     run.processes().map(|replica| &*replica.figures)
 }
 

@@ -72,12 +72,12 @@ mod wire;
 use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 
-use self::figures::Figures;
+use self::figures::NodeMetrics;
 use self::spreading::Changes;
 
 pub use self::checks::{
-    AdditionsWin, CountedOnce, CountsWhatItKnows, LastWriteWins, NothingIsForgotten,
-    OneUpdatePerDot, SameState, SameUpdatesSameState, WritesTakeEffect,
+    AdditionsWin, CountedOnce, CounterMatchesUpdates, CountsWhatItKnows, LastWriteWins,
+    NothingIsForgotten, OneUpdatePerDot, SameState, SameUpdatesSameState, WritesTakeEffect,
 };
 pub use self::config::{Config, DataType, Spread};
 pub use self::counter::{Counter, Tally};
@@ -89,7 +89,7 @@ pub use self::subject::ReplicatedData;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
 pub use sim_protocol_parts::dots::{Dot, Dots};
 
-/// The released name of [`Timestamp`].
+/// The former name of [`Timestamp`], kept for backward compatibility.
 pub use self::register::Timestamp as Stamp;
 
 sim_protocol_parts::engine!(ReplicatedData);
@@ -104,7 +104,7 @@ pub struct Replica {
     /// For each client, the request number of the last update applied at this replica.
     done: SortedMap<ClientId, u32>,
     changes: Changes,
-    figures: Measured<Figures>,
+    figures: Measured<NodeMetrics>,
 }
 
 impl Replica {

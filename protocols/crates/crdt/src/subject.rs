@@ -1,19 +1,19 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::history::{Access, Reading, Value};
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{parse_key, value_of};
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::checks::within_what_was_asked;
 use super::figures::{LAWS, NUMBERS, QUANTITIES};
 use super::flaw::Flaw;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    AdditionsWin, Config, CountedOnce, CountsWhatItKnows, LastWriteWins, NothingIsForgotten,
+    AdditionsWin, Config, CountedOnce, CounterMatchesUpdates, LastWriteWins, NothingIsForgotten,
     OneUpdatePerDot, Replica, SameState, SameUpdatesSameState, WritesTakeEffect,
 };
 
@@ -23,7 +23,7 @@ pub struct ReplicatedData;
 
 impl Subject for ReplicatedData {
     type Protocol = Replica;
-    type Client = StaysWithIt<Command>;
+    type Client = StickyClient<Command>;
 
     const NAME: &'static str = "crdt";
     const PROMISE: &'static str = "counters, a set and a register that each node updates \
@@ -168,12 +168,12 @@ const PROPERTIES: &[Property<ReplicatedData>] = &[
     Property::invariant::<NothingIsForgotten>(),
     Property::invariant::<OneUpdatePerDot>(),
     Property::invariant::<CountedOnce>(),
-    Property::invariant::<CountsWhatItKnows>(),
+    Property::invariant::<CounterMatchesUpdates>(),
     Property::invariant::<AdditionsWin>(),
     Property::invariant::<LastWriteWins>(),
     Property::invariant::<WritesTakeEffect>(),
     Property::invariant::<SameUpdatesSameState>(),
-    Property::always::<ReplyFits<Command>>(
+    Property::always::<ReplyIsConsistent<Command>>(
         "reply_fits",
         "every reply matches the state of the replica",
     ),

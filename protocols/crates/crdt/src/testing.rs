@@ -1,11 +1,11 @@
 //! Helpers for the unit tests.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request, step};
+use sim_protocol_parts::testing::{TestNode, request, step};
 
 use super::{Command, Config, DataType, Flaw, Message, Replica};
 
-pub(super) type Node = Alone<Replica>;
+pub(super) type Node = TestNode<Replica>;
 
 pub(super) const X: Key = Key(0);
 

@@ -126,7 +126,7 @@ mod tests {
     use super::super::testing::{X, node, typed};
     use super::super::{Config, DataType};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     #[test]
     fn an_update_is_durable_before_the_reply() {
@@ -175,7 +175,7 @@ mod tests {
         let id = sim_protocol_parts::testing::request(1);
         let dot = Dot { by: NodeId(0), number: 1 };
         let update = Some(Update { dot, id, command: Command::Increment(5) });
-        let mut after: Alone<Replica> = Alone::new(0, 3, Config::default());
+        let mut after: TestNode<Replica> = TestNode::new(0, 3, Config::default());
         after.restart_from([Record { delta, update }]);
         assert_eq!(after.deliver_request(1, Command::Increment(5))[0], "reached asked_again");
         assert_eq!(after.deliver_request(2, Command::Increment(3))[0], "write increment 3 as 2/n0");

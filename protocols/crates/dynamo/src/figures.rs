@@ -16,7 +16,7 @@ use super::{
 
 /// A node's measurements for sweep metrics. They never affect the node's behaviour.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Figures {
+pub(super) struct NodeMetrics {
     /// The initial ring.
     first: Option<Rc<Placement>>,
     /// The number of copies that this node gained through ring changes.
@@ -27,7 +27,7 @@ pub(super) struct Figures {
     keys: u64,
 }
 
-impl Figures {
+impl NodeMetrics {
     pub(super) fn record_ring(&mut self, placement: &Rc<Placement>) {
         if placement.epoch() == 1 {
             self.first = Some(placement.clone());
@@ -56,7 +56,7 @@ impl Dynamo {
 
 type Run = RunOf<ReplicatedRing>;
 
-fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
+fn figures(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
     run.processes().map(|node| &node.figures)
 }
 

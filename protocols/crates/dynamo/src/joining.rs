@@ -10,14 +10,14 @@ use super::{Dynamo, Placement, rules};
 
 /// Tracks the transfers that a node still needs before it can serve the next ring.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Joining {
+pub(super) struct PendingTransfers {
     /// The old replica sets of the key ranges that this node gains. A set is removed once a majority of it has
     /// responded.
     sources: BTreeSet<NodeSet>,
     received: NodeSet,
 }
 
-impl Joining {
+impl PendingTransfers {
     pub(super) fn new(me: NodeId, placement: &Placement) -> Self {
         Self { sources: placement.gains(me), received: NodeSet::new() }
     }
@@ -31,7 +31,7 @@ impl Joining {
 impl Dynamo {
     /// Requests keys from the old replicas that have not sent them yet.
     pub(super) fn fetch(&self, cx: &mut Context<Self>) {
-        let Joining { sources, received } = &self.joining;
+        let PendingTransfers { sources, received } = &self.joining;
         let silent =
             sources.iter().flat_map(|old| old.iter()).filter(|node| !received.contains(*node));
         self.multicast(cx, silent.collect(), Message::Fetch { epoch: self.placement.epoch() });
@@ -67,7 +67,7 @@ impl Dynamo {
         }
         self.merge_copies(cx, copies);
         let flaw = self.config.flaw;
-        let Joining { sources, received } = &mut self.joining;
+        let PendingTransfers { sources, received } = &mut self.joining;
         received.insert(from);
         sources.retain(|old| old.overlap(received) < rules::needed_sources(old, flaw));
     }

@@ -1,7 +1,7 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
@@ -11,9 +11,9 @@ use super::figures::{LAWS, QUANTITIES};
 use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsHeld, CausalContext, ClientOperation, Config, Dynamo, Level, MembersAreUp,
-    NothingIsForgotten, NothingUnseenIsLost, OneVersionPerWrite, OperationResult, PlacesByWeight,
-    RefusedHasNoEffect, Replicated, SameRing, UpToDate,
+    AcknowledgedWritesAreStored, CausalContext, ClientOperation, Config, Dynamo, FullyReplicated,
+    Level, MembersAreUp, NoLostUpdates, NothingIsForgotten, OneVersionPerWrite, OperationResult,
+    RefusedHasNoEffect, SameRing, UpToDate, WeightedPlacement,
 };
 
 /// A replicated ring with a consistency level for each request.
@@ -22,7 +22,7 @@ pub struct ReplicatedRing;
 
 impl Subject for ReplicatedRing {
     type Protocol = Dynamo;
-    type Client = StaysWithIt<ClientOperation, CausalContext>;
+    type Client = StickyClient<ClientOperation, CausalContext>;
 
     const NAME: &'static str = "dynamo";
     const PROMISE: &'static str = "a sharded, replicated store in which each request chooses \
@@ -169,13 +169,13 @@ const PROPERTIES: &[Property<ReplicatedRing>] = &[
         "the value of a refused write is never read",
         || Box::new(RefusedHasNoEffect),
     ),
-    Property::invariant::<AcknowledgedIsHeld>(),
+    Property::invariant::<AcknowledgedWritesAreStored>(),
     Property::invariant::<NothingIsForgotten>(),
-    Property::invariant::<NothingUnseenIsLost>(),
+    Property::invariant::<NoLostUpdates>(),
     Property::invariant::<OneVersionPerWrite>(),
     Property::invariant::<SameRing>(),
-    Property::invariant::<PlacesByWeight>(),
-    Property::goal::<Replicated>(),
+    Property::invariant::<WeightedPlacement>(),
+    Property::goal::<FullyReplicated>(),
     Property::goal::<MembersAreUp>(),
     Property::invariant::<StateIsDurable<Dynamo>>(),
     Property::invariant::<RepliesAreFresh<Dynamo>>(),

@@ -3,13 +3,13 @@
 use sim_protocol_parts::dots::Dots;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::{
     ClientOperation, Config, Dynamo, Flaw, Level, Membership, Message, Placement, Request,
 };
 
-pub(super) type Node = Alone<Dynamo>;
+pub(super) type Node = TestNode<Dynamo>;
 
 pub(super) const X: Key = Key(0);
 

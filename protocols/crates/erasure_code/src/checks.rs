@@ -7,10 +7,13 @@ use super::{Node, Record, Version};
 /// `restorable`: the disks hold enough shards to reconstruct the newest version that any client has seen, or a later
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Restorable {
+pub struct ObjectsAreRestorable {
     objects: BTreeMap<Key, ObjectState>,
     incarnations: SortedMap<NodeId, u32>,
 }
+
+/// The former name of [`ObjectsAreRestorable`], kept for backward compatibility.
+pub use self::ObjectsAreRestorable as Restorable;
 
 #[derive(Clone, Default, Hash, Debug)]
 struct ObjectState {
@@ -19,7 +22,7 @@ struct ObjectState {
     disks: SortedMap<NodeId, Vec<Version>>,
 }
 
-impl Restorable {
+impl ObjectsAreRestorable {
     fn check_object(&mut self, node: NodeId, state: &Node, key: Key) -> Result<(), String> {
         let known = self.objects.entry(key).or_default();
         let disk = known.disks.entry(node).or_default();
@@ -45,7 +48,7 @@ impl Restorable {
     }
 }
 
-impl Invariant<Node> for Restorable {
+impl Invariant<Node> for ObjectsAreRestorable {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         let node = step.node;
         let Some(state) = step.state else {
@@ -90,7 +93,7 @@ mod tests {
             node.deliver_message(1, Message::Store(task, X, version(number, 1), Shard(1)));
             node
         };
-        let mut check = Restorable::default();
+        let mut check = ObjectsAreRestorable::default();
         assert_eq!(check.observe(&step(0, &has(1), &[])), Ok(()));
         let mut told = has(1);
         told.acknowledged = Some((X, version(1, 1)));

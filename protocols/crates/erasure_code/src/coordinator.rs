@@ -254,7 +254,7 @@ mod tests {
     use super::super::flaw::Flaw;
     use super::super::testing::{GET, PUT, X, node, version};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const TASK: Task = Task::Request(request(1));
 
@@ -267,7 +267,7 @@ mod tests {
     }
 
     fn found(
-        node: &mut Alone<Node>,
+        node: &mut TestNode<Node>,
         disk: u32,
         complete: u64,
         versions: &[(u64, u64)],

@@ -1,6 +1,6 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::SameCopies;
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Command, Kv};
@@ -9,7 +9,7 @@ use sim_protocol_parts::prelude::*;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, Node, Restorable};
+use super::{Config, Node, ObjectsAreRestorable};
 
 /// An object store on erasure-coded disks.
 #[derive(Clone, Copy, Debug)]
@@ -17,7 +17,7 @@ pub struct ErasureCode;
 
 impl Subject for ErasureCode {
     type Protocol = Node;
-    type Client = StaysWithIt<Command>;
+    type Client = StickyClient<Command>;
 
     const NAME: &'static str = "erasure_code";
     const PROMISE: &'static str =
@@ -55,7 +55,7 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ErasureCode>] = &[
-    Property::invariant::<Restorable>(),
+    Property::invariant::<ObjectsAreRestorable>(),
     kv::linearizability(Kv::linearizable),
     Property::eventually::<SameCopies<_>>(
         "healed",

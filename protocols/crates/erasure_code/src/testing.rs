@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::{Config, Node, Version};
@@ -12,8 +12,8 @@ pub(super) const GET: Command = Command::Get { key: X };
 pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 
 /// Creates the first node of a four-disk set with two data shards and two parity shards.
-pub(super) fn node(flaw: Option<Flaw>) -> Alone<Node> {
-    Alone::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+pub(super) fn node(flaw: Option<Flaw>) -> TestNode<Node> {
+    TestNode::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
 pub(super) const fn version(number: u64, by: u32) -> Version {

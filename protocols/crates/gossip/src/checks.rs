@@ -76,12 +76,15 @@ impl Invariant<Gossip> for WrittenOnce {
 /// `answered_is_kept`: a restarted node still has every write that it has acknowledged, or a newer
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept {
+pub struct AcknowledgedWritesSurvive {
     /// For each node, the last incarnation that was checked and the writes that it has acknowledged.
     nodes: Vec<(u32, BTreeMap<Item, Version>)>,
 }
 
-impl Invariant<Gossip> for AnsweredIsKept {
+/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
+
+impl Invariant<Gossip> for AcknowledgedWritesSurvive {
     fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
         let (incarnation, acknowledged) = grow_to(&mut self.nodes, step.node.index());
         if let Some(state) = step.state
@@ -250,7 +253,7 @@ mod tests {
     fn a_restarted_node_has_what_it_answered() {
         let (fresh, mut kept) = (node(0, None), node(0, None));
         kept.restart_from([Record { item: X, stored: stored(1, 0, Some(7)), written_for: None }]);
-        let mut check = AnsweredIsKept::default();
+        let mut check = AcknowledgedWritesSurvive::default();
         let [write] = writes(1, 0, Some(7));
         let answers = [write, Effect::Reply { request: request(1), reply: Output::Done }];
         assert_eq!(check.observe(&step(0, &fresh, &answers)), Ok(()));

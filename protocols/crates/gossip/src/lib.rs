@@ -72,8 +72,8 @@ use sim_protocol_parts::prelude::*;
 use self::copies::Map;
 
 pub use self::checks::{
-    AnsweredIsKept, GossipsWithOthers, OneValuePerVersion, RumoursEnd, SameCopies,
-    VersionsNeverRegress, WrittenOnce,
+    AcknowledgedWritesSurvive, AnsweredIsKept, GossipsWithOthers, OneValuePerVersion, RumoursEnd,
+    SameCopies, VersionsNeverRegress, WrittenOnce,
 };
 pub use self::config::{Config, Spread, Stop};
 pub use self::copies::LocalCopy;

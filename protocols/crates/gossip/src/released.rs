@@ -1,6 +1,6 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of `LocalCopy`.
+/// The former name of `LocalCopy`, kept for backward compatibility.
 pub use crate::LocalCopy as Copy;
-/// The released name of `VersionedValue`.
+/// The former name of `VersionedValue`, kept for backward compatibility.
 pub use crate::VersionedValue as Stored;

@@ -1,20 +1,20 @@
 //! Makes this protocol available to scenarios as `gossip`.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    AnsweredIsKept, Config, Gossip, GossipsWithOthers, OneValuePerVersion, Request, RumoursEnd,
-    SameCopies, VersionsNeverRegress, WrittenOnce,
+    AcknowledgedWritesSurvive, Config, Gossip, GossipsWithOthers, OneValuePerVersion, Request,
+    RumoursEnd, SameCopies, VersionsNeverRegress, WrittenOnce,
 };
 
 /// A replicated map that spreads by gossip.
@@ -23,7 +23,7 @@ pub struct GossipMap;
 
 impl Subject for GossipMap {
     type Protocol = Gossip;
-    type Client = StaysWithIt<Request>;
+    type Client = StickyClient<Request>;
 
     const NAME: &'static str = "gossip";
     const PROMISE: &'static str =
@@ -104,8 +104,8 @@ const PROPERTIES: &[Property<GossipMap>] = &[
     Property::invariant::<VersionsNeverRegress>(),
     Property::invariant::<OneValuePerVersion>(),
     Property::invariant::<WrittenOnce>(),
-    Property::invariant::<AnsweredIsKept>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::invariant::<AcknowledgedWritesSurvive>(),
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the node's copy of the key",
     ),

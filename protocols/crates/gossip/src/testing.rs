@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::wire::{Copies, Item, Request, Version, VersionedValue};
 use super::{Config, Flaw, Gossip};
 
-pub(super) type Node = Alone<Gossip>;
+pub(super) type Node = TestNode<Gossip>;
 
 pub(super) const X: Item = Item::Key(Key(0));
 

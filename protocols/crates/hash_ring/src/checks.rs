@@ -4,10 +4,10 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::wire::Record;
-use super::{HashRing, KEEPER, Place};
+use super::{HashRing, KEEPER, RingView};
 
 /// Returns a server's view of the ring, or `None` for the keeper.
-fn place(state: &HashRing) -> Option<&Place> {
+fn place(state: &HashRing) -> Option<&RingView> {
     match state {
         HashRing::Server(server) => Some(server.place()),
         HashRing::Keeper(_) => None,
@@ -16,14 +16,17 @@ fn place(state: &HashRing) -> Option<&Place> {
 
 /// `one_at_a_time`: no two nodes serve the same key.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneAtATime {
+pub struct OneOwnerPerKey {
     /// The keys that were written.
     keys: BTreeSet<Key>,
     /// Each server's incarnation and view of the ring. For a crashed server, this is the view that it will recover.
-    nodes: SortedMap<NodeId, (u32, Place)>,
+    nodes: SortedMap<NodeId, (u32, RingView)>,
 }
 
-impl Invariant<HashRing> for OneAtATime {
+/// The former name of [`OneOwnerPerKey`], kept for backward compatibility.
+pub use self::OneOwnerPerKey as OneAtATime;
+
+impl Invariant<HashRing> for OneOwnerPerKey {
     fn observe(&mut self, step: &Step<'_, HashRing>) -> Result<(), String> {
         let mut new = BTreeSet::new();
         for record in step.records() {
@@ -77,12 +80,15 @@ impl Invariant<HashRing> for OneAtATime {
 ///
 /// This is *monotonicity* (Karger et al. 1997).
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct MovesLittle;
+pub struct MinimalKeyMovement;
+
+/// The former name of [`MinimalKeyMovement`], kept for backward compatibility.
+pub use self::MinimalKeyMovement as MovesLittle;
 
 /// The number of sample keys to check, whether or not they have been written.
 const KEYS: u32 = 50;
 
-impl Invariant<HashRing> for MovesLittle {
+impl Invariant<HashRing> for MinimalKeyMovement {
     fn observe(&mut self, step: &Step<'_, HashRing>) -> Result<(), String> {
         let Some(place) = step.state.and_then(place) else { return Ok(()) };
         let changes = step.records().filter_map(|record| match record {
@@ -112,9 +118,12 @@ impl Invariant<HashRing> for MovesLittle {
 
 /// `settled`: each node stores exactly the keys that it owns.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Settled(Waiting<NodeSet>);
+pub struct KeysAreRebalanced(Waiting<NodeSet>);
 
-impl Goal<HashRing> for Settled {
+/// The former name of [`KeysAreRebalanced`], kept for backward compatibility.
+pub use self::KeysAreRebalanced as Settled;
+
+impl Goal<HashRing> for KeysAreRebalanced {
     fn observe(&mut self, step: &Step<'_, HashRing>) {
         if let Some(state) = step.state {
             let awaited = state.awaited();

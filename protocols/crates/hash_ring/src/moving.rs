@@ -118,11 +118,11 @@ mod tests {
     use super::super::flaw::Flaw;
     use super::super::testing::{node, of, put, ring};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     /// Creates a server with a key that moves to n3 when n3 rejoins. Returns the server and the effects of that ring
     /// change.
-    fn hands_over(flaw: Option<Flaw>) -> (Alone<HashRing>, Vec<String>) {
+    fn hands_over(flaw: Option<Flaw>) -> (TestNode<HashRing>, Vec<String>) {
         let mut server = node(1, flaw);
         server.deliver_message(0, Message::Ring(ring(2, [1, 2])));
         let key = (0..100).map(Key).find(|key| of(1, &[1, 2], *key) && of(3, &[1, 2, 3], *key));

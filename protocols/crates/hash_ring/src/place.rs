@@ -8,7 +8,7 @@ use super::{Change, Record, Ring};
 
 /// A node's view of the ring: the owner of each key, and the transfers that are not complete.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Place {
+pub struct RingView {
     me: NodeId,
     pub(super) change: Change,
     /// The positions on the old ring and on the new one.
@@ -20,7 +20,10 @@ pub struct Place {
     pub(super) flaw: Option<Flaw>,
 }
 
-impl Place {
+/// The former name of [`RingView`], kept for backward compatibility.
+pub use self::RingView as Place;
+
+impl RingView {
     pub(super) fn new(me: NodeId, ring: Ring, flaw: Option<Flaw>) -> Self {
         let table = Rc::new(ring.table());
         let (tables, change) = ([table.clone(), table], Change { before: ring.clone(), now: ring });

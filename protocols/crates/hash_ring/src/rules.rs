@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
 
 use super::flaw::Flaw;
-use super::place::Place;
+use super::place::RingView;
 use super::wire::{Entry, Record};
 use super::{HashRing, Keeper, Ring, Server};
 
@@ -17,7 +17,7 @@ impl Keeper {
     }
 }
 
-impl Place {
+impl RingView {
     /// Returns the owner of `key`: the node at the next position clockwise, wrapping around at the end. A joining or
     /// leaving node therefore affects only the keys just before its positions.
     pub(super) fn owner_on(&self, ring: &Ring, table: &Places, key: Key) -> Option<NodeId> {

@@ -10,7 +10,9 @@ use sim_protocol_parts::request::{self, Store};
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, HashRing, KEEPER, MovesLittle, OneAtATime, Order, Request, Settled};
+use super::{
+    Config, HashRing, KEEPER, KeysAreRebalanced, MinimalKeyMovement, OneOwnerPerKey, Order, Request,
+};
 
 /// A sharded key-value store: each key is on one node.
 #[derive(Clone, Copy, Debug)]
@@ -78,10 +80,10 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ShardedKv>] = &[
-    Property::invariant::<OneAtATime>(),
-    Property::invariant::<MovesLittle>(),
+    Property::invariant::<OneOwnerPerKey>(),
+    Property::invariant::<MinimalKeyMovement>(),
     kv::linearizability(Store::linearizable),
-    Property::goal::<Settled>(),
+    Property::goal::<KeysAreRebalanced>(),
     Property::invariant::<StateIsDurable<HashRing>>(),
 ];
 

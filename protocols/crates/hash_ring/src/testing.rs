@@ -2,14 +2,14 @@
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::{Change, Config, HashRing, Request, Ring};
 
 /// The keeper (node 0), or one of three servers.
-pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<HashRing> {
-    Alone::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<HashRing> {
+    TestNode::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
 fn of_members(number: u64, members: &[u32]) -> Ring {

@@ -46,9 +46,12 @@ impl Invariant<Kademlia> for BucketsInOrder {
 
 /// `live_are_kept`: a contact is evicted from its bucket only if it has failed to answer a request.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct LiveAreKept;
+pub struct LiveContactsAreKept;
 
-impl Invariant<Kademlia> for LiveAreKept {
+/// The former name of [`LiveContactsAreKept`], kept for backward compatibility.
+pub use self::LiveContactsAreKept as LiveAreKept;
+
+impl Invariant<Kademlia> for LiveContactsAreKept {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         match step.state.and_then(|node| node.table.removed).filter(|removed| !removed.silent) {
             Some(removed) => {
@@ -222,9 +225,12 @@ fn by_distance(lookup: &Lookup) -> Vec<&Candidate> {
 /// `closest_are_asked`: a lookup ends only when the k closest known nodes have answered
 /// or timed out.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct ClosestAreAsked;
+pub struct LookupsReachClosestNodes;
 
-impl Invariant<Kademlia> for ClosestAreAsked {
+/// The former name of [`LookupsReachClosestNodes`], kept for backward compatibility.
+pub use self::LookupsReachClosestNodes as ClosestAreAsked;
+
+impl Invariant<Kademlia> for LookupsReachClosestNodes {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
@@ -351,7 +357,7 @@ impl Network {
 
 /// `replicated`: every surviving document is stored on the k nodes closest to it.
 #[derive(Clone, Default, Debug, Described)]
-pub struct Replicated {
+pub struct FullyReplicated {
     network: Network,
     k: usize,
     /// The under-replicated documents, each with a node that is missing it.
@@ -359,7 +365,10 @@ pub struct Replicated {
     since: Option<Time>,
 }
 
-impl Replicated {
+/// The former name of [`FullyReplicated`], kept for backward compatibility.
+pub use self::FullyReplicated as Replicated;
+
+impl FullyReplicated {
     fn update(&mut self, time: Time, documents: impl IntoIterator<Item = Document>) {
         for document in documents {
             let lacking = self.network.lacking(document, self.k);
@@ -377,7 +386,7 @@ impl Replicated {
     }
 }
 
-impl Goal<Kademlia> for Replicated {
+impl Goal<Kademlia> for FullyReplicated {
     fn observe(&mut self, step: &Step<'_, Kademlia>) {
         let Some(node) = step.state else { return };
         self.k = node.config.k();
@@ -408,7 +417,7 @@ impl Goal<Kademlia> for Replicated {
 
 /// `found`: a lookup finds every document that was stored earlier and that some node still has.
 #[derive(Clone, Default, Debug, Described)]
-pub struct Found {
+pub struct DocumentsAreFound {
     network: Network,
     /// When each document was first acknowledged as stored. The entry is removed if the document is lost.
     stored: BTreeMap<Document, Time>,
@@ -416,7 +425,10 @@ pub struct Found {
     missed: Option<(Time, Document)>,
 }
 
-impl Goal<Kademlia> for Found {
+/// The former name of [`DocumentsAreFound`], kept for backward compatibility.
+pub use self::DocumentsAreFound as Found;
+
+impl Goal<Kademlia> for DocumentsAreFound {
     fn observe(&mut self, step: &Step<'_, Kademlia>) {
         self.network.observe(step);
         let Some(node) = step.state else { return };
@@ -500,7 +512,7 @@ mod tests {
 
     #[test]
     fn a_document_is_replicated_when_the_closest_live_nodes_have_it() {
-        let goal: &mut dyn Goal<Kademlia> = &mut Replicated::default();
+        let goal: &mut dyn Goal<Kademlia> = &mut FullyReplicated::default();
         let (mut first, other) = (node(None), node(None));
         goal.observe(&step(1, &other, &[]));
         assert!(goal.met_since().is_some(), "there is no document");
@@ -513,7 +525,7 @@ mod tests {
 
     #[test]
     fn a_lost_document_is_not_expected_until_it_is_stored_again() {
-        let goal = &mut Found::default();
+        let goal = &mut DocumentsAreFound::default();
         let document = Document(7);
         let stored = [Effect::Reply { request: request(1), reply: Reply::Stored(document) }];
         let mut holder = node(None);
@@ -531,7 +543,7 @@ mod tests {
         let ends = |flaw| {
             let (mut node, _) = asking(flaw, &[1, 2]);
             node.deliver_message(1, names(&[]));
-            ClosestAreAsked.observe(&step(0, &*node, &[]))
+            LookupsReachClosestNodes.observe(&step(0, &*node, &[]))
         };
         assert_eq!(ends(None), Ok(()));
         assert!(
@@ -545,7 +557,7 @@ mod tests {
             let mut node = node(flaw);
             let replaces_by = |other: &u32| {
                 node.deliver_message(*other, Message::Pong);
-                LiveAreKept.observe(&step(0, &*node, &[])).is_err()
+                LiveContactsAreKept.observe(&step(0, &*node, &[])).is_err()
             };
             (1..8).filter(replaces_by).count()
         };

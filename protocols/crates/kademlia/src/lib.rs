@@ -65,7 +65,8 @@ use self::documents::{Copies, PendingStore};
 use self::table::TableUpdate;
 
 pub use self::checks::{
-    BucketsInOrder, ClosestAreAsked, Found, LiveAreKept, Replicated, StoredAtClosest,
+    BucketsInOrder, ClosestAreAsked, DocumentsAreFound, Found, FullyReplicated, LiveAreKept,
+    LiveContactsAreKept, LookupsReachClosestNodes, Replicated, StoredAtClosest,
 };
 pub use self::config::Config;
 pub use self::documents::DocumentCopy;

@@ -1,14 +1,14 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of `BucketEntry`.
+/// The former name of `BucketEntry`, kept for backward compatibility.
 pub use crate::BucketEntry as Seen;
-/// The released name of `Candidate`.
+/// The former name of `Candidate`, kept for backward compatibility.
 pub use crate::Candidate as Heard;
-/// The released name of `DocumentCopy`.
+/// The former name of `DocumentCopy`, kept for backward compatibility.
 pub use crate::DocumentCopy as Copy;
-/// The released name of `OperationId`.
+/// The former name of `OperationId`, kept for backward compatibility.
 pub use crate::OperationId as Number;
-/// The released name of `QueryState`.
+/// The former name of `QueryState`, kept for backward compatibility.
 pub use crate::QueryState as Progress;
 
 sim_protocol_parts::released_flaws! {

@@ -9,8 +9,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    BucketsInOrder, ClosestAreAsked, Document, Found, Kademlia, LiveAreKept, Replicated, Reply,
-    Request, StoredAtClosest,
+    BucketsInOrder, Document, DocumentsAreFound, FullyReplicated, Kademlia, LiveContactsAreKept,
+    LookupsReachClosestNodes, Reply, Request, StoredAtClosest,
 };
 
 /// A distributed hash table.
@@ -98,8 +98,8 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<DistributedHashTable>] = &[
     Property::invariant::<BucketsInOrder>(),
-    Property::invariant::<LiveAreKept>(),
-    Property::invariant::<ClosestAreAsked>(),
+    Property::invariant::<LiveContactsAreKept>(),
+    Property::invariant::<LookupsReachClosestNodes>(),
     Property::invariant::<StoredAtClosest>(),
     Property::invariant::<SilentAreReplaced>(),
     Property::invariant::<LookupsAreServed>(),
@@ -108,8 +108,8 @@ const PROPERTIES: &[Property<DistributedHashTable>] = &[
         "a lookup returns only the requested document, and only if a client has stored it",
         || Box::new(ReturnedWasStored),
     ),
-    Property::goal::<Replicated>(),
-    Property::goal::<Found>(),
+    Property::goal::<FullyReplicated>(),
+    Property::goal::<DocumentsAreFound>(),
 ];
 
 #[cfg(test)]

@@ -3,12 +3,12 @@
 use std::num::NonZeroU32;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::{Config, Contact, Id, Kademlia, Message, OperationId, Purpose, Table};
 
-pub(super) type Node = Alone<Kademlia>;
+pub(super) type Node = TestNode<Kademlia>;
 
 /// Returns node 0 of an eight-node cluster with `k` = 2.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {

@@ -148,7 +148,7 @@ mod tests {
 
     use super::super::checks::OnlyReplicasStore;
     use super::*;
-    use sim_protocol_parts::testing::{Alone, step};
+    use sim_protocol_parts::testing::{TestNode, step};
 
     /// Returns metadata with n3 as the leader and the given replicas.
     fn partition(version: u64, epoch: u64, replicas: &[u32]) -> Partition {
@@ -160,7 +160,7 @@ mod tests {
 
     #[test]
     fn a_broker_fetches_only_while_it_is_a_replica() {
-        let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
+        let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
         let mut fetches = |partition| {
             let effects = node.deliver_message(0, Message::Partition(partition));
             effects.iter().any(|effect| effect.starts_with("-> n3 Broker(Fetch("))
@@ -174,7 +174,7 @@ mod tests {
     fn a_deleted_log_stays_deleted_after_a_restart() {
         let id = sim_protocol_parts::testing::request(1);
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
-        let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
+        let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
         let appended = Record::Broker(DiskRecord::Appended(record));
         node.restart_from([Record::Partition(partition(1, 1, &[3, 4])), appended]);
         assert_eq!(node.held().last, 1);
@@ -187,7 +187,7 @@ mod tests {
         let id = sim_protocol_parts::testing::request(1);
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
         let appended = Record::Broker(DiskRecord::Appended(record));
-        let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
+        let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
         let mut finds = |record| {
             node.restart_from([record]);
             OnlyReplicasStore.observe(&step(4, &node, &[]))

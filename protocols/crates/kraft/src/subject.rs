@@ -4,10 +4,10 @@ use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 use sim_replicated_log::{
-    AcknowledgedIsKept, AppendedOnce, Epoch, OneLeaderPerEpoch, PartitionLog, ReadIsKept,
-    SameBelowHighWatermark,
+    AcknowledgedRecordsSurvive, AppendedOnce, ConsumedRecordsSurvive, Epoch, OneLeaderPerEpoch,
+    PartitionLog, SameBelowHighWatermark,
 };
 
 use super::checks::OnlyReplicasStore;
@@ -124,12 +124,12 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
 const PROPERTIES: &[Property<ControlledPartition>] = sim_raft::with_raft_invariants![
     super::Metadata;
     Property::invariant::<OfBrokers<OneLeaderPerEpoch>>(),
-    Property::invariant::<OfBrokers<AcknowledgedIsKept>>(),
-    Property::invariant::<OfBrokers<ReadIsKept>>(),
+    Property::invariant::<OfBrokers<AcknowledgedRecordsSurvive>>(),
+    Property::invariant::<OfBrokers<ConsumedRecordsSurvive>>(),
     Property::invariant::<OfBrokers<SameBelowHighWatermark>>(),
     Property::invariant::<OfBrokers<AppendedOnce>>(),
     Property::invariant::<OnlyReplicasStore>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the leader's log or the metadata",
     ),

@@ -98,9 +98,12 @@ impl Invariant<LockManager> for FirstComeFirstServed {
 
 /// `no_circle`: the wait-for graph of the workers has no cycle.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoCircle;
+pub struct NoDeadlock;
 
-impl Invariant<LockManager> for NoCircle {
+/// The former name of [`NoDeadlock`], kept for backward compatibility.
+pub use self::NoDeadlock as NoCircle;
+
+impl Invariant<LockManager> for NoDeadlock {
     fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
         let Some(manager) = manager(step) else { return Ok(()) };
         // Every owner in a cycle holds a lock that another is waiting for, so only those holders need checking.
@@ -116,11 +119,14 @@ impl Invariant<LockManager> for NoCircle {
 
 /// `unlocked`: eventually there is a moment when no lock is held.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Unlocked {
+pub struct LocksAreReleased {
     waiting: Waiting<(Key, Owner)>,
 }
 
-impl Goal<LockManager> for Unlocked {
+/// The former name of [`LocksAreReleased`], kept for backward compatibility.
+pub use self::LocksAreReleased as Unlocked;
+
+impl Goal<LockManager> for LocksAreReleased {
     fn observe(&mut self, step: &Step<'_, LockManager>) {
         if let Some(manager) = manager(step) {
             self.waiting.see(step.time, step.node, manager.first_held());
@@ -194,7 +200,7 @@ mod tests {
         assert!(!passes(&mut check, &manager, &grants(3, 1)));
         let mut acquires = |worker, locks, key| {
             manager.deliver_message(worker, Message::Acquire { id: request(worker), locks, key });
-            passes(&mut NoCircle, &manager, &[])
+            passes(&mut NoDeadlock, &manager, &[])
         };
         assert!(acquires(2, vec![], X) && acquires(3, vec![], Y) && acquires(4, vec![], X));
         assert!(acquires(2, vec![(X, Token(1))], Y));

@@ -8,7 +8,7 @@ use sim_protocol_parts::transactions::{self, consistent};
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, FirstComeFirstServed, LockManager, NoCircle, TokensGrow, Unlocked};
+use super::{Config, FirstComeFirstServed, LockManager, LocksAreReleased, NoDeadlock, TokensGrow};
 
 /// A store of lists that transactions lock before reading or appending.
 #[derive(Clone, Copy, Debug)]
@@ -67,13 +67,13 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<LockedStore>] = &[
     Property::invariant::<TokensGrow>(),
     Property::invariant::<FirstComeFirstServed>(),
-    Property::invariant::<NoCircle>(),
+    Property::invariant::<NoDeadlock>(),
     Property::of_the_history(
         "serializable",
         "transactions appear to execute one at a time, each between its request and its reply",
         || consistent(Level::Serializable, RequiredOrder::Time),
     ),
-    Property::goal::<Unlocked>(),
+    Property::goal::<LocksAreReleased>(),
     Property::invariant::<StateIsDurable<LockManager>>(),
     Property::invariant::<TimersAreSet<LockManager>>(),
 ];

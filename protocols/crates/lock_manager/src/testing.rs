@@ -1,13 +1,13 @@
 //! Nodes and owners for the tests.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::wire::Owner;
 use super::{Config, LockManager};
 
-pub(super) type Node = Alone<LockManager>;
+pub(super) type Node = TestNode<LockManager>;
 
 pub(super) const X: Key = Key(0);
 pub(super) const Y: Key = Key(1);

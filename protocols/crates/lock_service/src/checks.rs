@@ -17,13 +17,16 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 
 /// `one_table`: managers that have applied the same number of log entries have the same lock table.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneTable {
+pub struct LockTablesAgree {
     /// The digest of the log up to each entry.
     digests: SortedMap<u64, u64>,
     seen: LastSeen<(u32, u64)>,
 }
 
-impl Invariant<LockService> for OneTable {
+/// The former name of [`LockTablesAgree`], kept for backward compatibility.
+pub use self::LockTablesAgree as OneTable;
+
+impl Invariant<LockService> for LockTablesAgree {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         let Some((manager, applied)) = manager(step) else { return Ok(()) };
         let now = (step.incarnation, applied);
@@ -135,9 +138,12 @@ impl Invariant<LockService> for NewestToken {
 
 /// `wanted`: a lock is passed only to a client that is still waiting for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Wanted;
+pub struct GrantsGoToWaiters;
 
-impl Invariant<LockService> for Wanted {
+/// The former name of [`GrantsGoToWaiters`], kept for backward compatibility.
+pub use self::GrantsGoToWaiters as Wanted;
+
+impl Invariant<LockService> for GrantsGoToWaiters {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         match manager(step).and_then(|(manager, _)| manager.raft().machine().passed()) {
             Some((id, false)) => {
@@ -150,7 +156,10 @@ impl Invariant<LockService> for Wanted {
 
 /// `counted`: a lock's hold count equals its holder's acquisitions minus its releases.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct Counted;
+pub struct HoldCountIsCorrect;
+
+/// The former name of [`HoldCountIsCorrect`], kept for backward compatibility.
+pub use self::HoldCountIsCorrect as Counted;
 
 /// A client's hold count for one lock, as inferred from the history.
 #[derive(Clone, Copy, Default)]
@@ -162,7 +171,7 @@ struct HoldCount {
     unknown: u32,
 }
 
-impl Judge<Operation, Reply> for Counted {
+impl Judge<Operation, Reply> for HoldCountIsCorrect {
     fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
@@ -198,7 +207,7 @@ impl Judge<Operation, Reply> for Counted {
 ///
 /// Once reached, this state must persist.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Unlocked {
+pub struct LocksAreReleased {
     /// The highest applied index seen on any manager.
     applied: u64,
     /// A lock that was held at that index, and its holder.
@@ -206,7 +215,10 @@ pub struct Unlocked {
     since: Option<Time>,
 }
 
-impl Goal<LockService> for Unlocked {
+/// The former name of [`LocksAreReleased`], kept for backward compatibility.
+pub use self::LocksAreReleased as Unlocked;
+
+impl Goal<LockService> for LocksAreReleased {
     fn observe(&mut self, step: &Step<'_, LockService>) {
         let Some((manager, applied)) = manager(step) else { return };
         if applied >= self.applied {

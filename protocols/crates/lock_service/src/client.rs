@@ -45,11 +45,11 @@ pub struct Holder {
     requests: u32,
     /// The most recent token received for each lock.
     tokens: SortedMap<Key, Token>,
-    running: Option<Running>,
+    running: Option<PendingOperation>,
 }
 
 #[derive(Clone, Hash, Debug)]
-struct Running {
+struct PendingOperation {
     id: RequestId,
     operation: Operation,
     request: Request,
@@ -89,7 +89,7 @@ impl Client<LockService> for Holder {
         cx.invoke(id, operation);
         let (unanswered, pausing, wrote) = (0, false, None);
         self.running =
-            Some(Running { id, operation, request, gives_up, unanswered, pausing, wrote });
+            Some(PendingOperation { id, operation, request, gives_up, unanswered, pausing, wrote });
         self.ask(cx);
     }
 

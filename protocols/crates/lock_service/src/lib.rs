@@ -55,7 +55,10 @@ mod wire;
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Counted, NewestToken, OneHolder, OneTable, TokensGrow, Unlocked, Wanted};
+pub use self::checks::{
+    Counted, GrantsGoToWaiters, HoldCountIsCorrect, LockTablesAgree, LocksAreReleased, NewestToken,
+    OneHolder, OneTable, TokensGrow, Unlocked, Wanted,
+};
 pub use self::client::{Holder, Operation};
 pub use self::config::Config;
 pub use self::flaw::Flaw;

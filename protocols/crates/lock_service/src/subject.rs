@@ -2,15 +2,15 @@
 
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 use sim_raft::RaftKv;
 
 use super::client::{Holder, OPERATIONS};
 use super::flaw::Flaw;
 use super::wire::TIMERS;
 use super::{
-    ByTheRules, Config, Counted, FirstComeFirstServed, LockService, NewestToken, OneHolder,
-    OneTable, Request, TokensGrow, Unlocked, WaitsItsTime, Wanted,
+    ByTheRules, Config, FirstComeFirstServed, GrantsGoToWaiters, HoldCountIsCorrect, LockService,
+    LockTablesAgree, LocksAreReleased, NewestToken, OneHolder, Request, TokensGrow, WaitsItsTime,
 };
 
 /// A lock service replicated with Raft.
@@ -56,14 +56,14 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
 
 const PROPERTIES: &[Property<ReplicatedLocks>] = sim_raft::with_raft_invariants![
     super::Table;
-    Property::invariant::<OneTable>(),
+    Property::invariant::<LockTablesAgree>(),
     Property::invariant::<OneHolder>(),
     Property::invariant::<TokensGrow>(),
     Property::invariant::<NewestToken>(),
-    Property::invariant::<Wanted>(),
+    Property::invariant::<GrantsGoToWaiters>(),
     Property::invariant::<FirstComeFirstServed>(),
     Property::invariant::<ByTheRules>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the lock table or the state of the store",
     ),
@@ -75,9 +75,9 @@ const PROPERTIES: &[Property<ReplicatedLocks>] = sim_raft::with_raft_invariants!
     Property::of_the_history(
         "counted",
         "a lock's hold count equals its holder's acquisitions minus its releases",
-        || Box::new(Counted),
+        || Box::new(HoldCountIsCorrect),
     ),
-    Property::goal::<Unlocked>(),
+    Property::goal::<LocksAreReleased>(),
     Property::invariant::<StateIsDurable<LockService>>(),
     Property::invariant::<RepliesAreFresh<LockService>>(),
     Property::invariant::<TimersAreSet<LockService>>(),

@@ -166,12 +166,15 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
 /// Counting a reply from an earlier ballot makes the logs diverge only after further faults. This invariant catches the
 /// mistake immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CountsItsOwnBallot {
+pub struct NoStaleBallotReplies {
     /// The highest slot that each acceptor has acknowledged, for each ballot in which it replied.
     answers: Vec<SortedMap<Ballot, Slot>>,
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
+/// The former name of [`NoStaleBallotReplies`], kept for backward compatibility.
+pub use self::NoStaleBallotReplies as CountsItsOwnBallot;
+
+impl<M: Machine> Invariant<MultiPaxos<M>> for NoStaleBallotReplies {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         for message in step.messages() {
             let (ballot, upto) = match *message {

@@ -10,7 +10,7 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsChosen, Agreement, Config, CountsItsOwnBallot, MultiPaxos, OneLog,
+    AcknowledgedIsChosen, Agreement, Config, MultiPaxos, NoStaleBallotReplies, OneLog,
     PromisesAreKept,
 };
 
@@ -73,7 +73,7 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
     Property::of::<AcknowledgedIsChosen<kv::Command>>(Check::Invariant(|cluster| {
         Box::new(AcknowledgedIsChosen::among(cluster))
     })),
-    Property::invariant::<CountsItsOwnBallot>(),
+    Property::invariant::<NoStaleBallotReplies>(),
     Property::invariant::<PromisesAreKept>(),
     linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<Option<Ballot>>>(

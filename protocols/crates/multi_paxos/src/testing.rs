@@ -3,12 +3,12 @@
 use sim_paxos::Ballot;
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::{Config, Entry, Message, MultiPaxos, Proposal, Slot};
 
-pub(super) type Node = Alone<MultiPaxos<Kv>>;
+pub(super) type Node = TestNode<MultiPaxos<Kv>>;
 
 /// Returns node 0 of a three-node cluster.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {

@@ -185,13 +185,16 @@ impl ReplyOracle for Mvcc {
 ///
 /// From some point on, no node holds unneeded versions or tombstones, or delays a read that it could answer.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Collected {
+pub struct GarbageIsCollected {
     waiting: Waiting<()>,
     /// Each node's incarnation, last commit and horizon. Its versions change only when one of these does.
     seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,
 }
 
-impl Goal<Mvcc> for Collected {
+/// The former name of [`GarbageIsCollected`], kept for backward compatibility.
+pub use self::GarbageIsCollected as Collected;
+
+impl Goal<Mvcc> for GarbageIsCollected {
     fn observe(&mut self, step: &Step<'_, Mvcc>) {
         let Some(versions) = step.state.map(Mvcc::versions) else { return };
         let now = (step.incarnation, versions.latest(), versions.horizon());

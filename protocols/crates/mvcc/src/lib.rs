@@ -55,7 +55,8 @@ use sim_protocol_parts::prelude::*;
 use self::versions::VersionLookup;
 
 pub use self::checks::{
-    Collected, FirstCommitterWins, NoFalseConflict, OpenSnapshotsAreKept, SnapshotReads,
+    Collected, FirstCommitterWins, GarbageIsCollected, NoFalseConflict, OpenSnapshotsAreKept,
+    SnapshotReads,
 };
 pub use self::client::{Operation, OperationResult, Session};
 pub use self::config::Config;
@@ -66,7 +67,7 @@ pub use self::subject::MultiVersionStore;
 pub use self::versions::Versions;
 pub use self::wire::{Commit, Message, Reply, Request, Timer, Timestamp, Value};
 
-/// The released name of [`OperationResult`].
+/// The former name of [`OperationResult`], kept for backward compatibility.
 pub use self::OperationResult as Told;
 
 sim_protocol_parts::engine!(MultiVersionStore);

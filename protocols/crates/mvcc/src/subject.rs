@@ -2,14 +2,14 @@
 
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::client::{OPERATIONS, Session};
 use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
-    Collected, Config, FirstCommitterWins, Mvcc, NoFalseConflict, OpenSnapshotsAreKept, Request,
-    SnapshotReads,
+    Config, FirstCommitterWins, GarbageIsCollected, Mvcc, NoFalseConflict, OpenSnapshotsAreKept,
+    Request, SnapshotReads,
 };
 
 /// A multi-version key-value store with snapshot isolation.
@@ -66,11 +66,11 @@ const PROPERTIES: &[Property<MultiVersionStore>] = &[
     Property::invariant::<FirstCommitterWins>(),
     Property::invariant::<NoFalseConflict>(),
     Property::invariant::<OpenSnapshotsAreKept>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
-    Property::goal::<Collected>(),
+    Property::goal::<GarbageIsCollected>(),
     Property::invariant::<StateIsDurable<Mvcc>>(),
     Property::invariant::<TimersAreSet<Mvcc>>(),
 ];

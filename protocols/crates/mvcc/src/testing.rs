@@ -1,7 +1,7 @@
 //! Unit tests for the primary and the replicas.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::wire::{Commit, Message, Request, Timestamp, Value};
 use super::{Config, Flaw, Mvcc};
@@ -9,8 +9,8 @@ use super::{Config, Flaw, Mvcc};
 const X: Key = Key(0);
 const Y: Key = Key(1);
 
-fn node(me: u32, flaw: Option<Flaw>) -> Alone<Mvcc> {
-    Alone::new(me, 2, Config { flaw, ..Config::default() })
+fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Mvcc> {
+    TestNode::new(me, 2, Config { flaw, ..Config::default() })
 }
 
 /// Returns the last reply to request `number` in `effects`.

@@ -106,12 +106,15 @@ impl Invariant<Nakamoto> for MostWork {
 ///
 /// This also holds across restarts. It does not apply to nodes that break ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FirstSeenKept {
+pub struct FirstSeenChainWins {
     work: ChainWork,
     tips: TipTracker,
 }
 
-impl Invariant<Nakamoto> for FirstSeenKept {
+/// The former name of [`FirstSeenChainWins`], kept for backward compatibility.
+pub use self::FirstSeenChainWins as FirstSeenKept;
+
+impl Invariant<Nakamoto> for FirstSeenChainWins {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let _ = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
@@ -454,7 +457,7 @@ mod tests {
     fn of_two_equal_chains_the_first_is_kept() {
         for (flaw, holds) in [(Flaw::NeverAsks, true), (Flaw::LeavesFirstSeen, false)] {
             let mut node = flawed(flaw);
-            let mut check = FirstSeenKept::default();
+            let mut check = FirstSeenChainWins::default();
             for secs in [1, 2] {
                 let found = block(&node, BlockId::GENESIS, secs, vec![]);
                 grow(&mut node, BlockId::GENESIS, secs, vec![]);

@@ -4,7 +4,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::block::Payment;
-use super::secret::Secret;
+use super::secret::PrivateChain;
 use super::wire::Timer;
 use super::{Nakamoto, Strategy};
 
@@ -34,7 +34,7 @@ impl Nakamoto {
         }
         cx.reached("attacked");
         self.attack = Some(Attack { paid, goods: DeliveryState::Unpaid });
-        self.secret = Some(Secret::on(self.tree.tip()));
+        self.secret = Some(PrivateChain::on(self.tree.tip()));
         self.advance_attack(cx);
     }
 

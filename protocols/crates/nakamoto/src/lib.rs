@@ -68,13 +68,13 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 use self::double_spend::Attack;
-use self::secret::Secret;
+use self::secret::PrivateChain;
 use self::wallet::Wallet;
 
 pub use self::block::{Block, BlockId, Coin, Header, Payment};
 pub use self::checks::{
-    FairShare, FirstSeenKept, MostWork, OneChain, ShippedGoodsStayPaid, ShipsWhenConfirmed,
-    SpentOnce,
+    FairShare, FirstSeenChainWins, FirstSeenKept, MostWork, OneChain, ShippedGoodsStayPaid,
+    ShipsWhenConfirmed, SpentOnce,
 };
 pub use self::config::{Config, Strategy, Ties};
 pub use self::released::Flaw;
@@ -100,7 +100,7 @@ pub struct Nakamoto {
     /// The payments that are not yet on this node's chain. Only the first payment of each coin is kept.
     mempool: BTreeMap<Coin, Payment>,
     wallet: Wallet,
-    secret: Option<Secret>,
+    secret: Option<PrivateChain>,
     attack: Option<Attack>,
 }
 
@@ -147,7 +147,7 @@ impl Protocol for Nakamoto {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         if self.config.strategy == Strategy::Selfish {
-            self.secret = Some(Secret::on(self.tree.tip()));
+            self.secret = Some(PrivateChain::on(self.tree.tip()));
         }
         self.settle(cx, |_| true);
         self.mine(cx);

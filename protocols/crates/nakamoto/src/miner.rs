@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId, Header, Payment};
-use super::secret::Secret;
+use super::secret::PrivateChain;
 use super::validation::FIRST_WORK;
 use super::wire::{Message, Record, Timer};
 use super::{Nakamoto, Strategy};
@@ -45,7 +45,7 @@ impl Nakamoto {
 
     /// Returns the parent of the block being mined.
     pub(super) fn mined_on(&self) -> BlockId {
-        self.secret.as_ref().map_or_else(|| self.tree.tip(), Secret::tip)
+        self.secret.as_ref().map_or_else(|| self.tree.tip(), PrivateChain::tip)
     }
 
     /// Selects the payments for the next block.

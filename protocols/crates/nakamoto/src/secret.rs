@@ -8,13 +8,13 @@ use super::{Nakamoto, Strategy};
 
 /// A chain whose last blocks are withheld.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Secret {
+pub(super) struct PrivateChain {
     tip: BlockId,
     /// The withheld blocks, oldest first.
     blocks: VecDeque<Rc<Block>>,
 }
 
-impl Secret {
+impl PrivateChain {
     /// Creates an empty secret chain on top of `tip`.
     pub(super) const fn on(tip: BlockId) -> Self {
         Self { tip, blocks: VecDeque::new() }

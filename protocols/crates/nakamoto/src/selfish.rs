@@ -4,7 +4,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::Nakamoto;
-use super::secret::Secret;
+use super::secret::PrivateChain;
 
 impl Nakamoto {
     /// Responds to a public block by publishing withheld blocks, so that other miners waste work on a branch that will
@@ -14,7 +14,7 @@ impl Nakamoto {
         let (own, public) = (self.tree.height(secret.tip()), self.tree.height(self.tree.tip()));
         match own.checked_sub(public) {
             // The public chain is ahead, so start again from its tip.
-            None => self.secret = Some(Secret::on(self.tree.tip())),
+            None => self.secret = Some(PrivateChain::on(self.tree.tip())),
             // With a lead of only one block, publish everything before the public chain draws level.
             Some(1) => self.publish(cx, own),
             // Match the public chain. Miners that receive this block first will build on it.
@@ -47,7 +47,7 @@ mod tests {
     /// Delivers a public block, and returns the number of blocks that the node still withholds.
     fn left(node: &mut Node, on: BlockId) -> usize {
         grow(node, on, 1, vec![]);
-        node.secret.as_ref().map_or(0, Secret::len)
+        node.secret.as_ref().map_or(0, PrivateChain::len)
     }
 
     #[test]

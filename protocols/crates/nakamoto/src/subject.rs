@@ -11,7 +11,7 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
-    Coin, Config, FairShare, FirstSeenKept, MostWork, Nakamoto, OneChain, Payment,
+    Coin, Config, FairShare, FirstSeenChainWins, MostWork, Nakamoto, OneChain, Payment,
     ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce,
 };
 
@@ -102,7 +102,7 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<ProofOfWork>] = &[
     Property::invariant::<MostWork>(),
-    Property::invariant::<FirstSeenKept>(),
+    Property::invariant::<FirstSeenChainWins>(),
     Property::invariant::<SpentOnce>(),
     Property::invariant::<ShipsWhenConfirmed>(),
     Property::invariant::<ShipsOnce>(),

@@ -1,11 +1,11 @@
 //! Nodes, blocks and payments for the tests.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::{Block, BlockId, Coin, Config, Header, Message, Nakamoto, Payment};
 
-pub(super) type Node = Alone<Nakamoto>;
+pub(super) type Node = TestNode<Nakamoto>;
 
 /// Returns node 0 of a three-node cluster.
 pub(super) fn node(config: Config) -> Node {

@@ -146,21 +146,24 @@ impl Invariant<Paxos> for PromisesKept {
 /// See Paxos Made Simple, P2b. A proposer that breaks this is wrong even if no majority accepts its
 /// proposal.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct ChosenStays {
+pub struct ChosenValueIsStable {
     acceptances: Acceptances,
     proposed: BTreeMap<Ballot, Value>,
     /// The chosen proposal, in the lowest ballot in which its value was chosen.
     chosen: Option<Proposal>,
 }
 
-impl ChosenStays {
+/// The former name of [`ChosenValueIsStable`], kept for backward compatibility.
+pub use self::ChosenValueIsStable as ChosenStays;
+
+impl ChosenValueIsStable {
     pub(super) fn among(cluster: &Cluster<Config>) -> Self {
         let (acceptances, proposed) = (Acceptances::among(cluster), BTreeMap::new());
         Self { acceptances, proposed, chosen: None }
     }
 }
 
-impl Invariant<Paxos> for ChosenStays {
+impl Invariant<Paxos> for ChosenValueIsStable {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let mut changed = false;
         for message in step.messages() {
@@ -187,18 +190,21 @@ impl Invariant<Paxos> for ChosenStays {
 
 /// `answered_is_chosen`: every value returned to a client has been chosen.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct AnsweredIsChosen {
+pub struct ReturnedValueIsChosen {
     acceptances: Acceptances,
     chosen: BTreeSet<Value>,
 }
 
-impl AnsweredIsChosen {
+/// The former name of [`ReturnedValueIsChosen`], kept for backward compatibility.
+pub use self::ReturnedValueIsChosen as AnsweredIsChosen;
+
+impl ReturnedValueIsChosen {
     pub(super) fn among(cluster: &Cluster<Config>) -> Self {
         Self { acceptances: Acceptances::among(cluster), chosen: BTreeSet::new() }
     }
 }
 
-impl Invariant<Paxos> for AnsweredIsChosen {
+impl Invariant<Paxos> for ReturnedValueIsChosen {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let new = self.acceptances.newly_chosen(step);
         self.chosen.extend(new.map(|proposal| proposal.value));
@@ -240,7 +246,7 @@ impl Judge<Request, Value> for Validity {
 
 /// `learned`: every running learner has learned the chosen value.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct Learned {
+pub struct ValueIsLearned {
     learners: NodeSet,
     /// For each running learner, whether it knows the chosen value.
     up: BTreeMap<NodeId, bool>,
@@ -248,7 +254,10 @@ pub struct Learned {
     has_proposal: bool,
 }
 
-impl Learned {
+/// The former name of [`ValueIsLearned`], kept for backward compatibility.
+pub use self::ValueIsLearned as Learned;
+
+impl ValueIsLearned {
     pub(super) fn among(cluster: &Cluster<Config>) -> Self {
         Self {
             learners: Roles::of(cluster).learners,
@@ -264,7 +273,7 @@ impl Learned {
     }
 }
 
-impl Goal<Paxos> for Learned {
+impl Goal<Paxos> for ValueIsLearned {
     fn observe(&mut self, step: &Step<'_, Paxos>) {
         self.has_proposal |=
             step.state.is_some_and(|state| !state.waiting.is_empty() || state.accepted.is_some());
@@ -376,7 +385,7 @@ mod tests {
 
     #[test]
     fn a_proposal_above_a_chosen_value_has_that_value() {
-        let mut check = ChosenStays::among(&cluster(3));
+        let mut check = ChosenValueIsStable::among(&cluster(3));
         let accept = |proposal| [sends(Message::Accept { proposal })];
         assert_eq!(see(&mut check, 0, None, &accept(proposal(3, 0, 8))), Ok(()));
         assert_eq!(see(&mut check, 0, Some(proposal(2, 1, 7)), &[]), Ok(()));
@@ -389,7 +398,7 @@ mod tests {
 
     #[test]
     fn a_reply_contains_the_chosen_value() {
-        let mut check = AnsweredIsChosen::among(&cluster(3));
+        let mut check = ReturnedValueIsChosen::among(&cluster(3));
         let request = request(1);
         let reply = [Effect::Reply { request, reply: Value(7) }];
         assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
@@ -419,7 +428,7 @@ mod tests {
 
     #[test]
     fn a_goal_is_met_when_all_learners_that_are_up_know() {
-        let mut goal = Learned::among(&cluster(3));
+        let mut goal = ValueIsLearned::among(&cluster(3));
         let mut knows = Paxos::new(NodeId(0), &cluster(3));
         let ignorant = knows.clone();
         knows.chosen = Some(Value(7));

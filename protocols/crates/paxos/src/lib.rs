@@ -56,7 +56,8 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    Agreement, AnsweredIsChosen, ChosenStays, Learned, OneValuePerBallot, PromisesKept,
+    Agreement, AnsweredIsChosen, ChosenStays, ChosenValueIsStable, Learned, OneValuePerBallot,
+    PromisesKept, ReturnedValueIsChosen, ValueIsLearned,
 };
 pub use self::config::{Config, Role};
 pub use self::released::Flaw;

@@ -121,10 +121,10 @@ mod tests {
     use super::super::flaw::Flaw;
     use super::super::testing::{ballot, node, proposal};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     /// Returns node 0 after a client has asked it to propose 7. It has started its first ballot and promised it.
-    fn proposing(flaw: Option<Flaw>) -> Alone<Paxos> {
+    fn proposing(flaw: Option<Flaw>) -> TestNode<Paxos> {
         let mut node = node(flaw);
         node.deliver_request(1, Request(Value(7)));
         node

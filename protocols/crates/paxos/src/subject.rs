@@ -8,8 +8,8 @@ use super::flaw::Flaw;
 use super::released::{MUTANTS, flaw_of};
 use super::wire::{Message, Timer};
 use super::{
-    Agreement, AnsweredIsChosen, ChosenStays, Config, Learned, OneValuePerBallot, Paxos,
-    PromisesKept, Request, Role, Roles, Value,
+    Agreement, ChosenValueIsStable, Config, OneValuePerBallot, Paxos, PromisesKept, Request,
+    ReturnedValueIsChosen, Role, Roles, Value, ValueIsLearned,
 };
 
 /// Lamport's single-decree Paxos.
@@ -108,16 +108,18 @@ const PROPERTIES: &[Property<SingleDecree>] = &[
     Property::of::<Agreement>(Check::Invariant(|cluster| Box::new(Agreement::among(cluster)))),
     Property::invariant::<OneValuePerBallot>(),
     Property::invariant::<PromisesKept>(),
-    Property::of::<ChosenStays>(Check::Invariant(|cluster| Box::new(ChosenStays::among(cluster)))),
-    Property::of::<AnsweredIsChosen>(Check::Invariant(|cluster| {
-        Box::new(AnsweredIsChosen::among(cluster))
+    Property::of::<ChosenValueIsStable>(Check::Invariant(|cluster| {
+        Box::new(ChosenValueIsStable::among(cluster))
+    })),
+    Property::of::<ReturnedValueIsChosen>(Check::Invariant(|cluster| {
+        Box::new(ReturnedValueIsChosen::among(cluster))
     })),
     Property::of_the_history(
         "validity",
         "every value returned to a client was proposed by some client",
         || Box::new(Validity),
     ),
-    Property::of::<Learned>(Check::Goal(|cluster| Box::new(Learned::among(cluster)))),
+    Property::of::<ValueIsLearned>(Check::Goal(|cluster| Box::new(ValueIsLearned::among(cluster)))),
     Property::invariant::<StateIsDurable<Paxos>>(),
     Property::invariant::<RepliesAreFresh<Paxos>>(),
     Property::invariant::<TimersAreSet<Paxos>>(),

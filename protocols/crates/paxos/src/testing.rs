@@ -1,7 +1,7 @@
 //! Helpers for the tests of Paxos.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::{Ballot, Config, Paxos, Proposal, Value};
@@ -12,8 +12,8 @@ pub(super) fn cluster(nodes: usize) -> Cluster<Config> {
 }
 
 /// Returns node 0 of a three-node cluster.
-pub(super) fn node(flaw: Option<Flaw>) -> Alone<Paxos> {
-    Alone::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+pub(super) fn node(flaw: Option<Flaw>) -> TestNode<Paxos> {
+    TestNode::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
 pub(super) const fn ballot(round: u32, proposer: u32) -> Ballot {

@@ -198,9 +198,12 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
 /// The timeout may grow only while the backup's requests are not being executed (§4.5.2). Otherwise, each fault would
 /// slow down the recovery from the next.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PatienceReturns(Seen<(View, Option<AwaitedEvent>)>);
+pub struct ViewChangeTimeoutResets(Seen<(View, Option<AwaitedEvent>)>);
 
-impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
+/// The former name of [`ViewChangeTimeoutResets`], kept for backward compatibility.
+pub use self::ViewChangeTimeoutResets as PatienceReturns;
+
+impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimeoutResets {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (state.view, state.awaited);

@@ -1,8 +1,8 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of `CheckpointVote`.
+/// The former name of `CheckpointVote`, kept for backward compatibility.
 pub use crate::CheckpointVote as Mark;
-/// The released name of `StableCheckpoint`.
+/// The former name of `StableCheckpoint`, kept for backward compatibility.
 pub use crate::StableCheckpoint as Stable;
 
 sim_protocol_parts::released_flaws! {

@@ -11,8 +11,8 @@ use super::released::MUTANTS;
 use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
-    Agreement, Config, EqualReplies, InOrder, OneCertificate, OneProposal, PatienceReturns, Pbft,
-    WaterMarks, quorum, tolerated,
+    Agreement, Config, EqualReplies, InOrder, OneCertificate, OneProposal, Pbft,
+    ViewChangeTimeoutResets, WaterMarks, quorum, tolerated,
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
@@ -125,7 +125,7 @@ const PROPERTIES: &[Property<PbftKv>] = &[
     Property::invariant::<OneCertificate>(),
     Property::invariant::<OneProposal>(),
     Property::invariant::<WaterMarks>(),
-    Property::invariant::<PatienceReturns>(),
+    Property::invariant::<ViewChangeTimeoutResets>(),
     Property::invariant::<RequestsAreTimed>(),
     Property::invariant::<VotesInItsView>(),
     Property::invariant::<PromisesAreDurable<Kv>>(),

@@ -43,11 +43,14 @@ fn settled<'a>(
 ///
 /// All nodes must record the same outcome for a transaction, including the commit timestamp.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneFate {
+pub struct AtomicCommit {
     first: SortedMap<Timestamp, (NodeId, TransactionOutcome)>,
 }
 
-impl Invariant<Percolator> for OneFate {
+/// The former name of [`AtomicCommit`], kept for backward compatibility.
+pub use self::AtomicCommit as OneFate;
+
+impl Invariant<Percolator> for AtomicCommit {
     fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
         for (start, fate) in settled(step) {
             let (first, other) = *self.first.entry(start).or_insert((step.node, fate));
@@ -67,12 +70,15 @@ impl Invariant<Percolator> for OneFate {
 ///
 /// A node no longer needs the lock once it knows the transaction's outcome.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LocksLast {
+pub struct LocksAreDurable {
     /// For each node, its last observed incarnation and the transactions whose locks it has confirmed.
     held: SortedMap<NodeId, (u32, SortedSet<Timestamp>)>,
 }
 
-impl Invariant<Percolator> for LocksLast {
+/// The former name of [`LocksAreDurable`], kept for backward compatibility.
+pub use self::LocksAreDurable as LocksLast;
+
+impl Invariant<Percolator> for LocksAreDurable {
     fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
         let (incarnation, held) = self.held.entry(step.node).or_default();
         if let Some(state) = step.state
@@ -139,11 +145,14 @@ impl Invariant<Percolator> for FirstCommitterWins {
 
 /// `unlocked`: at some point, no key is locked.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Unlocked {
+pub struct LocksAreReleased {
     waiting: Waiting<Timestamp>,
 }
 
-impl Goal<Percolator> for Unlocked {
+/// The former name of [`LocksAreReleased`], kept for backward compatibility.
+pub use self::LocksAreReleased as Unlocked;
+
+impl Goal<Percolator> for LocksAreReleased {
     fn observe(&mut self, step: &Step<'_, Percolator>) {
         if let Some(state) = step.state {
             self.waiting.see(step.time, step.node, state.locked().next());

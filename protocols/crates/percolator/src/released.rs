@@ -1,6 +1,6 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of [`TransactionOutcome`](crate::TransactionOutcome).
+/// The former name of [`TransactionOutcome`](crate::TransactionOutcome), kept for backward compatibility.
 pub use crate::TransactionOutcome as Fate;
 
 sim_protocol_parts::released_flaws! {

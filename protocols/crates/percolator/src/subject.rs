@@ -9,8 +9,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Config, FirstCommitterWins, LocksLast, OneFate, Percolator, TimestampsGrow, Transactor,
-    Unlocked,
+    AtomicCommit, Config, FirstCommitterWins, LocksAreDurable, LocksAreReleased, Percolator,
+    TimestampsGrow, Transactor,
 };
 
 /// A store of lists that transactions read and append to under snapshot isolation.
@@ -71,8 +71,8 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<SnapshotStore>] = &[
     Property::invariant::<TimestampsGrow>(),
-    Property::invariant::<OneFate>(),
-    Property::invariant::<LocksLast>(),
+    Property::invariant::<AtomicCommit>(),
+    Property::invariant::<LocksAreDurable>(),
     Property::invariant::<FirstCommitterWins>(),
     Property::of_the_history(
         "snapshot_isolation",
@@ -86,6 +86,6 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
          keys that they read)",
         || consistent(Level::Serializable, RequiredOrder::Time),
     ),
-    Property::goal::<Unlocked>(),
+    Property::goal::<LocksAreReleased>(),
     Property::invariant::<StateIsDurable<Percolator>>(),
 ];

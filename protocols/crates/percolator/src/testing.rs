@@ -1,7 +1,7 @@
 //! Nodes and requests for the tests.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 use sim_protocol_parts::transactions::{Found, List};
 
 use super::flaw::Flaw;
@@ -9,7 +9,7 @@ use super::locks::Lock;
 use super::wire::{Request, Timer, Timestamp};
 use super::{Config, Percolator};
 
-pub(super) type Node = Alone<Percolator>;
+pub(super) type Node = TestNode<Percolator>;
 
 /// Creates one of two nodes. Node 0 stores `x`, and node 1 stores `y`.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

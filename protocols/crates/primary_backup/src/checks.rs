@@ -37,7 +37,7 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
 ///
 /// This is checked whenever a server becomes primary or restarts as primary.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept {
+pub struct AcknowledgedWritesSurvive {
     /// For each client, the numbers of the latest request written to disk and of the latest such request to be
     /// answered.
     requests: SortedMap<ClientId, (u32, u32)>,
@@ -45,7 +45,10 @@ pub struct AnsweredIsKept {
     last_checked: (u64, u32),
 }
 
-impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
+/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
+
+impl<M: Machine> Invariant<PrimaryBackup<M>> for AcknowledgedWritesSurvive {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) -> Result<(), String> {
         if let Some(server) = server(step).filter(|server| server.is_primary())
             && (server.view().number, step.incarnation) > self.last_checked
@@ -88,7 +91,7 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
 /// The primary must also know that the states are equal. Under load this holds only briefly, between one reply and the
 /// next request.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InStep {
+pub struct BackupIsInSync {
     /// The view service's current view.
     view: View,
     /// The view number and state summary of each running server.
@@ -96,7 +99,10 @@ pub struct InStep {
     since: Option<Time>,
 }
 
-impl InStep {
+/// The former name of [`BackupIsInSync`], kept for backward compatibility.
+pub use self::BackupIsInSync as InStep;
+
+impl BackupIsInSync {
     /// Returns the state summary of `server`, if it knows the current view.
     fn held(&self, server: Option<NodeId>) -> Option<Held> {
         let &(view, held) = self.servers.get(&server?)?;
@@ -110,7 +116,7 @@ impl InStep {
     }
 }
 
-impl<M: Machine> Goal<PrimaryBackup<M>> for InStep {
+impl<M: Machine> Goal<PrimaryBackup<M>> for BackupIsInSync {
     fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) {
         let has_changed = match step.state {
             Some(PrimaryBackup::ViewService(service)) => {
@@ -183,7 +189,7 @@ mod tests {
             Effect::Write { record: Record::Operation(operation) }
         };
         let answers = Effect::Reply { request: request(1), reply: Output::Done };
-        let mut check = AnsweredIsKept::default();
+        let mut check = AcknowledgedWritesSurvive::default();
         let first = server(1, view(1, 1, None));
         assert_eq!(check.observe(&step(1, &first, &[writes(1), answers, writes(2)])), Ok(()));
         let mut next = server(2, view(2, 2, None));
@@ -203,7 +209,7 @@ mod tests {
         let mut service = node(0, None);
         service.boot();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
-        let goal: &mut dyn Goal<PrimaryBackup<Kv>> = &mut InStep::default();
+        let goal: &mut dyn Goal<PrimaryBackup<Kv>> = &mut BackupIsInSync::default();
         let mut lacks = |service: &Node, primary: &Node, backup: &Node| {
             for (me, node) in (0..).zip([service, primary, backup]) {
                 goal.observe(&step(me, node, &[]));

@@ -2,13 +2,13 @@
 
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::wire::View;
 use super::{Config, PrimaryBackup};
 
-pub(super) type Node = Alone<PrimaryBackup<Kv>>;
+pub(super) type Node = TestNode<PrimaryBackup<Kv>>;
 
 pub(super) const PUT: Command = Command::Put { key: Key(0), value: 1 };
 pub(super) const GET: Command = Command::Get { key: Key(0) };

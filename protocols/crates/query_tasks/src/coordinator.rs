@@ -167,11 +167,11 @@ impl Query {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{Alone, Node, attempt, node, run};
+    use super::super::testing::{Node, TestNode, attempt, node, run};
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    fn asks(node: &mut Alone<Node>, number: u32) -> Vec<String> {
+    fn asks(node: &mut TestNode<Node>, number: u32) -> Vec<String> {
         node.call_handler(|node, cx| Protocol::on_request(node, cx, request(number), SumQuery(100)))
     }
 

@@ -1,10 +1,10 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of [`ExecutionId`](crate::ExecutionId).
+/// The former name of [`ExecutionId`](crate::ExecutionId), kept for backward compatibility.
 pub use crate::ExecutionId as Run;
-/// The released name of [`RowRange`](crate::RowRange).
+/// The former name of [`RowRange`](crate::RowRange), kept for backward compatibility.
 pub use crate::RowRange as Rows;
-/// The released name of [`SumQuery`](crate::SumQuery).
+/// The former name of [`SumQuery`](crate::SumQuery), kept for backward compatibility.
 pub use crate::SumQuery as Sum;
 
 sim_protocol_parts::released_flaws! {

@@ -8,12 +8,12 @@ use super::flaw::Flaw;
 use super::{Attempt, Config, ExecutionId};
 
 pub(super) use super::Node;
-pub(super) use sim_protocol_parts::testing::Alone;
+pub(super) use sim_protocol_parts::testing::TestNode;
 
 /// The coordinator (node 0), the exchange (node 1) or one of two workers. A query has two tasks.
-pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<Node> {
+pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
     let tasks = NonZeroU16::new(2).expect("2 is not zero");
-    Alone::flawed(me, 4, Config { tasks, ..Config::default() }, flaw.map(|flaw| flaw.name()))
+    TestNode::flawed(me, 4, Config { tasks, ..Config::default() }, flaw.map(|flaw| flaw.name()))
 }
 
 /// An execution of the first client's query.

@@ -8,12 +8,15 @@ use super::{Config, QuorumStore};
 /// `answered_is_held`: a write quorum of replicas has each acknowledged write, or a newer one, on
 /// disk.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct AnsweredIsHeld {
+pub struct AcknowledgedWritesAreStored {
     quorum: usize,
     disks: Vec<Disk>,
     /// The request number, key and version of each client's latest write that has been assigned a version.
     chosen: SortedMap<ClientId, (u32, Key, Version)>,
 }
+
+/// The former name of [`AcknowledgedWritesAreStored`], kept for backward compatibility.
+pub use self::AcknowledgedWritesAreStored as AnsweredIsHeld;
 
 /// A model of a node's disk, reconstructed from the node's effects.
 #[derive(Clone, Default, Hash, Debug)]
@@ -24,7 +27,7 @@ struct Disk {
     buffered: Vec<Record>,
 }
 
-impl AnsweredIsHeld {
+impl AcknowledgedWritesAreStored {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
@@ -33,7 +36,7 @@ impl AnsweredIsHeld {
     }
 }
 
-impl Invariant<QuorumStore> for AnsweredIsHeld {
+impl Invariant<QuorumStore> for AcknowledgedWritesAreStored {
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         let disk = &mut self.disks[step.node.index()];
         if let Some(state) = step.state
@@ -190,7 +193,7 @@ mod tests {
     fn a_write_is_acknowledged_when_two_of_three_have_it_on_disk() {
         let nodes = [0, 1].map(|me| node(me, None));
         let answers = || [Effect::Reply { request: request(1), reply: Output::Done }];
-        let mut check = AnsweredIsHeld::new(&Cluster::new(vec![Config::default(); 3]));
+        let mut check = AcknowledgedWritesAreStored::new(&Cluster::new(vec![Config::default(); 3]));
         let chooses = [writes(stored(1, 0, 7), true), Effect::Flush];
         assert_eq!(check.observe(&step(0, &nodes[0], &chooses)), Ok(()));
         let buffers = [writes(stored(1, 0, 7), false)];

@@ -23,7 +23,7 @@
 //!
 //! A coordinator stores a write's version on disk before sending it. After a crash, it therefore never reuses the
 //! version for another value, and it recognises retries of the write. Other nodes have no record of the request, so the
-//! client [retries at the same node](sim_protocol_parts::client::StaysWithIt). Nodes resend lost messages only when the
+//! client [retries at the same node](sim_protocol_parts::client::StickyClient). Nodes resend lost messages only when the
 //! client retries.
 //!
 //! Each node periodically sends all of its copies to a peer (*anti-entropy*), so that nodes that were unreachable
@@ -75,14 +75,15 @@ use sim_protocol_parts::prelude::*;
 use self::coordinator::Operation;
 
 pub use self::checks::{
-    AnsweredIsHeld, AnswersNeverRegress, OneValuePerVersion, VersionsNeverRegress,
+    AcknowledgedWritesAreStored, AnsweredIsHeld, AnswersNeverRegress, OneValuePerVersion,
+    VersionsNeverRegress,
 };
 pub use self::config::{Config, Level, Quorums};
 pub use self::released::Flaw;
 pub use self::subject::QuorumKv;
 pub use self::wire::{Message, Record, Timer, Version, VersionedValue};
 
-/// The released name of [`VersionedValue`].
+/// The former name of [`VersionedValue`], kept for backward compatibility.
 pub use self::wire::VersionedValue as Stored;
 
 sim_protocol_parts::engine!(QuorumKv);

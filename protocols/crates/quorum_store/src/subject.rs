@@ -2,7 +2,7 @@
 
 use std::num::NonZeroUsize;
 
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::SameCopies;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
 use sim_protocol_parts::kv::{self, Command, Kv};
@@ -12,8 +12,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AnsweredIsHeld, AnswersNeverRegress, Config, Level, OneValuePerVersion, QuorumStore,
-    VersionsNeverRegress,
+    AcknowledgedWritesAreStored, AnswersNeverRegress, Config, Level, OneValuePerVersion,
+    QuorumStore, VersionsNeverRegress,
 };
 
 /// A quorum-replicated register per key.
@@ -22,7 +22,7 @@ pub struct QuorumKv;
 
 impl Subject for QuorumKv {
     type Protocol = QuorumStore;
-    type Client = StaysWithIt<Command>;
+    type Client = StickyClient<Command>;
 
     const NAME: &'static str = "quorum_store";
     const PROMISE: &'static str =
@@ -81,8 +81,8 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<QuorumKv>] = &[
-    Property::of::<AnsweredIsHeld>(Check::Invariant(|cluster| {
-        Box::new(AnsweredIsHeld::new(cluster))
+    Property::of::<AcknowledgedWritesAreStored>(Check::Invariant(|cluster| {
+        Box::new(AcknowledgedWritesAreStored::new(cluster))
     })),
     Property::invariant::<AnswersNeverRegress>(),
     Property::invariant::<VersionsNeverRegress>(),

@@ -2,13 +2,13 @@
 
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::wire::{Version, VersionedValue};
 use super::{Config, QuorumStore};
 
-pub(super) type Node = Alone<QuorumStore>;
+pub(super) type Node = TestNode<QuorumStore>;
 
 pub(super) const X: Key = Key(0);
 pub(super) const PUT: Command = Command::Put { key: X, value: 1 };

@@ -81,7 +81,7 @@ macro_rules! with_raft_invariants {
             >(),)*
             // Only this invariant reads the messages of completed steps.
             ::sim_core::subject::Property::invariant::<
-                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::CountsItsOwnTerm>,
+                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::NoStaleTermReplies>,
             >(),
         ]
     };

@@ -8,7 +8,7 @@
 use std::num::NonZeroUsize;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::Awaited;
+use sim_protocol_parts::replica::AwaitedRequests;
 
 use super::log::Index;
 use super::members::Members;
@@ -19,7 +19,7 @@ pub(super) struct Leadership {
     /// The progress of each member, this node included, indexed by node.
     pub(super) nodes: Vec<Progress>,
     /// The requests awaiting a reply.
-    pub(super) awaited: Awaited,
+    pub(super) awaited: AwaitedRequests,
 }
 
 /// The replication state of one follower.
@@ -52,7 +52,10 @@ impl Leadership {
     /// Creates a new leader's state, which optimistically assumes that every log matches its own up to `last`. All
     /// match indexes start at zero.
     pub(super) fn new(members: &Members, last: Index) -> Self {
-        Self { nodes: vec![Progress::new(last); members.rows()], awaited: Awaited::default() }
+        Self {
+            nodes: vec![Progress::new(last); members.rows()],
+            awaited: AwaitedRequests::default(),
+        }
     }
 
     /// Starts tracking any new members.

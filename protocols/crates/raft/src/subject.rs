@@ -13,8 +13,8 @@ use super::released::MUTANTS;
 use super::traced::TracedCluster;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsCommitted, CommitMonotone, Config, CountsItsOwnTerm, LeaderAppendOnly,
-    LeaderCompleteness, LeaseIsExclusive, LogMatching, OneChangeAtATime, OneLeaderPerTerm,
+    AcknowledgedIsCommitted, CommitMonotone, Config, LeaderAppendOnly, LeaderCompleteness,
+    LeaseIsExclusive, LogMatching, NoStaleTermReplies, OneChangeAtATime, OneLeaderPerTerm,
     OneVotePerTerm, Raft, SnapshotIsThePrefix, Standing, StateMachineSafety, Term,
 };
 
@@ -195,7 +195,7 @@ const PROPERTIES: &[Property<RaftKv>] = &[
     Property::invariant::<CommitMonotone>(),
     Property::invariant::<AcknowledgedIsCommitted>(),
     Property::invariant::<OneChangeAtATime>(),
-    Property::invariant::<CountsItsOwnTerm>(),
+    Property::invariant::<NoStaleTermReplies>(),
     Property::invariant::<LeaseIsExclusive>(),
     Property::invariant::<SnapshotIsThePrefix<Kv>>(),
     linearizability(Store::linearizable),

@@ -7,9 +7,12 @@ use super::{Entry, Epoch, Message, Record, Replica, Server, Shard, Transaction, 
 
 /// `one_home`: a shard has at most one leaseholder (its home node) in each epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneHome(SortedMap<(Shard, Epoch), NodeId>);
+pub struct OneLeaseholderPerEpoch(SortedMap<(Shard, Epoch), NodeId>);
 
-impl Invariant<Server> for OneHome {
+/// The former name of [`OneLeaseholderPerEpoch`], kept for backward compatibility.
+pub use self::OneLeaseholderPerEpoch as OneHome;
+
+impl Invariant<Server> for OneLeaseholderPerEpoch {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Update(shard, update) = message else { continue };
@@ -155,13 +158,16 @@ impl Invariant<Server> for CommittedIsFinal {
 ///
 /// After a split, the original shard never writes the rows that moved to the new one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneShard {
+pub struct OneShardPerRow {
     entries: CommittedLogs,
     /// The lowest key that has been split off from each shard.
     left: SortedMap<Shard, Key>,
 }
 
-impl Invariant<Server> for OneShard {
+/// The former name of [`OneShardPerRow`], kept for backward compatibility.
+pub use self::OneShardPerRow as OneShard;
+
+impl Invariant<Server> for OneShardPerRow {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Self { entries, left } = self;
         entries.follow(step, |shard, entry, _, is_new| {
@@ -182,7 +188,7 @@ impl Invariant<Server> for OneShard {
 
 /// `atomic`: both rows of a transaction are written, or neither.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Atomic {
+pub struct Atomicity {
     entries: CommittedLogs,
     /// The epoch of each shard's latest leaseholder. Earlier leaseholders can no longer commit.
     homes: SortedMap<Shard, Epoch>,
@@ -192,7 +198,10 @@ pub struct Atomic {
     halves: SortedSet<Transaction>,
 }
 
-impl Invariant<Server> for Atomic {
+/// The former name of [`Atomicity`], kept for backward compatibility.
+pub use self::Atomicity as Atomic;
+
+impl Invariant<Server> for Atomicity {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Self { entries, homes, committed, aborted, halves } = self;
         let Some(server) = step.state else { return Ok(()) };
@@ -348,7 +357,7 @@ impl Invariant<Server> for StaysInRegion {
 
 /// `replicated`: every running replica has received all committed writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Replicated {
+pub struct FullyReplicated {
     shards: SortedMap<Shard, SortedMap<NodeId, u64>>,
     /// The replicas that have not applied all committed entries.
     behind: SortedSet<(Shard, NodeId)>,
@@ -356,7 +365,10 @@ pub struct Replicated {
     since: Option<Time>,
 }
 
-impl Replicated {
+/// The former name of [`FullyReplicated`], kept for backward compatibility.
+pub use self::FullyReplicated as Replicated;
+
+impl FullyReplicated {
     fn update(&mut self, time: Time, shard: Shard) {
         let Some(lengths) = self.shards.get(&shard) else { return };
         let most = lengths.values().max().copied().unwrap_or(0);
@@ -371,7 +383,7 @@ impl Replicated {
     }
 }
 
-impl Goal<Server> for Replicated {
+impl Goal<Server> for FullyReplicated {
     fn observe(&mut self, step: &Step<'_, Server>) {
         let Some(server) = step.state else { return };
         let mut lengths = std::mem::take(&mut self.lengths);

@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::replica::index;
-use super::transactions::Open;
+use super::transactions::OpenTransaction;
 use super::{
     Cx, Entry, ForwardedRequest, Message, Record, Server, Shard, Transaction, Update, UpdateAck,
     Write,
@@ -11,7 +11,7 @@ use super::{
 
 /// The state that a replica has only while it is the shard's leaseholder.
 #[derive(Clone, Default, Debug)]
-pub struct Home {
+pub struct LeaseholderState {
     peers: SortedMap<NodeId, Peer>,
     /// The rows that cannot be read yet, because of an uncommitted write or a transaction's lock.
     pub(super) busy: SortedMap<Key, BlockedUntil>,
@@ -20,7 +20,7 @@ pub struct Home {
     /// The requests that are blocked on the lease or on a transaction.
     pub(super) waiting: SortedMap<ClientId, ForwardedRequest>,
     /// The transactions that this leaseholder coordinates.
-    pub(super) open: SortedMap<Transaction, Open>,
+    pub(super) open: SortedMap<Transaction, OpenTransaction>,
     /// The transactions that are waiting to lock their second row, in arrival order.
     pub(super) locking: Vec<Transaction>,
     /// The split key of a pending split. This row and all later ones are about to move to a new shard.
@@ -28,6 +28,9 @@ pub struct Home {
     /// The number of requests for each row since the last load report.
     pub(super) served: SortedMap<Key, u64>,
 }
+
+/// The former name of [`LeaseholderState`], kept for backward compatibility.
+pub use self::LeaseholderState as Home;
 
 /// The event after which a blocked row can be read again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,7 +54,7 @@ struct Peer {
     clock: Time,
 }
 
-impl Home {
+impl LeaseholderState {
     /// Creates the state of a new leaseholder. The `locked` rows stay blocked until their transactions finish.
     pub(super) fn new<'a>(locked: impl IntoIterator<Item = &'a Key>) -> Self {
         let busy = locked.into_iter().map(|key| (*key, BlockedUntil::Outcome)).collect();

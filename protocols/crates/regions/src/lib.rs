@@ -75,15 +75,15 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::places::Places;
+use self::places::RegionMap;
 
 pub use self::checks::{
-    Atomic, CommittedIsFinal, LeaseIsExclusive, OneHome, OneShard, Replicated, StaysInRegion,
-    Survives,
+    Atomic, Atomicity, CommittedIsFinal, FullyReplicated, LeaseIsExclusive, OneHome,
+    OneLeaseholderPerEpoch, OneShard, OneShardPerRow, Replicated, StaysInRegion, Survives,
 };
 pub use self::config::Config;
 pub use self::history::{Linearizable, ReadsItsWrites, WithinBound};
-pub use self::home::Home;
+pub use self::home::{Home, LeaseholderState};
 pub use self::released::{Ask, Asked, Flaw, Part, Updated};
 pub use self::replica::Replica;
 pub use self::rows::Rows;
@@ -108,9 +108,9 @@ pub struct Server {
     nodes: u32,
     config: Config,
     flaw: Option<flaw::Flaw>,
-    places: Places,
+    places: RegionMap,
     /// The actual placement of the nodes, used by the invariants. A flaw may make `places` differ from it.
-    truth: Places,
+    truth: RegionMap,
     replicas: SortedMap<Shard, Replica>,
     /// Whether this node has restarted, in which case it may have granted a lease before the crash.
     is_restarted: bool,
@@ -183,7 +183,7 @@ impl Protocol for Server {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let flaw = released::flaw_of(cluster.mutant(me), cluster.config(me).flaw);
-        let truth = Places::new(me, cluster);
+        let truth = RegionMap::new(me, cluster);
         let places = rules::places(&truth, me, cluster, flaw);
         let mut server = Self {
             me,
@@ -236,7 +236,7 @@ impl Protocol for Server {
             if is_restarted {
                 replica.home = None;
             } else if replica.home == Some(me) {
-                replica.duty = Some(Home::default());
+                replica.duty = Some(LeaseholderState::default());
                 self.append(cx, shard, Write::Home(me, None), None);
             }
             self.wait_for_turn(cx, shard);

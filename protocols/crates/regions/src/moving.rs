@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::home::Home;
+use super::home::LeaseholderState;
 use super::{
     Claim, Cx, Entry, Epoch, ForwardedRequest, LogSuffix, Message, Record, Server, Shard,
     UpdateAck, Write, rules,
@@ -127,7 +127,7 @@ impl Server {
         let replica = self.replica(shard);
         replica.merge_log(&part);
         (replica.home, replica.claim) = (Some(me), None);
-        let mut home = Home::new(replica.rows.locks.keys());
+        let mut home = LeaseholderState::new(replica.rows.locks.keys());
         home.writing.entry(replica.length()).or_default().extend(asked);
         replica.duty = Some(home);
         cx.reached("moved");

@@ -6,7 +6,7 @@ use super::{Config, Shard};
 
 /// Maps nodes and shards to regions. Rows are assigned to regions round-robin.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Places {
+pub(super) struct RegionMap {
     /// The region of each node. A node without one still stores replicas, but is never an initial leaseholder and does
     /// not count towards any region.
     of: Rc<[Option<u32>]>,
@@ -15,7 +15,7 @@ pub(super) struct Places {
     pinned: u32,
 }
 
-impl Places {
+impl RegionMap {
     /// Reads the nodes' regions from the cluster, or assigns them round-robin if it specifies none.
     pub(super) fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let nodes = (0..cluster.size()).map(NodeId);
@@ -102,9 +102,9 @@ impl Places {
 mod tests {
     use super::*;
 
-    fn places(regions: &[Option<u16>], pinned: u32) -> Places {
+    fn places(regions: &[Option<u16>], pinned: u32) -> RegionMap {
         let config = Config { pinned, ..Config::default() };
-        Places::new(NodeId(0), &Cluster::new(vec![config; 5]).with_regions(regions))
+        RegionMap::new(NodeId(0), &Cluster::new(vec![config; 5]).with_regions(regions))
     }
 
     #[test]

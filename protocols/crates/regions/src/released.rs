@@ -1,12 +1,12 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of [`ClientOperation`](crate::ClientOperation).
+/// The former name of [`ClientOperation`](crate::ClientOperation), kept for backward compatibility.
 pub use crate::ClientOperation as Ask;
-/// The released name of [`ForwardedRequest`](crate::ForwardedRequest).
+/// The former name of [`ForwardedRequest`](crate::ForwardedRequest), kept for backward compatibility.
 pub use crate::ForwardedRequest as Asked;
-/// The released name of [`LogSuffix`](crate::LogSuffix).
+/// The former name of [`LogSuffix`](crate::LogSuffix), kept for backward compatibility.
 pub use crate::LogSuffix as Part;
-/// The released name of [`UpdateAck`](crate::UpdateAck).
+/// The former name of [`UpdateAck`](crate::UpdateAck), kept for backward compatibility.
 pub use crate::UpdateAck as Updated;
 
 sim_protocol_parts::released_flaws! {

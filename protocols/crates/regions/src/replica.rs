@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::home::Home;
+use super::home::LeaseholderState;
 use super::{
     Claim, Cx, Entry, Epoch, LogSuffix, Record, Rows, Server, Shard, Update, Version, rules,
 };
@@ -30,7 +30,7 @@ pub struct Replica {
     /// This node's pending claim, and the promises received for it.
     pub(super) claim: Option<(Claim, SortedMap<NodeId, Rc<LogSuffix>>)>,
     /// The leaseholder's state, if this node is the leaseholder.
-    pub(super) duty: Option<Home>,
+    pub(super) duty: Option<LeaseholderState>,
 }
 
 impl Replica {

@@ -6,7 +6,7 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::places::Places;
+use super::places::RegionMap;
 use super::{
     ClientOperation, Config, Cx, Epoch, LogSuffix, Message, Replica, Rows, Server, Shard,
     Transaction, Version,
@@ -15,15 +15,15 @@ use super::{
 /// Returns the placement used to count replicas. It must match the real one, because a write that is stored twice in
 /// the same region is still lost with that region.
 pub(super) fn places(
-    truth: &Places,
+    truth: &RegionMap,
     me: NodeId,
     cluster: &Cluster<Config>,
     flaw: Option<Flaw>,
-) -> Places {
+) -> RegionMap {
     if flaw != Some(Flaw::IgnoresRegions) {
         truth.clone()
     } else {
-        Places::round_robin(me, cluster)
+        RegionMap::round_robin(me, cluster)
     }
 }
 

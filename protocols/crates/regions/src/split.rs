@@ -2,10 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::home::{BlockedUntil, Home};
+use super::home::{BlockedUntil, LeaseholderState};
 use super::{Cx, Record, Replica, Server, Shard, Write, rules};
 
-impl Home {
+impl LeaseholderState {
     /// Splits off the leaseholder's state for the rows starting at `from`. Blocked requests for those rows move to the
     /// new shard, and transactions whose first row moves are restarted there.
     fn split(&mut self, from: Key) -> Self {

@@ -2,7 +2,7 @@
 
 use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
 use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
@@ -10,13 +10,13 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::PromisesAreKept;
 use super::flaw::Flaw;
-use super::places::Places;
+use super::places::RegionMap;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Atomic, ClientOperation, CommittedIsFinal, Config, HasSeen, LeaseIsExclusive, Linearizable,
-    OneHome, OneShard, ReadsItsWrites, Replicated, Reply, Request, Server, StaysInRegion, Survives,
-    Version, WithinBound,
+    Atomicity, ClientOperation, CommittedIsFinal, Config, FullyReplicated, HasSeen,
+    LeaseIsExclusive, Linearizable, OneLeaseholderPerEpoch, OneShardPerRow, ReadsItsWrites, Reply,
+    Request, Server, StaysInRegion, Survives, Version, WithinBound,
 };
 
 /// The `regions` protocol: a multi-region database.
@@ -28,7 +28,7 @@ const BOUND: Duration = Duration::from_secs(1);
 
 impl Subject for Regions {
     type Protocol = Server;
-    type Client = StaysWithIt<ClientOperation, HasSeen>;
+    type Client = StickyClient<ClientOperation, HasSeen>;
 
     const NAME: &'static str = "regions";
     const PROMISE: &'static str =
@@ -58,13 +58,13 @@ impl Subject for Regions {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
-        Places::new(NodeId(0), cluster).quorum()
+        RegionMap::new(NodeId(0), cluster).quorum()
     }
 
     fn review(review: &mut Review<'_, Config>) {
         let cluster = review.cluster();
         let nodes = || (0..cluster.size()).map(NodeId);
-        let regions = Places::new(NodeId(0), cluster).regions();
+        let regions = RegionMap::new(NodeId(0), cluster).regions();
         let are_named = nodes().any(|node| cluster.region(node).is_some());
         let reason = match are_named {
             true => "the regions are those that the nodes specify",
@@ -191,13 +191,13 @@ fn busiest_node(run: &RunOf<Regions>) -> (u64, u64) {
 }
 
 const PROPERTIES: &[Property<Regions>] = &[
-    Property::invariant::<OneHome>(),
+    Property::invariant::<OneLeaseholderPerEpoch>(),
     Property::invariant::<LeaseIsExclusive>(),
     Property::invariant::<CommittedIsFinal>(),
     Property::invariant::<Survives>(),
     Property::invariant::<PromisesAreKept>(),
-    Property::invariant::<Atomic>(),
-    Property::invariant::<OneShard>(),
+    Property::invariant::<Atomicity>(),
+    Property::invariant::<OneShardPerRow>(),
     Property::invariant::<StaysInRegion>(),
     Property::of_the_history(
         "linearizable",
@@ -216,7 +216,7 @@ const PROPERTIES: &[Property<Regions>] = &[
         "a client never reads a value older than one it has already written or read",
         || Box::new(ReadsItsWrites),
     ),
-    Property::goal::<Replicated>(),
+    Property::goal::<FullyReplicated>(),
     Property::invariant::<StateIsDurable<Server>>(),
     Property::invariant::<RepliesAreFresh<Server>>(),
 ];

@@ -1,7 +1,7 @@
 //! Helpers for the tests of the database.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::{
@@ -9,7 +9,7 @@ use super::{
     UpdateAck, Version, Write,
 };
 
-pub(super) type Node = Alone<Server>;
+pub(super) type Node = TestNode<Server>;
 
 /// Rows in the first and the second shard.
 pub(super) const X: Key = Key(0);

@@ -9,7 +9,7 @@ use super::{Cx, ForwardedRequest, Message, Server, Shard, Transaction, Write};
 
 /// A transaction that this leaseholder coordinates.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Open {
+pub(super) struct OpenTransaction {
     pub(super) asked: ForwardedRequest,
     step: Phase,
 }
@@ -46,7 +46,7 @@ impl Server {
         home.open.retain(|other, open| {
             other.id.client != client || other.id.number == number || open.step == Phase::Decided
         });
-        home.open.entry(txn).or_insert(Open { asked, step: Phase::Locking });
+        home.open.entry(txn).or_insert(OpenTransaction { asked, step: Phase::Locking });
         self.send_to_leaseholder(cx, second, Message::Prepare(txn));
     }
 

@@ -17,12 +17,15 @@ fn registry<'a>(step: &Step<'a, DiscoveryNode>) -> Option<&'a Registry> {
 
 /// `leased`: no reply lists a service that has been silent for longer than its lease.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Leased {
+pub struct ExpiredServicesAreHidden {
     /// The time of each service's last renewal, on the registry's clock and in simulated time.
     heard: SortedMap<NodeId, (Time, Time)>,
 }
 
-impl Invariant<DiscoveryNode> for Leased {
+/// The former name of [`ExpiredServicesAreHidden`], kept for backward compatibility.
+pub use self::ExpiredServicesAreHidden as Leased;
+
+impl Invariant<DiscoveryNode> for ExpiredServicesAreHidden {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         let Some(registry) = registry(step) else { return Ok(()) };
         for (service, renewed) in registry.renewed() {
@@ -74,12 +77,15 @@ impl Invariant<DiscoveryNode> for UpToDate {
 
 /// `remembers`: a change that was reported to a client survives a crash of the registry.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Remembers {
+pub struct ChangesAreDurable {
     /// The list most recently sent to a client, or `None` if the registry has written a change since.
     last_sent: Option<Arc<ServiceList>>,
 }
 
-impl Invariant<DiscoveryNode> for Remembers {
+/// The former name of [`ChangesAreDurable`], kept for backward compatibility.
+pub use self::ChangesAreDurable as Remembers;
+
+impl Invariant<DiscoveryNode> for ChangesAreDurable {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) -> Result<(), String> {
         let current = registry(step).map(|registry| &registry.list.shared);
         for effect in step.effects {
@@ -105,13 +111,16 @@ impl Invariant<DiscoveryNode> for Remembers {
 
 /// `discovered`: eventually the list contains exactly the services that are up.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Discovered {
+pub struct ServicesAreDiscovered {
     up: SortedSet<NodeId>,
     list: Arc<ServiceList>,
     since: Option<Time>,
 }
 
-impl Discovered {
+/// The former name of [`ServicesAreDiscovered`], kept for backward compatibility.
+pub use self::ServicesAreDiscovered as Discovered;
+
+impl ServicesAreDiscovered {
     fn update(&mut self, now: Time) {
         let is_met = self.list.0.len() == self.up.len()
             && self.up.iter().all(|service| self.list.0.contains(&key(*service)));
@@ -119,7 +128,7 @@ impl Discovered {
     }
 }
 
-impl Goal<DiscoveryNode> for Discovered {
+impl Goal<DiscoveryNode> for ServicesAreDiscovered {
     fn observe(&mut self, step: &Step<'_, DiscoveryNode>) {
         let has_changed = match registry(step).map(|registry| &registry.list.shared) {
             Some(list) if Arc::ptr_eq(list, &self.list) => false,

@@ -39,15 +39,18 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Discovered, Leased, Remembers, UpToDate};
+pub use self::checks::{
+    ChangesAreDurable, Discovered, ExpiredServicesAreHidden, Leased, Remembers,
+    ServicesAreDiscovered, UpToDate,
+};
 pub use self::flaw::Flaw;
 pub use self::server::Registry;
 pub use self::subject::ServiceDiscovery;
 pub use self::wire::{Change, Message, Request, ServiceList, Timer};
 
-/// The released name of [`DiscoveryNode`].
+/// The former name of [`DiscoveryNode`], kept for backward compatibility.
 pub use self::DiscoveryNode as Discovery;
-/// The released name of [`ServiceList`].
+/// The former name of [`ServiceList`], kept for backward compatibility.
 pub use self::ServiceList as List;
 
 sim_protocol_parts::engine!(ServiceDiscovery);

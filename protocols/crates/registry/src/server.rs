@@ -156,10 +156,11 @@ impl Registry {
 mod tests {
     use super::super::{Flaw, Message};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
-    fn registry(flaw: Option<Flaw>) -> Alone<DiscoveryNode> {
-        let mut node: Alone<DiscoveryNode> = Alone::new(0, 3, Config { flaw, ..Config::default() });
+    fn registry(flaw: Option<Flaw>) -> TestNode<DiscoveryNode> {
+        let mut node: TestNode<DiscoveryNode> =
+            TestNode::new(0, 3, Config { flaw, ..Config::default() });
         assert_eq!(
             node.deliver_message(1, Message::Renew).last().map(String::as_str),
             Some("flush")

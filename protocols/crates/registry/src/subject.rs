@@ -7,7 +7,9 @@ use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Request, ServiceList, Timer};
-use super::{Discovered, DiscoveryNode, Leased, Remembers, UpToDate};
+use super::{
+    ChangesAreDurable, DiscoveryNode, ExpiredServicesAreHidden, ServicesAreDiscovered, UpToDate,
+};
 
 /// Services that register with a lease, and clients that watch the service list.
 #[derive(Clone, Copy, Debug)]
@@ -58,10 +60,10 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ServiceDiscovery>] = &[
-    Property::invariant::<Leased>(),
+    Property::invariant::<ExpiredServicesAreHidden>(),
     Property::invariant::<UpToDate>(),
-    Property::invariant::<Remembers>(),
-    Property::goal::<Discovered>(),
+    Property::invariant::<ChangesAreDurable>(),
+    Property::goal::<ServicesAreDiscovered>(),
     Property::invariant::<StateIsDurable<DiscoveryNode>>(),
     Property::invariant::<TimersAreSet<DiscoveryNode>>(),
 ];

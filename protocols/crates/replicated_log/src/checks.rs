@@ -97,9 +97,12 @@ impl ConfirmedRecords {
 
 /// `acknowledged_is_kept`: an acknowledged record is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedIsKept(ConfirmedRecords);
+pub struct AcknowledgedRecordsSurvive(ConfirmedRecords);
 
-impl Invariant<ReplicatedLog> for AcknowledgedIsKept {
+/// The former name of [`AcknowledgedRecordsSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedRecordsSurvive as AcknowledgedIsKept;
+
+impl Invariant<ReplicatedLog> for AcknowledgedRecordsSurvive {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
             Reply::Offset(offset) => Some(*offset),
@@ -110,9 +113,12 @@ impl Invariant<ReplicatedLog> for AcknowledgedIsKept {
 
 /// `read_is_kept`: a record that a consumer has read is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ReadIsKept(ConfirmedRecords);
+pub struct ConsumedRecordsSurvive(ConfirmedRecords);
 
-impl Invariant<ReplicatedLog> for ReadIsKept {
+/// The former name of [`ConsumedRecordsSurvive`], kept for backward compatibility.
+pub use self::ConsumedRecordsSurvive as ReadIsKept;
+
+impl Invariant<ReplicatedLog> for ConsumedRecordsSurvive {
     fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
             Reply::Record { offset, .. } => Some(*offset),
@@ -285,7 +291,7 @@ mod tests {
     #[test]
     fn a_later_leader_has_all_acknowledged_records_also_those_of_a_deposed_one() {
         let tells = |offset| [Effect::Reply { request: request(1), reply: Reply::Offset(offset) }];
-        let mut check = AcknowledgedIsKept::default();
+        let mut check = AcknowledgedRecordsSurvive::default();
         let (first, next) = (leader(1, 1, &[1, 1]), leader(2, 2, &[1]));
         assert_eq!(check.observe(&step(1, &first, &tells(0))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "it has the first record");
@@ -296,7 +302,7 @@ mod tests {
         assert_eq!(error, says);
         let reads =
             [Effect::Reply { request: request(1), reply: Reply::Record { value: 2, offset: 1 } }];
-        let mut check = ReadIsKept::default();
+        let mut check = ConsumedRecordsSurvive::default();
         assert_eq!(check.observe(&step(1, &first, &tells(1))), Ok(()));
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "no consumer has read it");
         assert_eq!(check.observe(&step(1, &first, &reads)), Ok(()));

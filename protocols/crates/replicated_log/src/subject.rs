@@ -3,7 +3,7 @@
 use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::flaw::Flaw;
 use super::operations::OPERATIONS;
@@ -11,8 +11,8 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Epoch, Message, Timer};
 use super::{
-    AcknowledgedIsKept, AllInSync, AppendedOnce, Config, NoGaps, OneLeaderPerEpoch, ReadIsKept,
-    ReplicatedLog, Request, SameBelowHighWatermark,
+    AcknowledgedRecordsSurvive, AllInSync, AppendedOnce, Config, ConsumedRecordsSurvive, NoGaps,
+    OneLeaderPerEpoch, ReplicatedLog, Request, SameBelowHighWatermark,
 };
 
 /// The log of one partition.
@@ -72,12 +72,15 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<PartitionLog>] = &[
     Property::invariant::<OneLeaderPerEpoch>(),
-    Property::invariant::<AcknowledgedIsKept>(),
-    Property::invariant::<ReadIsKept>(),
+    Property::invariant::<AcknowledgedRecordsSurvive>(),
+    Property::invariant::<ConsumedRecordsSurvive>(),
     Property::invariant::<SameBelowHighWatermark>(),
     Property::invariant::<NoGaps>(),
     Property::invariant::<AppendedOnce>(),
-    Property::always::<ReplyFits<Request>>("reply_fits", "each reply matches the leader's log"),
+    Property::always::<ReplyIsConsistent<Request>>(
+        "reply_fits",
+        "each reply matches the leader's log",
+    ),
     Property::eventually::<StableLeader<Epoch>>(
         "stable_leader",
         "there is exactly one leader, and it does not change",

@@ -1,13 +1,13 @@
 //! Helpers for the tests of the replicated log.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::wire::{Epoch, LeaderAndIsr, LogEnd, Record};
 use super::{Config, Log, ReplicatedLog};
 
-pub(super) type Node = Alone<ReplicatedLog>;
+pub(super) type Node = TestNode<ReplicatedLog>;
 
 /// Creates node `me` in a four-node cluster whose first node is the controller.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

@@ -97,13 +97,13 @@ impl Caller {
 mod tests {
     use super::super::{Flaw, Request};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const ID: RequestId = request(1);
     const SILENCE: &str = "timer Silence(c1#1) in 200ms";
 
-    fn caller(flaw: Option<Flaw>) -> Alone<RetryNode> {
-        Alone::new(1, 3, Config { flaw, ..Config::default() })
+    fn caller(flaw: Option<Flaw>) -> TestNode<RetryNode> {
+        TestNode::new(1, 3, Config { flaw, ..Config::default() })
     }
 
     #[test]

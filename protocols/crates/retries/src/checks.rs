@@ -18,11 +18,14 @@ fn config(step: &Step<'_, RetryNode>) -> Option<Config> {
 
 /// `backs_off`: a caller waits for the configured back-off delay, which doubles with each retry.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct BacksOff {
+pub struct RetriesBackOff {
     calls: LatestAttempts,
 }
 
-impl Invariant<RetryNode> for BacksOff {
+/// The former name of [`RetriesBackOff`], kept for backward compatibility.
+pub use self::RetriesBackOff as BacksOff;
+
+impl Invariant<RetryNode> for RetriesBackOff {
     fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         for message in step.messages() {
@@ -52,11 +55,14 @@ impl Invariant<RetryNode> for BacksOff {
 
 /// `tries_enough`: a caller gives up after exactly the configured number of attempts.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TriesEnough {
+pub struct AttemptLimitIsExact {
     calls: LatestAttempts,
 }
 
-impl Invariant<RetryNode> for TriesEnough {
+/// The former name of [`AttemptLimitIsExact`], kept for backward compatibility.
+pub use self::AttemptLimitIsExact as TriesEnough;
+
+impl Invariant<RetryNode> for AttemptLimitIsExact {
     fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         let attempts = config.attempts.get();
@@ -90,7 +96,7 @@ mod tests {
 
     use super::super::{Attempt, SERVICE};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request, step};
+    use sim_protocol_parts::testing::{TestNode, request, step};
 
     /// Runs `check` on a step that has `effect` and occurs `millis` milliseconds into the run.
     fn at(
@@ -98,7 +104,7 @@ mod tests {
         check: &mut impl Invariant<RetryNode>,
         effect: Effect<RetryNode>,
     ) -> Result<(), String> {
-        let node: Alone<RetryNode> = Alone::new(1, 2, Config::default());
+        let node: TestNode<RetryNode> = TestNode::new(1, 2, Config::default());
         let time = Time::ZERO + Duration::from_millis(millis);
         check.observe(&Step { time, ..step(1, &node, &[effect]) })
     }
@@ -110,7 +116,7 @@ mod tests {
 
     #[test]
     fn a_second_call_needs_the_timeout_and_a_pause() {
-        let mut check = BacksOff::default();
+        let mut check = RetriesBackOff::default();
         assert_eq!(at(0, &mut check, calls(1)), Ok(()));
         assert_eq!(at(1_200, &mut check, calls(2)), Ok(()));
         let error = at(2_400, &mut check, calls(3)).expect_err("the pause did not double");
@@ -119,7 +125,7 @@ mod tests {
 
     #[test]
     fn a_caller_gives_up_after_three_calls() {
-        let mut check = TriesEnough::default();
+        let mut check = AttemptLimitIsExact::default();
         assert_eq!(at(0, &mut check, calls(3)), Ok(()));
         assert_eq!(
             at(1, &mut check, calls(4)),

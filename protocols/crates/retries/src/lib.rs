@@ -43,12 +43,12 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::turns::in_turn;
 
 pub use self::caller::Caller;
-pub use self::checks::{BacksOff, TriesEnough};
+pub use self::checks::{AttemptLimitIsExact, BacksOff, RetriesBackOff, TriesEnough};
 pub use self::flaw::Flaw;
 pub use self::subject::RetriedCalls;
 pub use self::wire::{Attempt, Message, Outcome, Request, Timer};
 
-/// The released name of [`RetryNode`].
+/// The former name of [`RetryNode`], kept for backward compatibility.
 pub use self::RetryNode as Retries;
 
 sim_protocol_parts::engine!(RetriedCalls);

@@ -6,7 +6,7 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Outcome, Request, Timer};
-use super::{BacksOff, RetryNode, TriesEnough};
+use super::{AttemptLimitIsExact, RetriesBackOff, RetryNode};
 
 /// Retried calls to a service that may be down.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +52,7 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<RetriedCalls>] =
-    &[Property::invariant::<BacksOff>(), Property::invariant::<TriesEnough>()];
+    &[Property::invariant::<RetriesBackOff>(), Property::invariant::<AttemptLimitIsExact>()];
 
 #[cfg(test)]
 mod tests {

@@ -125,11 +125,14 @@ impl<P: SagaProtocol> Invariant<P> for AllOrNothing {
 
 /// `done_once`: no service performs its step of a trip twice.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct DoneOnce {
+pub struct StepsExecuteOnce {
     seats: Reservations,
 }
 
-impl<P: SagaProtocol> Invariant<P> for DoneOnce {
+/// The former name of [`StepsExecuteOnce`], kept for backward compatibility.
+pub use self::StepsExecuteOnce as DoneOnce;
+
+impl<P: SagaProtocol> Invariant<P> for StepsExecuteOnce {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             if let Some(Record::Done { id, .. }) = P::record(record)
@@ -145,11 +148,14 @@ impl<P: SagaProtocol> Invariant<P> for DoneOnce {
 
 /// `last_first`: steps are compensated in reverse order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LastFirst {
+pub struct CompensationIsReversed {
     seats: Reservations,
 }
 
-impl<P: SagaProtocol> Invariant<P> for LastFirst {
+/// The former name of [`CompensationIsReversed`], kept for backward compatibility.
+pub use self::CompensationIsReversed as LastFirst;
+
+impl<P: SagaProtocol> Invariant<P> for CompensationIsReversed {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             let Some(Record::Undone(id)) = P::record(record) else { continue };
@@ -171,13 +177,16 @@ impl<P: SagaProtocol> Invariant<P> for LastFirst {
 /// `isolated`: no booking is refused as sold out because of a trip that is later compensated (sagas
 /// do not guarantee this).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Isolated {
+pub struct SagaIsolation {
     days: BTreeMap<RequestId, Key>,
     /// For each reservation on a sold-out day, the last trip that the service rejected while it was held.
     rejected_while_held: BTreeMap<(NodeId, RequestId), RequestId>,
 }
 
-impl<P: SagaProtocol> Invariant<P> for Isolated {
+/// The former name of [`SagaIsolation`], kept for backward compatibility.
+pub use self::SagaIsolation as Isolated;
+
+impl<P: SagaProtocol> Invariant<P> for SagaIsolation {
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             match P::record(record) {
@@ -209,7 +218,7 @@ impl<P: SagaProtocol> Invariant<P> for Isolated {
 /// `settled`: at some moment every trip has a reservation at either all of the services or none of
 /// them.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct Settled {
+pub struct TripsAreSettled {
     seats: Reservations,
     /// The trips that hold reservations at only some of their services.
     partial: SortedSet<RequestId>,
@@ -218,7 +227,10 @@ pub struct Settled {
     since: Option<Time>,
 }
 
-impl Settled {
+/// The former name of [`TripsAreSettled`], kept for backward compatibility.
+pub use self::TripsAreSettled as Settled;
+
+impl TripsAreSettled {
     fn update<P: SagaProtocol>(&mut self, step: &Step<'_, P>) {
         self.seats.update(step, |id| self.changed.push(id));
         for id in self.changed.drain(..) {
@@ -231,7 +243,7 @@ impl Settled {
     }
 }
 
-impl Goal<Saga> for Settled {
+impl Goal<Saga> for TripsAreSettled {
     fn observe(&mut self, step: &Step<'_, Saga>) {
         self.update(step);
     }
@@ -250,9 +262,9 @@ impl Goal<Saga> for Settled {
     }
 }
 
-/// The [`Settled`] property for nodes that support named saga definitions.
+/// The [`TripsAreSettled`] property for nodes that support named saga definitions.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct AllSettled(Settled);
+pub struct AllSettled(TripsAreSettled);
 
 impl Goal<Node> for AllSettled {
     fn observe(&mut self, step: &Step<'_, Node>) {
@@ -330,9 +342,9 @@ mod tests {
 
     #[test]
     fn no_step_is_performed_twice_and_steps_are_undone_in_reverse_order() {
-        assert!(run_check::<DoneOnce>(&[(1, DONE), (2, DONE), (1, UNDONE)]).is_ok());
-        assert!(run_check::<DoneOnce>(&[(1, DONE), (1, DONE)]).is_err());
-        let run_check = run_check::<LastFirst>;
+        assert!(run_check::<StepsExecuteOnce>(&[(1, DONE), (2, DONE), (1, UNDONE)]).is_ok());
+        assert!(run_check::<StepsExecuteOnce>(&[(1, DONE), (1, DONE)]).is_err());
+        let run_check = run_check::<CompensationIsReversed>;
         assert_eq!(run_check(&[(1, DONE), (2, DONE), (2, UNDONE), (1, UNDONE)]), Ok(()));
         let error = run_check(&[(1, DONE), (2, DONE), (1, UNDONE)]).expect_err("n2 has its seat");
         assert_eq!(
@@ -344,7 +356,7 @@ mod tests {
 
     #[test]
     fn a_client_is_rejected_because_of_a_trip_that_is_undone_later() {
-        let (mut check, mut service) = (Isolated::default(), node(1, None));
+        let (mut check, mut service) = (SagaIsolation::default(), node(1, None));
         service.restart_from([DONE]);
         let id = RequestId { client: ClientId(1), number: 1 };
         let begun = writes(&[Record::Begun { id, day: X }]);
@@ -362,7 +374,7 @@ mod tests {
 
     #[test]
     fn no_trip_may_stay_half_booked() {
-        let mut goal = Settled::default();
+        let mut goal = TripsAreSettled::default();
         let mut update = |me, records: &[Record]| {
             goal.observe(&step(me, &*node(me, None), &writes(records)));
             goal.met_since().is_some()

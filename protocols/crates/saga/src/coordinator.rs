@@ -246,11 +246,11 @@ impl Coordinator {
 mod tests {
     use super::super::testing::{self, ID, X};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     const RETRY: &str = "timer Silence(c1#1) in 100ms";
 
-    fn coordinator(flaw: Option<Flaw>) -> Alone<Saga> {
+    fn coordinator(flaw: Option<Flaw>) -> TestNode<Saga> {
         testing::node(0, flaw)
     }
 

@@ -250,20 +250,20 @@ impl Hash for Entry {
 mod tests {
     use super::super::testing::{ID, X};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     fn name() -> DefinitionName {
         DefinitionName("tour".into())
     }
 
-    fn define(node: &mut Alone<Node>, number: u32, steps: &[u32]) -> Vec<String> {
+    fn define(node: &mut TestNode<Node>, number: u32, steps: &[u32]) -> Vec<String> {
         let steps = steps.iter().copied().map(NodeId).collect();
         node.deliver_request(number, Request::Define(name(), steps))
     }
 
     /// Returns a coordinator of three services, with `tour` defined to visit the third and then the first.
-    fn coordinator() -> Alone<Node> {
-        let mut node = Alone::new(0, 4, Config::default());
+    fn coordinator() -> TestNode<Node> {
+        let mut node = TestNode::new(0, 4, Config::default());
         let defined = ["write Defined(c1#1, tour, n3,n1)", "flush", "=> c1#1 defined"];
         assert_eq!(define(&mut node, 1, &[3, 1]), defined);
         node
@@ -309,7 +309,7 @@ mod tests {
         let steps = Entry::Steps(ID, name(), vec![NodeId(2), NodeId(1)]);
         let begun = Entry::Saga(Record::Begun { id: ID, day: X });
         let failed = Entry::Saga(Record::Failed { id: ID, outcome: Outcome::GivenUp });
-        let mut node: Alone<Node> = Alone::new(0, 4, Config::default());
+        let mut node: TestNode<Node> = TestNode::new(0, 4, Config::default());
         assert_eq!(sent(node.restart_from([steps, begun, failed])), ["-> n1 Undo(c1#1)"]);
     }
 }

@@ -55,7 +55,10 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{AllOrNothing, AllSettled, DoneOnce, Isolated, LastFirst, Settled};
+pub use self::checks::{
+    AllOrNothing, AllSettled, CompensationIsReversed, DoneOnce, Isolated, LastFirst, SagaIsolation,
+    Settled, StepsExecuteOnce, TripsAreSettled,
+};
 pub use self::coordinator::Coordinator;
 pub use self::kinds::{DefinitionName, Entry, Node, Reply, Request, SagaProtocol};
 pub use self::released::{Flaw, Name, Sagas};

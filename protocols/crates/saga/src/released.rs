@@ -1,8 +1,8 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of [`DefinitionName`](crate::DefinitionName).
+/// The former name of [`DefinitionName`](crate::DefinitionName), kept for backward compatibility.
 pub use crate::DefinitionName as Name;
-/// The released name of [`SagaProtocol`](crate::SagaProtocol).
+/// The former name of [`SagaProtocol`](crate::SagaProtocol), kept for backward compatibility.
 pub use crate::SagaProtocol as Sagas;
 
 sim_protocol_parts::released_flaws! {

@@ -83,13 +83,13 @@ mod tests {
 
     use super::super::testing::{self, ID, X};
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
-    fn service(flaw: Option<Flaw>) -> Alone<Saga> {
+    fn service(flaw: Option<Flaw>) -> TestNode<Saga> {
         testing::node(1, flaw)
     }
 
-    fn reserve(node: &mut Alone<Saga>, id: RequestId) -> Vec<String> {
+    fn reserve(node: &mut TestNode<Saga>, id: RequestId) -> Vec<String> {
         node.deliver_message(0, Message::Do { id, day: X })
     }
 

@@ -11,8 +11,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Timer, Trip};
 use super::{
-    AllOrNothing, AllSettled, COORDINATOR, Config, DefinitionName, DoneOnce, Isolated, LastFirst,
-    Node, Reply, Request, Saga, SagaProtocol, Settled,
+    AllOrNothing, AllSettled, COORDINATOR, CompensationIsReversed, Config, DefinitionName, Node,
+    Reply, Request, Saga, SagaIsolation, SagaProtocol, StepsExecuteOnce, TripsAreSettled,
 };
 
 /// Sagas that book a trip at every service, in node order.
@@ -40,7 +40,7 @@ impl Subject for Trips {
         ..Operations::NONE
     };
     const POINTS: &'static [Point] = POINTS;
-    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, Settled>();
+    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, TripsAreSettled>();
     const FLAWS: &'static [subject::Flaw] =
         Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
@@ -204,9 +204,9 @@ where
 {
     [
         Property::invariant::<AllOrNothing>(),
-        Property::invariant::<DoneOnce>(),
-        Property::invariant::<LastFirst>(),
-        Property::invariant::<Isolated>(),
+        Property::invariant::<StepsExecuteOnce>(),
+        Property::invariant::<CompensationIsReversed>(),
+        Property::invariant::<SagaIsolation>(),
         Property::eventually::<G>(
             "settled",
             "at some point, every trip has a reservation at either all of the services or \

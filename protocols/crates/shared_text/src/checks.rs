@@ -59,12 +59,15 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for OneEditPerName {
 
 /// `answered_is_kept`: after a crash, a node still has every edit that it confirmed to its users.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept {
+pub struct AcknowledgedWritesSurvive {
     /// For each node, how many edits it had made when it last confirmed one to a user.
     acknowledged: SortedMap<NodeId, u32>,
 }
 
-impl<E: Editor> Invariant<E> for AnsweredIsKept {
+/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
+
+impl<E: Editor> Invariant<E> for AcknowledgedWritesSurvive {
     fn observe(&mut self, step: &Step<'_, E>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (node, has) = (step.node, state.keeps());
@@ -121,11 +124,14 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
 /// `shows_what_was_typed`: a node shows exactly the letters that it has received and that have not
 /// been erased.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ShowsWhatWasTyped {
+pub struct TextMatchesEdits {
     nodes: SortedMap<NodeId, (u32, EditMap<()>)>,
 }
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for ShowsWhatWasTyped {
+/// The former name of [`TextMatchesEdits`], kept for backward compatibility.
+pub use self::TextMatchesEdits as ShowsWhatWasTyped;
+
+impl<C: NodeConfig> Invariant<SharedText<C>> for TextMatchesEdits {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let shown = || state.text().letters().iter().filter(|letter| !letter.is_erased);
@@ -157,9 +163,12 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for ShowsWhatWasTyped {
 /// `keeps_its_place`: a letter stays between the two letters that were its neighbours when it was
 /// typed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct KeepsItsPlace;
+pub struct InsertionOrderIsPreserved;
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for KeepsItsPlace {
+/// The former name of [`InsertionOrderIsPreserved`], kept for backward compatibility.
+pub use self::InsertionOrderIsPreserved as KeepsItsPlace;
+
+impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderIsPreserved {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for edit in edits(step) {
@@ -306,7 +315,7 @@ mod tests {
         assert_eq!(names.observe(&step(0, &*before, &writes(&a))), Ok(()));
         assert_eq!(names.observe(&step(1, &*before, &writes(&a))), Ok(()));
         assert!(names.observe(&step(0, &*after, &writes(&b))).is_err());
-        let mut kept = AnsweredIsKept::default();
+        let mut kept = AcknowledgedWritesSurvive::default();
         let answers = [Effect::Reply { request: request(1), reply: Reply::Done }];
         assert_eq!(kept.observe(&step(0, &*before, &answers)), Ok(()));
         let error = kept.observe(&step(0, &*node(0, None), &[])).expect_err("forgotten");
@@ -317,14 +326,14 @@ mod tests {
     fn letters_are_shown_where_they_were_typed() {
         let mut writer = node(0, None);
         let a = typed(&mut writer, 1, "ab", 0);
-        let mut shows = ShowsWhatWasTyped::default();
+        let mut shows = TextMatchesEdits::default();
         assert_eq!(shows.observe(&step(0, &writer, &writes(&a))), Ok(()));
-        assert_eq!(KeepsItsPlace.observe(&step(0, &writer, &writes(&a))), Ok(()));
+        assert_eq!(InsertionOrderIsPreserved.observe(&step(0, &writer, &writes(&a))), Ok(()));
         let c = typed(&mut writer, 2, "c", 1);
         let other = node(1, None);
         assert!(shows.observe(&step(0, &other, &writes(&c))).is_err(), "nothing is shown");
         assert!(
-            KeepsItsPlace.observe(&step(0, &other, &writes(&c))).is_err(),
+            InsertionOrderIsPreserved.observe(&step(0, &other, &writes(&c))).is_err(),
             "the letter is missing"
         );
     }

@@ -53,7 +53,7 @@ mod tests {
     use sim_protocol_parts::testing::step;
 
     use super::super::wire::{Command, Message, Timer};
-    use super::super::{KeepsItsPlace, SameEditsSameText, Settings, ShowsWhatWasTyped};
+    use super::super::{InsertionOrderIsPreserved, SameEditsSameText, Settings, TextMatchesEdits};
     use super::*;
 
     type Node = SharedText<Settings>;
@@ -72,8 +72,8 @@ mod tests {
             let mut nodes = [0, 1, 2].map(|me| Node::new(NodeId(me), &cluster));
             let mut invariants: [Box<dyn Invariant<Node>>; 3] = [
                 Box::new(SameEditsSameText::default()),
-                Box::new(ShowsWhatWasTyped::default()),
-                Box::new(KeepsItsPlace),
+                Box::new(TextMatchesEdits::default()),
+                Box::new(InsertionOrderIsPreserved),
             ];
             let mut messages: Vec<(u32, u32, Message)> = Vec::new();
             for number in 1..400 {

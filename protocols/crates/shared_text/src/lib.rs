@@ -68,8 +68,9 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    AnsweredIsKept, Editor, FewTombstones, KeepsItsPlace, OneEditPerName, SameEditsSameText,
-    ShowsWhatWasTyped, WordsStayWhole,
+    AcknowledgedWritesSurvive, AnsweredIsKept, Editor, FewTombstones, InsertionOrderIsPreserved,
+    KeepsItsPlace, OneEditPerName, SameEditsSameText, ShowsWhatWasTyped, TextMatchesEdits,
+    WordsStayWhole,
 };
 pub use self::config::{Config, NodeConfig, Settings, Spread};
 pub use self::released::Flaw;
@@ -77,9 +78,9 @@ pub use self::subject::{CollaborativeText, WrittenTogether};
 pub use self::text::{Letter, Text};
 pub use self::wire::{Change, Command, Edit, EditId, Message, Record, Reply, Side, Timer};
 
-/// The released name of [`NodeConfig`].
+/// The former name of [`NodeConfig`], kept for backward compatibility.
 pub use self::config::NodeConfig as Configures;
-/// The released name of [`EditId`].
+/// The former name of [`EditId`], kept for backward compatibility.
 pub use self::wire::EditId as Name;
 
 sim_protocol_parts::engine!(CollaborativeText);

@@ -128,7 +128,7 @@ impl<C: NodeConfig> SharedText<C> {
 
 #[cfg(test)]
 mod tests {
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::TestNode;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{node, typed};
@@ -168,7 +168,7 @@ mod tests {
     #[test]
     fn states_are_merged_in_any_order_and_any_number_of_times() {
         let settings = Settings { spread: Spread::State, ..Settings::default() };
-        let mut nodes = [0, 1, 2].map(|me| Alone::<SharedText<Settings>>::new(me, 3, settings));
+        let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedText<Settings>>::new(me, 3, settings));
         let types = |word: &str| Command::Type { word: word.into(), at: 0 };
         let does = nodes[0].deliver_request(1, types("ab"));
         assert_eq!(does.len(), 3, "it writes, flushes and replies: {does:?}");
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn an_erased_letter_is_dropped_when_all_nodes_have_the_erasure_on_disk() {
         let settings = Settings { collect_tombstones: true, ..Settings::default() };
-        let mut nodes = [0, 1, 2].map(|me| Alone::<SharedText<Settings>>::new(me, 3, settings));
+        let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedText<Settings>>::new(me, 3, settings));
         nodes[0].deliver_request(1, Command::Type { word: "abc".into(), at: 0 });
         nodes[0].deliver_request(2, Command::Erase { letters: 1, at: 1 });
         let edits = Message::Edits(nodes[0].edits.as_slice().into());
@@ -197,7 +197,7 @@ mod tests {
         nodes[2].deliver_message(0, edits);
         let d = Command::Type { word: "d".into(), at: 0 };
         nodes[2].deliver_request(1, d);
-        let tombstones = |nodes: &mut [Alone<SharedText<Settings>>; 3]| {
+        let tombstones = |nodes: &mut [TestNode<SharedText<Settings>>; 3]| {
             nodes[0].fire_timer(Timer::AntiEntropy);
             nodes[0].text().tombstones()
         };

@@ -1,6 +1,6 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::SameCopies;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
@@ -9,8 +9,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    AnsweredIsKept, Config, FewTombstones, KeepsItsPlace, NodeConfig, OneEditPerName,
-    SameEditsSameText, Settings, SharedText, ShowsWhatWasTyped, WordsStayWhole,
+    AcknowledgedWritesSurvive, Config, FewTombstones, InsertionOrderIsPreserved, NodeConfig,
+    OneEditPerName, SameEditsSameText, Settings, SharedText, TextMatchesEdits, WordsStayWhole,
 };
 
 /// A text that users edit together.
@@ -25,7 +25,7 @@ macro_rules! subject {
     ($subject:ty, $config:ty) => {
         impl Subject for $subject {
             type Protocol = SharedText<$config>;
-            type Client = StaysWithIt<Command>;
+            type Client = StickyClient<Command>;
 
             const NAME: &'static str = "shared_text";
             const PROMISE: &'static str =
@@ -122,11 +122,11 @@ const POINTS: &[Point] = &[
 const fn properties<C: NodeConfig, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {
     [
         Property::invariant::<SameEditsSameText>(),
-        Property::invariant::<ShowsWhatWasTyped>(),
-        Property::invariant::<KeepsItsPlace>(),
+        Property::invariant::<TextMatchesEdits>(),
+        Property::invariant::<InsertionOrderIsPreserved>(),
         Property::invariant::<WordsStayWhole>(),
         Property::invariant::<OneEditPerName>(),
-        Property::invariant::<AnsweredIsKept>(),
+        Property::invariant::<AcknowledgedWritesSurvive>(),
         Property::eventually::<SameCopies<String>>(
             "same_text",
             "all nodes that are up have the same text",

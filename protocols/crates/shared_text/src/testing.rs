@@ -1,13 +1,13 @@
 //! Helpers for the unit tests.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::testing::Alone;
+use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::wire::{Command, Edit, Message};
 use super::{Config, SharedText};
 
-pub(super) type Node = Alone<SharedText>;
+pub(super) type Node = TestNode<SharedText>;
 
 /// Node `me` of a cluster of three.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

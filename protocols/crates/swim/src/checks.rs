@@ -23,12 +23,15 @@ impl Detector for Swim {
 /// `own_incarnation`: no member is reported with an incarnation number that it has not reached
 /// itself.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OwnIncarnation {
+pub struct IncarnationsAreValid {
     /// The highest incarnation that each member has reached.
     latest: Vec<u32>,
 }
 
-impl Invariant<Swim> for OwnIncarnation {
+/// The former name of [`IncarnationsAreValid`], kept for backward compatibility.
+pub use self::IncarnationsAreValid as OwnIncarnation;
+
+impl Invariant<Swim> for IncarnationsAreValid {
     fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
         let own = grow_to(&mut self.latest, step.node.index());
         let current = step.state.map_or(0, Swim::incarnation).max(*own);
@@ -412,7 +415,7 @@ mod tests {
 
     #[test]
     fn only_a_member_itself_begins_an_incarnation_of_it() {
-        let (mut check, node) = (OwnIncarnation::default(), Swim::new(NodeId(0), &cluster()));
+        let (mut check, node) = (IncarnationsAreValid::default(), Swim::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
         let later = reports(1, Health::Alive);
         let error = check.clone().observe(&step(0, &node, &later)).expect_err("not begun");

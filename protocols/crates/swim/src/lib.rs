@@ -61,8 +61,8 @@ use sim_protocol_parts::prelude::*;
 use self::probe::Probe;
 
 pub use self::checks::{
-    Accuracy, Completeness, Detector, HelpersAreAlive, OwnIncarnation, TimeToRefute,
-    ViewsNeverRegress,
+    Accuracy, Completeness, Detector, HelpersAreAlive, IncarnationsAreValid, OwnIncarnation,
+    TimeToRefute, ViewsNeverRegress,
 };
 pub use self::config::{Config, Targets};
 pub use self::flaw::Flaw;

@@ -1,4 +1,4 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of `Payload`.
+/// The former name of `Payload`, kept for backward compatibility.
 pub use crate::Payload as What;

@@ -9,7 +9,7 @@ use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::wire::{Payload, Timer};
 use super::{
-    Accuracy, Completeness, Config, HelpersAreAlive, OwnIncarnation, Swim, TimeToRefute,
+    Accuracy, Completeness, Config, HelpersAreAlive, IncarnationsAreValid, Swim, TimeToRefute,
     ViewsNeverRegress,
 };
 
@@ -58,7 +58,7 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<Membership>] = &[
-    Property::invariant::<OwnIncarnation>(),
+    Property::invariant::<IncarnationsAreValid>(),
     Property::invariant::<ViewsNeverRegress>(),
     Property::of::<TimeToRefute>(Check::Invariant(|cluster| Box::new(TimeToRefute::new(cluster)))),
     Property::invariant::<HelpersAreAlive>(),

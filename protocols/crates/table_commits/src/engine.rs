@@ -216,7 +216,7 @@ impl Operation {
 mod tests {
     use super::super::testing::{attempt, node};
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const X: Key = Key(0);
 
@@ -230,7 +230,7 @@ mod tests {
     }
 
     /// An engine that has sent a commit.
-    fn commits(flaw: Option<Flaw>) -> Alone<super::super::Node> {
+    fn commits(flaw: Option<Flaw>) -> TestNode<super::super::Node> {
         let mut engine = node(2, flaw);
         assert_eq!(engine.deliver_request(1, append()), ["-> n0 Load(c1#1 n2.1)"]);
         assert_eq!(

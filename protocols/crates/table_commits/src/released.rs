@@ -1,6 +1,6 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The released name of [`FileId`](crate::FileId).
+/// The former name of [`FileId`](crate::FileId), kept for backward compatibility.
 pub use crate::FileId as File;
 
 sim_protocol_parts::released_flaws! {

@@ -50,11 +50,14 @@ impl Invariant<Bank> for NeverOverdrawn {
 ///
 /// Once reached, this state must persist.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Settled {
+pub struct AccountsAreSettled {
     applied: AppliedIndexes,
     shards: SortedMap<usize, ShardSummary>,
     since: Option<Time>,
 }
+
+/// The former name of [`AccountsAreSettled`], kept for backward compatibility.
+pub use self::AccountsAreSettled as Settled;
 
 /// A summary of one shard's locks and balances.
 #[derive(Clone, Hash, Debug)]
@@ -66,14 +69,14 @@ struct ShardSummary {
     gained: i64,
 }
 
-impl Settled {
+impl AccountsAreSettled {
     fn sums(&self) -> (usize, i64) {
         let shards = self.shards.values();
         shards.fold((0, 0), |sum, shard| (sum.0 + shard.locks.len(), sum.1 + shard.gained))
     }
 }
 
-impl Goal<Bank> for Settled {
+impl Goal<Bank> for AccountsAreSettled {
     fn observe(&mut self, step: &Step<'_, Bank>) {
         let replicas = step.state.map_or(&[][..], |bank| &bank.replicas);
         for (shard, replica) in replicas.iter().enumerate() {

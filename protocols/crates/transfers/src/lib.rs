@@ -50,14 +50,14 @@ use std::num::{NonZeroU8, NonZeroU64};
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Accounts, NeverOverdrawn, Settled};
+pub use self::checks::{Accounts, AccountsAreSettled, NeverOverdrawn, Settled};
 pub use self::flaw::Flaw;
 pub use self::ledger::{Command, Ledger};
 use self::shard::Replica;
 pub use self::subject::Transfers;
 pub use self::wire::{Message, PreparedTransaction, Record, Reply, Request, Shard, Timer};
 
-/// The released name of [`PreparedTransaction`].
+/// The former name of [`PreparedTransaction`], kept for backward compatibility.
 pub use self::PreparedTransaction as Prepared;
 
 sim_protocol_parts::engine!(Transfers);

@@ -3,10 +3,10 @@
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::wire::{Message, Reply, Request, Timer};
-use super::{Accounts, Bank, Config, Flaw, NeverOverdrawn, Settled};
+use super::{Accounts, AccountsAreSettled, Bank, Config, Flaw, NeverOverdrawn};
 
 /// Accounts in several regions, and transfers between them.
 #[derive(Clone, Copy, Debug)]
@@ -103,7 +103,7 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
 const PROPERTIES: &[Property<Transfers>] = sim_raft::with_raft_invariants![
     super::Ledger;
     Property::invariant::<NeverOverdrawn>(),
-    Property::always::<ReplyFits<Request>>(
+    Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "each reply matches the committed outcome",
     ),
@@ -113,7 +113,7 @@ const PROPERTIES: &[Property<Transfers>] = sim_raft::with_raft_invariants![
          and its reply",
         || kv::linearizable::<Accounts>(),
     ),
-    Property::goal::<Settled>(),
+    Property::goal::<AccountsAreSettled>(),
     Property::invariant::<StateIsDurable<Bank>>(),
     Property::invariant::<RepliesAreFresh<Bank>>(),
     Property::invariant::<TimersAreSet<Bank>>(),

@@ -27,11 +27,14 @@ fn agreed<'a>(step: &Step<'a, TwoPhaseCommit>) -> impl Iterator<Item = RequestId
 
 /// `atomic`: no participant commits a transaction that another one aborts.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Atomic {
+pub struct Atomicity {
     first: BTreeMap<RequestId, (NodeId, Outcome)>,
 }
 
-impl Invariant<TwoPhaseCommit> for Atomic {
+/// The former name of [`Atomicity`], kept for backward compatibility.
+pub use self::Atomicity as Atomic;
+
+impl Invariant<TwoPhaseCommit> for Atomicity {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         for (id, outcome) in settled(step) {
             let (first, other) = *self.first.entry(id).or_insert((step.node, outcome));
@@ -45,11 +48,14 @@ impl Invariant<TwoPhaseCommit> for Atomic {
 
 /// `unanimous`: the coordinator commits a transaction only if every participant has voted yes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Unanimous {
+pub struct CommitIsUnanimous {
     agreed: BTreeMap<RequestId, NodeSet>,
 }
 
-impl Invariant<TwoPhaseCommit> for Unanimous {
+/// The former name of [`CommitIsUnanimous`], kept for backward compatibility.
+pub use self::CommitIsUnanimous as Unanimous;
+
+impl Invariant<TwoPhaseCommit> for CommitIsUnanimous {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         for id in agreed(step) {
             self.agreed.entry(id).or_default().insert(step.node);
@@ -70,12 +76,15 @@ impl Invariant<TwoPhaseCommit> for Unanimous {
 
 /// `no_lone_decision`: a participant that has voted yes commits or aborts only as the coordinator has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoLoneDecision {
+pub struct NoUnilateralDecision {
     agreed: Unordered<SortedSet<(NodeId, RequestId)>>,
     announced: BTreeSet<(RequestId, Outcome)>,
 }
 
-impl Invariant<TwoPhaseCommit> for NoLoneDecision {
+/// The former name of [`NoUnilateralDecision`], kept for backward compatibility.
+pub use self::NoUnilateralDecision as NoLoneDecision;
+
+impl Invariant<TwoPhaseCommit> for NoUnilateralDecision {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         for message in step.messages() {
             if let Message::Decision { id, outcome } = *message {
@@ -98,12 +107,15 @@ impl Invariant<TwoPhaseCommit> for NoLoneDecision {
 
 /// `votes_last`: a participant that has voted yes still remembers the transaction after a crash.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct VotesLast {
+pub struct VotesAreDurable {
     /// For each node, its last observed incarnation and the unfinished transactions on which it voted yes.
     pending_votes: Unordered<SortedMap<NodeId, (u32, SortedSet<RequestId>)>>,
 }
 
-impl Invariant<TwoPhaseCommit> for VotesLast {
+/// The former name of [`VotesAreDurable`], kept for backward compatibility.
+pub use self::VotesAreDurable as VotesLast;
+
+impl Invariant<TwoPhaseCommit> for VotesAreDurable {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         let (incarnation, pending_votes) = self.pending_votes.entry(step.node).or_default();
         if let Some(TwoPhaseCommit::Participant(participant)) = step.state
@@ -127,12 +139,15 @@ impl Invariant<TwoPhaseCommit> for VotesLast {
 
 /// `true_answers`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TrueAnswers {
+pub struct RepliesMatchOutcomes {
     /// For each transaction, the outcome reported to the client and the outcome at the participants.
     outcomes: BTreeMap<RequestId, (Option<Outcome>, Option<Outcome>)>,
 }
 
-impl Invariant<TwoPhaseCommit> for TrueAnswers {
+/// The former name of [`RepliesMatchOutcomes`], kept for backward compatibility.
+pub use self::RepliesMatchOutcomes as TrueAnswers;
+
+impl Invariant<TwoPhaseCommit> for RepliesMatchOutcomes {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
         let compare = |id: RequestId, outcomes: (Option<Outcome>, Option<Outcome>)| match outcomes {
             (Some(reported), Some(actual)) if reported != actual => Err(format!(
@@ -158,11 +173,14 @@ impl Invariant<TwoPhaseCommit> for TrueAnswers {
 ///
 /// A participant that stays blocked violates this property.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct Resolved {
+pub struct TransactionsAreResolved {
     in_doubt: Waiting<RequestId>,
 }
 
-impl Goal<TwoPhaseCommit> for Resolved {
+/// The former name of [`TransactionsAreResolved`], kept for backward compatibility.
+pub use self::TransactionsAreResolved as Resolved;
+
+impl Goal<TwoPhaseCommit> for TransactionsAreResolved {
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) {
         let Some(TwoPhaseCommit::Participant(participant)) = step.state else { return };
         self.in_doubt.see(step.time, step.node, participant.in_doubt().first().copied());
@@ -216,7 +234,7 @@ mod tests {
     #[test]
     fn participants_must_agree_on_the_outcome() {
         let (one, other) = (node(1), node(2));
-        let mut check = Atomic::default();
+        let mut check = Atomicity::default();
         let commits = [write(settled(Outcome::Committed))];
         let aborts = [write(settled(Outcome::Aborted))];
         assert_eq!(check.observe(&step(1, &one, &commits)), Ok(()));
@@ -235,7 +253,7 @@ mod tests {
         let participants: NodeSet = [NodeId(1), NodeId(2)].into_iter().collect();
         let commits =
             [write(Record::Decided { id: ID, outcome: Outcome::Committed, participants })];
-        let mut check = Unanimous::default();
+        let mut check = CommitIsUnanimous::default();
         assert_eq!(check.observe(&step(1, &participant, &[sends(YES)])), Ok(()));
         let error = check.observe(&step(0, &coordinator, &commits)).expect_err("n2 has not voted");
         assert_eq!(error, "c1#1 was committed, but n2 did not vote yes");
@@ -247,8 +265,8 @@ mod tests {
     fn a_participant_that_voted_yes_waits_for_the_coordinator() {
         let (coordinator, participant) = (node(0), node(1));
         let aborts = [write(settled(Outcome::Aborted))];
-        let mut check = NoLoneDecision::default();
-        let observe = |check: &mut NoLoneDecision, effects: &[_]| {
+        let mut check = NoUnilateralDecision::default();
+        let observe = |check: &mut NoUnilateralDecision, effects: &[_]| {
             check.observe(&step(1, &participant, effects))
         };
         assert_eq!(observe(&mut check, &aborts), Ok(()), "the vote was no");
@@ -263,7 +281,7 @@ mod tests {
     #[test]
     fn a_vote_outlives_a_crash() {
         let participant = node(1);
-        let mut check = VotesLast::default();
+        let mut check = VotesAreDurable::default();
         assert_eq!(check.observe(&step(1, &participant, &[sends(YES)])), Ok(()));
         let after = Step { incarnation: 1, ..step(1, &participant, &[]) };
         let error = check.observe(&after).expect_err("the vote was lost");
@@ -273,7 +291,7 @@ mod tests {
     #[test]
     fn a_reply_must_match_the_outcome() {
         let (coordinator, participant) = (node(0), node(1));
-        let mut check = TrueAnswers::default();
+        let mut check = RepliesMatchOutcomes::default();
         let answer = [Effect::Reply { request: ID, reply: Outcome::Aborted }];
         assert_eq!(check.observe(&step(0, &coordinator, &answer)), Ok(()));
         let commits = [write(settled(Outcome::Committed))];
@@ -284,7 +302,7 @@ mod tests {
     #[test]
     fn a_participant_in_doubt_waits_unless_it_is_down() {
         let mut participant = node(1);
-        let mut goal = Resolved::default();
+        let mut goal = TransactionsAreResolved::default();
         goal.observe(&step(1, &participant, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
         let mut cx = Context::bare(NodeId(1), 3);

@@ -172,19 +172,19 @@ mod tests {
 
     use super::super::COORDINATOR;
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const ID: RequestId = request(1);
 
-    fn coordinator() -> Alone<TwoPhaseCommit> {
-        Alone::new(COORDINATOR.0, 3, Config::default())
+    fn coordinator() -> TestNode<TwoPhaseCommit> {
+        TestNode::new(COORDINATOR.0, 3, Config::default())
     }
 
     fn both() -> NodeSet {
         [NodeId(1), NodeId(2)].into_iter().collect()
     }
 
-    fn asked(node: &mut Alone<TwoPhaseCommit>) -> Vec<String> {
+    fn asked(node: &mut TestNode<TwoPhaseCommit>) -> Vec<String> {
         node.deliver_request(1, Request(both()))
     }
 

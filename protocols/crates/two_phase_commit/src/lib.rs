@@ -52,7 +52,11 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Atomic, NoLoneDecision, Resolved, TrueAnswers, Unanimous, VotesLast};
+pub use self::checks::{
+    Atomic, Atomicity, CommitIsUnanimous, NoLoneDecision, NoUnilateralDecision,
+    RepliesMatchOutcomes, Resolved, TransactionsAreResolved, TrueAnswers, Unanimous,
+    VotesAreDurable, VotesLast,
+};
 pub use self::coordinator::Coordinator;
 pub use self::participant::Participant;
 pub use self::released::Flaw;

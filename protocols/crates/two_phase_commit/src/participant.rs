@@ -126,13 +126,13 @@ mod tests {
     use sim_core::protocol::Protocol;
 
     use super::*;
-    use sim_protocol_parts::testing::{Alone, request};
+    use sim_protocol_parts::testing::{TestNode, request};
 
     const ID: RequestId = request(1);
 
-    fn participant(flaw: Option<Flaw>) -> Alone<TwoPhaseCommit> {
+    fn participant(flaw: Option<Flaw>) -> TestNode<TwoPhaseCommit> {
         let config = Config { refuse: Chance::from_percent(10), ..Config::default() };
-        Alone::flawed(1, 3, config, flaw.map(|flaw| flaw.name()))
+        TestNode::flawed(1, 3, config, flaw.map(|flaw| flaw.name()))
     }
 
     const ASKS: [&str; 2] = ["-> n0 Vote(c1#1, yes)", "timer Doubt(c1#1) in 200ms"];

@@ -8,8 +8,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Request, Timer};
 use super::{
-    Atomic, COORDINATOR, Config, NoLoneDecision, Resolved, TrueAnswers, TwoPhaseCommit, Unanimous,
-    VotesLast,
+    Atomicity, COORDINATOR, CommitIsUnanimous, Config, NoUnilateralDecision, RepliesMatchOutcomes,
+    TransactionsAreResolved, TwoPhaseCommit, VotesAreDurable,
 };
 
 /// Two-phase commit.
@@ -85,12 +85,12 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<AtomicCommit>] = &[
-    Property::invariant::<Atomic>(),
-    Property::invariant::<Unanimous>(),
-    Property::invariant::<NoLoneDecision>(),
-    Property::invariant::<VotesLast>(),
-    Property::invariant::<TrueAnswers>(),
-    Property::goal::<Resolved>(),
+    Property::invariant::<Atomicity>(),
+    Property::invariant::<CommitIsUnanimous>(),
+    Property::invariant::<NoUnilateralDecision>(),
+    Property::invariant::<VotesAreDurable>(),
+    Property::invariant::<RepliesMatchOutcomes>(),
+    Property::goal::<TransactionsAreResolved>(),
     Property::invariant::<StateIsDurable<TwoPhaseCommit>>(),
     Property::invariant::<TimersAreSet<TwoPhaseCommit>>(),
 ];

@@ -34,9 +34,12 @@ impl Incarnation {
 ///
 /// This must hold even if the disk has reported errors.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AnsweredIsKept(SortedMap<NodeId, AcknowledgedWrites>);
+pub struct AcknowledgedWritesSurvive(SortedMap<NodeId, AcknowledgedWrites>);
 
-impl Invariant<WriteAheadLog> for AnsweredIsKept {
+/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
+pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
+
+impl Invariant<WriteAheadLog> for AcknowledgedWritesSurvive {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         self.0.entry(step.node).or_default().observe(step)
     }
@@ -79,9 +82,12 @@ impl AcknowledgedWrites {
 /// `recovers_the_past`: after a crash, the store's state is exactly the result of applying a prefix
 /// of the log in order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RecoversThePast(SortedMap<NodeId, LogDigests>);
+pub struct RecoveryRestoresPrefix(SortedMap<NodeId, LogDigests>);
 
-impl Invariant<WriteAheadLog> for RecoversThePast {
+/// The former name of [`RecoveryRestoresPrefix`], kept for backward compatibility.
+pub use self::RecoveryRestoresPrefix as RecoversThePast;
+
+impl Invariant<WriteAheadLog> for RecoveryRestoresPrefix {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
         self.0.entry(step.node).or_default().observe(step)
     }
@@ -191,7 +197,8 @@ mod tests {
 
     #[test]
     fn each_node_has_a_log_of_its_own() {
-        let (mut past, mut kept) = (RecoversThePast::default(), AnsweredIsKept::default());
+        let (mut past, mut kept) =
+            (RecoveryRestoresPrefix::default(), AcknowledgedWritesSurvive::default());
         let stores = [(0, "put x 1"), (1, "put y 2")].map(|(client, command)| {
             let (mut node, _) = Node::starting(100, Files::default());
             node.deliver_request(client, command);

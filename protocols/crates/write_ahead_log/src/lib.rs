@@ -60,7 +60,10 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 
-pub use self::checks::{AnsweredIsKept, LogStaysShort, RecoversThePast};
+pub use self::checks::{
+    AcknowledgedWritesSurvive, AnsweredIsKept, LogStaysShort, RecoversThePast,
+    RecoveryRestoresPrefix,
+};
 pub use self::format::Entry;
 pub use self::released::Flaw;
 pub use self::subject::LoggedKv;

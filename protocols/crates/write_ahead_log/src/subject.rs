@@ -6,7 +6,9 @@ use sim_protocol_parts::prelude::*;
 use super::checks::CoveredSegmentsAreRemoved;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
-use super::{AnsweredIsKept, Config, LogStaysShort, RecoversThePast, WriteAheadLog};
+use super::{
+    AcknowledgedWritesSurvive, Config, LogStaysShort, RecoveryRestoresPrefix, WriteAheadLog,
+};
 
 /// A [`Kv`] store with a write-ahead log.
 #[derive(Clone, Copy, Debug)]
@@ -50,8 +52,8 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<LoggedKv>] = &[
-    Property::invariant::<AnsweredIsKept>(),
-    Property::invariant::<RecoversThePast>(),
+    Property::invariant::<AcknowledgedWritesSurvive>(),
+    Property::invariant::<RecoveryRestoresPrefix>(),
     Property::invariant::<LogStaysShort>(),
     Property::invariant::<CoveredSegmentsAreRemoved>(),
     kv::linearizability(Kv::linearizable),

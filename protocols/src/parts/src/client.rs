@@ -44,22 +44,25 @@ impl<P: Protocol<Request = C, Reply: PartialEq>, C: MayBeRead> Session<P, C> for
 /// executed the write, and with which version. Another node would execute it again and overwrite newer writes by other
 /// clients. A refused request is not retried, and the next request goes to another node.
 #[derive(Clone, Hash, Debug)]
-pub struct StaysWithIt<C, S = ()> {
+pub struct StickyClient<C, S = ()> {
     /// The node that gets the next request.
     target: NodeId,
     operations: u32,
-    waiting: Option<Waiting<C>>,
+    waiting: Option<PendingRequest<C>>,
     session: S,
 }
 
+/// The former name of [`StickyClient`], kept for backward compatibility.
+pub use self::StickyClient as StaysWithIt;
+
 #[derive(Clone, Hash, Debug)]
-struct Waiting<C> {
+struct PendingRequest<C> {
     id: RequestId,
     command: C,
     deadline: Time,
 }
 
-impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StaysWithIt<C, S> {
+impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StickyClient<C, S> {
     type Task = C;
     type Asked = P::Request;
     type Told = S::Told;
@@ -76,7 +79,7 @@ impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StaysWithIt<C, S
         let deadline = cx.now().saturating_add(cx.setup().timeout);
         cx.invoke(id, self.session.ask(&command));
         self.target = cx.setup().beside.unwrap_or(self.target);
-        self.waiting = Some(Waiting { id, command, deadline });
+        self.waiting = Some(PendingRequest { id, command, deadline });
         self.ask(cx);
     }
 
@@ -87,7 +90,8 @@ impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StaysWithIt<C, S
         id: RequestId,
         answer: Answer<P::Reply>,
     ) {
-        let Some(Waiting { command, .. }) = self.waiting.take_if(|waiting| waiting.id == id) else {
+        let Some(PendingRequest { command, .. }) = self.waiting.take_if(|waiting| waiting.id == id)
+        else {
             return;
         };
         cx.cancel_timer();
@@ -102,7 +106,7 @@ impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StaysWithIt<C, S
     }
 
     fn on_timer(&mut self, cx: &mut ClientContext<P, Self>) {
-        let Some(Waiting { command, deadline, .. }) = &self.waiting else { return };
+        let Some(PendingRequest { command, deadline, .. }) = &self.waiting else { return };
         let is_over = cx.now() >= *deadline;
         if is_over || command.is_read() {
             self.target = NodeId((self.target.0 + 1) % cx.setup().nodes);
@@ -115,12 +119,12 @@ impl<P: Protocol, C: MayBeRead, S: Session<P, C>> Client<P> for StaysWithIt<C, S
     }
 }
 
-impl<C: MayBeRead, S> StaysWithIt<C, S> {
+impl<C: MayBeRead, S> StickyClient<C, S> {
     fn ask<P: Protocol>(&self, cx: &mut ClientContext<P, Self>)
     where
         S: Session<P, C>,
     {
-        let Some(Waiting { id, command, deadline }) = &self.waiting else { return };
+        let Some(PendingRequest { id, command, deadline }) = &self.waiting else { return };
         cx.send(self.target, *id, self.session.ask(command));
         cx.set_timer(deadline.since(cx.now()).min(cx.setup().retry));
     }

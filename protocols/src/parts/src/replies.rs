@@ -22,18 +22,21 @@ pub trait ReplyOracle: Protocol {
 
 /// `reply_fits`: each reply is consistent with its request and with the state of the replying node.
 #[derive(Clone, Hash, Debug)]
-pub struct ReplyFits<R> {
+pub struct ReplyIsConsistent<R> {
     /// The number and contents of each client's latest request.
     asked: SortedMap<ClientId, (u32, R)>,
 }
 
-impl<R> Default for ReplyFits<R> {
+/// The former name of [`ReplyIsConsistent`], kept for backward compatibility.
+pub use self::ReplyIsConsistent as ReplyFits;
+
+impl<R> Default for ReplyIsConsistent<R> {
     fn default() -> Self {
         Self { asked: SortedMap::new() }
     }
 }
 
-impl<P: ReplyOracle> Invariant<P> for ReplyFits<P::Request> {
+impl<P: ReplyOracle> Invariant<P> for ReplyIsConsistent<P::Request> {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &P::Request) {
         let latest = self.asked.entry(id.client).and_modify(|latest| {
             // Ignore delayed duplicates of older requests.
@@ -49,7 +52,7 @@ impl<P: ReplyOracle> Invariant<P> for ReplyFits<P::Request> {
     }
 }
 
-impl<R: fmt::Debug> ReplyFits<R> {
+impl<R: fmt::Debug> ReplyIsConsistent<R> {
     #[inline(never)]
     fn check<P: ReplyOracle<Request = R>>(&self, step: &Step<'_, P>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
@@ -71,7 +74,7 @@ impl<R: fmt::Debug> ReplyFits<R> {
     }
 }
 
-/// The released name of [`ReplyOracle`].
+/// The former name of [`ReplyOracle`], kept for backward compatibility.
 pub use self::ReplyOracle as Accountable;
 
 #[cfg(test)]
@@ -93,7 +96,7 @@ mod tests {
     #[test]
     fn a_reply_is_compared_with_the_latest_request_of_its_client() {
         let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::ZERO; 3]));
-        let mut check = ReplyFits::default();
+        let mut check = ReplyIsConsistent::default();
         let tells = |number| [Effect::Reply { request: request(number), reply: 7 }];
         assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "an unknown request");
         for number in [2, 1] {

@@ -202,10 +202,10 @@ impl Model for Store {
     }
 }
 
-/// The released name of [`AdminCommand`].
+/// The former name of [`AdminCommand`], kept for backward compatibility.
 pub use self::AdminCommand as Order;
 
-/// The released name of [`RequestTarget`].
+/// The former name of [`RequestTarget`], kept for backward compatibility.
 pub use self::RequestTarget as Subject;
 
 #[cfg(test)]

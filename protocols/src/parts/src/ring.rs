@@ -84,7 +84,7 @@ impl HashRing {
     }
 }
 
-/// The released name of [`HashRing`].
+/// The former name of [`HashRing`], kept for backward compatibility.
 pub use self::HashRing as Places;
 
 #[cfg(test)]

@@ -24,13 +24,16 @@ pub fn step<'a, P: Protocol>(me: u32, state: &'a P, effects: &'a [Effect<P>]) ->
 
 /// A node driven directly by a test, without the engine. Each method calls a handler and returns its formatted effects.
 #[derive(Clone, Debug)]
-pub struct Alone<P> {
+pub struct TestNode<P> {
     node: P,
     me: NodeId,
     nodes: u32,
 }
 
-impl<P: Protocol> Alone<P> {
+/// The former name of [`TestNode`], kept for backward compatibility.
+pub use self::TestNode as Alone;
+
+impl<P: Protocol> TestNode<P> {
     /// Creates node `me` in a cluster of `nodes` identically configured nodes.
     pub fn new(me: u32, nodes: u32, config: P::Config) -> Self {
         Self::flawed(me, nodes, config, None)
@@ -78,7 +81,7 @@ impl<P: Protocol> Alone<P> {
     }
 }
 
-impl<P> Deref for Alone<P> {
+impl<P> Deref for TestNode<P> {
     type Target = P;
 
     fn deref(&self) -> &P {
@@ -86,8 +89,11 @@ impl<P> Deref for Alone<P> {
     }
 }
 
-impl<P> DerefMut for Alone<P> {
+impl<P> DerefMut for TestNode<P> {
     fn deref_mut(&mut self) -> &mut P {
         &mut self.node
     }
 }
+
+/// The former name of [`formatted_effects`], kept for backward compatibility.
+pub use self::formatted_effects as told;

@@ -175,7 +175,7 @@ impl fmt::Debug for ReadResults {
     }
 }
 
-/// The released name of [`ReadResults`].
+/// The former name of [`ReadResults`], kept for backward compatibility.
 pub use self::ReadResults as Found;
 
 #[cfg(test)]

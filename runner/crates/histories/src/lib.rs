@@ -76,7 +76,7 @@ pub use self::exported::NO_CHECK;
 use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
-pub use self::specification::{Specification, Specified, Value};
+pub use self::specification::{ErasedSpecification, Specification, Specified, Value};
 use self::stream::Stream;
 use self::symbols::{Symbol, Symbols};
 pub use self::unsupported::unreadable;
@@ -84,19 +84,19 @@ pub use self::verdict::{
     CheckRequest, Consistency, Edge, Explanation, FormattedOperation, ShouldContinue, Verdict,
 };
 
-/// The released name of [`CheckRequest`].
+/// The former name of [`CheckRequest`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use CheckRequest as Question;
-/// The released name of [`FormattedOperation`].
+/// The former name of [`FormattedOperation`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use FormattedOperation as Shown;
-/// The released name of [`HistoryError`].
+/// The former name of [`HistoryError`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use HistoryError as Wrong;
-/// The released name of [`RecordedHistory`].
+/// The former name of [`RecordedHistory`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use RecordedHistory as Recorded;
-/// The released name of [`ShouldContinue`].
+/// The former name of [`ShouldContinue`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ShouldContinue as GoesOn;
 

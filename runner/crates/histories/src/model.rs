@@ -1,6 +1,6 @@
 //! The data types and workloads that a history can be checked against.
 
-use super::specification::{CheckMethod, Specification, Specified, Value};
+use super::specification::{CheckMethod, ErasedSpecification, Specification, Value};
 use super::workloads::{self, Workload, WorkloadInfo};
 use super::{AccessKind, CallBody, HistoryError, RecordedHistory};
 
@@ -28,7 +28,7 @@ pub enum Model {
     RwRegister,
     /// A workload or a user-defined model
     #[value(skip)]
-    Specified(Specified),
+    Specified(ErasedSpecification),
 }
 
 impl Model {
@@ -51,10 +51,10 @@ impl Model {
     /// Creates a model from a user-defined specification.
     #[must_use]
     pub const fn specified<S: Specification>() -> Self {
-        Self::Specified(Specified::by::<S>())
+        Self::Specified(ErasedSpecification::by::<S>())
     }
 
-    /// Whether this is a [`Specified`](Self::Specified) model that has every function the history calls.
+    /// Whether this is a [`ErasedSpecification`](Self::Specified) model that has every function the history calls.
     #[must_use]
     pub fn describes(self, history: &RecordedHistory) -> bool {
         matches!(self, Self::Specified(specified) if specified.describes(history))
@@ -68,14 +68,17 @@ impl Model {
 
     /// Iterates over the Jepsen and Maelstrom workloads that have a dedicated checker.
     pub fn workloads() -> impl Iterator<Item = Self> {
-        workloads::ALL.iter().map(|about| Self::Specified(Specified::of(about)))
+        workloads::ALL.iter().map(|about| Self::Specified(ErasedSpecification::of(about)))
     }
 
     /// Looks up a workload by its name, or by its alias in Jepsen or Maelstrom.
     #[must_use]
     pub fn workload(name: &str) -> Option<Self> {
         let is_it = |about: &&WorkloadInfo| about.name == name || about.aliases.contains(&name);
-        workloads::ALL.iter().find(is_it).map(|about| Self::Specified(Specified::of(about)))
+        workloads::ALL
+            .iter()
+            .find(is_it)
+            .map(|about| Self::Specified(ErasedSpecification::of(about)))
     }
 
     /// Describes a workload's guarantee. Returns `None` for a data type, whose consistency model can be chosen.
@@ -102,7 +105,7 @@ impl Model {
             }
             _ => return None,
         };
-        Some(Self::Specified(Specified::of(workload.about())))
+        Some(Self::Specified(ErasedSpecification::of(workload.about())))
     }
 
     /// Returns the counterpart of this model that is checked by ordering all operations, if there is one.
@@ -125,9 +128,9 @@ impl Model {
 
     pub(crate) fn about(self) -> Option<&'static WorkloadInfo> {
         match self {
-            Self::Specified(Specified { judge: CheckMethod::Workload(workload), .. }) => {
-                Some(workload.about())
-            }
+            Self::Specified(ErasedSpecification {
+                judge: CheckMethod::Workload(workload), ..
+            }) => Some(workload.about()),
             _ => None,
         }
     }
@@ -147,7 +150,7 @@ impl Model {
     /// Detects the model from the functions that a history calls.
     pub(crate) fn of(history: &RecordedHistory) -> Result<Self, HistoryError> {
         if let Some(workload) = Workload::of(history) {
-            return Ok(Self::Specified(Specified::of(workload.about())));
+            return Ok(Self::Specified(ErasedSpecification::of(workload.about())));
         }
         let mut found = None;
         for call in &history.calls {

@@ -14,7 +14,7 @@ use std::rc::Rc;
 use sim_core::check::linearizable;
 
 pub(crate) use self::garbage::find as garbage;
-use self::members::Members;
+use self::members::ValueSet;
 pub(crate) use self::missing::find as missing;
 pub(crate) use self::translate::history;
 use super::symbols::Symbol;
@@ -112,7 +112,7 @@ pub(crate) enum Response {
     Declined,
     Value(Symbol),
     Text(Rc<str>),
-    Members(Members),
+    Members(ValueSet),
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -121,7 +121,7 @@ pub(crate) enum State {
     Text(Rc<str>),
     /// A string that is not a prefix of any value that was read.
     Unread,
-    Members(Members),
+    Members(ValueSet),
     Count(u32),
     Queue(Rc<VecDeque<Symbol>>),
     Held(bool),
@@ -161,7 +161,7 @@ impl linearizable::Model for BuiltInModel {
         match key {
             Key::Register { initial, .. } => State::Value(*initial),
             Key::Text { .. } => State::Text("".into()),
-            Key::Members { .. } => State::Members(Members::default()),
+            Key::Members { .. } => State::Members(ValueSet::default()),
             Key::Element { .. } => State::Count(0),
             Key::Queue { .. } => State::Queue(Rc::default()),
             Key::Mutex { .. } => State::Held(false),

@@ -66,11 +66,14 @@ pub trait Specification: 'static {
 
 /// A type-erased [`Specification`], or a built-in workload.
 #[derive(Clone, Copy)]
-pub struct Specified {
+pub struct ErasedSpecification {
     pub(crate) name: &'static str,
     functions: &'static [&'static str],
     pub(crate) judge: CheckMethod,
 }
+
+/// The former name of [`ErasedSpecification`], kept for backward compatibility.
+pub use self::ErasedSpecification as Specified;
 
 /// How a model's histories are checked.
 #[derive(Clone, Copy)]
@@ -81,7 +84,7 @@ pub(crate) enum CheckMethod {
     Workload(Workload),
 }
 
-impl Specified {
+impl ErasedSpecification {
     pub(crate) const fn by<S: Specification>() -> Self {
         Self {
             name: S::NAME,
@@ -113,15 +116,15 @@ impl Specified {
     }
 }
 
-impl PartialEq for Specified {
+impl PartialEq for ErasedSpecification {
     fn eq(&self, other: &Self) -> bool {
         self.name == other.name
     }
 }
 
-impl Eq for Specified {}
+impl Eq for ErasedSpecification {}
 
-impl fmt::Debug for Specified {
+impl fmt::Debug for ErasedSpecification {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name)
     }

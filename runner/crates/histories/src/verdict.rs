@@ -5,7 +5,7 @@ use sim_core::check::consistency::{Level, RequiredOrder};
 use super::checking::inapplicable;
 use super::initial::InitialValues;
 use super::model::Model;
-use super::specification::{CheckMethod, Specified};
+use super::specification::{CheckMethod, ErasedSpecification};
 use super::symbols::Symbol;
 use super::workloads::{self, InitialState, WorkloadFindings};
 use super::{
@@ -280,7 +280,7 @@ impl RecordedHistory {
         let CheckRequest { model, consistency, budget, .. } = question;
         self.supports(*model, *consistency)?;
         let verdict = match model {
-            Model::Specified(Specified { judge, .. }) => match judge {
+            Model::Specified(ErasedSpecification { judge, .. }) => match judge {
                 CheckMethod::Linearizable(judge) => judge(self, *budget, goes_on)?,
                 CheckMethod::Workload(workload) => workloads::judge(self, *workload)?,
             },

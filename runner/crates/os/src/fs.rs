@@ -102,8 +102,8 @@ pub struct Settings {
     pub sync_covers_names: bool,
     /// Whether directories are stored on the disk. If not, empty directories do not survive a crash.
     pub stores_directories: bool,
-    /// Whether the [`Limit`]s apply. They protect `sim` from external programs, but cannot protect it from a service in
-    /// the same process.
+    /// Whether to enforce the [`Limit`]s that stop external programs from exhausting `sim`'s resources. Code that runs in
+    /// the same process could bypass them anyway.
     pub is_limited: bool,
 }
 

@@ -61,9 +61,9 @@ pub use self::operation::{Access, Operation, ReadPhase};
 pub use self::program::Program;
 pub use self::service::Kind as Service;
 
-/// The released name of [`Operation`].
+/// The former name of [`Operation`], kept for backward compatibility.
 pub use self::operation::Operation as Ask;
-/// The released name of [`ReadPhase`].
+/// The former name of [`ReadPhase`], kept for backward compatibility.
 pub use self::operation::ReadPhase as When;
 
 /// The script that packs a Python program and its interpreter into one module.

@@ -36,7 +36,7 @@ impl Kind {
 #[derive(Clone, Debug)]
 pub(crate) enum Service {
     LinKv(Store),
-    SeqKv(Past),
+    SeqKv(RecentStates),
     LwwKv { clock: u64, replicas: Vec<TimestampedStore> },
     LinTso(u64),
 }
@@ -49,7 +49,7 @@ type TimestampedStore = BTreeMap<String, (u64, Value)>;
 
 /// The recent states of a sequentially consistent store, and the newest state that each client has seen.
 #[derive(Clone, Debug)]
-pub(crate) struct Past {
+pub(crate) struct RecentStates {
     states: VecDeque<Store>,
     /// The version number of the newest state.
     last: usize,
@@ -66,7 +66,7 @@ impl Service {
     pub(crate) fn new(kind: Kind) -> Self {
         match kind {
             Kind::LinKv => Self::LinKv(Store::new()),
-            Kind::SeqKv => Self::SeqKv(Past {
+            Kind::SeqKv => Self::SeqKv(RecentStates {
                 states: VecDeque::from([Store::new()]),
                 last: 0,
                 seen: BTreeMap::new(),
@@ -123,7 +123,7 @@ impl Service {
     }
 }
 
-impl Past {
+impl RecentStates {
     /// Handles a request. A read may use any state that is at least as new as the last one this client saw. Writes
     /// apply to the newest state, so all clients see them in the same order.
     fn access(

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use sim_core::decide::{Decider, Left, MidStepCrash, Sent, SharedDecider, StepBegun};
+use sim_core::decide::{Decider, Left, MidStepCrash, PendingStep, Sent, SharedDecider};
 use sim_core::id::{ClientId, Seat};
 use sim_core::rng::Key;
 use sim_core::{Duration, Fate};
@@ -52,7 +52,11 @@ impl Decider for ChainedDecider {
         self.ask(drawn, |decider, drawn| decider.entropy(seat, drawn))
     }
 
-    fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
+    fn crash(
+        &mut self,
+        step: &PendingStep<'_>,
+        drawn: Option<MidStepCrash>,
+    ) -> Option<MidStepCrash> {
         self.ask(drawn, |decider, drawn| decider.crash(step, drawn))
     }
 

@@ -41,7 +41,7 @@ pub use state_changes::Part;
 
 /// The events, messages and client operations of one run, with their causal links.
 #[derive(Clone, Debug)]
-pub struct Chronicle {
+pub struct RunTrace {
     /// The names of the nodes.
     pub names: Names,
     /// The environment and fault schedule of the run.
@@ -61,6 +61,9 @@ pub struct Chronicle {
     /// The outcome of the run.
     pub outcome: Outcome,
 }
+
+/// The former name of [`RunTrace`], kept for backward compatibility.
+pub use self::RunTrace as Chronicle;
 
 /// Selects which part of a run to record. Faults, crashes, restarts and the violation are always included.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -294,7 +297,7 @@ pub struct Operation {
     pub is_blamed: bool,
 }
 
-impl Chronicle {
+impl RunTrace {
     /// Looks up an event by ID.
     #[must_use]
     pub fn event(&self, id: EventId) -> &Event {

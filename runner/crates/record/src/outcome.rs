@@ -64,7 +64,7 @@ pub struct Operations {
     /// The number of operations that may or may not have taken effect, including those still pending at the end.
     pub unknown: u64,
     /// The availability of the service.
-    pub served: Served,
+    pub served: AvailabilitySamples,
 }
 
 impl Operations {
@@ -77,9 +77,12 @@ impl Operations {
 
 /// Availability, measured in 100 ms intervals from the first request to the last.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Served {
+pub struct AvailabilitySamples {
     /// The total number of intervals.
     pub of: u64,
     /// The number of intervals in which at least one request was answered.
     pub tenths: u64,
 }
+
+/// The former name of [`AvailabilitySamples`], kept for backward compatibility.
+pub use self::AvailabilitySamples as Served;

@@ -27,7 +27,7 @@ pub struct Recording {
 
 /// Where a run diverges from the recorded one.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Departure {
+pub struct ReplayDivergence {
     /// The 1-based number of the first event that differs.
     pub event: usize,
     /// The recorded event, or `None` if the recording had ended.
@@ -36,29 +36,35 @@ pub struct Departure {
     pub now: Option<Event>,
 }
 
+/// The former name of [`ReplayDivergence`], kept for backward compatibility.
+pub use self::ReplayDivergence as Departure;
+
 /// The result of replaying a recording.
 #[derive(Debug)]
-pub struct Retraced {
+pub struct ReplayResult {
     /// The outcome of the run.
     pub outcome: Outcome,
     /// The first divergence from the recording, if any.
-    pub departure: Option<Departure>,
+    pub departure: Option<ReplayDivergence>,
     /// The number of replayed decisions that this build would have made differently.
     pub changed: u64,
     /// The differing decisions that a schedule can express, each as the keys and values of a schedule entry.
     pub entries: Vec<Vec<(&'static str, String)>>,
 }
 
+/// The former name of [`ReplayResult`], kept for backward compatibility.
+pub use self::ReplayResult as Retraced;
+
 impl Recording {
     /// Compares the events of a run with the recorded ones.
     ///
     /// # Errors
     /// If the recording cannot be read.
-    pub(crate) fn departure(&self, now: &[Event]) -> Result<Option<Departure>, String> {
+    pub(crate) fn departure(&self, now: &[Event]) -> Result<Option<ReplayDivergence>, String> {
         let then = self.trail.read()?;
         let compared = if self.is_complete { then.len().max(now.len()) } else { then.len() };
         let differs = (0..compared).find(|&place| then.get(place) != now.get(place));
-        Ok(differs.map(|place| Departure {
+        Ok(differs.map(|place| ReplayDivergence {
             event: place + 1,
             then: then.get(place).cloned(),
             now: now.get(place).cloned(),
@@ -66,7 +72,7 @@ impl Recording {
     }
 }
 
-impl Departure {
+impl ReplayDivergence {
     /// The time of the earlier of the two events.
     #[doc(hidden)]
     pub fn time(&self) -> Time {

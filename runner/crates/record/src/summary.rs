@@ -20,7 +20,7 @@ use crate::coverage::{Coverage, Reached};
 use crate::estimate::Estimate;
 use crate::histogram::Histogram;
 use crate::measure::Measure;
-use crate::outcome::{Outcome, Served, Verdict};
+use crate::outcome::{AvailabilitySamples, Outcome, Verdict};
 use crate::run::caveats::{Warnings, subject};
 use crate::signature::Signature;
 use sim_scenario::MinimumRuns;
@@ -108,7 +108,7 @@ pub struct Summary {
     /// The number of operations that may or may not have taken effect.
     pub unknown: u64,
     /// The availability of the service.
-    pub served: Served,
+    pub served: AvailabilitySamples,
     /// The seeds with a violation, by property, in the order of the seeds.
     pub failures: BTreeMap<&'static str, Failures>,
     /// The seeds that a checker could not decide, by property.
@@ -119,7 +119,7 @@ pub struct Summary {
     expected: Vec<ExpectedRange>,
     pub(crate) conditions: VerdictContext,
     /// For each property, the history violations grouped by anomaly.
-    anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
+    anomalies: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
     /// Time series of requests and faults, for the runs that recorded them.
     over_time: TimeSeries,
 }
@@ -132,22 +132,25 @@ pub struct Failures {
     /// The failures with the lowest seeds.
     pub lowest: Vec<Failure>,
     /// The failures grouped by signature.
-    pub ways: BTreeMap<Signature, Way>,
+    pub ways: BTreeMap<Signature, FailureGroup>,
 }
 
 /// The failures that share a property and signature, and so probably come from the same bug.
 #[derive(Clone, Debug)]
-pub struct Way {
+pub struct FailureGroup {
     /// The number of failing seeds in the group.
     pub count: u64,
     /// The run with the fewest events. Ties go to the lowest seed.
     pub cheapest: Failure,
 }
 
+/// The former name of [`FailureGroup`], kept for backward compatibility.
+pub use self::FailureGroup as Way;
+
 impl Failures {
     /// The failure groups, largest first. Ties are ordered by shortest run and then by lowest seed.
     #[must_use]
-    pub fn ways(&self) -> Vec<(&Signature, &Way)> {
+    pub fn ways(&self) -> Vec<(&Signature, &FailureGroup)> {
         commonest_first(&self.ways)
     }
 
@@ -160,7 +163,7 @@ impl Failures {
 
     fn cheapest_then_lowest<'a>(
         &'a self,
-        ways: impl Iterator<Item = &'a Way>,
+        ways: impl Iterator<Item = &'a FailureGroup>,
         most: usize,
     ) -> Vec<&'a Failure> {
         let mut kept: Vec<&Failure> = ways.map(|way| &way.cheapest).take(most).collect();
@@ -179,14 +182,14 @@ impl Failures {
     }
 }
 
-fn commonest_first<K>(ways: &BTreeMap<K, Way>) -> Vec<(&K, &Way)> {
+fn commonest_first<K>(ways: &BTreeMap<K, FailureGroup>) -> Vec<(&K, &FailureGroup)> {
     let mut ways: Vec<_> = ways.iter().collect();
     ways.sort_by_key(|(_, way)| (Reverse(way.count), way.cheapest.cost()));
     ways
 }
 
 /// Merges failures into the group for a signature or anomaly.
-fn add_to_group<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
+fn add_to_group<K: Ord>(ways: &mut BTreeMap<K, FailureGroup>, key: K, more: FailureGroup) {
     match ways.entry(key) {
         Entry::Occupied(mut known) => {
             let way = known.get_mut();
@@ -249,7 +252,7 @@ impl Summary {
             latencies: Histogram::default(),
             refused: 0,
             unknown: 0,
-            served: Served::default(),
+            served: AvailabilitySamples::default(),
             failures: BTreeMap::new(),
             undecided: BTreeMap::new(),
             remembered,
@@ -367,7 +370,7 @@ impl Summary {
             failures.lowest.push(failure());
         }
         let Some(signature) = &outcome.signature else { return };
-        let way = || Way { count: 1, cheapest: failure() };
+        let way = || FailureGroup { count: 1, cheapest: failure() };
         add_to_group(&mut failures.ways, signature.clone(), way());
         let is_goal = self.expectations.eventually.iter().any(|goal| goal.0 == violation.property);
         if let Some(anomaly) = anomaly::of(violation).filter(|_| !is_goal) {
@@ -382,7 +385,7 @@ impl Summary {
     /// A property's history violations grouped by anomaly, most common first. Empty for step violations, and if any run
     /// lacks an anomaly, as in shards from earlier releases.
     #[doc(hidden)]
-    pub fn anomalies(&self, property: &str) -> Vec<(&String, &Way)> {
+    pub fn anomalies(&self, property: &str) -> Vec<(&String, &FailureGroup)> {
         let runs = self.failures.get(property).map_or(0, |failures| failures.count);
         let known = self.anomalies.get(property);
         let known = known.filter(|ways| ways.values().map(|way| way.count).sum::<u64>() == runs);

@@ -8,7 +8,7 @@ use sim_core::fault::{DiskFault, Family, Fault, FaultKind, Outage, Targets};
 use sim_core::id::{NodeId, Seat};
 use sim_core::rng::Keys;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{Blow, Tampering, Trap, Trigger};
+use sim_core::trap::{Tampering, Trap, TrapAction, Trigger};
 use sim_core::world::{Endpoint, LinkSettings, Pace, World};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
@@ -216,13 +216,13 @@ impl ScenarioBuilder<'_> {
             Trigger::Persisted => ("step", scalar("persisted")),
         };
         let (what, extras) = match &trap.blow {
-            Blow::Fault(kind) => self.kind(kind),
-            Blow::CutStep => (("crash", scalar("it")), vec![("mid_step", scalar("true"))]),
-            Blow::Tamper(Tampering::Copy(after)) => (("copy", delay(*after)), Vec::new()),
-            Blow::Tamper(Tampering::Delay(by)) => (("delay", delay(*by)), Vec::new()),
-            Blow::Tamper(Tampering::Drop) => (("drop", scalar("true")), Vec::new()),
+            TrapAction::Fault(kind) => self.kind(kind),
+            TrapAction::CutStep => (("crash", scalar("it")), vec![("mid_step", scalar("true"))]),
+            TrapAction::Tamper(Tampering::Copy(after)) => (("copy", delay(*after)), Vec::new()),
+            TrapAction::Tamper(Tampering::Delay(by)) => (("delay", delay(*by)), Vec::new()),
+            TrapAction::Tamper(Tampering::Drop) => (("drop", scalar("true")), Vec::new()),
         };
-        let strikes_nodes = matches!(trap.blow, Blow::Fault(_));
+        let strikes_nodes = matches!(trap.blow, TrapAction::Fault(_));
         let when = [
             Some(moment),
             (trap.chance != Chance::ALWAYS).then(|| ("chance", scalar(trap.chance.to_string()))),

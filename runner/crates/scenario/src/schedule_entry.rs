@@ -1,7 +1,7 @@
 //! Formats decisions as entries of a scenario's `schedule`.
 
 use sim_core::Duration;
-use sim_core::decide::{Left, Parcel, Sent};
+use sim_core::decide::{Left, Sent, TrafficKind};
 use sim_core::id::{NodeId, Seat};
 use sim_core::schedule::{ScheduledDecision, ScheduledFate, StepName};
 use sim_core::world::Endpoint;
@@ -28,9 +28,9 @@ pub fn entry_of(chosen: &ScheduledDecision, names: &Names, messages: &[&'static 
     match chosen {
         ScheduledDecision::Message { sent: Sent { from, to, what }, nth, fate } => {
             let what = match what {
-                Parcel::Message(kind) => names::message(messages, *kind),
-                Parcel::Request => "request",
-                Parcel::Reply => "reply",
+                TrafficKind::Message(kind) => names::message(messages, *kind),
+                TrafficKind::Request => "request",
+                TrafficKind::Reply => "reply",
             };
             let mut entry =
                 vec![("message", format!("{} -> {} {what}#{nth}", end(*from), end(*to)))];

@@ -15,7 +15,7 @@ use sim_core::schedule::StepName;
 use sim_core::subject::{Hazard, PermanentFailures};
 use sim_core::swarm::{Outages, Span, Swarm};
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{Blow, IT, REST, Tampering, Trap, Trigger, another};
+use sim_core::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
 use sim_core::world::{Endpoint, World};
 use sim_yaml::Node;
 
@@ -164,7 +164,7 @@ impl SwarmTactics {
         drawn.retain(|trap| trap.until > started);
         for mut trap in drawn {
             trap.from = trap.from.max(started);
-            if !matches!(trap.blow, Blow::Tamper(_)) {
+            if !matches!(trap.blow, TrapAction::Tamper(_)) {
                 trap.rest = trap.rest.max(self.startup);
             }
             world.traps.push(trap);
@@ -218,7 +218,7 @@ impl SwarmTactics {
             let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
             let trap = Trap::set(
                 Trigger::Message(kind(self.all_messages, draw)),
-                Blow::Tamper(tampering),
+                TrapAction::Tamper(tampering),
                 until,
             );
             let chance = Chance::from_percent(pick(&[10, 40, 80], draw));
@@ -294,7 +294,7 @@ fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
 }
 
 /// Picks the fault to inject when a trap fires.
-fn blow(nodes: u32, draw: &mut Draw) -> Blow {
+fn blow(nodes: u32, draw: &mut Draw) -> TrapAction {
     let ends = |seats: &[Seat]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
     let apart = |seats: &[Seat]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
     let crash = |seats: &[Seat]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
@@ -304,8 +304,8 @@ fn blow(nodes: u32, draw: &mut Draw) -> Blow {
         2 => 9,
         _ => 10,
     };
-    Blow::Fault(match draw.below(kinds) {
-        0 | 1 => return Blow::CutStep,
+    TrapAction::Fault(match draw.below(kinds) {
+        0 | 1 => return TrapAction::CutStep,
         2 => crash(&[IT]),
         3 => FaultKind::Pause { seats: vec![IT] },
         4 => crash(&[another(0)]),

@@ -1,11 +1,11 @@
 //! Runs a seed twice, and finds the first event at which the runs differ.
 
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::watch;
 
 /// The first difference between two runs of a seed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Parting {
+pub struct RunDivergence {
     /// The number of the first event that differs, counted from 1.
     pub event: usize,
     /// The event in the first run, with the effect that differs; `None` if that run had ended.
@@ -14,9 +14,12 @@ pub struct Parting {
     pub second: Option<String>,
 }
 
+/// The former name of [`RunDivergence`], kept for backward compatibility.
+pub use self::RunDivergence as Parting;
+
 /// Runs a seed twice and returns the first difference. Returns `None` if the runs are identical, or if a signal
 /// interrupts them.
-pub fn parting(scenario: &dyn Prepared, seed: u64) -> Option<Parting> {
+pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergence> {
     let twice = || (scenario.fingerprints(seed), scenario.fingerprints(seed));
     let (first, second) = watch::in_time(twice)?;
     let longest = first.len().max(second.len());
@@ -50,7 +53,7 @@ pub fn parting(scenario: &dyn Prepared, seed: u64) -> Option<Parting> {
         _ => 0,
     };
     let cut = |line: Option<String>| line.map(|line| around(&line, common));
-    Some(Parting { event: event + 1, first: cut(first), second: cut(second) })
+    Some(RunDivergence { event: event + 1, first: cut(first), second: cut(second) })
 }
 
 /// Shortens a long line to its beginning and the characters around position `place`.

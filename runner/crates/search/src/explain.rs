@@ -21,9 +21,9 @@ use serde::Serialize;
 use sim_core::{Duration, Time};
 
 use crate::progress::Spinner;
-use sim_record::chronicle::{Chronicle, EventId, EventKind};
+use sim_record::chronicle::{EventId, EventKind, RunTrace};
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::variation::{Decision, Variation};
 
 use self::evidence::Evidence;
@@ -36,9 +36,9 @@ use self::workers::VariationRunner;
 /// The run to explain, and the resources that the analysis may use.
 pub struct ExplainOptions<'a> {
     /// The scenario that reproduces the failing run.
-    pub scenario: &'a dyn Prepared,
+    pub scenario: &'a dyn PreparedScenario,
     /// The same scenario with the bug switched off, if there is a way to do that.
-    pub control: Option<&'a dyn Prepared>,
+    pub control: Option<&'a dyn PreparedScenario>,
     /// The seed of the failing run.
     pub seed: u64,
     /// The violated property.
@@ -166,7 +166,7 @@ pub struct DecisiveInterval {
 /// The failing run, and the data that its explanation needs.
 struct FailingRun<'a> {
     workers: VariationRunner<'a>,
-    run: &'a Chronicle,
+    run: &'a RunTrace,
     /// All events that the violation may depend on.
     past: BTreeSet<EventId>,
     /// The random decisions of the run, in the order in which they were made.
@@ -188,7 +188,7 @@ impl FailingRun<'_> {
 /// the events of the run. The last call receives the final explanation.
 pub fn explain(
     options: &ExplainOptions<'_>,
-    mut publish: impl FnMut(&Explanation, Option<&Chronicle>),
+    mut publish: impl FnMut(&Explanation, Option<&RunTrace>),
 ) {
     let ExplainOptions { scenario, seed, property, ref outcome, .. } = *options;
     let (seen, message) = match &outcome.verdict {
@@ -256,7 +256,7 @@ pub fn explain(
     publish(&explanation, Some(&run));
 }
 
-fn chains(run: &Chronicle) -> Vec<CausalChain> {
+fn chains(run: &RunTrace) -> Vec<CausalChain> {
     let is_timeout = |id: &EventId| matches!(run.event(*id).what, EventKind::Waited);
     let chains = run.chains().into_iter().map(|chain| {
         let is_unanswered = chain.links.last().is_some_and(is_timeout);
@@ -267,7 +267,7 @@ fn chains(run: &Chronicle) -> Vec<CausalChain> {
 }
 
 /// Returns the faults that were active at time `at`.
-fn faults(run: &Chronicle, at: Time) -> Vec<EventSummary> {
+fn faults(run: &RunTrace, at: Time) -> Vec<EventSummary> {
     let ids = (0..run.events.len()).map(EventId);
     let there = ids.filter(|id| match &run.event(*id).what {
         EventKind::FaultBegins { fault, .. } => {

@@ -111,7 +111,7 @@ pub struct ShrinkResult {
     /// How many of the first [`SAMPLE`] seeds fail the shrunk scenario. `None` if the failure does not depend on random
     /// choices, or there was no time to count.
     pub failing_seeds: Option<u64>,
-    /// The result of running the control on the shrunk scenario.
+    /// The result of running the shrunk scenario against a correct implementation (the control).
     pub control: ControlResult,
     /// Whether the clients still generate random requests, because a script cannot express them.
     pub has_unwritten_requests: bool,

@@ -16,7 +16,7 @@ use sim_core::{Duration, Time};
 use crate::budget::Budget;
 use crate::unfinished::UnfinishedSeeds;
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::run::prepared::{Notes, Prepared, Worker};
+use sim_record::run::prepared::{Notes, PreparedScenario, Worker};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
 use sim_record::run::watch::{self, RunProgress, WatchInterval};
@@ -70,7 +70,7 @@ const LONG: Duration = Duration::from_secs(1);
 /// The sweep ends early if `plan.stop` is set or `seen` returns `Break`. The summary then covers all seeds before the
 /// first one that did not run.
 pub fn sweep(
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     plan: &Plan<'_>,
     mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
 ) -> Summary {
@@ -132,7 +132,7 @@ pub fn taking_long(under_way: &[RunningSeed]) -> String {
 /// Like [`sweep`], but also reports which seeds are still running.
 #[doc(hidden)]
 pub fn watched(
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     plan: &Plan<'_>,
     detail: SummaryDetail,
     on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
@@ -145,7 +145,7 @@ pub fn watched(
 #[doc(hidden)]
 pub fn within(
     budget: Budget,
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     plan: &Plan<'_>,
     detail: SummaryDetail,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
@@ -170,7 +170,7 @@ pub fn within(
 
 /// Starts the threads, and adds their outcomes to the summary in seed order.
 fn collect_outcomes(
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     work: &SharedState<'_>,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
@@ -323,7 +323,7 @@ impl<'a> SharedState<'a> {
     /// The main loop of a thread, which runs blocks of seeds until none are left.
     fn run_blocks(
         &self,
-        scenario: &dyn Prepared,
+        scenario: &dyn PreparedScenario,
         running: &ThreadStatus,
         send: &mpsc::Sender<OutcomeBatch>,
     ) {

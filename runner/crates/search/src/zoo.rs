@@ -18,7 +18,7 @@ use sim_core::subject::Flaw;
 use crate::progress::TaskProgress;
 use crate::threads::in_parallel;
 use sim_record::run::catalogue::{Catalogue, Entry};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_text::{paths, suggest};
 
@@ -47,10 +47,10 @@ pub struct ZooOptions<'a> {
 /// A flaw, and the scenarios that search for it.
 pub struct FlawTarget {
     pub(crate) flaw: &'static Flaw,
-    flawed: Box<dyn Prepared>,
-    correct: Box<dyn Prepared>,
+    flawed: Box<dyn PreparedScenario>,
+    correct: Box<dyn PreparedScenario>,
     /// The flaw's swarm scenario for each strategy. Empty if no swarm can trigger the flaw.
-    swarms: Vec<(Strategy, Box<dyn Prepared>)>,
+    swarms: Vec<(Strategy, Box<dyn PreparedScenario>)>,
 }
 
 /// The results of all searches for a flaw.

@@ -9,7 +9,7 @@ use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use crate::terminal::{BAD, DOUBTFUL};
-use sim_record::chronicle::Chronicle;
+use sim_record::chronicle::RunTrace;
 use sim_search::explain::{
     CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureCurve,
 };
@@ -158,7 +158,7 @@ fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> 
 /// Formats one event of a causal chain, such as `159.175ms  B  timer Election fires`, followed by the message's latency
 /// and the node's new role.
 fn link(link: &EventSummary) -> Vec<String> {
-    let who = Chronicle::place_label(&link.who);
+    let who = RunTrace::place_label(&link.who);
     let head = format!("{:>13}  {who:<7} ", link.time().to_string());
     let mut lines = beside(&head, &link.what);
     let mut detail = Vec::new();

@@ -25,9 +25,9 @@ use serde_json::Value as Json;
 use sim_histories::Model;
 
 use self::histories::History;
-use sim_record::chronicle::Chronicle;
+use sim_record::chronicle::RunTrace;
 use sim_record::recording::Recording;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -76,7 +76,7 @@ pub enum PreparedExport<'a> {
     /// The complete text.
     Text(String),
     /// A run, and the function that writes its events one by one.
-    Events(&'a Chronicle, fn(&Chronicle, &mut dyn io::Write) -> io::Result<()>),
+    Events(&'a RunTrace, fn(&RunTrace, &mut dyn io::Write) -> io::Result<()>),
 }
 
 impl PreparedExport<'_> {
@@ -96,10 +96,10 @@ impl PreparedExport<'_> {
 /// Fails if a format cannot express part of the run.
 pub fn exported<'a>(
     notations: impl Iterator<Item = ExportFormat>,
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     seed: u64,
     recording: Option<&Recording>,
-    run: Option<&'a Chronicle>,
+    run: Option<&'a RunTrace>,
     models: &[Model],
 ) -> Result<(Vec<PreparedExport<'a>>, Vec<String>), String> {
     // The history is recorded once, and only if a format needs it.

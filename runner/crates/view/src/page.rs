@@ -15,7 +15,7 @@ use std::io;
 use serde::Serialize;
 
 use crate::document::Document;
-use sim_record::chronicle::{Chronicle, Excerpt};
+use sim_record::chronicle::{Excerpt, RunTrace};
 
 /// The metadata shown alongside a run.
 #[derive(Serialize)]
@@ -75,7 +75,7 @@ pub(crate) struct Download {
 
 /// Writes the HTML timeline of a run, including an explanation of its violation if one is given.
 pub fn write(
-    chronicle: &Chronicle,
+    chronicle: &RunTrace,
     about: &RunMetadata<'_>,
     explanation: Option<&dyn erased_serde::Serialize>,
     out: &mut dyn io::Write,

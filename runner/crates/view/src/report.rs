@@ -23,10 +23,10 @@ use sim_core::Duration;
 pub use self::verdict::{FinalVerdict, VerdictKind};
 use crate::invocation::Invocation;
 use sim_record::file_parts::ScenarioIdentity;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::summary::Summary;
 use sim_scenario::Source;
-use sim_search::determinism::{Parting, parting};
+use sim_search::determinism::{RunDivergence, parting};
 use sim_text::paths;
 
 /// A finished sweep.
@@ -44,7 +44,7 @@ pub struct Report<'a> {
     /// The description of the scenario.
     pub about: &'a str,
     /// The scenario, ready to run.
-    pub prepared: &'a dyn Prepared,
+    pub prepared: &'a dyn PreparedScenario,
     /// The aggregated results of all runs.
     pub summary: &'a Summary,
     /// The result of running seeds twice, if that was requested.
@@ -58,7 +58,7 @@ impl<'a> Report<'a> {
     pub fn new(
         path: &'a str,
         source: &'a Source,
-        scenario: &'a dyn Prepared,
+        scenario: &'a dyn PreparedScenario,
         summary: &'a Summary,
     ) -> Self {
         let ending = FinalVerdict::of(summary, None, false);
@@ -133,12 +133,16 @@ pub struct Difference {
     /// The nondeterministic seed.
     pub seed: u64,
     /// Where the runs diverge, or `None` if two further runs were identical.
-    pub parting: Option<Parting>,
+    pub parting: Option<RunDivergence>,
 }
 
 impl Difference {
     /// Reruns a seed, and returns the difference if its fingerprint has changed.
-    pub fn on_repetition(scenario: &dyn Prepared, seed: u64, fingerprint: u64) -> Option<Self> {
+    pub fn on_repetition(
+        scenario: &dyn PreparedScenario,
+        seed: u64,
+        fingerprint: u64,
+    ) -> Option<Self> {
         let is_same = scenario.worker().run(seed).fingerprint == fingerprint;
         (!is_same).then(|| Self { seed, parting: parting(scenario, seed) })
     }

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, Prepared};
+use sim_record::run::prepared::{Notes, PreparedScenario};
 use sim_record::story_options::StoryOptions;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_search::sweep::{Plan, sweep};
@@ -46,7 +46,7 @@ fn failure(
     Ok(None)
 }
 
-fn failure_of(scenario: &dyn Prepared) -> Option<String> {
+fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
     let plan = Plan {
         seeds: scenario.seeds(),
         jobs: threads(None),

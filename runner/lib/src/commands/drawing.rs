@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::Context as _;
 
-use sim_record::chronicle::Chronicle;
+use sim_record::chronicle::RunTrace;
 use sim_search::explain::Explanation;
 use sim_text::files;
 use sim_text::words::many;
@@ -15,7 +15,7 @@ use sim_view::page::origin::Origin;
 pub(super) fn draw(
     file: &Path,
     origin: &Origin<'_>,
-    run: &Chronicle,
+    run: &RunTrace,
     explanation: Option<&Explanation>,
 ) -> anyhow::Result<String> {
     let highlighted = with_highlights(origin, run);
@@ -28,13 +28,13 @@ pub(super) fn draw(
 }
 
 /// Records the run again with the protocol's highlights, if it has states but no highlights.
-fn with_highlights(origin: &Origin<'_>, run: &Chronicle) -> Option<Chronicle> {
+fn with_highlights(origin: &Origin<'_>, run: &RunTrace) -> Option<RunTrace> {
     if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
         return None;
     }
     let mut excerpt = origin.excerpt.clone();
     excerpt.has_highlights = true;
     let again = origin.scenario.excerpt(run.outcome.seed, None, &excerpt)?;
-    let identity = |run: &Chronicle| (run.outcome.fingerprint, run.events.len());
+    let identity = |run: &RunTrace| (run.outcome.fingerprint, run.events.len());
     (identity(&again) == identity(run)).then_some(again)
 }

@@ -21,7 +21,7 @@ use crate::commands::results;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::per_second;
 use sim_record::run::{panics, signals};
 use sim_record::story_options::StoryOptions;
@@ -90,7 +90,7 @@ fn explore_one(
 fn unseen(
     catalogue: &Catalogue,
     source: &Source,
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     ending: &StopReason,
 ) -> Vec<String> {
     if !matches!(ending, StopReason::Complete | StopReason::TooDeep) {
@@ -163,7 +163,7 @@ impl CounterexampleWriter<'_> {
     /// Saves the counterexample as a scenario, then runs it and prints the trace.
     fn show(
         &self,
-        scenario: &dyn Prepared,
+        scenario: &dyn PreparedScenario,
         steps: u32,
         out: &mut BufferedStdout,
     ) -> anyhow::Result<()> {

@@ -135,7 +135,7 @@ impl ListFormatter<'_> {
         }
     }
 
-    /// Formats the names that all protocols share. They are omitted when filtering by protocol.
+    /// Formats the entries that are common to all protocols. They are omitted when filtering by protocol.
     fn of_all(&self, headings: Headings, rows: &[[&str; 2]]) -> Vec<String> {
         if self.of.is_some() {
             return Vec::new();

@@ -9,7 +9,7 @@ use super::planned::PlannedScenario;
 use super::run::{Task, doubt_unfinished, left_behind, plan, stopped};
 use crate::commands::args::RunArgs;
 use crate::commands::results::{self, InterimSchedule};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
 use sim_scenario::{Matrix, Source};
@@ -39,7 +39,7 @@ pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
 pub(super) fn run(
     task: &Task<'_>,
     matrix: &Matrix,
-    cells: &[(Source, Box<dyn Prepared>)],
+    cells: &[(Source, Box<dyn PreparedScenario>)],
 ) -> anyhow::Result<()> {
     let Task { args, planned: PlannedScenario { source, written, .. }, stop, invocation, .. } =
         *task;

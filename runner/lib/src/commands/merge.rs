@@ -13,7 +13,7 @@ use super::reports::Reports;
 use super::run::MIN_SEEDS_FOR_REPEAT;
 use crate::commands::results;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
 use sim_record::summary::Summary;
@@ -165,7 +165,7 @@ struct MergedShards {
 
 /// Merges the shard files, which must be in order.
 fn add_up<'a>(
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     sweep: &SweepParameters,
     files: impl Iterator<Item = &'a PathBuf>,
 ) -> anyhow::Result<MergedShards> {
@@ -186,7 +186,11 @@ fn add_up<'a>(
 }
 
 /// Runs the first seed again, as `sim run` does; returns the difference, if there is one.
-fn repeated(scenario: &dyn Prepared, summary: &Summary, fingerprint: u64) -> Option<Determinism> {
+fn repeated(
+    scenario: &dyn PreparedScenario,
+    summary: &Summary,
+    fingerprint: u64,
+) -> Option<Determinism> {
     if summary.ran < MIN_SEEDS_FOR_REPEAT {
         return None;
     }
@@ -195,7 +199,11 @@ fn repeated(scenario: &dyn Prepared, summary: &Summary, fingerprint: u64) -> Opt
 }
 
 /// Checks that this build reproduces the failures to be saved, since they must be rerun to record them.
-fn check_failures(scenario: &dyn Prepared, report: &Report<'_>, most: usize) -> anyhow::Result<()> {
+fn check_failures(
+    scenario: &dyn PreparedScenario,
+    report: &Report<'_>,
+    most: usize,
+) -> anyhow::Result<()> {
     let mut worker = scenario.worker();
     let summary = report.summary;
     for failure in summary.failures.keys().flat_map(|property| summary.to_keep(property, most)) {

@@ -34,7 +34,7 @@ use anyhow::bail;
 use crate::assets::Assets;
 use crate::commands::args::{Cli, Command, Export, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{Matrix, ScenarioErrors, Source};
 use sim_text::words::{WIDTH, wrapped};
 use sim_text::{files, paths};
@@ -81,7 +81,7 @@ const INCONCLUSIVE: u8 = 3;
 fn prepare(
     catalogue: &Catalogue,
     scenario: &ScenarioArgs,
-) -> Result<(Source, Box<dyn Prepared>), ScenarioErrors> {
+) -> Result<(Source, Box<dyn PreparedScenario>), ScenarioErrors> {
     let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
     Ok((source, prepared))
@@ -101,7 +101,7 @@ fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<Source, Scenar
 }
 
 /// The seed from the command line, or the scenario's seed if it has exactly one.
-fn seed_or_only(seed: Option<u64>, scenario: &dyn Prepared) -> anyhow::Result<u64> {
+fn seed_or_only(seed: Option<u64>, scenario: &dyn PreparedScenario) -> anyhow::Result<u64> {
     let seeds = scenario.seeds();
     let only = (seeds.end - seeds.start == 1).then_some(seeds.start);
     seed.or(only)

@@ -10,7 +10,7 @@ use super::run::seeds;
 use super::{change, refuse};
 use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{BuiltIn, Matrix, ScenarioErrors, Source, files_below};
 use sim_text::paths;
 use sim_view::terminal::Color;
@@ -28,8 +28,8 @@ pub(super) struct PlannedScenario {
 
 /// Either a single sweep, or one sweep per matrix cell.
 pub(super) enum SweepPlan {
-    Sweep(Box<dyn Prepared>),
-    Grid(Matrix, Vec<(Source, Box<dyn Prepared>)>),
+    Sweep(Box<dyn PreparedScenario>),
+    Grid(Matrix, Vec<(Source, Box<dyn PreparedScenario>)>),
 }
 
 impl PlannedScenario {

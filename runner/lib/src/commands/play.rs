@@ -41,7 +41,8 @@ pub(crate) struct PlayArgs {
 }
 
 pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: Color) -> anyhow::Result<u8> {
-    let first = |scenario: &dyn sim_record::run::prepared::Prepared| Ok(scenario.seeds().start);
+    let first =
+        |scenario: &dyn sim_record::run::prepared::PreparedScenario| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::check_draws(&run)?;
     let stage = TimelineEditor {

@@ -12,10 +12,10 @@ use sim_core::{Duration, Time};
 use super::{change, drawing, prepare};
 use crate::commands::args::{ReplayArgs, ScenarioArgs};
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::recording::{Departure, Event, Recording, Retraced};
+use sim_record::recording::{Event, Recording, ReplayDivergence, ReplayResult};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::kept::{self, SavedFailure};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::signals;
 use sim_record::story_options::{StateFilter, StoryOptions};
 use sim_scenario::Source;
@@ -72,7 +72,7 @@ const INCONCLUSIVE: u8 = 3;
 
 /// The run to replay, from either a seed or a saved failure.
 pub(super) struct ReplayTarget {
-    pub(super) scenario: Box<dyn Prepared>,
+    pub(super) scenario: Box<dyn PreparedScenario>,
     pub(super) source: Source,
     pub(super) seed: u64,
     /// The saved failure, if the run comes from one.
@@ -129,7 +129,7 @@ pub(super) fn find_run(
     catalogue: &Catalogue,
     given: &ScenarioArgs,
     seed: Option<u64>,
-    usual: impl Fn(&dyn Prepared) -> anyhow::Result<u64>,
+    usual: impl Fn(&dyn PreparedScenario) -> anyhow::Result<u64>,
 ) -> anyhow::Result<ReplayTarget> {
     let path = given.path();
     if !kept::is_saved_failure(path) {
@@ -155,7 +155,7 @@ pub(super) fn find_run(
 fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> anyhow::Result<u8> {
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let retraced = recording.map(|(kept, recording)| anyhow::Ok((kept, retrace(run, recording)?)));
-    let retraced: Option<(&SavedFailure, Retraced)> = retraced.transpose()?;
+    let retraced: Option<(&SavedFailure, ReplayResult)> = retraced.transpose()?;
     let text = run.scenario.as_scenario(
         &run.source.text,
         run.seed,
@@ -178,7 +178,7 @@ fn as_scenario(run: &ReplayTarget, out: &mut BufferedStdout, color: Color) -> an
     Ok(INCONCLUSIVE)
 }
 
-fn retrace(run: &ReplayTarget, recording: &Recording) -> anyhow::Result<Retraced> {
+fn retrace(run: &ReplayTarget, recording: &Recording) -> anyhow::Result<ReplayResult> {
     let retraced = run.scenario.retrace(run.seed, recording);
     retraced.map_err(anyhow::Error::msg).context("the file is corrupt")
 }
@@ -285,7 +285,7 @@ fn print_saved_failure(
 const CONTEXT_BEFORE_DIVERGENCE: Duration = Duration::from_millis(50);
 
 /// Describes how a replay differs from the saved run, if it does.
-fn difference(kept: &SavedFailure, retraced: &Retraced) -> Option<String> {
+fn difference(kept: &SavedFailure, retraced: &ReplayResult) -> Option<String> {
     if let Some(departure) = &retraced.departure {
         return Some(format!("{} {}", not_the_same(kept), parts(departure)));
     }
@@ -321,7 +321,7 @@ fn not_the_same(kept: &SavedFailure) -> String {
 }
 
 /// Describes a divergence: `The runs diverge at event 17. Saved: at 21.3ms, A timer Election. Now: the run had ended.`
-fn parts(departure: &Departure) -> String {
+fn parts(departure: &ReplayDivergence) -> String {
     let told = |event: &Option<Event>| match event {
         Some(event) => format!("at {}, {}.", event.time, event.label),
         None => String::from("the run had ended."),

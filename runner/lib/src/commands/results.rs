@@ -19,7 +19,7 @@ use sim_record::file_parts::{BuildInfo, Violation};
 use sim_record::recording::Recording;
 use sim_record::run::image::FileHashes;
 use sim_record::run::kept::{self, SavedFailureFile};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
@@ -73,7 +73,7 @@ fn place_summary(folder: &Path, report: &Report<'_>) -> anyhow::Result<()> {
 pub(crate) fn write(
     out: &Path,
     report: &Report<'_>,
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     max_failures: usize,
 ) -> anyhow::Result<Option<(PathBuf, usize)>> {
     if report.summary.ran == 0 {

@@ -13,7 +13,7 @@ use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
 use crate::commands::results::{self, InterimSchedule};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, Prepared};
+use sim_record::run::prepared::{Notes, PreparedScenario};
 use sim_record::run::{panics, signals};
 use sim_record::summary::Summary;
 use sim_scenario::Source;
@@ -95,7 +95,7 @@ impl Task<'_> {
 }
 
 /// Sweeps one scenario, runs its first seeds again, and reports.
-fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
+fn sweep(task: &Task<'_>, scenario: &dyn PreparedScenario) -> anyhow::Result<()> {
     let Task { args, planned: PlannedScenario { source, .. }, stop, invocation, .. } = *task;
     hint_at_panics(invocation, source);
     let asked = args.verify_determinism.map(|verify| verify.0);
@@ -122,7 +122,7 @@ pub(super) fn hint_at_panics(invocation: &Invocation, source: &Source) {
 /// Runs the phases of one scenario's sweep.
 struct SweepRunner<'a> {
     task: &'a Task<'a>,
-    scenario: &'a dyn Prepared,
+    scenario: &'a dyn PreparedScenario,
     plan: Plan<'a>,
     /// The file of the scenario, as reports show it.
     path: String,
@@ -291,7 +291,11 @@ pub(super) fn doubt_unfinished(
 }
 
 /// The settings of the sweep.
-pub(super) fn plan<'a>(args: &RunArgs, scenario: &dyn Prepared, stop: &'a AtomicBool) -> Plan<'a> {
+pub(super) fn plan<'a>(
+    args: &RunArgs,
+    scenario: &dyn PreparedScenario,
+    stop: &'a AtomicBool,
+) -> Plan<'a> {
     Plan {
         seeds: seeds(args, scenario),
         jobs: threads(args.jobs),
@@ -306,7 +310,7 @@ pub(super) fn plan<'a>(args: &RunArgs, scenario: &dyn Prepared, stop: &'a Atomic
 const MAX_LISTED_SEEDS: usize = 100;
 
 /// The seeds to run, from the command line or the scenario. With only a time budget, the range is unbounded.
-pub(super) fn seeds(args: &RunArgs, scenario: &dyn Prepared) -> Range<u64> {
+pub(super) fn seeds(args: &RunArgs, scenario: &dyn PreparedScenario) -> Range<u64> {
     let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
         Some(seeds) => seeds.starting_at(salted.start),
@@ -319,7 +323,7 @@ pub(super) fn seeds(args: &RunArgs, scenario: &dyn Prepared) -> Range<u64> {
 
 /// The scenario's seed range, shifted to a start derived from `salt`. Different starts are at least a million seeds
 /// apart.
-pub(super) fn salted(scenario: &dyn Prepared, salt: Option<&str>) -> Range<u64> {
+pub(super) fn salted(scenario: &dyn PreparedScenario, salt: Option<&str>) -> Range<u64> {
     let own = scenario.seeds();
     let first = salt.map_or(own.start, |salt| content(salt) % 1_000_000_000 * 1_000_000);
     first..first.saturating_add(own.end - own.start)

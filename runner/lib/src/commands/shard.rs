@@ -7,7 +7,7 @@ use super::run::{hint_at_panics, left_behind, plan};
 use crate::commands::args::RunArgs;
 use crate::commands::results;
 use sim_record::file_parts::BuildInfo;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::shards::{Shard, SweepParameters, Writer, program};
 use sim_record::run::signals;
 use sim_record::summary::Summary;
@@ -27,7 +27,7 @@ use sim_view::terminal::{BufferedStdout, Color};
 pub(super) fn run(
     args: &RunArgs,
     shard: Shard,
-    (source, scenario): (&Source, &dyn Prepared),
+    (source, scenario): (&Source, &dyn PreparedScenario),
     color: Color,
 ) -> anyhow::Result<u8> {
     let whole = plan(args, scenario, signals::install_handlers());

@@ -20,20 +20,20 @@ use std::process::ExitCode;
 use sim_core::process::Process;
 use sim_runner::Catalogue;
 use sim_runner::scenario::Source;
-use subject::Of;
+use subject::WorkloadSubject;
 
 #[expect(clippy::disallowed_methods, reason = "it chooses the program, before any run")]
 fn main() -> ExitCode {
     let catalogue = Catalogue::empty();
     let catalogue = match std::env::var("PROGRAMS").as_deref() {
         Ok("nodes") => catalogue
-            .with::<Of<Process<nodes::PingPong>>>()
-            .with::<Of<Process<nodes::Storm>>>()
-            .with::<Of<Process<nodes::Heartbeat>>>(),
+            .with::<WorkloadSubject<Process<nodes::PingPong>>>()
+            .with::<WorkloadSubject<Process<nodes::Storm>>>()
+            .with::<WorkloadSubject<Process<nodes::Heartbeat>>>(),
         _ => catalogue
-            .with::<Of<Process<services::PingPong>>>()
-            .with::<Of<Process<services::Storm>>>()
-            .with::<Of<Process<services::Heartbeat>>>(),
+            .with::<WorkloadSubject<Process<services::PingPong>>>()
+            .with::<WorkloadSubject<Process<services::Storm>>>()
+            .with::<WorkloadSubject<Process<services::Heartbeat>>>(),
     };
     warm_up(&catalogue);
     run::main(&catalogue)

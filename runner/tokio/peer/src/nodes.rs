@@ -5,7 +5,7 @@ use sim_core::process::{Either, Node, Process, Program, race};
 use sim_core::protocol::{Kind, Never};
 use sim_core::{Duration, NodeId};
 
-use crate::subject::{APPEND, Config, Message, Named, PING, REPLY, Tally};
+use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
 
 macro_rules! programs {
     ($($program:ident $name:literal $run:ident),+) => {
@@ -29,7 +29,7 @@ macro_rules! programs {
                 }
             }
 
-            impl Named for Process<$program> {
+            impl NamedProtocol for Process<$program> {
                 const NAME: &'static str = $name;
             }
         )+

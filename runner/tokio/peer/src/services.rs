@@ -12,7 +12,7 @@ use sim_tokio::{Packet, address};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, sleep_until};
 
-use crate::subject::{APPEND, Config, Message, Named, PING, REPLY, Tally};
+use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
 
 macro_rules! programs {
     ($($program:ident $name:literal $run:ident),+) => {
@@ -37,7 +37,7 @@ macro_rules! programs {
                 }
             }
 
-            impl Named for Process<$program> {
+            impl NamedProtocol for Process<$program> {
                 const NAME: &'static str = $name;
                 const MESSAGES: &'static [&'static str] = Packet::KINDS;
             }

@@ -47,11 +47,11 @@ pub struct Counterexample {
     /// operations invoked before it returned. It is part of the window.
     pub stuck: Entry,
     /// The last operations of one order that reaches [`stuck`](Self::stuck).
-    pub reached: Vec<Placed>,
+    pub reached: Vec<LinearizedOperation>,
     /// The length of that order.
     pub length: usize,
     /// The states in which such orders end, at most a handful. The first is that of `reached`.
-    pub states: Vec<Misfit>,
+    pub states: Vec<ConflictingState>,
 }
 
 /// An operation of a counterexample.
@@ -94,12 +94,15 @@ pub struct Entry {
 /// assert_eq!((&*last.entry.asked, &*last.leaves), ("7", "7"));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Placed {
+pub struct LinearizedOperation {
     /// The operation. One of unknown outcome appears here only if it must have taken effect.
     pub entry: Entry,
     /// The state after the operation.
     pub leaves: String,
 }
+
+/// The former name of [`LinearizedOperation`], kept for backward compatibility.
+pub use self::LinearizedOperation as Placed;
 
 /// A state in which an operation would have returned a different result.
 ///
@@ -115,12 +118,15 @@ pub struct Placed {
 /// assert_eq!(found.stuck.told, "3");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Misfit {
+pub struct ConflictingState {
     /// The state.
     pub state: String,
     /// The result that the operation would have returned in this state.
     pub expected: String,
 }
+
+/// The former name of [`ConflictingState`], kept for backward compatibility.
+pub use self::ConflictingState as Misfit;
 
 /// Builds the explanation of a violation.
 pub(super) fn explain<M: Model>(
@@ -131,7 +137,7 @@ pub(super) fn explain<M: Model>(
     stuck: &DeadEnd<M::State>,
 ) -> Counterexample {
     let get = |position: u32| &operations[position as usize];
-    let misfit = |state: &M::State| Misfit {
+    let misfit = |state: &M::State| ConflictingState {
         state: plain(state),
         expected: format!("{:?}", M::apply(state, &get(due).asked).1),
     };
@@ -141,7 +147,8 @@ pub(super) fn explain<M: Model>(
     for (place, &position) in stuck.order.iter().enumerate() {
         state = M::apply(&state, &get(position).asked).0;
         if place >= unseen {
-            reached.push(Placed { entry: entry(get(position)), leaves: plain(&state) });
+            reached
+                .push(LinearizedOperation { entry: entry(get(position)), leaves: plain(&state) });
         }
     }
     Counterexample {
@@ -194,7 +201,9 @@ impl fmt::Display for Counterexample {
             Row::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
         };
         let told = |entry: &Entry| row(entry, format!("returned {}", entry.told));
-        let left = |placed: &Placed| row(&placed.entry, format!("state after: {}", placed.leaves));
+        let left = |placed: &LinearizedOperation| {
+            row(&placed.entry, format!("state after: {}", placed.leaves))
+        };
         let window: Vec<_> = self.window[hidden..].iter().map(told).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
         let columns = Columns::of(window.iter().chain(&reached));
@@ -212,7 +221,7 @@ impl fmt::Display for Counterexample {
         }
         let told = fit(&self.stuck.told, COLUMNS - 38);
         writeln!(f, "no valid order lets {} return `{told}`:", self.stuck.id)?;
-        for Misfit { state, expected } in &self.states {
+        for ConflictingState { state, expected } in &self.states {
             let expected = fit(expected, 20);
             if state == NO_VALUE {
                 writeln!(f, "  with no value stored, the result would be `{expected}`")?;

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use super::{LostWrites, Unsynced};
-use crate::contract::decide::Left;
+use super::{LostWrites, UnsyncedWrites};
+use crate::contract::decide::SurvivingWrites;
 use crate::contract::protocol::{Recovered, RecoveredEntry};
 
 #[derive(Clone, Hash)]
@@ -76,14 +76,14 @@ impl<R: Clone + fmt::Debug> Log<R> {
     pub(super) fn take(
         &mut self,
         mut written: impl ExactSizeIterator<Item = BufferedWrite<R>>,
-        leave: impl FnOnce(Unsynced) -> Left,
+        leave: impl FnOnce(UnsyncedWrites) -> SurvivingWrites,
         losses: LostWrites<'_>,
     ) {
         if written.len() == 0 {
             return;
         }
         let writes = written.len() as u64;
-        let left = leave(Unsynced { writes, may_tear: true, has_room: true });
+        let left = leave(UnsyncedWrites { writes, may_tear: true, has_room: true });
         if left.kept > 0 && self.ends_torn() {
             // The next write overwrites a torn record.
             self.durable.pop();

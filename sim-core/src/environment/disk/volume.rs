@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
-use super::{LostWrites, Unsynced};
-use crate::contract::decide::Left;
+use super::{LostWrites, UnsyncedWrites};
+use crate::contract::decide::SurvivingWrites;
 use crate::contract::files::{Call, Contents, SECTOR};
 
 /// Decides how many writes to one sector or piece of metadata become durable at a sync or a crash.
 ///
 /// Nothing in this module is generic. Otherwise a file system would be compiled for every protocol,
 /// though most have no files.
-pub(super) type ChooseSurvivors<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
+pub(super) type ChooseSurvivors<'a> = &'a mut dyn FnMut(UnsyncedWrites) -> SurvivingWrites;
 
 #[derive(Default)]
 pub(crate) struct Volume {
@@ -156,10 +156,10 @@ impl Volume {
             self.write(file, *at, &[]);
             self.contents.entry(self.cached[file]).or_default().write(*at, bytes);
         } else {
-            self.call(call, &mut |_| Left::ALL, None);
+            self.call(call, &mut |_| SurvivingWrites::ALL, None);
         }
         while let Some(&file) = self.dirty.keys().next() {
-            self.sync(file, &mut |_| Left::ALL, None);
+            self.sync(file, &mut |_| SurvivingWrites::ALL, None);
         }
     }
 
@@ -215,7 +215,8 @@ impl Volume {
                 continue;
             }
             let may_tear = sector.is_some();
-            let left = leave(Unsynced { writes: place.len() as u64, may_tear, has_room: true });
+            let left =
+                leave(UnsyncedWrites { writes: place.len() as u64, may_tear, has_room: true });
             for (nth, &change) in (0..).zip(place) {
                 shares[change] = match nth {
                     nth if nth < left.kept => DurablePart::All,
@@ -262,7 +263,7 @@ impl Volume {
     pub(super) fn end_process(&mut self, last: &[&Call]) {
         let syncs = |call: &&&Call| matches!(call, Call::Sync { .. } | Call::SyncDirectory);
         let last = last.iter().filter(|call| !syncs(call));
-        last.for_each(|call| self.call(call, &mut |_| Left::ALL, None));
+        last.for_each(|call| self.call(call, &mut |_| SurvivingWrites::ALL, None));
     }
 
     /// The machine crashed, and the cache is lost. `last` is as for
@@ -343,7 +344,7 @@ impl Volume {
     /// The number of sectors in use after these calls.
     pub(super) fn would_hold(&self, calls: &[&Call]) -> usize {
         let mut after = self.clone();
-        calls.iter().for_each(|call| after.call(call, &mut |_| Left::ALL, None));
+        calls.iter().for_each(|call| after.call(call, &mut |_| SurvivingWrites::ALL, None));
         after.size()
     }
 
@@ -406,29 +407,29 @@ mod tests {
 
     fn after(calls: &[Call]) -> Volume {
         let mut volume = Volume::default();
-        calls.iter().for_each(|call| volume.call(call, &mut |_| Left::ALL, None));
+        calls.iter().for_each(|call| volume.call(call, &mut |_| SurvivingWrites::ALL, None));
         volume
     }
 
     /// Returns the files after a crash. `left` says what survives of each sector or metadata change, oldest first.
-    fn found(calls: &[Call], left: &[Left]) -> Vec<Call> {
+    fn found(calls: &[Call], left: &[SurvivingWrites]) -> Vec<Call> {
         let (mut volume, mut left) = (after(calls), left.iter());
         volume.crash(&[], &mut |_| *left.next().expect("one for each place"), None);
         assert_eq!(left.next(), None, "there are not so many places");
         volume.image()
     }
 
-    const HALF: Left = Left { kept: 0, torn: true };
+    const HALF: SurvivingWrites = SurvivingWrites { kept: 0, torn: true };
 
     #[test]
     fn a_file_that_is_synced_is_lost_with_its_name() {
         let calls = [write("a", 0, &[1]), sync("a")];
-        assert_eq!(found(&calls, &[Left::NOTHING]), []);
-        assert_eq!(found(&calls, &[Left::ALL]), [write("a", 0, &[1])]);
+        assert_eq!(found(&calls, &[SurvivingWrites::NOTHING]), []);
+        assert_eq!(found(&calls, &[SurvivingWrites::ALL]), [write("a", 0, &[1])]);
         assert_eq!(found(&calls, &[HALF]), [], "a name is never torn");
         let calls = [write("a", 0, &[1]), Call::SyncDirectory];
         assert_eq!(
-            found(&calls, &[Left::NOTHING]),
+            found(&calls, &[SurvivingWrites::NOTHING]),
             [write("a", 0, &[])],
             "and its name alone is empty"
         );
@@ -438,7 +439,7 @@ mod tests {
     fn a_sync_covers_one_file_and_no_other() {
         let calls = [write("a", 0, &[1]), write("b", 0, &[2]), Call::SyncDirectory, sync("b")];
         let left = [write("a", 0, &[]), write("b", 0, &[2])];
-        assert_eq!(found(&calls, &[Left::NOTHING]), left);
+        assert_eq!(found(&calls, &[SurvivingWrites::NOTHING]), left);
     }
 
     #[test]
@@ -447,15 +448,21 @@ mod tests {
         let calls = [write("a", 0, &bytes), Call::SyncDirectory];
         let mut second = vec![0; SECTOR + 2];
         second[SECTOR..].fill(7);
-        assert_eq!(found(&calls, &[Left::NOTHING, Left::ALL]), [write("a", 0, &second)]);
-        assert_eq!(found(&calls, &[Left::ALL, HALF]), [write("a", 0, &bytes[..=SECTOR])]);
+        assert_eq!(
+            found(&calls, &[SurvivingWrites::NOTHING, SurvivingWrites::ALL]),
+            [write("a", 0, &second)]
+        );
+        assert_eq!(
+            found(&calls, &[SurvivingWrites::ALL, HALF]),
+            [write("a", 0, &bytes[..=SECTOR])]
+        );
     }
 
     #[test]
     fn of_a_sector_the_first_writes_are_left() {
         let writes = [write("a", 0, &[1, 1]), write("a", 2, &[2, 2]), write("a", 1, &[3, 3])];
         let calls: Vec<Call> = writes.into_iter().chain([Call::SyncDirectory]).collect();
-        let kept = |kept, torn| found(&calls, &[Left { kept, torn }]);
+        let kept = |kept, torn| found(&calls, &[SurvivingWrites { kept, torn }]);
         assert_eq!(kept(1, false), [write("a", 0, &[1, 1])]);
         assert_eq!(kept(1, true), [write("a", 0, &[1, 1, 2])]);
         assert_eq!(kept(2, true), [write("a", 0, &[1, 3, 2, 2])]);
@@ -466,7 +473,7 @@ mod tests {
         let old = [write("a", 0, &[1]), sync("a"), Call::SyncDirectory];
         let new = [write("b", 0, &[2]), sync("b"), rename("b", "a")];
         let calls: Vec<Call> = old.into_iter().chain(new).collect();
-        let (lost, kept) = (Left::NOTHING, Left::ALL);
+        let (lost, kept) = (SurvivingWrites::NOTHING, SurvivingWrites::ALL);
         assert_eq!(found(&calls, &[lost, lost]), [write("a", 0, &[1])]);
         assert_eq!(found(&calls, &[lost, kept]), [write("a", 0, &[2])]);
         let both = [write("a", 0, &[1]), write("b", 0, &[2])];
@@ -479,18 +486,24 @@ mod tests {
         let files = [write("a", 0, &[1]), write("b", 0, &[2]), sync("a"), sync("b")];
         let calls = [Call::SyncDirectory, remove("a"), remove("b")];
         let calls: Vec<Call> = files.into_iter().chain(calls).collect();
-        assert_eq!(found(&calls, &[Left::NOTHING, Left::ALL]), [write("a", 0, &[1])]);
-        assert_eq!(found(&calls, &[Left::ALL, Left::NOTHING]), [write("b", 0, &[2])]);
+        assert_eq!(
+            found(&calls, &[SurvivingWrites::NOTHING, SurvivingWrites::ALL]),
+            [write("a", 0, &[1])]
+        );
+        assert_eq!(
+            found(&calls, &[SurvivingWrites::ALL, SurvivingWrites::NOTHING]),
+            [write("b", 0, &[2])]
+        );
     }
 
     #[test]
     fn a_later_sync_does_not_restore_writes_lost_by_a_failed_one() {
         let mut volume = after(&[write("a", 0, &[1, 1]), Call::SyncDirectory]);
-        volume.call(&sync("a"), &mut |_| Left::NOTHING, None);
+        volume.call(&sync("a"), &mut |_| SurvivingWrites::NOTHING, None);
         volume.call(&sync("a"), &mut |_| unreachable!("there is nothing to sync"), None);
         assert_eq!(volume.image(), [write("a", 0, &[])]);
-        volume.call(&write("a", 0, &[1, 1]), &mut |_| Left::ALL, None);
-        volume.call(&sync("a"), &mut |_| Left::ALL, None);
+        volume.call(&write("a", 0, &[1, 1]), &mut |_| SurvivingWrites::ALL, None);
+        volume.call(&sync("a"), &mut |_| SurvivingWrites::ALL, None);
         assert_eq!(volume.image(), [write("a", 0, &[1, 1])], "written again");
     }
 
@@ -499,7 +512,7 @@ mod tests {
         let mut volume = after(&[write("a", 0, &[1]), sync("a"), Call::SyncDirectory]);
         volume.end_process(&[&write("a", 1, &[2]), &rename("a", "b"), &sync("b")]);
         assert_eq!(volume.image(), [write("b", 0, &[1, 2])]);
-        volume.crash(&[], &mut |_| Left::NOTHING, None);
+        volume.crash(&[], &mut |_| SurvivingWrites::NOTHING, None);
         assert_eq!(volume.image(), [write("a", 0, &[1])]);
     }
 
@@ -509,9 +522,9 @@ mod tests {
         let mut volume = after(&[write("log", 0, &vec![1; 100_000 * SECTOR])]);
         for file in (0..10_000).map(|number| number.to_string()) {
             let calls = [write(&file, 0, &[1]), sync(&file), Call::SyncDirectory];
-            calls.iter().for_each(|call| volume.call(call, &mut |_| Left::ALL, None));
+            calls.iter().for_each(|call| volume.call(call, &mut |_| SurvivingWrites::ALL, None));
         }
-        volume.call(&sync("log"), &mut |_| Left::ALL, None);
+        volume.call(&sync("log"), &mut |_| SurvivingWrites::ALL, None);
         assert_eq!(volume.size(), 110_000);
     }
 
@@ -521,11 +534,11 @@ mod tests {
         let remove = Call::Remove { file: "b".into() };
         let cut = Call::Truncate { file: "a".into(), length: 0 };
         let calls = [write("a", 0, &[2, 2]), cut, write("b", 0, &[]), rename("a", "c"), remove];
-        calls.iter().for_each(|call| volume.call(call, &mut |_| Left::ALL, None));
+        calls.iter().for_each(|call| volume.call(call, &mut |_| SurvivingWrites::ALL, None));
         let mut losses = Vec::new();
         volume.crash(
             &[],
-            &mut |lost| if lost.may_tear { HALF } else { Left::NOTHING },
+            &mut |lost| if lost.may_tear { HALF } else { SurvivingWrites::NOTHING },
             Some(&mut losses),
         );
         let told = [
@@ -555,7 +568,7 @@ mod tests {
     fn volumes_that_hold_the_same_are_the_same_after_a_crash() {
         let hash = |calls: &[Call]| {
             let mut volume = after(calls);
-            volume.crash(&[], &mut |_| Left::NOTHING, None);
+            volume.crash(&[], &mut |_| SurvivingWrites::NOTHING, None);
             crate::values::hash::content(&volume)
         };
         let short = [write("b", 0, &[2]), sync("b"), Call::SyncDirectory];

@@ -2,7 +2,7 @@
 
 use super::{Span, Swarm, between, pick, u32_below};
 use crate::environment::fault::FaultKind;
-use crate::environment::trap::{Blow, IT, REST, Tampering, Trap, Trigger, another};
+use crate::environment::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
 use crate::environment::world::{Endpoint, World};
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::Seat;
@@ -80,7 +80,7 @@ impl Swarm {
         // Stop early enough that the last duplicates arrive within the fault phase.
         let until = Time::from_nanos(chaos - chaos / 4);
         for when in messages {
-            let copy = Blow::Tamper(Tampering::Copy(Delay::Uniform { from, to }));
+            let copy = TrapAction::Tamper(Tampering::Copy(Delay::Uniform { from, to }));
             world.traps.push(Trap { chance, ..Trap::set(when.clone(), copy, until) });
         }
     }
@@ -88,14 +88,14 @@ impl Swarm {
 
 /// Chooses a fault for the triggering node: a crash, a mid-step crash, a pause, or a partition that isolates it either
 /// alone or with one other node.
-fn blow(draw: &mut Draw) -> Blow {
+fn blow(draw: &mut Draw) -> TrapAction {
     let partition = |with: &[Seat]| {
         let group = with.iter().map(|&seat| Endpoint::Seat(seat)).collect();
         FaultKind::Partition { groups: vec![group, vec![Endpoint::Seat(REST)]] }
     };
-    Blow::Fault(match draw.below(5) {
+    TrapAction::Fault(match draw.below(5) {
         0 => FaultKind::Crash { seats: vec![IT], mid_step: false },
-        1 => return Blow::CutStep,
+        1 => return TrapAction::CutStep,
         2 => FaultKind::Pause { seats: vec![IT] },
         3 => partition(&[IT]),
         _ => partition(&[IT, another(0)]),
@@ -120,7 +120,7 @@ mod tests {
         // With one to three traps per run, expect 600 ± 14.
         assert!((544..656).contains(&drawn.len()), "{} traps", drawn.len());
         for moment in &at {
-            let mut blows: Vec<&Blow> = Vec::new();
+            let mut blows: Vec<&TrapAction> = Vec::new();
             for trap in drawn.iter().filter(|trap| trap.when == *moment) {
                 if !blows.contains(&&trap.blow) {
                     blows.push(&trap.blow);

@@ -5,14 +5,14 @@ use std::collections::VecDeque;
 use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
 use crate::check::builtin;
-use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scripted};
-use crate::contract::decide::{Parcel, Sent, ask};
+use crate::contract::client::{Answer, Client, ClientAction, ClientContext, ClientSetup, Scripted};
+use crate::contract::decide::{Sent, TrafficKind, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::network::{Link, LinkState, Port};
 use crate::environment::world::{Endpoint, Pace};
 use crate::observe::history::Outcome;
 use crate::observe::trace::TraceEvent;
-use crate::run::timers::{Deadline, Expiry, TimerEntryAction};
+use crate::run::timers::{Deadline, TimerEntryAction, TimerState};
 use crate::values::chance::Delay;
 use crate::values::fate::Fate;
 use crate::values::hash::content;
@@ -43,7 +43,7 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     tasks: u32,
     /// How many operations this client has started.
     operations: u64,
-    expiry: Expiry,
+    expiry: TimerState,
     /// Whether the reply deadline applies to the current operation. A script line with its own expectation is exempt.
     counts: bool,
 }
@@ -80,7 +80,7 @@ impl<P: Protocol, C: Client<P>> ClientState<P, C> {
             further: Vec::new(),
             tasks: 0,
             operations: 0,
-            expiry: Expiry::default(),
+            expiry: TimerState::default(),
             counts: true,
         }
     }
@@ -312,7 +312,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let link = Link { from: Port(from.0), to: self.client_port(id.client) };
         let position = self.state.positions.next(self.state.now, link.from, link.to);
         let (from_end, to_end) = (Endpoint::Seat(from), Endpoint::Client(id.client));
-        let sent = Sent { from: from_end, to: to_end, what: Parcel::Reply };
+        let sent = Sent { from: from_end, to: to_end, what: TrafficKind::Reply };
         let size = self.state.network.message_size(&answer);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Answer { from, id, hash, answer: answer.clone() });
@@ -343,9 +343,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         std::mem::forget(std::mem::replace(&mut self.clients[client.index()].cx.acts, acts));
     }
 
-    fn act(&mut self, client: ClientId, act: ClientAct<P, C>) {
+    fn act(&mut self, client: ClientId, act: ClientAction<P, C>) {
         match act {
-            ClientAct::Invoke { id, asked } => {
+            ClientAction::Invoke { id, asked } => {
                 self.state.fingerprint.absorb(content(&asked));
                 self.emit(|| TraceEvent::Invoked { id, asked: &asked });
                 let arrived = self.clients[client.index()].arrived;
@@ -354,10 +354,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 }
                 self.history.invoke(id, asked, self.state.now);
             }
-            ClientAct::Complete { outcome } => self.complete(client, outcome),
-            ClientAct::Send { to, id, request } => self.send_request(client, to, id, &request),
-            ClientAct::SetTimer { after } => self.set_client_timer(client, after),
-            ClientAct::CancelTimer => self.clients[client.index()].expiry.cancel(),
+            ClientAction::Complete { outcome } => self.complete(client, outcome),
+            ClientAction::Send { to, id, request } => self.send_request(client, to, id, &request),
+            ClientAction::SetTimer { after } => self.set_client_timer(client, after),
+            ClientAction::CancelTimer => self.clients[client.index()].expiry.cancel(),
         }
     }
 
@@ -393,7 +393,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             CLIENT_POSITION + self.state.positions.next(self.state.now, sender, Port(to.0));
         let link = Link { from: self.client_port(from), to: Port(to.0) };
         let (from_end, to_end) = (Endpoint::Client(from), Endpoint::Seat(to));
-        let sent = Sent { from: from_end, to: to_end, what: Parcel::Request };
+        let sent = Sent { from: from_end, to: to_end, what: TrafficKind::Request };
         let size = self.state.network.message_size(request);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Request {

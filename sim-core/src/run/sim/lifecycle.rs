@@ -5,7 +5,7 @@ use crate::contract::choice::Stream;
 use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::Protocol;
-use crate::environment::disk::Unsynced;
+use crate::environment::disk::UnsyncedWrites;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::{Input, Status};
 use crate::values::id::Seat;
@@ -91,7 +91,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
         let mut draw = about.about(0).draw();
         let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
-        let mut leave = |lost: Unsynced| {
+        let mut leave = |lost: UnsyncedWrites| {
             ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
         };
         let mut losses = Vec::new();

@@ -4,7 +4,7 @@ use super::step::SEND;
 use super::{Event, FingerprintTag, Simulation, count};
 use crate::contract::client::Client;
 use crate::contract::context::Destination;
-use crate::contract::decide::{Parcel, Sent, ask};
+use crate::contract::decide::{Sent, TrafficKind, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::network::{Link, LinkState, Port, position};
 use crate::observe::trace::{TraceEvent, Undelivered};
@@ -93,7 +93,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         let fate = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
-            decider.fate(&Sent { from, to, what: Parcel::Message(P::kind(message)) }, drawn)
+            decider.fate(&Sent { from, to, what: TrafficKind::Message(P::kind(message)) }, drawn)
         });
         let may_be_postponed = self.scheduler.is_some() || self.state.network.processes();
         self.travel(Endpoint::Seat(to), fate, || {

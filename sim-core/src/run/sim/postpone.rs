@@ -8,15 +8,15 @@ use crate::environment::network::Port;
 use crate::environment::world::World;
 use crate::observe::trace::{TraceEvent, Undelivered};
 use crate::run::node::Input;
-use crate::run::scheduler::{Due, PutsOff};
+use crate::run::scheduler::{DelayPredicate, Due};
 use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 
 /// Looks up the scheduler that the network settings select, and its delay.
 pub(super) fn scheduler_of<P: Protocol>(
     world: &World,
-    known: &[(&'static str, PutsOff<P>)],
-) -> Option<(PutsOff<P>, Duration)> {
+    known: &[(&'static str, DelayPredicate<P>)],
+) -> Option<(DelayPredicate<P>, Duration)> {
     let (wanted, late) = world.network.scheduler?;
     let found = known.iter().find(|(name, _)| *name == wanted);
     let (_, puts_off) = found.unwrap_or_else(|| panic!("there is no scheduler `{wanted}`"));

@@ -9,7 +9,7 @@ use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::Forge;
 use crate::environment::world::World;
-use crate::run::scheduler::PutsOff;
+use crate::run::scheduler::DelayPredicate;
 use crate::values::id::RequestId;
 use crate::values::rng::Draw;
 use crate::values::time::Duration;
@@ -85,7 +85,7 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     /// The functions that forge this protocol's messages, by name.
     pub forgeries: Vec<(&'static str, Forge<P>)>,
     /// The adversarial schedulers of this protocol, by name. The network settings select one.
-    pub schedulers: Vec<(&'static str, PutsOff<P>)>,
+    pub schedulers: Vec<(&'static str, DelayPredicate<P>)>,
 }
 
 impl<P: Protocol, C: Client<P>> Setup<P, C> {

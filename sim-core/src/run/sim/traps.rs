@@ -13,7 +13,7 @@ use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{Kind, Protocol};
 use crate::environment::fault::Fault;
 use crate::environment::schedule::StepName;
-use crate::environment::trap::{Blow, Tampering, Trap, TrapTargets, Trigger};
+use crate::environment::trap::{Tampering, Trap, TrapAction, TrapTargets, Trigger};
 use crate::environment::world::World;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
@@ -228,7 +228,7 @@ impl RunState {
     fn fire_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            if !matches!(trap.blow, Blow::Fault(_)) || !what.matches(&trap.when) {
+            if !matches!(trap.blow, TrapAction::Fault(_)) || !what.matches(&trap.when) {
                 continue;
             }
             if let Some(draw) = self.try_fire(number) {
@@ -246,7 +246,7 @@ impl RunState {
         let (mut fate, mut times) = (drawn, 0);
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            let Blow::Tamper(tampering) = trap.blow else { continue };
+            let TrapAction::Tamper(tampering) = trap.blow else { continue };
             if !Occurrence::Message(kind).matches(&trap.when) || drawn == Fate::Cut {
                 continue;
             }
@@ -287,7 +287,7 @@ impl RunState {
 
     fn record_firing(&mut self, number: usize) {
         let Trap { rest, ref blow, .. } = self.world.traps[number];
-        if let Blow::Tamper(_) = blow {
+        if let TrapAction::Tamper(_) = blow {
             self.counters.fault(blow.family());
         }
         self.counters.sprung(number);
@@ -302,7 +302,7 @@ impl RunState {
     /// Adds the fault of a trap to the fault schedule. The caller queues its beginning and end.
     fn inject_fault(&mut self, number: usize, targets: TrapTargets, mut draw: Draw) {
         let trap = &self.world.traps[number];
-        let Blow::Fault(kind) = &trap.blow else { return };
+        let TrapAction::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);

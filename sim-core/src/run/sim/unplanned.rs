@@ -3,7 +3,7 @@
 use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
-use crate::contract::decide::{StepBegun, StepCause, ask};
+use crate::contract::decide::{PendingStep, StepCause, ask};
 use crate::contract::protocol::{Kind, Protocol};
 use crate::environment::fault::Family;
 use crate::run::fault_causes::FaultCause;
@@ -60,7 +60,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let (trapped, over) = trapped.unzip();
         let over = over.unwrap_or(Time::MAX);
         let effects = effects.len();
-        let step = StepBegun { seat, cause, effects };
+        let step = PendingStep { seat, cause, effects };
         let wanted = ask(self.state.decider.as_ref(), trapped, |decider, trapped| {
             decider.crash(&step, trapped)
         });

@@ -11,4 +11,6 @@ mod values;
 pub use self::convergence::{SameState, SameUpdatesSameState};
 pub(super) use self::exactly_once::within_what_was_asked;
 pub use self::exactly_once::{CountedOnce, NothingIsForgotten, OneUpdatePerDot};
-pub use self::values::{AdditionsWin, CountsWhatItKnows, LastWriteWins, WritesTakeEffect};
+pub use self::values::{
+    AdditionsWin, CounterMatchesUpdates, CountsWhatItKnows, LastWriteWins, WritesTakeEffect,
+};

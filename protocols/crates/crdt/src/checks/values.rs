@@ -7,12 +7,15 @@ use crate::{Command, Dot, Register, Replica};
 
 /// `counts_what_it_knows`: a counter equals the sum of the updates that its replica has received.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CountsWhatItKnows {
+pub struct CounterMatchesUpdates {
     received: UpdateTracker,
     sums: SortedMap<NodeId, i64>,
 }
 
-impl Invariant<Replica> for CountsWhatItKnows {
+/// The former name of [`CounterMatchesUpdates`], kept for backward compatibility.
+pub use self::CounterMatchesUpdates as CountsWhatItKnows;
+
+impl Invariant<Replica> for CounterMatchesUpdates {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let news = self.received.learn(step);
         let sum = self.sums.entry(step.node).or_default();
@@ -186,7 +189,7 @@ mod tests {
                 Some("n1 has a count of 5, but the updates that it has received sum to 3"),
             ),
         ] {
-            let mut cluster = TestCluster::<CountsWhatItKnows>::new(flaw);
+            let mut cluster = TestCluster::<CounterMatchesUpdates>::new(flaw);
             cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
             cluster.sync(0, 1).expect("replicating the increment is valid");
             cluster.submit(0, Command::Decrement(2)).expect("the local count is correct");
@@ -197,7 +200,7 @@ mod tests {
     #[test]
     fn a_duplicated_state_is_counted_once() {
         for (flaw, holds) in [(None, true), (Some(Flaw::AddsUpTallies), false)] {
-            let mut cluster = TestCluster::<CountsWhatItKnows>::new(flaw);
+            let mut cluster = TestCluster::<CounterMatchesUpdates>::new(flaw);
             cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
             cluster.sync(0, 1).expect("the first delivery is valid");
             assert_eq!(cluster.sync(0, 1).is_ok(), holds, "{flaw:?}");

@@ -9,7 +9,7 @@ use crate::{Dynamo, Placement, Record, Siblings};
 /// A step rechecks only the keys that it wrote. All keys are rechecked when the ring changes, or when a node crashes or
 /// restarts.
 #[derive(Clone, Default, Debug, Described)]
-pub struct Replicated {
+pub struct FullyReplicated {
     placement: Option<Rc<Placement>>,
     up: SortedMap<NodeId, u32>,
     copies: BTreeMap<Key, SortedMap<NodeId, Rc<Siblings>>>,
@@ -18,7 +18,10 @@ pub struct Replicated {
     since: Option<Time>,
 }
 
-impl Replicated {
+/// The former name of [`FullyReplicated`], kept for backward compatibility.
+pub use self::FullyReplicated as Replicated;
+
+impl FullyReplicated {
     fn is_replicated(&self, key: Key) -> bool {
         let (Some(placement), Some(copies)) = (&self.placement, self.copies.get(&key)) else {
             return true;
@@ -55,7 +58,7 @@ impl Replicated {
     }
 }
 
-impl Goal<Dynamo> for Replicated {
+impl Goal<Dynamo> for FullyReplicated {
     fn observe(&mut self, step: &Step<'_, Dynamo>) {
         let Some(state) = step.state else { return };
         let mut needs_full_check = false;

@@ -6,9 +6,10 @@ mod last_seen;
 mod ring;
 mod writes;
 
-pub use self::goals::{MembersAreUp, Replicated};
+pub use self::goals::{FullyReplicated, MembersAreUp, Replicated};
 pub use self::history::{RefusedHasNoEffect, UpToDate};
-pub use self::ring::{PlacesByWeight, SameRing};
+pub use self::ring::{PlacesByWeight, SameRing, WeightedPlacement};
 pub use self::writes::{
-    AcknowledgedIsHeld, NothingIsForgotten, NothingUnseenIsLost, OneVersionPerWrite,
+    AcknowledgedIsHeld, AcknowledgedWritesAreStored, NoLostUpdates, NothingIsForgotten,
+    NothingUnseenIsLost, OneVersionPerWrite,
 };

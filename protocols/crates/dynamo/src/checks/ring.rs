@@ -42,13 +42,16 @@ impl Invariant<Dynamo> for SameRing {
 
 /// `places_by_weight`: each member has virtual nodes in proportion to its weight, and at least one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PlacesByWeight {
+pub struct WeightedPlacement {
     epochs: EpochTracker,
     /// The epoch and digest of the ring that was checked last. Most nodes share a ring, so this avoids repeated work.
     counted: Option<(u64, u64)>,
 }
 
-impl Invariant<Dynamo> for PlacesByWeight {
+/// The former name of [`WeightedPlacement`], kept for backward compatibility.
+pub use self::WeightedPlacement as PlacesByWeight;
+
+impl Invariant<Dynamo> for WeightedPlacement {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let Some(placement) = self.epochs.entered(step) else { return Ok(()) };
         let ring = Some((placement.epoch(), placement.digest()));

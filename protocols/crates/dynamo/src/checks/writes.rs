@@ -12,7 +12,7 @@ use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
 /// When a write is acknowledged, enough replicas must have it on disk. A node may drop a key only after the key's
 /// replicas have stored every write in that node's copy.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedIsHeld {
+pub struct AcknowledgedWritesAreStored {
     disks: SortedMap<NodeId, Disk>,
     incarnations: LastSeen<u32>,
     /// Each client's latest write that has been assigned a version.
@@ -20,6 +20,9 @@ pub struct AcknowledgedIsHeld {
     /// The placement of the latest epoch. A node with an older ring may not know a key's current replicas.
     latest: Option<Rc<Placement>>,
 }
+
+/// The former name of [`AcknowledgedWritesAreStored`], kept for backward compatibility.
+pub use self::AcknowledgedWritesAreStored as AcknowledgedIsHeld;
 
 /// A model of a node's disk, reconstructed from the node's effects.
 #[derive(Clone, Default, Hash, Debug)]
@@ -29,7 +32,7 @@ struct Disk {
     buffered: Vec<(Key, Rc<Siblings>)>,
 }
 
-impl AcknowledgedIsHeld {
+impl AcknowledgedWritesAreStored {
     fn has(&self, node: NodeId, key: Key, seen: &Dots) -> bool {
         let copy = self.disks.get(&node).and_then(|disk| disk.durable.get(&key));
         copy.is_some_and(|copy| copy.seen().covers(seen))
@@ -65,7 +68,7 @@ impl AcknowledgedIsHeld {
     }
 }
 
-impl Invariant<Dynamo> for AcknowledgedIsHeld {
+impl Invariant<Dynamo> for AcknowledgedWritesAreStored {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let node = step.node;
         if let Some(state) = step.state {
@@ -157,10 +160,13 @@ impl Invariant<Dynamo> for NothingIsForgotten {
 
 /// `nothing_unseen_is_lost`: a value disappears only when a client that has seen it overwrites it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NothingUnseenIsLost {
+pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,
     incarnations: LastSeen<u32>,
 }
+
+/// The former name of [`NoLostUpdates`], kept for backward compatibility.
+pub use self::NoLostUpdates as NothingUnseenIsLost;
 
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
@@ -188,7 +194,7 @@ impl KeyHistory {
     }
 }
 
-impl Invariant<Dynamo> for NothingUnseenIsLost {
+impl Invariant<Dynamo> for NoLostUpdates {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         if let Some(state) = step.state
             && self.incarnations.update(step.node, step.incarnation)

@@ -91,7 +91,7 @@ mod tests {
     use crate::{AdminCommand, Config, Message, Request, Timer};
     use sim_protocol_parts::kv::Kv;
     use sim_protocol_parts::replica::{SameLog, StableLeader};
-    use sim_protocol_parts::testing::{Alone, request, step};
+    use sim_protocol_parts::testing::{TestNode, request, step};
 
     fn observe<G: Goal<Raft<Kv>> + ?Sized>(goal: &mut G, nanos: u64, seat: u32, state: &Raft<Kv>) {
         goal.observe(&Step { time: Time::from_nanos(nanos), ..step(seat, state, &[]) });
@@ -154,7 +154,7 @@ mod tests {
 
     #[test]
     fn a_transfer_is_pending_until_it_is_aborted() {
-        let mut node = Alone::<Raft<Kv>>::new(0, 3, Config::default());
+        let mut node = TestNode::<Raft<Kv>>::new(0, 3, Config::default());
         let mut goal = NoChangePending::default();
         let mut is_met = |node: &Raft<Kv>| {
             goal.observe(&step(0, node, &[]));

@@ -23,7 +23,7 @@ pub use self::lease::LeaseIsExclusive;
 pub use self::log::{LeaderAppendOnly, LogMatching};
 pub use self::membership::OneChangeAtATime;
 pub use self::node::{ClaimedRole, Node};
-pub use self::progress::CountsItsOwnTerm;
+pub use self::progress::{CountsItsOwnTerm, NoStaleTermReplies};
 pub use self::snapshot::SnapshotIsThePrefix;
 
 use sim_protocol_parts::replica::LastSeen;

@@ -18,13 +18,16 @@ use crate::{Raft, Role};
 ///
 /// A wrong match index loses a committed entry only if further faults occur. This invariant detects it immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CountsItsOwnTerm {
+pub struct NoStaleTermReplies {
     acknowledged: SortedMap<(Term, NodeId), Index>,
     /// Caches the entry of `acknowledged` that each node updated last.
     latest: Unhashed<LastSeen<Option<(Term, Index)>>>,
 }
 
-impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
+/// The former name of [`NoStaleTermReplies`], kept for backward compatibility.
+pub use self::NoStaleTermReplies as CountsItsOwnTerm;
+
+impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
     #[inline]
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         // Checkers observe a step only once its writes are durable (rule 13 of the engine's contract), so a premature
@@ -52,7 +55,7 @@ impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
     }
 }
 
-impl CountsItsOwnTerm {
+impl NoStaleTermReplies {
     #[cold]
     fn check(&self, leader: NodeId, term: Term, nodes: &[Progress]) -> Result<(), String> {
         for (follower, progress) in (0..).map(NodeId).zip(nodes) {

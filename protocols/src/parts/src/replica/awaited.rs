@@ -5,11 +5,14 @@ use crate::rows::grow_to;
 
 /// The latest request that a leader has received from each client. The leader replies only to these.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Awaited {
+pub struct AwaitedRequests {
     clients: Vec<u32>,
 }
 
-impl Awaited {
+/// The former name of [`AwaitedRequests`], kept for backward compatibility.
+pub use self::AwaitedRequests as Awaited;
+
+impl AwaitedRequests {
     /// Records that a client is waiting for this leader to reply to `id`.
     pub fn expect(&mut self, id: RequestId) {
         let latest = grow_to(&mut self.clients, id.client.index());
@@ -34,7 +37,7 @@ mod tests {
 
     #[test]
     fn a_client_waits_for_its_latest_request_alone() {
-        let mut awaited = Awaited::default();
+        let mut awaited = AwaitedRequests::default();
         awaited.expect(request(1, 2));
         awaited.expect(request(1, 1));
         assert!(awaited.is_awaited(request(1, 2)));

@@ -7,7 +7,7 @@ mod goals;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-pub use self::awaited::Awaited;
+pub use self::awaited::{Awaited, AwaitedRequests};
 pub use self::goals::{SameLog, StableLeader};
 
 /// A log replica's state, as needed by the shared liveness checks.
@@ -85,8 +85,8 @@ impl<T: Clone + Default> LastSeen<T> {
     }
 }
 
-/// The released name of [`LogSummary`].
+/// The former name of [`LogSummary`], kept for backward compatibility.
 pub use self::LogSummary as Held;
 
-/// The released name of [`LastSeen`].
+/// The former name of [`LastSeen`], kept for backward compatibility.
 pub use self::LastSeen as Seen;

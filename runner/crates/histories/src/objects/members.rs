@@ -8,7 +8,7 @@ use super::super::symbols::Symbol;
 
 /// A set of values.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub(crate) struct Members {
+pub(crate) struct ValueSet {
     /// An additive hash of the members, so that hashing the set takes constant time.
     sum: u64,
     /// The non-empty chunks, sorted by chunk index.
@@ -21,13 +21,13 @@ type Chunk = [u64; 16];
 /// The number of low bits in a symbol that select its position within a chunk.
 const BITS: u32 = 10;
 
-impl Hash for Members {
+impl Hash for ValueSet {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.sum.hash(state);
     }
 }
 
-impl Members {
+impl ValueSet {
     pub(super) fn with(&self, element: Symbol) -> Self {
         self.changed(element, true)
     }
@@ -86,7 +86,7 @@ fn index(element: Symbol) -> (u32, usize, u64) {
     (bits >> BITS, (within / 64) as usize, 1 << (within % 64))
 }
 
-impl FromIterator<Symbol> for Members {
+impl FromIterator<Symbol> for ValueSet {
     fn from_iter<I: IntoIterator<Item = Symbol>>(elements: I) -> Self {
         let mut elements: Vec<Symbol> = elements.into_iter().collect();
         elements.sort_unstable();
@@ -94,7 +94,7 @@ impl FromIterator<Symbol> for Members {
     }
 }
 
-impl fmt::Debug for Members {
+impl fmt::Debug for ValueSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("#{")?;
         for (position, member) in self.iter().enumerate() {
@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn sets_are_equal_if_their_members_are() {
         let of =
-            |members: &[u32]| members.iter().copied().map(Symbol::from_bits).collect::<Members>();
+            |members: &[u32]| members.iter().copied().map(Symbol::from_bits).collect::<ValueSet>();
         let set = of(&[5, 1, 70_000, 5]);
         assert_eq!(set, of(&[70_000, 5, 1]));
         assert_eq!(set.iter().map(Symbol::bits).collect::<Vec<_>>(), [1, 5, 70_000]);

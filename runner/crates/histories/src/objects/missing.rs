@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use sim_core::history::{History, Moment, Operation, Outcome};
 
-use super::members::Members;
+use super::members::ValueSet;
 use super::{Function, Invocation, Response};
 use crate::symbols::Symbol;
 
@@ -28,7 +28,7 @@ pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize
     }
     removed.sort_unstable();
     moments.sort_unstable();
-    let mut added: BTreeMap<u32, Members> = BTreeMap::new();
+    let mut added: BTreeMap<u32, ValueSet> = BTreeMap::new();
     let mut missing = Vec::new();
     for (moment, index) in moments {
         let Operation { asked, outcome, .. } = &operations[index];

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{Chronicle, EventId};
+use super::{EventId, RunTrace};
 
-impl Chronicle {
+impl RunTrace {
     /// Returns the event and all events that it transitively depends on.
     #[must_use]
     pub fn past(&self, id: EventId) -> BTreeSet<EventId> {

@@ -1,6 +1,6 @@
 //! Finds the short causal chains that led to a violation.
 
-use super::{Chronicle, EventId, EventKind};
+use super::{EventId, EventKind, RunTrace};
 
 /// A chain of causes that led to an event.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ const MAX_LINKS: usize = 16;
 /// The maximum number of role changes, crashes and restarts to list for a node.
 const MAX_STATES: usize = 6;
 
-impl Chronicle {
+impl RunTrace {
     /// The chain that led to each of the [suspects](Self::suspects).
     #[must_use]
     pub fn chains(&self) -> Vec<Chain> {

@@ -2,9 +2,9 @@
 
 use sim_core::world::Endpoint;
 
-use super::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, Message};
+use super::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 
-impl Chronicle {
+impl RunTrace {
     /// Describes an event in one line, without naming its node: `<- A Vote(term 1, granted)`.
     #[must_use]
     pub fn headline(&self, id: EventId) -> String {

@@ -29,7 +29,7 @@ use super::in_flight::{DeliveryTracker, OutgoingMessage};
 use super::lines::{self, LineRecorder, Lines};
 use super::numbered::IndexedList;
 use super::state_changes::StateTracker;
-use super::{Chronicle, Effect, Event, EventId, EventKind, Excerpt, Message, Operation};
+use super::{Effect, Event, EventId, EventKind, Excerpt, Message, Operation, RunTrace};
 use crate::blamed::operations_blamed;
 use crate::line::{Line, LineKind, LineStyle};
 use crate::named_environment::NamedEnvironment;
@@ -151,7 +151,7 @@ impl Recorder {
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
-    pub(crate) fn chronicle(mut self, outcome: Outcome) -> (Chronicle, Lines) {
+    pub(crate) fn chronicle(mut self, outcome: Outcome) -> (RunTrace, Lines) {
         let mut operations =
             std::mem::replace(&mut self.operations, IndexedList::new(false)).into_vec();
         if let Verdict::Violated(violation) = &outcome.verdict {
@@ -170,7 +170,7 @@ impl Recorder {
         }
         let seats = (0..self.named.world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
-        let chronicle = Chronicle {
+        let chronicle = RunTrace {
             places: seats.chain(clients).collect(),
             names: self.named.names,
             world: self.named.world,

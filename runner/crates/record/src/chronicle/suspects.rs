@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use super::{Chronicle, Effect, EventId, EventKind};
+use super::{Effect, EventId, EventKind, RunTrace};
 
-impl Chronicle {
+impl RunTrace {
     /// The events that are directly involved in the violation, with labels. These are the completions of the operations
     /// that it names (or otherwise the last role change of each node that it names), and the event where it was
     /// detected.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::*;
 use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Prepared;
+use crate::run::prepared::PreparedScenario;
 use sim_scenario::Source;
 
 fn source(scenario: &str) -> Source {
@@ -13,25 +13,25 @@ fn source(scenario: &str) -> Source {
     Source::read(&path).expect("the file exists")
 }
 
-fn prepared(source: &Source) -> Box<dyn Prepared> {
+fn prepared(source: &Source) -> Box<dyn PreparedScenario> {
     Catalogue::from_iter(sim_protocols::engines())
         .prepare(source)
         .unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 
 /// A three-second swarm with every kind of fault.
-fn short_swarm() -> Box<dyn Prepared> {
+fn short_swarm() -> Box<dyn PreparedScenario> {
     let source = source("../runner/tests/every_fault.yaml");
     let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
     prepared(&source.with_overrides(&short).expect("the override is valid"))
 }
 
-fn chronicle(scenario: &str, seed: u64) -> Chronicle {
+fn chronicle(scenario: &str, seed: u64) -> RunTrace {
     prepared(&source(scenario)).chronicle(seed, None)
 }
 
 /// Runs with faults of every kind: loss, duplicates, clogs, slow disks, crashes within a step, pauses.
-fn faulty_runs() -> Vec<Chronicle> {
+fn faulty_runs() -> Vec<RunTrace> {
     let flaws = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/raft/flaws");
     let files = std::fs::read_dir(flaws).expect("the folder exists");
     let mut files: Vec<PathBuf> = files.map(|file| file.expect("a file").path()).collect();
@@ -212,7 +212,7 @@ fn an_excerpt_matches_the_full_trace() {
     let [from, until] = [1, 2].map(|seconds| Time::ZERO + Duration::from_secs(seconds));
     let excerpt = Excerpt { from, until, ..Excerpt::default() };
     for seed in [1, 7] {
-        let told = |run: &Chronicle| -> Vec<String> {
+        let told = |run: &RunTrace| -> Vec<String> {
             let ids = (0..run.events.len()).map(EventId);
             let within = ids.filter(|id| (from..=until).contains(&run.event(*id).time));
             within.map(|id| format!("{} {}", run.whose(id), run.headline(id))).collect()

@@ -2,12 +2,12 @@
 
 use sim_core::world::Endpoint;
 
-use super::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, Operation};
+use super::{DeliveryStatus, Effect, EventId, EventKind, Operation, RunTrace};
 
 /// The maximum number of delivery attempts to show for a retried request.
 const MAX_DELIVERIES: usize = 3;
 
-impl Chronicle {
+impl RunTrace {
     /// Returns the events that explain a timeout: the last deliveries of the request, and the step whose messages were
     /// then lost. Empty if the operation was answered or refused.
     pub(super) fn unanswered(&self, operation: &Operation) -> Vec<EventId> {

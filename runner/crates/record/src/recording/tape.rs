@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sim_core::decide::{Decider, Left, Parcel, Sent};
+use sim_core::decide::{Decider, Left, Sent, TrafficKind};
 use sim_core::id::{ClientId, NodeId, Seat};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::rng::Key;
@@ -189,9 +189,9 @@ impl DecisionTape {
         match lane {
             DecisionLane::Message(Sent { from, to, what }) => {
                 let what = match what {
-                    Parcel::Message(kind) => names::message(self.messages, *kind),
-                    Parcel::Request => "request",
-                    Parcel::Reply => "reply",
+                    TrafficKind::Message(kind) => names::message(self.messages, *kind),
+                    TrafficKind::Request => "request",
+                    TrafficKind::Reply => "reply",
                 };
                 ("messages", format!("{} -> {} {what}", end(*from), end(*to)))
             }

@@ -5,13 +5,13 @@ use sim_core::engine::{Operation, Simulator};
 use sim_core::history::Outcome;
 use sim_core::time::{Duration, Time};
 
-use super::runs::PreparedScenario;
+use super::runs::RunnableScenario;
 use sim_text::durations::length;
 
 /// Checks the operations of a finished run. An operation may still be pending if its deadline has not passed, and
 /// scripted operations with an expected result are exempt. Returns `None` if there is nothing to check.
 pub(super) fn judge(
-    runs: &PreparedScenario,
+    runs: &RunnableScenario,
     simulation: &dyn Simulator,
     within: Duration,
 ) -> Option<Judgement> {

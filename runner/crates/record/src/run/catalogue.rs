@@ -7,8 +7,8 @@ use sim_core::engine::{self, Engine, Facts, PropertyKind, Runnable, Tracer};
 use sim_core::subject::{Flaw, Point};
 use sim_histories::{Model, Specification};
 
-use crate::run::prepared::Prepared;
-use crate::run::runs::PreparedScenario;
+use crate::run::prepared::PreparedScenario;
+use crate::run::runs::RunnableScenario;
 use sim_scenario::{BuiltIn, ParsedScenario, ScenarioErrors, Source};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
@@ -77,13 +77,13 @@ impl Catalogue {
 
     /// The protocol of a scenario.
     #[doc(hidden)]
-    pub fn entry_of(&self, scenario: &dyn Prepared) -> Option<&dyn Entry> {
+    pub fn entry_of(&self, scenario: &dyn PreparedScenario) -> Option<&dyn Entry> {
         self.entries().find(|entry| entry.name() == scenario.protocol())
     }
 
     /// The flaw that is enabled in the scenario's source text, if any.
     #[doc(hidden)]
-    pub fn flaw_of(&self, scenario: &dyn Prepared, text: &str) -> Option<&'static Flaw> {
+    pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
         let named = tree.get("config")?.get("flaw")?.text()?;
         self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
@@ -101,7 +101,7 @@ impl Catalogue {
     ///
     /// # Errors
     /// All errors in the scenario, each with its position.
-    pub fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors> {
+    pub fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         let parsed = ParsedScenario::new(source)?;
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
@@ -154,7 +154,7 @@ pub trait Entry: Send + Sync {
     ///
     /// # Errors
     /// All errors in the scenario, each with its position.
-    fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors>;
+    fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
 }
 
 /// A protocol, with its engine.
@@ -164,10 +164,13 @@ struct RegisteredProtocol {
 }
 
 impl RegisteredProtocol {
-    fn compile(&self, parsed: &ParsedScenario<'_>) -> Result<Box<dyn Prepared>, ScenarioErrors> {
+    fn compile(
+        &self,
+        parsed: &ParsedScenario<'_>,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         let mut terms = self.engine.terms();
         let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
-        Ok(Box::new(PreparedScenario::new(scenario, terms, self.facts.clone())))
+        Ok(Box::new(RunnableScenario::new(scenario, terms, self.facts.clone())))
     }
 }
 
@@ -232,7 +235,7 @@ impl Entry for RegisteredProtocol {
         sim_scenario::json_schema::of_protocol(&self.facts, &mut *self.engine.terms())
     }
 
-    fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors> {
+    fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         self.compile(&ParsedScenario::new(source)?)
     }
 }

@@ -5,10 +5,10 @@ use sim_core::check::builtin;
 use sim_core::fault::Family;
 use sim_yaml::{Node, in_brackets, scalar};
 
-use crate::chronicle::Chronicle;
+use crate::chronicle::RunTrace;
 use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Prepared;
+use crate::run::prepared::PreparedScenario;
 use sim_scenario::{AddedEntry, ScenarioErrors, Source};
 
 /// How long a fault lasts unless the user makes it permanent.
@@ -30,7 +30,7 @@ pub struct EditedRun {
     /// The scenario's text, with the changes applied.
     pub source: Source,
     /// The changed scenario, ready to run.
-    pub scenario: Box<dyn Prepared>,
+    pub scenario: Box<dyn PreparedScenario>,
     /// Whether the liveness properties had to be dropped because the changes leave no quorum.
     pub has_lost_goals: bool,
 }
@@ -39,7 +39,7 @@ impl<'a> EditableRun<'a> {
     /// Prepares one seed of a scenario for editing.
     pub fn new(
         catalogue: &'a Catalogue,
-        (source, scenario): (&Source, &dyn Prepared),
+        (source, scenario): (&Source, &dyn PreparedScenario),
         seed: u64,
     ) -> Self {
         let text = scenario.as_editable_scenario(&source.text, seed);
@@ -170,7 +170,7 @@ fn ending(change: &AddedEntry) -> Option<AddedEntry> {
 
 impl EditedRun {
     /// Runs the modified scenario and records a structured trace.
-    pub fn chronicle(&self, seed: u64) -> Chronicle {
+    pub fn chronicle(&self, seed: u64) -> RunTrace {
         self.scenario.chronicle(seed, None)
     }
 }

@@ -6,11 +6,11 @@ use std::ops::Range;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
 
-use crate::chronicle::{Chronicle, Excerpt, Lines};
+use crate::chronicle::{Excerpt, Lines, RunTrace};
 use crate::history::Operation;
 use crate::outcome::{Outcome, Verdict};
-use crate::recording::{Recording, Retraced};
-use crate::spelt_out::SpeltOut;
+use crate::recording::{Recording, ReplayResult};
+use crate::spelt_out::ExplicitChoices;
 use crate::story_options::StoryOptions;
 use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, Summary};
@@ -18,7 +18,7 @@ use crate::sweep_verdict::SweepVerdict;
 use crate::variation::{Decision, Variation};
 
 /// A scenario that is ready to run.
-pub trait Prepared: Send + Sync {
+pub trait PreparedScenario: Send + Sync {
     /// The scenario's description.
     fn about(&self) -> &str;
     /// The protocol's name.
@@ -86,7 +86,7 @@ pub trait Prepared: Send + Sync {
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
     /// Rewrites this scenario's source to make a seed's faults and settings explicit. If a replay result is given, also
     /// pins the decisions that this build would make differently.
-    fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&Retraced>) -> String;
+    fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String;
     /// Like [`as_scenario`](Self::as_scenario), but ensures that adding a decision to the schedule does not change
     /// earlier events.
     #[doc(hidden)]
@@ -94,12 +94,12 @@ pub trait Prepared: Send + Sync {
         self.as_scenario(text, seed, None)
     }
     /// Runs a seed and returns those of its random choices that a script or schedule can express.
-    fn spell_out(&self, seed: u64) -> SpeltOut;
+    fn spell_out(&self, seed: u64) -> ExplicitChoices;
     /// Runs a seed with the recorded decisions, and reports any divergence from the recording.
     ///
     /// # Errors
     /// If the recording cannot be read.
-    fn retrace(&self, seed: u64, recording: &Recording) -> Result<Retraced, String>;
+    fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String>;
     /// Runs a seed and writes its text trace. Decisions come from `recording`, if given.
     ///
     /// # Errors
@@ -112,9 +112,9 @@ pub trait Prepared: Send + Sync {
         out: &mut dyn io::Write,
     ) -> io::Result<Outcome>;
     /// Runs a seed and returns its structured trace. Decisions come from `recording`, if given.
-    fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle;
+    fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace;
     /// Like [`chronicle`](Self::chronicle), but much faster because it omits process states.
-    fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
+    fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> RunTrace {
         let excerpt = Excerpt { has_states: false, ..Excerpt::default() };
         self.excerpt(seed, recording, &excerpt).expect("the excerpt has no size limit")
     }
@@ -124,12 +124,12 @@ pub trait Prepared: Send + Sync {
         seed: u64,
         recording: Option<&Recording>,
         excerpt: &Excerpt,
-    ) -> Option<Chronicle> {
+    ) -> Option<RunTrace> {
         let _ = excerpt;
         Some(self.chronicle(seed, recording))
     }
     /// Runs a seed with a variation, and records all events with their causes.
-    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle;
+    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> RunTrace;
     /// Like [`chronicle_otherwise`](Self::chronicle_otherwise), but also returns the source location of each effect.
     /// Process states are optional, because they are slow to record.
     fn chronicle_with_lines(
@@ -137,7 +137,7 @@ pub trait Prepared: Send + Sync {
         seed: u64,
         variation: &Variation,
         has_states: bool,
-    ) -> (Chronicle, Lines) {
+    ) -> (RunTrace, Lines) {
         let _ = has_states;
         (self.chronicle_otherwise(seed, variation), Lines::default())
     }
@@ -179,6 +179,9 @@ pub trait Prepared: Send + Sync {
     /// Runs a seed and returns the fingerprint after each event, with a line for the event and for each of its effects.
     fn fingerprints(&self, seed: u64) -> Vec<(u64, String)>;
 }
+
+/// The former name of [`PreparedScenario`], kept for backward compatibility.
+pub use self::PreparedScenario as Prepared;
 
 /// Optional data for a worker to collect about each run.
 #[derive(Clone, Copy, Default, Debug)]

@@ -34,7 +34,7 @@ use sim_scenario::{CompiledScenario, Outline};
 use sim_text::names::Names;
 
 /// A compiled scenario, together with the protocol-specific values that it refers to.
-pub(crate) struct PreparedScenario {
+pub(crate) struct RunnableScenario {
     pub(crate) scenario: CompiledScenario,
     pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
     pub(crate) facts: Facts,
@@ -43,7 +43,7 @@ pub(crate) struct PreparedScenario {
     pub(super) warnings: Warnings,
 }
 
-impl PreparedScenario {
+impl RunnableScenario {
     pub(crate) fn new(
         scenario: CompiledScenario,
         terms: Box<dyn ValueStore + Send + Sync>,

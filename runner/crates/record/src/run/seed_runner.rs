@@ -13,11 +13,11 @@ use sim_core::id::Seat;
 use sim_core::process::host::Caveat;
 use sim_core::schedule::Schedule;
 
-use super::runs::PreparedScenario;
+use super::runs::RunnableScenario;
 use super::{answers, caveats};
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
-use crate::outcome::{Operations, Outcome, Served, Verdict};
+use crate::outcome::{AvailabilitySamples, Operations, Outcome, Verdict};
 use crate::recording::{DecisionTape, Recording};
 use crate::round_trips::RoundTripRecorder;
 use crate::run::meter::{Meter, RunMeasurements};
@@ -29,7 +29,7 @@ use crate::variation::Variation;
 
 /// Runs seeds one after another, reusing its buffers.
 pub(crate) struct SeedRunner<'a> {
-    runs: &'a PreparedScenario,
+    runs: &'a RunnableScenario,
     simulation: Box<dyn Simulator + 'a>,
     /// The schedule of the current run.
     schedule: Option<Rc<RefCell<Schedule>>>,
@@ -97,7 +97,7 @@ impl Worker for SeedRunner<'_> {
 }
 
 impl<'a> SeedRunner<'a> {
-    pub(crate) fn new(runs: &'a PreparedScenario) -> Self {
+    pub(crate) fn new(runs: &'a RunnableScenario) -> Self {
         let simulation = runs.simulator();
         let (judged, kept) = (runs.history_properties(), runs.step_properties());
         let measure = runs.outline().measure.iter();
@@ -291,7 +291,7 @@ const NOT_SIMULATED: &str = "sim cannot simulate ";
 
 /// Checks a run's history, and adds the properties that hold to `judged`.
 fn judge(
-    runs: &PreparedScenario,
+    runs: &RunnableScenario,
     simulation: &mut dyn Simulator,
     properties: &[&'static str],
     judged: &mut Vec<&'static str>,
@@ -360,7 +360,7 @@ fn operations(simulation: &dyn Simulator) -> Operations {
     served.dedup();
     let of = last - first.unwrap_or(0) + 1;
     let tenths = served.iter().filter(|tenth| **tenth < of).count() as u64;
-    operations.served = Served { of, tenths };
+    operations.served = AvailabilitySamples { of, tenths };
     operations
 }
 
@@ -381,13 +381,13 @@ mod tests {
         clients: { count: 1, rate: 20/s, timeout: 1s, mix: { put: 1, get: 1 } }, \
         expect: { always: [linearizable] } }";
 
-    fn runs<S: Runnable>(scenario: &str) -> PreparedScenario {
+    fn runs<S: Runnable>(scenario: &str) -> RunnableScenario {
         let engine = engine::of::<S>();
         let (facts, mut terms) = (engine.facts(), engine.terms());
         let source = Source::new("x.yaml", scenario);
         let scenario = ParsedScenario::new(&source)
             .and_then(|parsed| sim_scenario::compile(&parsed, &facts, &mut *terms));
-        PreparedScenario::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
+        RunnableScenario::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
     }
 
     /// Raft with a checker that panics on its first history.

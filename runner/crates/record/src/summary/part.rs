@@ -14,11 +14,11 @@ use sim_core::fault::Family;
 use sim_core::time::Time;
 
 use super::over_time::TimeSeries;
-use super::{Failure, Summary, Way, add_to_group};
+use super::{Failure, FailureGroup, Summary, add_to_group};
 use crate::coverage::{Coverage, Reached};
 use crate::file_parts::Violation;
 use crate::histogram::Histogram;
-use crate::outcome::{Outcome, Served};
+use crate::outcome::{AvailabilitySamples, Outcome};
 use crate::signature::Signature;
 
 /// The serializable summary of one shard.
@@ -36,7 +36,7 @@ pub struct ShardSummary {
     latencies: Histogram,
     refused: u64,
     unknown: u64,
-    served: Served,
+    served: AvailabilitySamples,
     failures: BTreeMap<InternedName, StoredFailures>,
     undecided: BTreeMap<InternedName, (u64, Vec<(u64, String)>)>,
     /// Absent in shards from earlier releases.
@@ -111,7 +111,7 @@ impl ShardSummary {
     /// Converts a summary to its serializable form.
     pub fn of(summary: &Summary) -> Self {
         let failures = summary.failures.iter().map(|(property, failures)| {
-            let way = |(signature, way): (&Signature, &Way)| {
+            let way = |(signature, way): (&Signature, &FailureGroup)| {
                 (StoredSignature::of(signature), way.count, Violation::new(&way.cheapest))
             };
             let lowest = failures.lowest.iter().map(Violation::new).collect();
@@ -225,14 +225,14 @@ impl StoredFailures {
         }
         for (shape, count, cheapest) in self.ways {
             let cheapest = failure(property, cheapest)?;
-            add_to_group(&mut failures.ways, shape.signature(), Way { count, cheapest });
+            add_to_group(&mut failures.ways, shape.signature(), FailureGroup { count, cheapest });
         }
         for (name, count, cheapest) in self.anomalies {
             let cheapest = failure(property, cheapest)?;
             add_to_group(
                 summary.anomalies.entry(property).or_default(),
                 name,
-                Way { count, cheapest },
+                FailureGroup { count, cheapest },
             );
         }
         Ok(())
@@ -416,7 +416,7 @@ mod tests {
                 latencies: some(&mut draw),
                 refused: draw.below(3),
                 unknown: draw.below(3),
-                served: Served { of: 9, tenths: draw.below(9) },
+                served: AvailabilitySamples { of: 9, tenths: draw.below(9) },
             },
             readings: vec![
                 Reading::Reached((draw.below(2) == 0).then(|| Time::from_nanos(draw.below(99)))),

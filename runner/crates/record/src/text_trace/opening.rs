@@ -2,7 +2,7 @@
 
 use sim_core::chance::Chance;
 use sim_core::fault::{Fault, FaultKind};
-use sim_core::trap::{Blow, Trigger};
+use sim_core::trap::{TrapAction, Trigger};
 use sim_core::world::{Pace, World};
 use sim_core::{Duration, Seat, Time};
 
@@ -144,7 +144,7 @@ fn traps(named: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
             _ => return None,
         };
         let blow = match &trap.blow {
-            Blow::Fault(kind) => {
+            TrapAction::Fault(kind) => {
                 format!(
                     "{} after {}",
                     words::fault_begins(named, kind),

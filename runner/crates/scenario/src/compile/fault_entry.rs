@@ -4,7 +4,7 @@ use sim_core::adversary::{Attack, ByzantineBehaviour};
 use sim_core::chance::Delay;
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, NodeId, Seat};
-use sim_core::trap::{self, Blow};
+use sim_core::trap::{self, TrapAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};
@@ -40,16 +40,20 @@ impl FaultEntry<'_, '_> {
     }
 
     /// Builds the actions for a triggered entry.
-    pub(super) fn actions(&mut self) -> Vec<Blow> {
+    pub(super) fn actions(&mut self) -> Vec<TrapAction> {
         match self.named.kind.build {
-            FaultBuilder::Tamper(build) => build(self).map(Blow::Tamper).into_iter().collect(),
+            FaultBuilder::Tamper(build) => {
+                build(self).map(TrapAction::Tamper).into_iter().collect()
+            }
             _ => self.faults().into_iter().map(|fault| self.blow(fault)).collect(),
         }
     }
 
     /// Converts a fault into a triggered action. A crash with `mid_step` interrupts the step that triggers it.
-    fn blow(&mut self, fault: FaultKind) -> Blow {
-        let FaultKind::Crash { seats, mid_step: true } = &fault else { return Blow::Fault(fault) };
+    fn blow(&mut self, fault: FaultKind) -> TrapAction {
+        let FaultKind::Crash { seats, mid_step: true } = &fault else {
+            return TrapAction::Fault(fault);
+        };
         if seats[..] != [trap::IT] {
             let what = "with `mid_step`, only the node that triggers the fault can be crashed";
             self.error(what, set("crash", "it").or(remove("mid_step")));
@@ -58,7 +62,7 @@ impl FaultEntry<'_, '_> {
             let what = "`after` cannot be combined with `mid_step`";
             self.check.error(&after, what, remove("after").or(remove("mid_step")));
         }
-        Blow::CutStep
+        TrapAction::CutStep
     }
 
     /// Records an error at the entry's operand, such as the `A` in `crash: A`.

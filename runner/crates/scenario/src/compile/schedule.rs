@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use sim_core::decide::{Left, MidStepCrash, Parcel, Sent};
+use sim_core::decide::{Left, MidStepCrash, Sent, TrafficKind};
 use sim_core::id::Seat;
 use sim_core::protocol::Kind;
 use sim_core::schedule::{ScheduledDecision, ScheduledFate, StepName};
@@ -130,10 +130,10 @@ fn message(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Sche
     let (from, to, (kind, nth)) = (from?, to?, numbered?);
     let what = match (from, to) {
         (Endpoint::Seat(_), Endpoint::Seat(_)) => {
-            Parcel::Message(message_kind(check, vocabulary, &kind)?)
+            TrafficKind::Message(message_kind(check, vocabulary, &kind)?)
         }
-        (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => Parcel::Request,
-        (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => Parcel::Reply,
+        (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => TrafficKind::Request,
+        (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => TrafficKind::Reply,
         (Endpoint::Client(_), Endpoint::Client(_)) => {
             let help = a_message(topology, vocabulary);
             return check.reject(&word.span, "clients cannot send messages to each other", help);
@@ -155,7 +155,7 @@ fn message(check: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<Sche
             );
         }
     };
-    if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, Parcel::Message(_))) {
+    if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, TrafficKind::Message(_))) {
         let what = "requests and replies cannot be duplicated";
         let help = set("delay", "5ms").or(set("drop", "true")).and(remove("copy"));
         check.error(

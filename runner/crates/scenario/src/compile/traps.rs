@@ -6,7 +6,7 @@ use sim_core::protocol::Kind;
 use sim_core::schedule::StepName;
 use sim_core::swarm::Traps;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{Blow, MOST_TIMES, Trap, Trigger};
+use sim_core::trap::{MOST_TIMES, Trap, TrapAction, Trigger};
 
 use super::diagnostics::{
     COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, Token, given, section,
@@ -64,7 +64,7 @@ pub(super) fn trap(
     let after = after.unwrap_or(Delay::NONE);
     warn_if_cut_short(check, when, (from, until), after, (&keys.lasting, lasting));
     // A placeholder that the caller replaces.
-    let blow = Blow::CutStep;
+    let blow = TrapAction::CutStep;
     Some(Trap { when: trigger?, nth, from, until, chance, times, rest, after, lasting, blow })
 }
 
@@ -165,7 +165,7 @@ pub(super) fn for_role(
     const MOMENT: Duration = Duration::from_nanos(1);
     let end = until.unwrap_or(at + Duration::from_secs(1)) + MOMENT;
     let lasting = until.map(|until| until.since(at + MOMENT).into());
-    let trap = Trap::set(Trigger::Role(role), Blow::Fault(kind), end);
+    let trap = Trap::set(Trigger::Role(role), TrapAction::Fault(kind), end);
     Trap { nth: Some(0), from: at, times: 1, lasting, ..trap }
 }
 

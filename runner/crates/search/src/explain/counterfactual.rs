@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::decide::{Parcel, Sent};
+use sim_core::decide::{Sent, TrafficKind};
 use sim_core::rng::Key;
 use sim_core::schedule::{Chosen, ScheduledFate};
 use sim_core::sim::Reseed;
@@ -15,7 +15,7 @@ use super::workers::{RunResult, VariationRunner};
 use super::{Counterfactual, Divergence, EventSummary, FailingRun};
 use crate::threads::in_parallel;
 use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Chronicle, EventId};
+use sim_record::chronicle::{EventId, RunTrace};
 use sim_record::variation::{Decision, Variation};
 
 /// The maximum number of instants at which decisions are changed, counting back from the violation.
@@ -173,9 +173,9 @@ fn is_same_decision(one: &Chosen, other: &Chosen) -> bool {
 const fn hides_the_violation(chosen: &Chosen) -> bool {
     matches!(
         chosen,
-        Chosen::Message { sent: Sent { what: Parcel::Reply, .. }, .. }
+        Chosen::Message { sent: Sent { what: TrafficKind::Reply, .. }, .. }
             | Chosen::Message {
-                sent: Sent { what: Parcel::Request, .. },
+                sent: Sent { what: TrafficKind::Request, .. },
                 fate: ScheduledFate::Lost,
                 ..
             }
@@ -248,13 +248,13 @@ fn with_length(chosen: &Chosen, nanos: u64) -> Chosen {
 }
 
 /// The first event in which two runs differ.
-fn parting(run: &Chronicle, other: &Chronicle) -> Option<Divergence> {
-    let shown = |run: &Chronicle, id: EventId| {
+fn parting(run: &RunTrace, other: &RunTrace) -> Option<Divergence> {
+    let shown = |run: &RunTrace, id: EventId| {
         run.events.get(id.0).map(|event| (event.time, event.place, run.headline(id)))
     };
     let longest = run.events.len().max(other.events.len());
     let parted = (0..longest).map(EventId).find(|id| shown(run, *id) != shown(other, *id))?;
     let link =
-        |run: &Chronicle| (parted.0 < run.events.len()).then(|| EventSummary::of(run, parted));
+        |run: &RunTrace| (parted.0 < run.events.len()).then(|| EventSummary::of(run, parted));
     Some(Divergence { here: link(run), there: link(other) })
 }

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeSet;
 
-use sim_record::chronicle::{Chronicle, Effect, Event, EventId, EventKind, Part};
+use sim_record::chronicle::{Effect, Event, EventId, EventKind, Part, RunTrace};
 
 use super::evidence::step_start;
 
 /// The first step of `run` whose effects or state differ from those of `control`.
-pub(super) fn first_difference(run: &Chronicle, control: &Chronicle) -> Option<EventId> {
+pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<EventId> {
     // State fields that already differ at startup hold the configuration, including the bug's switch, so they are
     // ignored.
     let mut configuration = BTreeSet::new();
@@ -56,7 +56,7 @@ fn differing_parts<'a>(one: &'a [Part], other: &'a [Part]) -> impl Iterator<Item
 }
 
 /// Formats the effects of an event. Whether its messages arrive is left out, because that depends on later events.
-fn effects(run: &Chronicle, id: EventId) -> Vec<String> {
+fn effects(run: &RunTrace, id: EventId) -> Vec<String> {
     let in_words = |effect: &Effect| match effect {
         Effect::Sent(message) => {
             let message = run.message(*message);

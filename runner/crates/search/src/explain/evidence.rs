@@ -35,7 +35,7 @@ pub(super) use self::shapes::shapes;
 use self::terms::{Term, TermIndex};
 use super::passing::PassingRuns;
 use sim_record::chronicle::lines::{self, Line};
-use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Lines};
+use sim_record::chronicle::{Effect, EventId, EventKind, Lines, RunTrace};
 
 /// A step of the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
@@ -117,7 +117,7 @@ impl EvidenceRow {
         Self { event, place, what, gist, terms, changed, line, importance, view: None }
     }
 
-    fn effect<'a>(&self, run: &'a Chronicle) -> Option<&'a Effect> {
+    fn effect<'a>(&self, run: &'a RunTrace) -> Option<&'a Effect> {
         run.event(self.event).effects.get(self.place?)
     }
 
@@ -128,7 +128,7 @@ impl EvidenceRow {
 
 /// The steps of a failing run that may be evidence.
 pub(super) struct Evidence<'a> {
-    run: &'a Chronicle,
+    run: &'a RunTrace,
     describer: StepDescriber<'a>,
     focus: Focus,
     terms: TermIndex,
@@ -140,7 +140,7 @@ pub(super) struct Evidence<'a> {
 
 impl<'a> Evidence<'a> {
     /// Collects the candidate steps of a run. Returns `None` if the run has no violation.
-    pub(super) fn of(run: &'a Chronicle, lines: &Lines, past: &BTreeSet<EventId>) -> Option<Self> {
+    pub(super) fn of(run: &'a RunTrace, lines: &Lines, past: &BTreeSet<EventId>) -> Option<Self> {
         let violation = run.violation?;
         let EventKind::Violation { message, .. } = &run.event(violation).what else { return None };
         let (describer, focus) = (StepDescriber::of(run), Focus::of(run, violation, past));

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use sim_core::{Duration, Time};
 
-use sim_record::chronicle::{Chronicle, EventId, EventKind};
+use sim_record::chronicle::{EventId, EventKind, RunTrace};
 
 /// A summary of one event, for display in an explanation.
 #[derive(Clone, Debug, Serialize)]
@@ -25,7 +25,7 @@ pub struct EventSummary {
 }
 
 impl EventSummary {
-    pub(super) fn of(run: &Chronicle, id: EventId) -> Self {
+    pub(super) fn of(run: &RunTrace, id: EventId) -> Self {
         let event = run.event(id);
         Self {
             event: id.0,
@@ -39,7 +39,7 @@ impl EventSummary {
     }
 
     /// Summarises an event, including the messages that it sent but that never arrived.
-    pub(super) fn with_undelivered(run: &Chronicle, id: EventId) -> Self {
+    pub(super) fn with_undelivered(run: &RunTrace, id: EventId) -> Self {
         Self { undelivered: run.undelivered(id), ..Self::of(run, id) }
     }
 
@@ -50,7 +50,7 @@ impl EventSummary {
 }
 
 /// Returns the latency of the message that arrived in an event.
-fn travelled(run: &Chronicle, id: EventId) -> Option<Duration> {
+fn travelled(run: &RunTrace, id: EventId) -> Option<Duration> {
     let EventKind::Received(message) = run.event(id).what else { return None };
     let sent = run.event(run.message(message).sent);
     Some(run.event(id).time.since(sent.time))

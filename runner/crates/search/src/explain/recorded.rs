@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use sim_core::Duration;
 
 use super::workers::VariationRunner;
-use sim_record::chronicle::{Chronicle, Lines};
+use sim_record::chronicle::{Lines, RunTrace};
 use sim_record::outcome::Outcome;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, RunProgress};
@@ -13,7 +13,7 @@ use sim_record::variation::Variation;
 
 /// The events of the failing run, and the source lines that it executed.
 pub(super) struct RecordedRun {
-    pub(super) run: Chronicle,
+    pub(super) run: RunTrace,
     pub(super) lines: Lines,
     /// Whether there was time to record the states of processes.
     pub(super) has_states: bool,

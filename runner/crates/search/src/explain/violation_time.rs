@@ -3,13 +3,13 @@
 use sim_core::Time;
 
 use super::workers::{RunResult, VariationRunner};
-use sim_record::chronicle::Chronicle;
+use sim_record::chronicle::RunTrace;
 use sim_record::variation::Variation;
 
 /// Returns the time of the violation. An invariant violation is detected immediately, but a history is only checked at
 /// the end of the run. In that case, this bisects for the first reply after which the truncated history is already
 /// invalid.
-pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &Chronicle, seen: Time) -> Time {
+pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: Time) -> Time {
     let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.world.end);
     if !is_at_the_end {
         return seen;

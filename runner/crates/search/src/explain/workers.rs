@@ -9,12 +9,12 @@ use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
 use sim_record::outcome::Verdict;
-use sim_record::run::prepared::{Prepared, Worker};
+use sim_record::run::prepared::{PreparedScenario, Worker};
 use sim_record::variation::Variation;
 
 /// Reruns the failing seed with variations.
 pub(super) struct VariationRunner<'a> {
-    pub(super) scenario: &'a dyn Prepared,
+    pub(super) scenario: &'a dyn PreparedScenario,
     pub(super) seed: u64,
     /// The property that the seed violates.
     property: &'static str,

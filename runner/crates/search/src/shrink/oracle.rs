@@ -9,7 +9,7 @@ use sim_yaml::{list, map, scalar};
 use crate::budget::Deadline;
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, Prepared, Worker};
+use sim_record::run::prepared::{Notes, PreparedScenario, Worker};
 use sim_scenario::Source;
 
 use super::control::{Control, ControlResult};
@@ -80,7 +80,7 @@ struct ControlScenario {
     /// The number of seeds to try, of which one must pass.
     tries: u64,
     /// Loaded on first use, because most candidates do not fail and need no comparison.
-    scenario: OnceCell<Option<Box<dyn Prepared>>>,
+    scenario: OnceCell<Option<Box<dyn PreparedScenario>>>,
 }
 
 impl ControlScenario {
@@ -199,7 +199,7 @@ impl Oracle<'_> {
     /// Whether a failing scenario passes when its faults are removed.
     pub(super) fn needs_faults(&self, draft: &Draft) -> bool {
         let control = draft.without_faults();
-        let run = |scenario: Box<dyn Prepared>| scenario.worker().run(control.seed);
+        let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().run(control.seed);
         self.load(&control).is_some_and(|it| self.passes_as_control(&control, &run(it)))
     }
 
@@ -255,7 +255,7 @@ impl Oracle<'_> {
     }
 
     /// Compiles a candidate. Returns `None` if the loader rejects it.
-    pub(super) fn load(&self, draft: &Draft) -> Option<Box<dyn Prepared>> {
+    pub(super) fn load(&self, draft: &Draft) -> Option<Box<dyn PreparedScenario>> {
         let text = if self.bounds(draft) { self.bounded(draft).text() } else { draft.text() };
         self.catalogue.prepare(&Source::new("shrunk.yaml", text)).ok()
     }
@@ -272,7 +272,7 @@ impl Oracle<'_> {
     }
 
     /// Creates a worker that records whatever the failure signature needs.
-    fn worker<'s>(&self, scenario: &'s dyn Prepared) -> Box<dyn Worker + 's> {
+    fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn Worker + 's> {
         let signatures = self.signature.strictness == Strictness::Moment;
         scenario.worker_noting(Notes { signatures, ..Notes::default() })
     }

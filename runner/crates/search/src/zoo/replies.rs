@@ -14,7 +14,7 @@ use crate::threads::in_parallel;
 use sim_core::check::builtin::NO_PANIC;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::{Catalogue, Entry};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::Source;
 
 /// A protocol and the scenario in which its replies are swapped.
@@ -22,7 +22,7 @@ pub struct SwapTarget {
     protocol: &'static str,
     /// The kinds of requests whose replies cannot be checked, each with the reason.
     unjudged: &'static [Point],
-    scenario: Box<dyn Prepared>,
+    scenario: Box<dyn PreparedScenario>,
 }
 
 /// The result of swapping the replies to one kind of request.

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use sim_core::{Duration, Time};
 
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 
 /// The result of one search.
 #[derive(Clone, Debug)]
@@ -38,8 +38,8 @@ pub struct Detection {
 
 /// Runs seeds until one fails. If `correct` is given, it is run on the same seeds.
 pub(super) fn search(
-    flawed: &dyn Prepared,
-    correct: Option<&dyn Prepared>,
+    flawed: &dyn PreparedScenario,
+    correct: Option<&dyn PreparedScenario>,
     trigger: &str,
     seeds: Range<u64>,
     stop: &AtomicBool,
@@ -60,7 +60,7 @@ pub(super) fn search(
         triggered: 0,
         innocent_failed: None,
     };
-    let (mut flawed, mut correct) = (flawed.worker(), correct.map(Prepared::worker));
+    let (mut flawed, mut correct) = (flawed.worker(), correct.map(PreparedScenario::worker));
     for seed in seeds {
         if stop.load(Ordering::Relaxed) {
             return None;

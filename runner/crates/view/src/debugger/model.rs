@@ -6,7 +6,7 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, Message};
+use sim_record::chronicle::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 use sim_record::run::played::{EditableRun, EditedRun};
 use sim_record::variation::{Decision, Variation};
 use sim_scenario::AddedEntry;
@@ -18,7 +18,7 @@ pub(super) struct Session<'a> {
     changes: Vec<AddedEntry>,
     /// The scenario with the changes.
     pub(super) played: EditedRun,
-    pub(super) run: Chronicle,
+    pub(super) run: RunTrace,
     /// The current event: the last one that has happened.
     pub(super) at: EventId,
     /// The selected node or client, as an index into `run.places`.

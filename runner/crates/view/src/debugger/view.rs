@@ -9,7 +9,7 @@ use ratatui::widgets::{Block, Paragraph};
 use super::branch;
 use super::keys::describe;
 use super::model::{PromptKind, Session};
-use sim_record::chronicle::{Chronicle, EventId, EventKind};
+use sim_record::chronicle::{EventId, EventKind, RunTrace};
 use sim_text::words::wrapped;
 
 /// The minimum terminal size, as (columns, rows).
@@ -163,7 +163,7 @@ fn events(session: &Session<'_>, theme: Theme, area: Rect) -> Vec<Line<'static>>
         format!(
             "{:>11} {:<4} ",
             run.event(id).time.to_string(),
-            Chronicle::place_label(&run.whose(id))
+            RunTrace::place_label(&run.whose(id))
         )
     };
     let style = match event.what {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde_json::{Value as Json, json};
 
 use super::exact;
-use sim_record::chronicle::{Chronicle, DeliveryStatus, Effect, EventId, EventKind};
+use sim_record::chronicle::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
 
 #[derive(Serialize)]
 struct EventRecord<'a> {
@@ -28,7 +28,7 @@ struct EventRecord<'a> {
     changed: Vec<Json>,
 }
 
-pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
+pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     (0..run.events.len()).try_for_each(|id| line(&event(run, EventId(id)), out))?;
     (0..run.messages.len()).try_for_each(|id| line(&message(run, id), out))?;
     (0..run.operations.len()).try_for_each(|id| line(&operation(run, id), out))
@@ -39,7 +39,7 @@ fn line(object: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
     out.write_all(b"\n")
 }
 
-fn event(run: &Chronicle, id: EventId) -> EventRecord<'_> {
+fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
     let event = run.event(id);
     let changed = |part: &sim_record::chronicle::Part| json!({ "path": &*part.path, "is": part.is.as_deref() });
     EventRecord {
@@ -99,7 +99,7 @@ fn effect(effect: &Effect) -> Json {
     }
 }
 
-fn message(run: &Chronicle, id: usize) -> Json {
+fn message(run: &RunTrace, id: usize) -> Json {
     let message = &run.messages[id];
     let (end, at) = match message.end {
         DeliveryStatus::Received(event) => ("received", Some(run.event(event).time)),
@@ -127,7 +127,7 @@ fn message(run: &Chronicle, id: usize) -> Json {
     })
 }
 
-fn operation(run: &Chronicle, id: usize) -> Json {
+fn operation(run: &RunTrace, id: usize) -> Json {
     let operation = &run.operations[id];
     json!({
         "type": "operation",

@@ -11,7 +11,7 @@ use super::{ExportFormat, elle, jepsen, lines, maelstrom};
 use sim_record::history::{Operation, OperationStatus};
 use sim_record::outcome::Outcome;
 use sim_record::recording::Recording;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_text::words::{clipped, many};
 
 /// The advice to give when an export is refused.
@@ -32,7 +32,7 @@ pub(super) struct History<'a> {
 impl<'a> History<'a> {
     /// Runs a seed, or repeats a recorded run.
     pub(super) fn record(
-        scenario: &dyn Prepared,
+        scenario: &dyn PreparedScenario,
         seed: u64,
         recording: Option<&Recording>,
         models: &'a [Model],

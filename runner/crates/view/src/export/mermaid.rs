@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, MessageId};
+use sim_record::chronicle::{Effect, EventId, EventKind, MessageId, RunTrace};
 use sim_text::words::clipped;
 
 /// The maximum number of arrows and notes.
@@ -16,7 +16,7 @@ const MAX_LINES: usize = 60;
 /// The maximum length of a label, in characters.
 const WIDTH: usize = 60;
 
-pub(super) fn text(run: &Chronicle) -> String {
+pub(super) fn text(run: &RunTrace) -> String {
     let steps: Vec<String> =
         relevant_events(run).into_iter().flat_map(|id| steps(run, id)).collect();
     let hidden = steps.len().saturating_sub(MAX_LINES);
@@ -41,7 +41,7 @@ pub(super) fn text(run: &Chronicle) -> String {
 const INFALLIBLE: &str = "writing to a String cannot fail";
 
 /// The events to draw. Client events are omitted if the violation does not involve any operation.
-fn relevant_events(run: &Chronicle) -> Vec<EventId> {
+fn relevant_events(run: &RunTrace) -> Vec<EventId> {
     let ids = (0..run.events.len()).map(EventId);
     let Some(violation) = run.violation else { return ids.collect() };
     let past = run.past_of_violation();
@@ -50,7 +50,7 @@ fn relevant_events(run: &Chronicle) -> Vec<EventId> {
     mattered.filter(|id| is_about_clients || !is_of_clients(run, *id)).collect()
 }
 
-fn is_of_clients(run: &Chronicle, id: EventId) -> bool {
+fn is_of_clients(run: &RunTrace, id: EventId) -> bool {
     match &run.event(id).what {
         EventKind::Received(message) => run.message(*message).request.is_some(),
         EventKind::Invoked(_) | EventKind::Waited => true,
@@ -59,7 +59,7 @@ fn is_of_clients(run: &Chronicle, id: EventId) -> bool {
 }
 
 /// The lines of the diagram for an event, and for those of its messages that did not arrive.
-fn steps(run: &Chronicle, id: EventId) -> Vec<String> {
+fn steps(run: &RunTrace, id: EventId) -> Vec<String> {
     let event = run.event(id);
     let time = event.time;
     let over = event.place.map_or_else(|| all_lanes(run), |place| lane_of(run, place));
@@ -94,7 +94,7 @@ fn steps(run: &Chronicle, id: EventId) -> Vec<String> {
     steps
 }
 
-fn arrow(run: &Chronicle, id: MessageId, arrow: &str, before: &str) -> String {
+fn arrow(run: &RunTrace, id: MessageId, arrow: &str, before: &str) -> String {
     let message = run.message(id);
     let label = clipped(&format!("{before} {}", run.said(message)), WIDTH);
     let (from, to) = (lane_of(run, message.from), lane_of(run, message.to));
@@ -102,14 +102,14 @@ fn arrow(run: &Chronicle, id: MessageId, arrow: &str, before: &str) -> String {
 }
 
 /// The participant range for a note that spans all lanes.
-fn all_lanes(run: &Chronicle) -> String {
+fn all_lanes(run: &RunTrace) -> String {
     match run.places.len() {
         0 | 1 => lane(0),
         places => format!("{},{}", lane(0), lane(places - 1)),
     }
 }
 
-fn lane_of(run: &Chronicle, place: Endpoint) -> String {
+fn lane_of(run: &RunTrace, place: Endpoint) -> String {
     let number = run.index(place);
     lane(number.expect("every node and client has a lane"))
 }

@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, DeliveryStatus, Effect, EventId, EventKind, MessageId};
+use sim_record::chronicle::{DeliveryStatus, Effect, EventId, EventKind, MessageId, RunTrace};
 
 /// The track IDs within a process.
 const STEPS: u32 = 1;
@@ -27,7 +27,7 @@ const OPERATIONS: u32 = 3;
 /// The displayed length of a step.
 const A_STEP_NS: u64 = 1_000;
 
-pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
+pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
     let mut events = EventWriter { out, comma: "\n", written: Ok(()) };
     names(run, &mut events);
@@ -69,12 +69,12 @@ fn length_us(nanos: u64) -> Json {
 }
 
 /// The process ID for a node or client. Global events use 0.
-fn process(run: &Chronicle, place: Option<Endpoint>) -> usize {
+fn process(run: &RunTrace, place: Option<Endpoint>) -> usize {
     let place = place.and_then(|place| run.index(place));
     place.map_or(0, |place| place + 1)
 }
 
-fn names(run: &Chronicle, events: &mut EventWriter<'_>) {
+fn names(run: &RunTrace, events: &mut EventWriter<'_>) {
     let places = run.places.iter().map(|place| run.name(*place));
     let processes = [String::from("world")].into_iter().chain(places).enumerate();
     for (pid, name) in processes {
@@ -92,7 +92,7 @@ fn names(run: &Chronicle, events: &mut EventWriter<'_>) {
     }
 }
 
-fn steps(run: &Chronicle, events: &mut EventWriter<'_>) {
+fn steps(run: &RunTrace, events: &mut EventWriter<'_>) {
     let lengths = lengths(run);
     for (id, event) in (0..).map(EventId).zip(&run.events) {
         let Some(place) = event.place else { continue };
@@ -116,7 +116,7 @@ fn steps(run: &Chronicle, events: &mut EventWriter<'_>) {
 }
 
 /// Writes the arrow endpoints for a step, and a marker for each of its undelivered messages.
-fn messages(run: &Chronicle, id: EventId, events: &mut EventWriter<'_>) {
+fn messages(run: &RunTrace, id: EventId, events: &mut EventWriter<'_>) {
     let event = run.event(id);
     let pid = process(run, event.place);
     let arrow = |ph: &str, MessageId(id): MessageId| {
@@ -149,7 +149,7 @@ fn messages(run: &Chronicle, id: EventId, events: &mut EventWriter<'_>) {
 }
 
 /// The displayed length of each step in nanoseconds, limited so that steps do not overlap.
-fn lengths(run: &Chronicle) -> Vec<u64> {
+fn lengths(run: &RunTrace) -> Vec<u64> {
     let mut lengths = vec![A_STEP_NS; run.events.len()];
     // For each endpoint, the time of its next event and whether that event ends a wait for the disk.
     let mut next: BTreeMap<Endpoint, (Time, bool)> = BTreeMap::new();
@@ -168,7 +168,7 @@ fn lengths(run: &Chronicle) -> Vec<u64> {
     lengths
 }
 
-fn roles(run: &Chronicle, events: &mut EventWriter<'_>) {
+fn roles(run: &RunTrace, events: &mut EventWriter<'_>) {
     let mut now: BTreeMap<Endpoint, (&str, Time)> = BTreeMap::new();
     let mut over = |place: Endpoint, role: &str, since: Time, until: Time| {
         if !role.is_empty() && until > since {
@@ -191,7 +191,7 @@ fn roles(run: &Chronicle, events: &mut EventWriter<'_>) {
     }
 }
 
-fn operations(run: &Chronicle, events: &mut EventWriter<'_>) {
+fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
     for operation in &run.operations {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
         let ended = ended.map_or(run.outcome.ended, |id| run.event(id).time);
@@ -206,7 +206,7 @@ fn operations(run: &Chronicle, events: &mut EventWriter<'_>) {
 }
 
 /// Faults may overlap, so each is a span of its own.
-fn faults(run: &Chronicle, events: &mut EventWriter<'_>) {
+fn faults(run: &RunTrace, events: &mut EventWriter<'_>) {
     for (id, event) in run.events.iter().enumerate() {
         let EventKind::FaultBegins { fault, text } = &event.what else { continue };
         let ends = fault.until.map_or(run.outcome.ended, |until| until.min(run.outcome.ended));

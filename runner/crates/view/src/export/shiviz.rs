@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, EventId, WORLD};
+use sim_record::chronicle::{EventId, RunTrace, WORLD};
 
 /// The expression with which ShiViz parses the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
@@ -23,7 +23,7 @@ struct ClockIndices {
 }
 
 impl ClockIndices {
-    fn of(run: &Chronicle) -> Self {
+    fn of(run: &RunTrace) -> Self {
         let names = run.places.iter().map(|place| run.name(*place)).chain([WORLD.into()]);
         let names: Vec<String> = names.collect();
         let sorted = names.iter().cloned().collect::<BTreeSet<String>>().into_iter().zip(0..);
@@ -31,13 +31,13 @@ impl ClockIndices {
         Self { numbers: names.iter().map(|name| sorted[name]).collect(), names: sorted }
     }
 
-    fn number(&self, run: &Chronicle, place: Option<Endpoint>) -> usize {
+    fn number(&self, run: &RunTrace, place: Option<Endpoint>) -> usize {
         let index = place.and_then(|place| run.index(place));
         self.numbers[index.unwrap_or(run.places.len())]
     }
 }
 
-pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
+pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     write!(out, "{EXPRESSION}\n\n")?;
     let (lanes, last_use) = (ClockIndices::of(run), last_use(run));
     // Faults are independent, but ShiViz treats them as events on one host, so each fault's clock includes all earlier
@@ -76,7 +76,7 @@ pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> 
 }
 
 /// For each event, the last event that depends on it directly, or the event itself if there is none.
-fn last_use(run: &Chronicle) -> Vec<EventId> {
+fn last_use(run: &RunTrace) -> Vec<EventId> {
     let mut last: Vec<EventId> = (0..run.events.len()).map(EventId).collect();
     for id in (0..run.events.len()).map(EventId) {
         run.causes(id).for_each(|cause| last[cause.0] = id);

@@ -7,11 +7,11 @@ use std::path::Path;
 use serde_json::Value as Json;
 
 use super::{events, mermaid, perfetto, shiviz};
-use sim_record::chronicle::{Chronicle, DeliveryStatus, EventId, EventKind};
+use sim_record::chronicle::{DeliveryStatus, EventId, EventKind, RunTrace};
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::Source;
 
-fn run(scenario: &str, seed: u64) -> Chronicle {
+fn run(scenario: &str, seed: u64) -> RunTrace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
     let mut source = Source::read(path).expect("the file exists");
     if scenario.contains("swarm") {
@@ -25,7 +25,7 @@ fn run(scenario: &str, seed: u64) -> Chronicle {
 }
 
 /// Runs with crashes, duplicates, losses, clogs and clients. Two of them have a violation.
-fn runs() -> Vec<Chronicle> {
+fn runs() -> Vec<RunTrace> {
     vec![
         run("raft/flaws/no_read_index.yaml", 0),
         run("raft/flaws/duplicate_votes_counted.yaml", 0),
@@ -34,7 +34,7 @@ fn runs() -> Vec<Chronicle> {
     ]
 }
 
-fn written(write: fn(&Chronicle, &mut dyn Write) -> io::Result<()>, run: &Chronicle) -> String {
+fn written(write: fn(&RunTrace, &mut dyn Write) -> io::Result<()>, run: &RunTrace) -> String {
     let mut text = Vec::new();
     write(run, &mut text).expect("writing to a Vec cannot fail");
     String::from_utf8(text).expect("a text")

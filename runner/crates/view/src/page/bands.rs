@@ -6,7 +6,7 @@ use serde::Serialize;
 use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::world::Endpoint;
 
-use sim_record::chronicle::{Chronicle, EventId, EventKind};
+use sim_record::chronicle::{EventId, EventKind, RunTrace};
 use sim_record::summary::over_time::is_ended_by;
 
 /// The period during which a fault or outage is active.
@@ -25,7 +25,7 @@ pub(super) struct Band {
 }
 
 /// All bands, in the order in which they begin.
-pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
+pub(super) fn bands(chronicle: &RunTrace) -> Vec<Band> {
     let events = (0..).map(EventId).zip(&chronicle.events);
     let bands = events.filter_map(|(id, event)| match &event.what {
         EventKind::Crash { .. } => Some(Band {
@@ -55,7 +55,7 @@ pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
 }
 
 /// The indices of instantaneous faults, such as clock jumps. Faults that only end another fault are omitted.
-pub(super) fn instants(chronicle: &Chronicle) -> Vec<usize> {
+pub(super) fn instants(chronicle: &RunTrace) -> Vec<usize> {
     let is_instant = |what: &EventKind| match what {
         EventKind::FaultBegins { fault, .. } => match &fault.kind {
             FaultKind::Restart { .. } | FaultKind::Resume { .. } | FaultKind::Heal => false,
@@ -81,7 +81,7 @@ fn ends(fault: &Fault, what: &EventKind) -> bool {
 
 /// Finds the first matching event after `id`.
 fn first(
-    chronicle: &Chronicle,
+    chronicle: &RunTrace,
     id: EventId,
     is: impl Fn(EventId, Option<Endpoint>, &EventKind) -> bool,
 ) -> Option<usize> {
@@ -92,7 +92,7 @@ fn first(
         .map(|pair| pair.0)
 }
 
-fn groups(chronicle: &Chronicle, fault: &Fault) -> Vec<Vec<usize>> {
+fn groups(chronicle: &RunTrace, fault: &Fault) -> Vec<Vec<usize>> {
     let groups: Vec<Vec<Endpoint>> = match fault.kind.targets() {
         Targets::Sides(sides) => sides.to_vec(),
         Targets::Link { from, to } => {
@@ -105,6 +105,6 @@ fn groups(chronicle: &Chronicle, fault: &Fault) -> Vec<Vec<usize>> {
     groups.iter().map(|group| places(chronicle, group)).collect()
 }
 
-fn places(chronicle: &Chronicle, ends: &[Endpoint]) -> Vec<usize> {
+fn places(chronicle: &RunTrace, ends: &[Endpoint]) -> Vec<usize> {
     ends.iter().filter_map(|end| chronicle.index(*end)).collect()
 }

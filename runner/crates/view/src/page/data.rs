@@ -10,7 +10,7 @@ use sim_core::{RequestId, Time};
 use super::RunMetadata;
 use super::bands::{Band, bands, instants};
 use sim_record::chronicle::{
-    self, Chronicle, DeliveryStatus, Effect, Event, EventId, EventKind, Message,
+    self, DeliveryStatus, Effect, Event, EventId, EventKind, Message, RunTrace,
 };
 use sim_record::outcome::Verdict;
 use sim_text::words::hex;
@@ -117,7 +117,7 @@ struct Chain {
 
 impl<'a> TimelineData<'a> {
     pub(super) fn new(
-        chronicle: &'a Chronicle,
+        chronicle: &'a RunTrace,
         about: &'a RunMetadata<'a>,
         explanation: Option<&'a dyn erased_serde::Serialize>,
     ) -> Self {
@@ -159,7 +159,7 @@ impl<'a> TimelineData<'a> {
 }
 
 impl Participant {
-    fn new(chronicle: &Chronicle, end: Endpoint) -> Self {
+    fn new(chronicle: &RunTrace, end: Endpoint) -> Self {
         Self { name: chronicle.name(end), client: matches!(end, Endpoint::Client(_)) }
     }
 }
@@ -189,7 +189,7 @@ impl StringTable {
 }
 
 impl EventColumns {
-    fn of(chronicle: &Chronicle, texts: &mut StringTable) -> Self {
+    fn of(chronicle: &RunTrace, texts: &mut StringTable) -> Self {
         let known = chronicle.operations.iter().map(|operation| operation.id).zip(0..).collect();
         let mut events = Self::default();
         let mut last = 0;
@@ -259,7 +259,7 @@ fn done(known: &OperationIndices, effect: &Effect, texts: &mut StringTable) -> [
 }
 
 impl MessageColumns {
-    fn of(chronicle: &Chronicle, texts: &mut StringTable) -> Self {
+    fn of(chronicle: &RunTrace, texts: &mut StringTable) -> Self {
         let mut messages = Self::default();
         let mut last = 0;
         for (id, message) in chronicle.messages.iter().enumerate() {
@@ -297,7 +297,7 @@ impl MessageColumns {
     }
 }
 
-fn chains(chronicle: &Chronicle) -> Vec<Chain> {
+fn chains(chronicle: &RunTrace) -> Vec<Chain> {
     let chain = |chain: chronicle::Chain| Chain {
         to: chain.to,
         events: chain.links.into_iter().map(|link| link.0).collect(),
@@ -305,7 +305,7 @@ fn chains(chronicle: &Chronicle) -> Vec<Chain> {
     chronicle.chains().into_iter().map(chain).collect()
 }
 
-fn operations(chronicle: &Chronicle) -> Vec<Operation> {
+fn operations(chronicle: &RunTrace) -> Vec<Operation> {
     let operation = |operation: &chronicle::Operation| Operation {
         id: operation.id.to_string(),
         place: number(chronicle.index(Endpoint::Client(operation.id.client))),

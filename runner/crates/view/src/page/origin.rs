@@ -6,11 +6,11 @@ use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::Invocation;
-use sim_record::chronicle::{Chronicle, Excerpt};
+use sim_record::chronicle::{Excerpt, RunTrace};
 use sim_record::file_parts::BuildInfo;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::Source;
 use sim_text::paths;
 
@@ -23,14 +23,14 @@ pub struct Origin<'a> {
     /// The scenario's text and overrides.
     pub source: &'a Source,
     /// The scenario, ready to run.
-    pub scenario: &'a dyn Prepared,
+    pub scenario: &'a dyn PreparedScenario,
     /// The part of the run that the timeline includes.
     pub excerpt: &'a Excerpt,
 }
 
 impl<'a> Origin<'a> {
     /// Builds the metadata for a run.
-    pub fn about(&self, run: &Chronicle) -> RunMetadata<'a> {
+    pub fn about(&self, run: &RunTrace) -> RunMetadata<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);
         let violated = match &run.outcome.verdict {
@@ -57,7 +57,7 @@ impl<'a> Origin<'a> {
 /// The description of a property.
 pub fn promise(
     catalogue: &Catalogue,
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     property: &str,
 ) -> Option<&'static str> {
     let entry = catalogue.entry_of(scenario)?;

@@ -11,7 +11,7 @@ use crate::invocation::Invocation;
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::played::{EditableRun, EditedRun, FAULT_DURATION};
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{AddedEntry, Source};
 use sim_text::words::grouped;
 
@@ -25,7 +25,7 @@ pub struct TimelineEditor<'a> {
     /// The scenario's text and overrides.
     pub source: &'a Source,
     /// The unchanged scenario, ready to run.
-    pub scenario: &'a dyn Prepared,
+    pub scenario: &'a dyn PreparedScenario,
     /// The seed to use if the URL does not specify one.
     pub seed: u64,
     /// The scenario's path or name as the user typed it, or `None` if it was given as inline text.

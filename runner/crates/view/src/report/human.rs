@@ -20,7 +20,7 @@ use sim_record::property_results::{
     ExpectationKind, ExpectationStatus, PropertyResult, groups, property_results,
 };
 use sim_record::run::stopwatch::{pace, speed_up};
-use sim_record::summary::{Failure, Failures, Summary, Way};
+use sim_record::summary::{Failure, FailureGroup, Failures, Summary};
 use sim_scenario::Source;
 use sim_text::durations::{rough, spent};
 use sim_text::paths::visible;
@@ -508,7 +508,7 @@ fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
 }
 
 /// Lists the failure groups, with the message from the shortest run in the largest group.
-fn failure_groups(ways: &[(String, &Way)]) -> Vec<String> {
+fn failure_groups(ways: &[(String, &FailureGroup)]) -> Vec<String> {
     let mut lines = Vec::new();
     let told = ways.len().min(MAX_GROUPS);
     for (place, (signature, way)) in ways[..told].iter().enumerate() {

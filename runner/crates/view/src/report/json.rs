@@ -17,7 +17,7 @@ use sim_record::file_parts::{BuildInfo, ScenarioIdentity, Violation};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::run::stopwatch::{per_second, speed_up};
 use sim_record::signature;
-use sim_record::summary::{Failures, Summary, Undecided, Way};
+use sim_record::summary::{FailureGroup, Failures, Summary, Undecided};
 use sim_text::words::hex;
 
 /// The version of the JSON format.
@@ -359,13 +359,13 @@ impl CoverageReport {
 impl PropertyFailures {
     fn new(report: &Report<'_>, property: &'static str, failures: &Failures) -> Self {
         let first = failures.lowest.first();
-        let signature = |(shape, way): (&signature::Signature, &Way)| Signature {
+        let signature = |(shape, way): (&signature::Signature, &FailureGroup)| Signature {
             shape: shape.to_string(),
             count: way.count,
             cheapest: Violation::new(&way.cheapest),
             replay: report.replay_anywhere(way.cheapest.seed),
         };
-        let anomaly = |(name, way): (&String, &Way)| Anomaly {
+        let anomaly = |(name, way): (&String, &FailureGroup)| Anomaly {
             name: name.clone(),
             count: way.count,
             cheapest: Violation::new(&way.cheapest),

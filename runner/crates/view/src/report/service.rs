@@ -2,7 +2,7 @@
 
 use sim_core::Duration;
 
-use sim_record::outcome::Served;
+use sim_record::outcome::AvailabilitySamples;
 use sim_record::summary::Summary;
 use sim_text::durations::rough;
 
@@ -16,7 +16,7 @@ pub struct ServiceMetrics {
     /// Requests that were refused, or not answered in time.
     pub(crate) unanswered: u64,
     /// The availability of the service.
-    pub(crate) served: Served,
+    pub(crate) served: AvailabilitySamples,
     /// The simulated time of all runs, in nanoseconds.
     pub(crate) simulated_ns: u128,
     /// The median latency, or `None` if there were no replies.
@@ -53,7 +53,7 @@ impl ServiceMetrics {
     pub(crate) fn figures(&self) -> [String; 5] {
         let none = || String::from("–");
         let answered = u128::from(self.answered);
-        let Served { of, tenths } = self.served;
+        let AvailabilitySamples { of, tenths } = self.served;
         [
             ratio(self.sent.into(), answered, 1).unwrap_or_else(none),
             self.half_within.map_or_else(none, rough),
@@ -83,13 +83,13 @@ mod tests {
             sent: 1_234,
             answered: 300,
             unanswered: 1,
-            served: Served { of: 70, tenths: 69 },
+            served: AvailabilitySamples { of: 70, tenths: 69 },
             simulated_ns: 7_000_000_000,
             half_within: ms(12),
             most_within: ms(250),
         };
         assert_eq!(service.figures(), ["4.1", "12.0ms", "250ms", "42.9", "98.6%"]);
-        let served = Served { tenths: 0, ..service.served };
+        let served = AvailabilitySamples { tenths: 0, ..service.served };
         let silent =
             ServiceMetrics { answered: 0, served, half_within: None, most_within: None, ..service };
         assert_eq!(silent.figures(), ["–", "–", "–", "0.0", "0.0%"]);

@@ -8,7 +8,7 @@ use sim_core::explore::{SearchReport, SearchResult, StopReason};
 use crate::commands::INCONCLUSIVE;
 use sim_record::checklist::{Checklist, ChecklistItem, Conclusion, Exemption, Status};
 use sim_record::property_results::ExpectationKind;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::signals;
 use sim_record::summary::Summary;
 use sim_text::words::{WIDTH, listed, many, wrapped};
@@ -28,7 +28,7 @@ pub(super) struct Findings {
 }
 
 impl Findings {
-    pub(super) fn new(scenario: &dyn Prepared) -> Self {
+    pub(super) fn new(scenario: &dyn PreparedScenario) -> Self {
         let (open, scenario) = (scenario.explorable(), scenario.summary(0..0, 0));
         let mut checklist = scenario.requested();
         for item @ (tense, name) in checklist.open() {

@@ -3,7 +3,7 @@
 use super::course::{Exercise, WrongSolution};
 use super::judge::Failure;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::Prepared;
+use sim_record::run::prepared::PreparedScenario;
 use sim_view::page::origin;
 
 /// The titles of the hints, from least to most revealing.
@@ -18,7 +18,7 @@ pub(super) const HINTS: [&str; 4] = [
 pub(super) fn promise(
     catalogue: &Catalogue,
     exercise: &Exercise,
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     failure: &Failure,
 ) -> String {
     let own = exercise.facts.promises.get(&failure.breaks).map(String::as_str);

@@ -10,7 +10,7 @@ use super::course::Exercise;
 use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{Notes, Prepared};
+use sim_record::run::prepared::{Notes, PreparedScenario};
 use sim_scenario::Source;
 use sim_search::sweep::{Plan, sweep};
 use sim_view::report::{FinalVerdict, VerdictKind};
@@ -68,7 +68,7 @@ impl Grader<'_> {
         &self,
         source: Source,
         program: &Path,
-    ) -> anyhow::Result<Box<dyn Prepared>> {
+    ) -> anyhow::Result<Box<dyn PreparedScenario>> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
     }
 

@@ -9,7 +9,7 @@ use sim_core::{Duration, Time};
 
 use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
-use sim_record::chronicle::{Chronicle, Excerpt};
+use sim_record::chronicle::{Excerpt, RunTrace};
 use sim_record::run::watch::{self, RunProgress};
 use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
@@ -29,7 +29,7 @@ pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> Excerpt {
 }
 
 /// Records the excerpt while showing progress.
-pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<Chronicle> {
+pub(super) fn record(run: &ReplayTarget, excerpt: &Excerpt) -> anyhow::Result<RunTrace> {
     let (line, reached) = (Rc::new(RefCell::new(StatusLine::new(false))), Rc::new(Cell::default()));
     let watch = {
         let (line, reached, seed) = (Rc::clone(&line), Rc::clone(&reached), run.seed);

@@ -2,7 +2,7 @@
 
 use super::filter::TriggerFilter;
 use super::{RunState, TrapState};
-use crate::environment::trap::{Blow, Trap, Trigger};
+use crate::environment::trap::{Trap, TrapAction, Trigger};
 use crate::values::time::Time;
 
 /// A summary of the traps that can fire at the current time.
@@ -50,12 +50,12 @@ impl RunState {
             }
             armed.expires = armed.expires.min(trap.until);
             match trap.blow {
-                Blow::Fault(_) => armed.faults.insert(&trap.when),
-                Blow::Tamper(_) => armed.tampering.insert(&trap.when),
-                Blow::CutStep => armed.mid_step.push(number),
+                TrapAction::Fault(_) => armed.faults.insert(&trap.when),
+                TrapAction::Tamper(_) => armed.tampering.insert(&trap.when),
+                TrapAction::CutStep => armed.mid_step.push(number),
             }
             match (&trap.blow, &trap.when) {
-                (Blow::CutStep, _) | (_, Trigger::Step(_)) => armed.watch_steps = true,
+                (TrapAction::CutStep, _) | (_, Trigger::Step(_)) => armed.watch_steps = true,
                 (_, Trigger::Message(_)) => armed.watch_messages = true,
                 _ => {}
             }

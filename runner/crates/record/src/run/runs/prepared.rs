@@ -1,4 +1,4 @@
-//! Implements [`Prepared`] for compiled scenarios.
+//! Implements [`PreparedScenario`] for compiled scenarios.
 
 use std::cell::RefCell;
 use std::io;
@@ -13,18 +13,18 @@ use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
 
 use crate::chained::chained;
-use crate::chronicle::{Chronicle, Excerpt, Lines, Recorder};
+use crate::chronicle::{Excerpt, Lines, Recorder, RunTrace};
 use crate::fingerprints::FingerprintRecorder;
 use crate::history::{self, Operation};
 use crate::notes;
 use crate::outcome::Outcome;
-use crate::recording::{Recording, Retraced, Trail};
+use crate::recording::{Recording, ReplayResult, Trail};
 use crate::run::exploration::exploration;
-use crate::run::prepared::{Notes, Prepared, Worker};
-use crate::run::runs::PreparedScenario;
+use crate::run::prepared::{Notes, PreparedScenario, Worker};
+use crate::run::runs::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::spelt_out::{Asked, ChoiceRecorder, SpeltOut};
+use crate::spelt_out::{Asked, ChoiceRecorder, ExplicitChoices};
 use crate::story_options::StoryOptions;
 use crate::summary::{Expectations, Summary};
 use crate::text_trace::{TextTrace, opening};
@@ -33,7 +33,7 @@ use crate::variation::{Decision, DecisionRecorder, Variation};
 use sim_scenario::schedule_entry;
 use sim_scenario::vocabulary::Vocabulary;
 
-impl Prepared for PreparedScenario {
+impl PreparedScenario for RunnableScenario {
     fn about(&self) -> &str {
         &self.outline().about
     }
@@ -101,7 +101,7 @@ impl Prepared for PreparedScenario {
         options.check(self.names(), self.most_clients(), self.facts.messages)
     }
 
-    fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&Retraced>) -> String {
+    fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String {
         let entries = retraced.map_or(&[][..], |retraced| &retraced.entries);
         let worlds = (&self.outline().world, &self.world_of(seed));
         let words = (self.names(), &self.facts);
@@ -134,7 +134,7 @@ impl Prepared for PreparedScenario {
         (self.as_scenario(text, seed, None), Recording { is_complete, decisions, trail })
     }
 
-    fn spell_out(&self, seed: u64) -> SpeltOut {
+    fn spell_out(&self, seed: u64) -> ExplicitChoices {
         let _seed_guard = panics::about(seed);
         let mut plan = self.plan(seed);
         let recorder =
@@ -168,7 +168,7 @@ impl Prepared for PreparedScenario {
         spelt
     }
 
-    fn retrace(&self, seed: u64, recording: &Recording) -> Result<Retraced, String> {
+    fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String> {
         let _seed_guard = panics::about(seed);
         let tape = Rc::new(RefCell::new(self.tape().replaying(&recording.decisions)));
         let (outcome, recorder) = self.followed(
@@ -183,7 +183,7 @@ impl Prepared for PreparedScenario {
             // A schedule disables all task delays that it does not list, so include the unchanged ones too.
             entries.extend_from_slice(tape.task_delays());
         }
-        Ok(Retraced { outcome, departure, changed, entries })
+        Ok(ReplayResult { outcome, departure, changed, entries })
     }
 
     fn replay(
@@ -214,7 +214,7 @@ impl Prepared for PreparedScenario {
         Ok(outcome)
     }
 
-    fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
+    fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace {
         self.excerpt(seed, recording, &Excerpt::default()).expect("the excerpt has no size limit")
     }
 
@@ -223,7 +223,7 @@ impl Prepared for PreparedScenario {
         seed: u64,
         recording: Option<&Recording>,
         excerpt: &Excerpt,
-    ) -> Option<Chronicle> {
+    ) -> Option<RunTrace> {
         let recorder = recorder(self, seed, excerpt);
         let is_full = recorder.is_full();
         let watch = move |_| match is_full.get() {
@@ -237,7 +237,7 @@ impl Prepared for PreparedScenario {
         Some(chronicle)
     }
 
-    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle {
+    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> RunTrace {
         self.chronicle_with_lines(seed, variation, true).0
     }
 
@@ -246,7 +246,7 @@ impl Prepared for PreparedScenario {
         seed: u64,
         variation: &Variation,
         has_states: bool,
-    ) -> (Chronicle, Lines) {
+    ) -> (RunTrace, Lines) {
         let recorder = recorder(self, seed, &Excerpt { has_states, ..Excerpt::default() });
         chronicle(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
     }
@@ -338,17 +338,17 @@ impl Prepared for PreparedScenario {
 
 /// Records a structured trace of the run that `begin` starts.
 fn chronicle(
-    runs: &PreparedScenario,
+    runs: &RunnableScenario,
     seed: u64,
     begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
     recorder: Recorder,
-) -> (Chronicle, Lines) {
+) -> (RunTrace, Lines) {
     let _seed_guard = panics::about(seed);
     let _notes = notes::listen(runs.log_level(false));
     let (outcome, recorder) = runs.followed(seed, begin, recorder);
     recorder.chronicle(outcome)
 }
 
-fn recorder(runs: &PreparedScenario, seed: u64, excerpt: &Excerpt) -> Recorder {
+fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &Excerpt) -> Recorder {
     Recorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
 }

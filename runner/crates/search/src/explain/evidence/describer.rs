@@ -7,7 +7,7 @@ use sim_core::{Duration, Time};
 
 use super::focus::step_start;
 use sim_record::chronicle::{
-    Chronicle, DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, Part,
+    DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, Part, RunTrace,
 };
 use sim_text::durations::rough;
 
@@ -18,7 +18,7 @@ const MAX_CHANGES: usize = 12;
 
 /// Describes the steps of a run as text.
 pub(super) struct StepDescriber<'a> {
-    run: &'a Chronicle,
+    run: &'a RunTrace,
     /// The messages that were overtaken by a later message on the same link.
     overtaken: BTreeSet<MessageId>,
     /// The median latency of messages between nodes.
@@ -46,7 +46,7 @@ const EFFECT: f64 = 1.0;
 const MAJOR: f64 = 2.0;
 
 impl<'a> StepDescriber<'a> {
-    pub(super) fn of(run: &'a Chronicle) -> Self {
+    pub(super) fn of(run: &'a RunTrace) -> Self {
         let mut overtaken = BTreeSet::new();
         let mut earliest: BTreeMap<(Endpoint, Endpoint), EventId> = BTreeMap::new();
         for (place, message) in run.messages.iter().enumerate().rev() {

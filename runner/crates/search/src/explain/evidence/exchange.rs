@@ -9,7 +9,7 @@ use serde::Serialize;
 use sim_core::world::Endpoint;
 
 use super::{Evidence, EvidenceRow};
-use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Message, Part};
+use sim_record::chronicle::{Effect, EventId, EventKind, Message, Part, RunTrace};
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]
@@ -59,7 +59,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
 
 /// The node that a violation describes differently from most others, as C in `A has 3; B has 3; C has 1`, or else the
 /// first node that it names.
-fn lagging(run: &Chronicle, violation: &str) -> Option<Endpoint> {
+fn lagging(run: &RunTrace, violation: &str) -> Option<Endpoint> {
     let missing = violation.split_once(": ").map_or(violation, |(_deadline, missing)| missing);
     let described = missing.split("; ").filter_map(|clause| {
         let node = nodes_in(run, clause).next()?;
@@ -71,7 +71,7 @@ fn lagging(run: &Chronicle, violation: &str) -> Option<Endpoint> {
 }
 
 /// Returns the nodes that a text mentions, in order of appearance.
-fn nodes_in<'a>(run: &Chronicle, text: &'a str) -> impl Iterator<Item = Endpoint> + 'a {
+fn nodes_in<'a>(run: &RunTrace, text: &'a str) -> impl Iterator<Item = Endpoint> + 'a {
     let nodes = run.places.iter().copied().filter(|it| matches!(it, Endpoint::Seat(_)));
     let nodes: BTreeMap<String, Endpoint> = nodes.map(|node| (run.name(node), node)).collect();
     words(text).filter_map(move |word| nodes.get(word).copied())
@@ -79,7 +79,7 @@ fn nodes_in<'a>(run: &Chronicle, text: &'a str) -> impl Iterator<Item = Endpoint
 
 /// Returns the fields of `node`'s final state that concern `other`: first those keyed by its name or index, then those
 /// whose value mentions it.
-fn parts_about(run: &Chronicle, node: Endpoint, other: Endpoint) -> Vec<String> {
+fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
     const MAX_PARTS: usize = 8;
     let mut state: BTreeMap<&str, &str> = BTreeMap::new();
     for event in (0..run.events.len()).map(|id| run.event(EventId(id))) {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Lines, Operation};
+use sim_record::chronicle::{Effect, EventId, EventKind, Lines, Operation, RunTrace};
 
 /// The maximum number of operations whose final events are always shown.
 const MAX_OPERATIONS: usize = 3;
@@ -31,7 +31,7 @@ pub(super) struct Focus {
 }
 
 impl Focus {
-    pub(super) fn of(run: &Chronicle, violation: EventId, past: &BTreeSet<EventId>) -> Self {
+    pub(super) fn of(run: &RunTrace, violation: EventId, past: &BTreeSet<EventId>) -> Self {
         let seen = seen_at(run, violation);
         let blamed: Vec<&Operation> = run.operations.iter().filter(|it| it.is_blamed).collect();
         // Something that never happened has no causal past: any step may have kept it from happening.
@@ -82,7 +82,7 @@ impl Focus {
     }
 
     /// The step that violated the property, if a step did.
-    pub(super) fn violating_step(&self, run: &Chronicle) -> Option<EventId> {
+    pub(super) fn violating_step(&self, run: &RunTrace) -> Option<EventId> {
         self.seen.map(|seen| step_start(run, seen))
     }
 
@@ -111,13 +111,13 @@ impl Focus {
 }
 
 /// Returns the step in which the violation was detected.
-fn seen_at(run: &Chronicle, violation: EventId) -> Option<EventId> {
+fn seen_at(run: &RunTrace, violation: EventId) -> Option<EventId> {
     run.event(violation).place?;
     earlier(run, violation)
 }
 
 /// Returns the source line that sent the message or set the timer that triggered `event`.
-pub(super) fn triggering_line(run: &Chronicle, lines: &Lines, event: EventId) -> Option<Line> {
+pub(super) fn triggering_line(run: &RunTrace, lines: &Lines, event: EventId) -> Option<Line> {
     let what = &run.event(event).what;
     let cause = match what {
         EventKind::Received(id) => run.message(*id).sent,
@@ -134,13 +134,13 @@ pub(super) fn triggering_line(run: &Chronicle, lines: &Lines, event: EventId) ->
 }
 
 /// The event that led to this one, or the one before it at the same node.
-fn earlier(run: &Chronicle, event: EventId) -> Option<EventId> {
+fn earlier(run: &RunTrace, event: EventId) -> Option<EventId> {
     let event = run.event(event);
     event.cause.or(event.before)
 }
 
 /// Returns the event in which a step began. This differs from `event` only if the step resumed after a disk sync.
-pub(in crate::explain) fn step_start(run: &Chronicle, mut event: EventId) -> EventId {
+pub(in crate::explain) fn step_start(run: &RunTrace, mut event: EventId) -> EventId {
     while matches!(run.event(event).what, EventKind::Durable)
         && let Some(step) = earlier(run, event)
     {

@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::step_start;
-use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind};
+use sim_record::chronicle::{Effect, EventId, EventKind, RunTrace};
 
 /// The shape of each step of a run, by the event in which the step began.
-pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
+pub(in crate::explain) fn shapes(run: &RunTrace) -> BTreeMap<EventId, String> {
     let mut parts: BTreeMap<EventId, BTreeSet<&str>> = BTreeMap::new();
     for (id, event) in (0..).map(EventId).zip(&run.events) {
         let parts = parts.entry(step_start(run, id)).or_default();
@@ -25,7 +25,7 @@ pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
     parts.into_iter().map(shape).collect()
 }
 
-fn kind_of_input(run: &Chronicle, step: EventId) -> String {
+fn kind_of_input(run: &RunTrace, step: EventId) -> String {
     match &run.event(step).what {
         EventKind::Received(id) if run.message(*id).kind == "request" => {
             format!("request {}", first_word(&run.message(*id).text))
@@ -36,7 +36,7 @@ fn kind_of_input(run: &Chronicle, step: EventId) -> String {
     }
 }
 
-fn kind<'a>(run: &Chronicle, effect: &'a Effect) -> Option<&'a str> {
+fn kind<'a>(run: &RunTrace, effect: &'a Effect) -> Option<&'a str> {
     match effect {
         Effect::Sent(id) => Some(run.message(*id).kind),
         Effect::SetTimer { timer, .. } | Effect::CancelTimer { timer } => Some(first_word(timer)),

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::chronicle::{Chronicle, Operation};
+use sim_record::chronicle::{Operation, RunTrace};
 
 /// Common words that are ignored when steps are matched against the violation message.
 const STOP_WORDS: [&str; 44] = [
@@ -134,7 +134,7 @@ impl TermIndex {
     }
 
     /// Assigns weights to the terms of a violation message, and of the operations that it names.
-    pub(super) fn weigh_violation(&mut self, run: &Chronicle, verdict: &str) {
+    pub(super) fn weigh_violation(&mut self, run: &RunTrace, verdict: &str) {
         // Skip the deadline that prefixes a liveness violation: `not satisfied within 5s of the last fault: `.
         let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
         let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);

@@ -9,7 +9,7 @@ use sim_core::world::Endpoint;
 use super::describer::Description;
 use super::{Evidence, EvidenceRow};
 use sim_record::chronicle::lines::Line;
-use sim_record::chronicle::{Chronicle, Effect, EventId, EventKind, Lines};
+use sim_record::chronicle::{Effect, EventId, EventKind, Lines, RunTrace};
 
 /// The maximum number of timers to show.
 const MAX_TIMERS: usize = 2;
@@ -34,7 +34,7 @@ struct Timers<'a> {
 }
 
 impl<'a> Timers<'a> {
-    fn of(run: &'a Chronicle, lines: &Lines) -> Self {
+    fn of(run: &'a RunTrace, lines: &Lines) -> Self {
         let mut timers = Self::default();
         for (id, event) in (0..).map(EventId).zip(&run.events) {
             let Some(node) = event.place else { continue };
