@@ -201,6 +201,17 @@ mod tests {
     }
 
     #[test]
+    fn drift_is_exact_whether_or_not_it_fits_in_64_bits() {
+        for nanos in (1..19).map(|digits| 10_u64.pow(digits)) {
+            for (drift_ppm, shown) in [(100_000, nanos / 10 * 11), (-100_000, nanos / 10 * 9)] {
+                let clock = clock(drift_ppm, 0);
+                assert_eq!(clock.now(Time::from_nanos(nanos)).as_nanos(), shown);
+                assert_eq!(clock.after(Time::ZERO, Duration::from_nanos(shown)).as_nanos(), nanos);
+            }
+        }
+    }
+
+    #[test]
     fn a_jump_moves_the_wall_clock_and_not_the_monotonic_one() {
         let mut clock = clock(0, 0);
         clock.jump(-5_000_000_000);

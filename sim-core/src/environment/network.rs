@@ -429,3 +429,37 @@ fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
 fn happens(message: Key, what: u64, chance: Chance) -> bool {
     !chance.is_never() && message.about(what).draw().chance(chance)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::values::id::Seat;
+
+    #[test]
+    fn the_table_of_blocked_links_agrees_with_the_faults() {
+        let seats = TABLED_PORTS + 8;
+        let mut network = Network::new(Key::new(0), seats, &NetworkSettings::default());
+        let mut draw = Key::new(1).draw();
+        for fault in 3..60 {
+            let (from, to): (Vec<_>, Vec<_>) = (0..seats)
+                .step_by(fault % 4 + 1)
+                .map(|seat| Endpoint::Seat(Seat(seat)))
+                .partition(|_| draw.below(3) == 0);
+            match fault % 3 {
+                0 => network.partition(fault, &[from, to]),
+                1 => network.cut(fault, &from, &to),
+                _ => network.clog(fault, &from, &to),
+            }
+            network.end(fault - 3);
+            for link in
+                (0..seats * seats).map(|n| Link { from: Port(n / seats), to: Port(n % seats) })
+            {
+                assert_eq!(
+                    network.link_state(link),
+                    network.link_state_under_faults(link),
+                    "{link:?}"
+                );
+            }
+        }
+    }
+}
