@@ -43,8 +43,8 @@ check() {
     printf '%s  %8d instructions a %s, budget %8d: %s\n' "$work" "$each" "$unit" "$budget" "$verdict"
 }
 
-check w1 20000 60000 450 message
-check w2 20000 60000 730 message
-check w3 100 300 685 message
-check w4 50 150 132000 simulation
+check w1 20000 60000 432 message
+check w2 20000 60000 640 message
+check w3 100 300 638 message
+check w4 50 150 120000 simulation
 exit "$failed"

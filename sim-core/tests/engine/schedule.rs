@@ -259,7 +259,9 @@ fn disks_clients_and_the_point_of_a_crash_can_be_decided_too() {
     let restarted = log.when("s0! restarts");
     assert_eq!(restarted.len(), 1);
     let seen = decider.borrow().seen.join("\n");
-    for part in ["Left { kept: 0, torn: false }", "entropy", "what: Request", "what: Reply"] {
+    for part in
+        ["SurvivingWrites { kept: 0, torn: false }", "entropy", "what: Request", "what: Reply"]
+    {
         assert!(seen.contains(part), "{part}: {seen}");
     }
 }
