@@ -44,7 +44,9 @@ impl Actor for Node {
     fn on_start(&self, id: Id, _: &Option<()>, o: &mut Out<Self>) -> State {
         let me = usize::from(id);
         match self.work {
-            Workload::W1 if me == 0 => o.send(Id::from(1), OrderedMessage(Message::new(spec::PING, 0))),
+            Workload::W1 if me == 0 => {
+                o.send(Id::from(1), OrderedMessage(Message::new(spec::PING, 0)))
+            }
             Workload::W1 => {}
             Workload::W2 => o.set_timer(Timer::Tick, model_timeout()),
             Workload::W3 if me == 0 => o.set_timer(Timer::Tick, model_timeout()),
