@@ -12,16 +12,20 @@ cd "$(dirname "$0")/../.."
 
 [ -n "${SIM:-}" ] || cargo build --quiet --release
 sim=${SIM:-${CARGO_TARGET_DIR:-target}/release/sim}
-recorded=sim-core/benches/swarms.txt
+recorded='sim-core/benches/swarms.txt'
 seeds=20
 scratch=$(mktemp -d)
 trap 'rm -r "$scratch"' EXIT
 
 count() { # the scenario and the number of seeds
-    # So few seeds can miss a coverage point or a measurement, so the verdict does not matter here.
+    # So few seeds can miss a coverage point or a measurement, so the exit code is ignored. A violation is an error,
+    # because it ends its run early and would look like a speed-up.
     valgrind --tool=cachegrind --cache-sim=no --cachegrind-out-file="$scratch/counts" \
         "$sim" run "${SCENARIOS:-scenarios}/$1.yaml" --seeds "0..$2" --jobs 1 --out "$scratch" >"$scratch/log" 2>&1 || true
-    grep -q '^fingerprint' "$scratch/log" || { cat "$scratch/log" >&2; exit 2; }
+    if ! grep -q '^fingerprint' "$scratch/log" || grep -qE '^(FAILED: .* violated|INTERRUPTED)' "$scratch/log"; then
+        cat "$scratch/log" >&2
+        exit 2
+    fi
     sed -n 's/^summary: //p' "$scratch/counts"
 }
 

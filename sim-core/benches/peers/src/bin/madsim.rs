@@ -6,6 +6,8 @@
 //! receive takes 1 ms, W2 gives every node four receiving tasks.
 //! Random numbers: the runtime's own generator (xoshiro256++).
 
+#![expect(clippy::disallowed_methods, reason = "madsim makes `Instant::now` return simulated time")]
+
 use madsim::net::Endpoint;
 use madsim::rand::{Rng, thread_rng};
 use madsim::runtime::Runtime;

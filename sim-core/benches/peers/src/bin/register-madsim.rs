@@ -1,5 +1,7 @@
 //! The replicated register on madsim.
 
+#![expect(clippy::disallowed_methods, reason = "madsim makes `Instant::now` return simulated time")]
+
 use std::net::SocketAddr;
 use std::process::ExitCode;
 use std::sync::{Arc, Mutex};
