@@ -2,6 +2,7 @@
 
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::{CausalMemory, Siblings, Write};
 
@@ -18,11 +19,7 @@ impl RequestsByDot {
     /// Records `write`, and returns the first request that was seen with its dot.
     fn first(&mut self, write: &Write) -> RequestId {
         let requests = self.0.entry(write.dot.by).or_default();
-        let index = write.dot.number as usize;
-        if requests.len() <= index {
-            requests.resize(index + 1, None);
-        }
-        *requests[index].get_or_insert(write.id)
+        *grow_to(requests, write.dot.number as usize).get_or_insert(write.id)
     }
 }
 

@@ -100,9 +100,8 @@ impl<M: Machine> Raft<M> {
             return false;
         }
         let shortest = self.config.election_timeout.shortest();
-        let last_leader_contact =
-            |last_leader_contact| cx.now().since(last_leader_contact) < shortest;
-        self.is_leader() || self.last_leader_contact.is_some_and(last_leader_contact)
+        let is_recent = |contact| cx.now().since(contact) < shortest;
+        self.is_leader() || self.last_leader_contact.is_some_and(is_recent)
     }
 
     /// Records contact with the current leader and resets the election timer.

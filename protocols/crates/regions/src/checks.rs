@@ -1,6 +1,7 @@
 //! The database's invariants and liveness property.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::replica::index;
 use super::{Entry, Epoch, Message, Record, Replica, Server, Shard, Transaction, Version, Write};
@@ -88,10 +89,7 @@ impl<T: Copy + PartialEq> ChangeTracker<T> {
     }
 
     fn of(&mut self, node: NodeId) -> &mut Vec<Option<(Shard, T)>> {
-        if self.0.len() <= node.index() {
-            self.0.resize_with(node.index() + 1, Vec::new);
-        }
-        &mut self.0[node.index()]
+        grow_to(&mut self.0, node.index())
     }
 }
 

@@ -2,6 +2,7 @@
 
 use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use crate::{Dot, Record, Register, Replica, Update};
 
@@ -51,7 +52,7 @@ impl UpdateTracker {
         }
         // Skip interrupted steps: the restart will show what reached the disk.
         let Some(state) = step.state else { return NewUpdates { is_restart: false, updates: &[] } };
-        let before = slot(&mut self.incarnations, step.node.index()).replace(step.incarnation);
+        let before = grow_to(&mut self.incarnations, step.node.index()).replace(step.incarnation);
         let is_restart = before != Some(step.incarnation);
         if is_restart {
             for update in self.updates.iter_mut().flatten() {
@@ -67,7 +68,7 @@ impl UpdateTracker {
     }
 
     fn entry(&mut self, dot: Dot) -> &mut TrackedUpdate {
-        slot(slot(&mut self.updates, dot.by.index()), dot.number as usize)
+        grow_to(grow_to(&mut self.updates, dot.by.index()), dot.number as usize)
     }
 
     fn receive(&mut self, node: NodeId, dot: Dot) {
@@ -79,12 +80,4 @@ impl UpdateTracker {
             self.new.push(new);
         }
     }
-}
-
-/// Returns the element at `index`, growing the vector with default values if necessary.
-fn slot<T: Default>(items: &mut Vec<T>, index: usize) -> &mut T {
-    if items.len() <= index {
-        items.resize_with(index + 1, T::default);
-    }
-    &mut items[index]
 }

@@ -1,6 +1,7 @@
 //! Detects cheaply whether something about a node has changed since its previous step.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 /// The most recently observed value for each node.
 #[derive(Clone, Default, Hash, Debug)]
@@ -9,9 +10,6 @@ pub(super) struct LastSeen<T>(Vec<Option<T>>);
 impl<T: Copy + PartialEq> LastSeen<T> {
     /// Records `value` for `node`, and returns whether it differs from the previous value or is the first.
     pub(super) fn update(&mut self, node: NodeId, value: T) -> bool {
-        if self.0.len() <= node.index() {
-            self.0.resize(node.index() + 1, None);
-        }
-        self.0[node.index()].replace(value) != Some(value)
+        grow_to(&mut self.0, node.index()).replace(value) != Some(value)
     }
 }
