@@ -3,13 +3,13 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
-use super::wire::{Message, Value};
+use super::wire::{BinaryValue, Message};
 use super::{BenOr, Timer};
 
 /// `agreement`: no two nodes decide different values.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
-    first: Option<(NodeId, Value)>,
+    first: Option<(NodeId, BinaryValue)>,
 }
 
 impl Invariant<BenOr> for Agreement {
@@ -26,7 +26,7 @@ impl Invariant<BenOr> for Agreement {
 /// `validity`: only values that a client proposed are decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Validity {
-    proposed: Vec<Value>,
+    proposed: Vec<BinaryValue>,
 }
 
 impl Invariant<BenOr> for Validity {
@@ -35,8 +35,8 @@ impl Invariant<BenOr> for Validity {
             Some(state) => {
                 self.proposed.extend(state.told().filter(|value| !self.proposed.contains(value)))
             }
-            // The node crashed during this step. Any value that it reported in round 1 was proposed by a client, to
-            // this node or another.
+            // The node crashed during this step, so its state is unavailable. Use its round 1 reports instead: any
+            // value in them was proposed by a client, to this node or another.
             None => self.proposed.extend(step.messages().filter_map(first_report)),
         }
         match step.state.and_then(BenOr::decided) {
@@ -48,7 +48,7 @@ impl Invariant<BenOr> for Validity {
     }
 }
 
-const fn first_report(message: &Message) -> Option<Value> {
+const fn first_report(message: &Message) -> Option<BinaryValue> {
     match message {
         Message::Report { round: 1, value } => Some(*value),
         _ => None,
@@ -57,11 +57,11 @@ const fn first_report(message: &Message) -> Option<Value> {
 
 /// `one_vote`: no two nodes vote for different values in a round.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneVote {
-    first: BTreeMap<u32, (NodeId, Value)>,
+pub struct OneVotedValuePerRound {
+    first: BTreeMap<u32, (NodeId, BinaryValue)>,
 }
 
-impl Invariant<BenOr> for OneVote {
+impl Invariant<BenOr> for OneVotedValuePerRound {
     fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Vote { round, value: Some(value) } = *message else { continue };
@@ -79,15 +79,12 @@ impl Invariant<BenOr> for OneVote {
 
 /// `decides`: every node that is up has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AllNodesDecide {
+pub struct Termination {
     undecided: Waiting<()>,
     has_proposal: bool,
 }
 
-/// The former name of [`AllNodesDecide`], kept for backward compatibility.
-pub use self::AllNodesDecide as Decides;
-
-impl Goal<BenOr> for AllNodesDecide {
+impl Goal<BenOr> for Termination {
     fn observe(&mut self, step: &Step<'_, BenOr>) {
         let Some(state) = step.state else { return };
         self.has_proposal |= state.value.is_some();
@@ -122,12 +119,12 @@ impl Goal<BenOr> for AllNodesDecide {
 ///
 /// This makes the failure detector eventually accurate (Chandra and Toueg 1996, §9.1).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct TimeoutsGrow {
-    /// The timeout for each pair of node and peer, and whether it has expired.
+pub(super) struct AdaptiveTimeoutCheck {
+    /// Maps each (node, peer) pair to the node's timeout for that peer, and whether the node suspects the peer.
     timeouts: BTreeMap<(NodeId, NodeId), (Duration, bool)>,
 }
 
-impl Invariant<BenOr> for TimeoutsGrow {
+impl Invariant<BenOr> for AdaptiveTimeoutCheck {
     fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
         let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
         for effect in step.effects {
@@ -181,7 +178,7 @@ mod tests {
 
     #[test]
     fn all_nodes_decide_the_same_value_and_a_client_proposed_it() {
-        let (zero, one) = (Message::Decided(Value::Zero), Message::Decided(Value::One));
+        let (zero, one) = (Message::Decided(BinaryValue::Zero), Message::Decided(BinaryValue::One));
         let (zero, one) = (after_receiving(0, &[zero]), after_receiving(1, &[one]));
         let mut agreement = Agreement::default();
         assert_eq!(agreement.observe(&step(1, 0, &zero)), Ok(()));
@@ -195,17 +192,17 @@ mod tests {
     #[test]
     fn a_round_has_votes_for_one_value() {
         let votes = |me, value| after_receiving(me, &[Message::Report { round: 1, value }]);
-        let mut check = OneVote::default();
-        assert_eq!(check.observe(&step(1, 0, &votes(0, Value::Zero))), Ok(()));
-        let error = check.observe(&step(1, 1, &votes(1, Value::One)));
+        let mut check = OneVotedValuePerRound::default();
+        assert_eq!(check.observe(&step(1, 0, &votes(0, BinaryValue::Zero))), Ok(()));
+        let error = check.observe(&step(1, 1, &votes(1, BinaryValue::One)));
         assert_eq!(error, Err("in round 1, n0 voted for 0, but n1 voted for 1".into()));
     }
 
     #[test]
     fn every_node_that_is_up_must_decide() {
-        let mut goal = AllNodesDecide::default();
+        let mut goal = Termination::default();
         let (undecided, decided) =
-            (after_receiving(0, &[]), after_receiving(1, &[Message::Decided(Value::One)]));
+            (after_receiving(0, &[]), after_receiving(1, &[Message::Decided(BinaryValue::One)]));
         goal.observe(&step(1, 0, &undecided));
         goal.observe(&step(1, 1, &decided));
         assert_eq!((goal.met_since(), goal.waiting_for()), (None, "n0 has not decided".into()));
@@ -215,7 +212,8 @@ mod tests {
 
     #[test]
     fn a_timeout_grows_after_a_wrong_suspicion_and_only_then() {
-        let (mut check, trusts) = (TimeoutsGrow::default(), after_receiving(0, &[Message::Alive]));
+        let (mut check, trusts) =
+            (AdaptiveTimeoutCheck::default(), after_receiving(0, &[Message::Alive]));
         let (mut node, mut cx) = (trusts.0.clone(), Context::bare(NodeId(0), 3));
         node.on_timer(&mut cx, Timer::Silence(NodeId(1)));
         let suspects = (node.clone(), cx.take_effects());

@@ -6,10 +6,11 @@ use sim_protocol_parts::prelude::*;
 use super::wire::Message;
 use super::{BenOr, Timer};
 
-/// A failure detector's opinion of each node.
+/// A failure detector, which tracks whether each node is suspected of having crashed.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Detector(Vec<NodeStatus>);
+pub(super) struct FailureDetector(Vec<NodeStatus>);
 
+/// The failure detector's state for one monitored node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct NodeStatus {
     suspected: bool,
@@ -17,20 +18,20 @@ struct NodeStatus {
     timeout: Duration,
 }
 
-impl Detector {
+impl FailureDetector {
     pub(super) fn new(nodes: usize, timeout: Duration) -> Self {
         Self(vec![NodeStatus { suspected: false, timeout }; nodes])
     }
 
-    /// The nodes that are not suspected.
+    /// Iterates over the nodes that are not suspected of having crashed.
     pub(super) fn trusted(&self) -> impl Iterator<Item = NodeId> {
-        (0..).map(NodeId).zip(&self.0).filter(|(_, of)| !of.suspected).map(|(node, _)| node)
+        (0..).map(NodeId).zip(&self.0).filter(|(_, status)| !status.suspected).map(|(node, _)| node)
     }
 }
 
 impl BenOr {
     /// Starts sending heartbeats and monitoring those of the peers.
-    pub(super) fn watch(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn start_failure_detector(&mut self, cx: &mut Context<Self>) {
         for node in cx.peers() {
             cx.set_timer(Timer::Silence(node), self.config.timeout);
         }
@@ -48,15 +49,15 @@ impl BenOr {
         if self.decided.is_some() {
             return;
         }
-        let of = &mut self.detector.0[from.index()];
-        if std::mem::take(&mut of.suspected) {
+        let status = &mut self.detector.0[from.index()];
+        if std::mem::take(&mut status.suspected) {
             cx.reached("wrongly_suspected");
-            of.timeout = of.timeout.saturating_add(self.config.timeout);
+            status.timeout = status.timeout.saturating_add(self.config.timeout);
         }
-        cx.set_timer(Timer::Silence(from), of.timeout);
+        cx.set_timer(Timer::Silence(from), status.timeout);
     }
 
-    pub(super) fn on_silence(&mut self, cx: &mut Context<Self>, node: NodeId) {
+    pub(super) fn suspect(&mut self, cx: &mut Context<Self>, node: NodeId) {
         self.detector.0[node.index()].suspected = true;
         self.advance(cx);
     }

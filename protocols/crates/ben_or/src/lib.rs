@@ -6,7 +6,7 @@
 //! Clients propose 0 or 1. All nodes that decide choose the same value (*agreement*), and that value was proposed by a
 //! client (*validity*). If even one node may crash, no deterministic protocol without clocks can guarantee a decision
 //! (*termination*): an adversarial scheduler can prevent it forever by delaying the right messages. This crate
-//! implements three ways around that result; see [`Escape`].
+//! implements three ways around that result; see [`TerminationStrategy`].
 //!
 //! # How it works
 //!
@@ -48,13 +48,13 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::detector::Detector;
+use self::detector::FailureDetector;
 use self::rounds::PhaseMessages;
 
-pub use self::checks::{Agreement, AllNodesDecide, Decides, OneVote, Validity};
-pub use self::released::Flaw;
+pub use self::checks::{Agreement, OneVotedValuePerRound, Termination, Validity};
+pub use self::released::{Decides, Escape, Flaw, OneVote, Value};
 pub use self::subject::BinaryConsensus;
-pub use self::wire::{Message, Phase, Request, Value};
+pub use self::wire::{BinaryValue, Message, Phase, Request};
 
 sim_protocol_parts::engine!(BinaryConsensus);
 
@@ -63,8 +63,9 @@ sim_protocol_parts::engine!(BinaryConsensus);
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The mechanism that ensures termination.
-    pub escape: Escape,
-    /// The initial timeout for nodes that may have crashed. Later timeouts grow by the same amount.
+    pub escape: TerminationStrategy,
+    /// How long a node initially waits before it assumes that a peer has crashed. Each time that the timeout grows, it
+    /// grows by this amount.
     pub timeout: Duration,
     /// The interval between heartbeats, if the failure detector is used.
     pub heartbeat: Duration,
@@ -75,17 +76,17 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         let (timeout, heartbeat) = (Duration::from_millis(50), Duration::from_millis(10));
-        Self { escape: Escape::Coin, timeout, heartbeat, flaw: None }
+        Self { escape: TerminationStrategy::Coin, timeout, heartbeat, flaw: None }
     }
 }
 
-/// A way to terminate despite an adversarial scheduler.
+/// A mechanism that lets consensus terminate even if an adversary controls the order of messages.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Escape {
+pub enum TerminationStrategy {
     /// No mechanism, so the protocol may run forever (Fischer, Lynch and Paterson 1985).
     None,
-    /// A node that has to guess tosses a coin, and the scheduler cannot foresee the result (Ben-Or
+    /// A node that receives no votes picks its next value by tossing a coin, which the scheduler cannot predict (Ben-Or
     /// 1983).
     Coin,
     /// A node waits for all peers, with a timeout that grows each round. Once the timeout exceeds the message delay,
@@ -113,20 +114,20 @@ pub struct BenOr {
     me: NodeId,
     nodes: usize,
     config: Config,
-    /// The flaw that is enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     /// The first value that a client proposed to this node.
-    told: Option<Value>,
+    proposal: Option<BinaryValue>,
     /// The node's current value, or `None` until it receives one.
-    value: Option<Value>,
+    value: Option<BinaryValue>,
     round: u32,
     phase: Phase,
     /// Whether the timeout for the current phase has expired.
     is_timed_out: bool,
     /// The messages received for the current phase and later ones.
     received: BTreeMap<(u32, Phase), PhaseMessages>,
-    detector: Detector,
-    decided: Option<Value>,
+    detector: FailureDetector,
+    decided: Option<BinaryValue>,
     /// The client requests that are waiting for the decision.
     waiting: BTreeSet<RequestId>,
 }
@@ -136,7 +137,7 @@ impl Protocol for BenOr {
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
-    type Reply = Value;
+    type Reply = BinaryValue;
     type Record = Never;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
@@ -146,13 +147,13 @@ impl Protocol for BenOr {
             nodes: cluster.len(),
             config,
             flaw: released::flaw_of(cluster.mutant(me), config.flaw),
-            told: None,
+            proposal: None,
             value: None,
             round: 1,
             phase: Phase::Report,
             is_timed_out: false,
             received: BTreeMap::new(),
-            detector: Detector::new(cluster.len(), config.timeout),
+            detector: FailureDetector::new(cluster.len(), config.timeout),
             decided: None,
             waiting: BTreeSet::new(),
         }
@@ -183,7 +184,7 @@ impl Protocol for BenOr {
         match timer {
             Timer::Patience => self.on_timeout(cx),
             Timer::Heartbeat => self.on_heartbeat(cx),
-            Timer::Silence(node) => self.on_silence(cx, node),
+            Timer::Silence(node) => self.suspect(cx, node),
         }
     }
 
@@ -200,24 +201,24 @@ impl Protocol for BenOr {
 impl BenOr {
     /// Returns the first value that a client proposed to this node.
     #[must_use]
-    pub const fn told(&self) -> Option<Value> {
-        self.told
+    pub const fn told(&self) -> Option<BinaryValue> {
+        self.proposal
     }
 
     /// Returns the node's current value, if it has received one.
     #[must_use]
-    pub const fn value(&self) -> Option<Value> {
+    pub const fn value(&self) -> Option<BinaryValue> {
         self.value
     }
 
     /// Returns the value that the node has decided, if any.
     #[must_use]
-    pub const fn decided(&self) -> Option<Value> {
+    pub const fn decided(&self) -> Option<BinaryValue> {
         self.decided
     }
 }
 
-/// Returns n − f, where f is the largest number such that n > 2f.
+/// Returns the quorum size n − f, where n is `nodes` and f is the number of crashes that can be tolerated (n > 2f).
 const fn quorum(nodes: usize) -> usize {
     nodes - nodes.saturating_sub(1) / 2
 }
@@ -230,9 +231,15 @@ mod tests {
     fn any_quorum_includes_one_of_enough_votes() {
         for nodes in 1..200 {
             let node = BenOr::new(NodeId(0), &Cluster::new(vec![Config::default(); nodes]));
-            assert!(node.awaited() + node.enough_votes() > nodes, "{nodes} nodes");
-            assert!(2 * node.awaited() > nodes, "{nodes} nodes: two values could have a majority");
-            assert!(node.enough_votes() <= node.awaited(), "{nodes} nodes: none could decide");
+            assert!(node.messages_needed() + node.votes_to_decide() > nodes, "{nodes} nodes");
+            assert!(
+                2 * node.messages_needed() > nodes,
+                "{nodes} nodes: two values could have a majority"
+            );
+            assert!(
+                node.votes_to_decide() <= node.messages_needed(),
+                "{nodes} nodes: none could decide"
+            );
         }
     }
 }

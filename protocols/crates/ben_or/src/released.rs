@@ -1,5 +1,14 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of [`BinaryValue`](crate::BinaryValue), kept for backward compatibility.
+pub use crate::BinaryValue as Value;
+/// The former name of [`OneVotedValuePerRound`](crate::OneVotedValuePerRound), kept for backward compatibility.
+pub use crate::OneVotedValuePerRound as OneVote;
+/// The former name of [`Termination`](crate::Termination), kept for backward compatibility.
+pub use crate::Termination as Decides;
+/// The former name of [`TerminationStrategy`](crate::TerminationStrategy), kept for backward compatibility.
+pub use crate::TerminationStrategy as Escape;
+
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:
     WaitsForAll, BelievesThePoll, DecidesByOneVote, MostOfThoseHeard, CopiesCounted,

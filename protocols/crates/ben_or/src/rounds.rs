@@ -3,27 +3,32 @@
 use sim_protocol_parts::prelude::*;
 
 use super::rules::receive;
-use super::wire::{Message, Phase, Value};
-use super::{BenOr, Escape, Timer};
+use super::wire::{BinaryValue, Message, Phase};
+use super::{BenOr, TerminationStrategy, Timer};
 
 /// The value that each node sent in one phase, or `None` if the node abstained.
-pub(super) type PhaseMessages = BTreeMap<NodeId, Option<Value>>;
+pub(super) type PhaseMessages = BTreeMap<NodeId, Option<BinaryValue>>;
 
 impl BenOr {
     /// Handles a client's proposal, which is answered once the node decides. The node adopts only the first value that
     /// it receives.
-    pub(super) fn on_proposal(&mut self, cx: &mut Context<Self>, id: RequestId, value: Value) {
+    pub(super) fn on_proposal(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        value: BinaryValue,
+    ) {
         if let Some(decided) = self.decided {
             return cx.reply(id, decided);
         }
         self.waiting.insert(id);
-        self.told.get_or_insert(value);
+        self.proposal.get_or_insert(value);
         if self.value.is_none() {
             self.begin(cx, value);
         }
     }
 
-    pub(super) fn begin(&mut self, cx: &mut Context<Self>, value: Value) {
+    pub(super) fn begin(&mut self, cx: &mut Context<Self>, value: BinaryValue) {
         self.value = Some(value);
         self.enter_phase(cx, Phase::Report, Some(value));
         self.advance(cx);
@@ -34,7 +39,7 @@ impl BenOr {
         &mut self,
         cx: &mut Context<Self>,
         phase: Phase,
-        value: Option<Value>,
+        value: Option<BinaryValue>,
     ) {
         let round = self.round;
         self.phase = phase;
@@ -44,7 +49,7 @@ impl BenOr {
             (Phase::Report, Some(value)) => Message::Report { round, value },
             _ => Message::Vote { round, value },
         });
-        if self.config.escape == Escape::Timeout {
+        if self.config.escape == TerminationStrategy::Timeout {
             let longer = self.config.timeout.as_nanos().saturating_mul(u64::from(round));
             cx.set_timer(Timer::Patience, Duration::from_nanos(longer));
         }
@@ -55,7 +60,7 @@ impl BenOr {
         cx: &mut Context<Self>,
         from: NodeId,
         phase: (u32, Phase),
-        value: Option<Value>,
+        value: Option<BinaryValue>,
     ) {
         if self.decided.is_some() {
             return;
@@ -63,7 +68,7 @@ impl BenOr {
         if phase < (self.round, self.phase) {
             cx.reached("came_late");
         }
-        let Some(phase) = self.counts_for(phase) else { return };
+        let Some(phase) = self.effective_phase(phase) else { return };
         let received = self.received.entry(phase).or_default();
         if !receive(received, from, value, self.nodes, self.flaw) {
             cx.reached("copied");
@@ -79,7 +84,7 @@ impl BenOr {
 
     /// Completes phases for as long as enough messages have arrived.
     pub(super) fn advance(&mut self, cx: &mut Context<Self>) {
-        while self.value.is_some() && self.decided.is_none() && self.has_enough() {
+        while self.value.is_some() && self.decided.is_none() && self.has_enough_messages() {
             match self.phase {
                 Phase::Report => self.vote(cx),
                 Phase::Vote => self.count_votes(cx),
@@ -87,13 +92,13 @@ impl BenOr {
         }
     }
 
-    fn has_enough(&self) -> bool {
+    fn has_enough_messages(&self) -> bool {
         let Some(received) = self.received.get(&(self.round, self.phase)) else { return false };
-        received.len() >= self.awaited()
+        received.len() >= self.messages_needed()
             && match self.config.escape {
-                Escape::None | Escape::Coin => true,
-                Escape::Timeout => self.is_timed_out || received.len() == self.nodes,
-                Escape::Detector => {
+                TerminationStrategy::None | TerminationStrategy::Coin => true,
+                TerminationStrategy::Timeout => self.is_timed_out || received.len() == self.nodes,
+                TerminationStrategy::Detector => {
                     self.detector.trusted().all(|node| received.contains_key(&node))
                 }
             }
@@ -108,24 +113,27 @@ impl BenOr {
         self.advance(cx);
     }
 
-    /// Votes for the value that more than half of all nodes reported.
+    /// Votes for the value that more than half of all nodes reported, or abstains if there is none.
     fn vote(&mut self, cx: &mut Context<Self>) {
         let reports = &self.received[&(self.round, Phase::Report)];
-        let most = self.majority(reports);
-        if most.is_none() {
+        let winner = self.majority(reports);
+        if winner.is_none() {
             cx.reached("no_majority");
         }
-        self.cast_vote(cx, most);
+        self.cast_vote(cx, winner);
     }
 
-    /// Decides a value if every other node is certain to see a vote for it. With fewer votes, adopts the value, because
-    /// another node may have decided it.
+    /// Ends the round. The node decides a value if it has so many votes that every other node must receive one of them.
+    /// With fewer votes, it adopts the value for the next round, because another node may have decided it.
     fn count_votes(&mut self, cx: &mut Context<Self>) {
         let votes = &self.received[&(self.round, Phase::Vote)];
-        let most = Value::BOTH.into_iter().max_by_key(|value| count(votes, *value));
-        let most = most.map(|value| (value, count(votes, value))).filter(|(_, votes)| *votes > 0);
-        let next = match most {
-            Some((value, votes)) if votes >= self.enough_votes() => return self.decide(cx, value),
+        let winner = BinaryValue::BOTH.into_iter().max_by_key(|value| count(votes, *value));
+        let winner =
+            winner.map(|value| (value, count(votes, value))).filter(|(_, votes)| *votes > 0);
+        let next = match winner {
+            Some((value, votes)) if votes >= self.votes_to_decide() => {
+                return self.decide(cx, value);
+            }
             Some((value, _)) => {
                 cx.reached("took_up");
                 value
@@ -139,17 +147,18 @@ impl BenOr {
         self.enter_phase(cx, Phase::Report, Some(next));
     }
 
-    /// Picks a value when no node can have decided. Any value is safe, but a scheduler can exploit a predictable one.
-    fn guess(&self, cx: &mut Context<Self>) -> Value {
-        if self.config.escape != Escape::Coin {
-            return Value::One;
+    /// Picks the value for the next round after receiving no votes. No node can have decided, so any value is safe, but
+    /// an adversarial scheduler can exploit a predictable choice.
+    fn guess(&self, cx: &mut Context<Self>) -> BinaryValue {
+        if self.config.escape != TerminationStrategy::Coin {
+            return BinaryValue::One;
         }
         cx.reached("tossed");
         self.toss(cx)
     }
 
     /// Decides `value`, after counting enough votes or learning of another node's decision.
-    pub(super) fn decide(&mut self, cx: &mut Context<Self>, value: Value) {
+    pub(super) fn decide(&mut self, cx: &mut Context<Self>, value: BinaryValue) {
         if self.decided.is_some() {
             return;
         }
@@ -163,7 +172,7 @@ impl BenOr {
     }
 }
 
-pub(super) fn count(received: &PhaseMessages, value: Value) -> usize {
+pub(super) fn count(received: &PhaseMessages, value: BinaryValue) -> usize {
     received.values().filter(|received| **received == Some(value)).count()
 }
 
@@ -174,60 +183,68 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::TestNode;
 
-    /// Returns node 0 of five, with the value 0. It waits for three nodes, and needs three votes to decide.
-    fn node(escape: Escape, flaw: Option<Flaw>) -> TestNode<BenOr> {
+    /// Returns node 0 of a five-node cluster, with the initial value 0. It waits for three messages in each phase, and
+    /// needs three votes to decide.
+    fn node(escape: TerminationStrategy, flaw: Option<Flaw>) -> TestNode<BenOr> {
         let config = Config { escape, ..Config::default() };
         let mut node = TestNode::<BenOr>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
-        node.call_handler(|node, cx| node.begin(cx, Value::Zero));
+        node.call_handler(|node, cx| node.begin(cx, BinaryValue::Zero));
         node
     }
 
-    const fn report(round: u32, value: Value) -> Message {
+    const fn report(round: u32, value: BinaryValue) -> Message {
         Message::Report { round, value }
     }
 
-    const fn vote(round: u32, value: Option<Value>) -> Message {
+    const fn vote(round: u32, value: Option<BinaryValue>) -> Message {
         Message::Vote { round, value }
     }
 
     #[test]
     fn a_run_without_faults_takes_one_round() {
-        let mut node = node(Escape::None, None);
-        assert!(node.deliver_message(1, report(1, Value::Zero)).is_empty());
-        assert_eq!(node.deliver_message(2, report(1, Value::Zero)), ["-> * Vote(round 1, 0)"]);
-        assert!(node.deliver_message(1, vote(1, Some(Value::Zero))).is_empty());
+        let mut node = node(TerminationStrategy::None, None);
+        assert!(node.deliver_message(1, report(1, BinaryValue::Zero)).is_empty());
+        assert_eq!(
+            node.deliver_message(2, report(1, BinaryValue::Zero)),
+            ["-> * Vote(round 1, 0)"]
+        );
+        assert!(node.deliver_message(1, vote(1, Some(BinaryValue::Zero))).is_empty());
         let decides = ["reached decided", "-> * Decided(0)"];
-        assert_eq!(node.deliver_message(2, vote(1, Some(Value::Zero))), decides);
-        assert_eq!(node.deliver_message(3, Message::Decided(Value::Zero)), [""; 0], "once");
+        assert_eq!(node.deliver_message(2, vote(1, Some(BinaryValue::Zero))), decides);
+        assert_eq!(
+            node.deliver_message(3, Message::Decided(BinaryValue::Zero)),
+            [""; 0],
+            "a node decides only once"
+        );
     }
 
     #[test]
     fn one_vote_is_adopted_and_does_not_decide() {
-        let mut node = node(Escape::None, None);
-        node.deliver_message(1, report(1, Value::One));
+        let mut node = node(TerminationStrategy::None, None);
+        node.deliver_message(1, report(1, BinaryValue::One));
         let neither = ["reached no_majority", "-> * Vote(round 1, neither)"];
-        assert_eq!(node.deliver_message(2, report(1, Value::One)), neither);
+        assert_eq!(node.deliver_message(2, report(1, BinaryValue::One)), neither);
         node.deliver_message(1, vote(1, None));
         let next = ["reached took_up", "reached another_round", "-> * Report(round 2, 1)"];
-        assert_eq!(node.deliver_message(2, vote(1, Some(Value::One))), next);
+        assert_eq!(node.deliver_message(2, vote(1, Some(BinaryValue::One))), next);
     }
 
     #[test]
-    fn a_message_of_a_later_phase_is_kept_for_it() {
-        let mut node = node(Escape::None, None);
+    fn a_message_for_a_later_phase_is_buffered() {
+        let mut node = node(TerminationStrategy::None, None);
         for from in [1, 2] {
-            assert!(node.deliver_message(from, vote(1, Some(Value::Zero))).is_empty());
+            assert!(node.deliver_message(from, vote(1, Some(BinaryValue::Zero))).is_empty());
         }
-        node.deliver_message(1, report(1, Value::Zero));
+        node.deliver_message(1, report(1, BinaryValue::Zero));
         let both = ["-> * Vote(round 1, 0)", "reached decided", "-> * Decided(0)"];
-        assert_eq!(node.deliver_message(3, report(1, Value::Zero)), both);
+        assert_eq!(node.deliver_message(3, report(1, BinaryValue::Zero)), both);
     }
 
     #[test]
     fn with_a_timeout_a_node_waits_for_all_peers_but_not_forever() {
-        let mut node = node(Escape::Timeout, None);
+        let mut node = node(TerminationStrategy::Timeout, None);
         for from in [1, 2, 3] {
-            assert!(node.deliver_message(from, report(1, Value::Zero)).is_empty());
+            assert!(node.deliver_message(from, report(1, BinaryValue::Zero)).is_empty());
         }
         let votes = node.fire_timer(Timer::Patience);
         assert_eq!(votes[1], "-> * Vote(round 1, 0)");
@@ -236,9 +253,9 @@ mod tests {
 
     #[test]
     fn with_a_detector_it_waits_for_all_nodes_that_are_not_suspected() {
-        let mut node = node(Escape::Detector, None);
+        let mut node = node(TerminationStrategy::Detector, None);
         for from in [1, 2] {
-            assert!(node.deliver_message(from, report(1, Value::Zero)).is_empty());
+            assert!(node.deliver_message(from, report(1, BinaryValue::Zero)).is_empty());
         }
         node.fire_timer(Timer::Silence(NodeId(3)));
         assert_eq!(node.fire_timer(Timer::Silence(NodeId(4))), ["-> * Vote(round 1, 0)"]);
@@ -248,18 +265,24 @@ mod tests {
 
     #[test]
     fn flawed_nodes_decide_too_early_or_wait_too_long() {
-        let mut flawed = node(Escape::None, Some(Flaw::BelievesThePoll));
-        flawed.deliver_message(1, report(1, Value::Zero));
-        assert_eq!(flawed.deliver_message(2, report(1, Value::Zero))[0], "reached decided");
-        let mut flawed = node(Escape::None, Some(Flaw::MostOfThoseHeard));
-        flawed.deliver_message(1, report(1, Value::One));
-        assert_eq!(flawed.deliver_message(2, report(1, Value::One)), ["-> * Vote(round 1, 1)"]);
-        let mut flawed = node(Escape::None, Some(Flaw::CopiesCounted));
-        flawed.deliver_message(1, report(1, Value::Zero));
-        assert_eq!(flawed.deliver_message(1, report(1, Value::Zero))[1], "-> * Vote(round 1, 0)");
-        let mut flawed = node(Escape::None, Some(Flaw::WaitsForAll));
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::BelievesThePoll));
+        flawed.deliver_message(1, report(1, BinaryValue::Zero));
+        assert_eq!(flawed.deliver_message(2, report(1, BinaryValue::Zero))[0], "reached decided");
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::MostOfThoseHeard));
+        flawed.deliver_message(1, report(1, BinaryValue::One));
+        assert_eq!(
+            flawed.deliver_message(2, report(1, BinaryValue::One)),
+            ["-> * Vote(round 1, 1)"]
+        );
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::CopiesCounted));
+        flawed.deliver_message(1, report(1, BinaryValue::Zero));
+        assert_eq!(
+            flawed.deliver_message(1, report(1, BinaryValue::Zero))[1],
+            "-> * Vote(round 1, 0)"
+        );
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::WaitsForAll));
         for from in [1, 2, 3] {
-            assert!(flawed.deliver_message(from, report(1, Value::Zero)).is_empty());
+            assert!(flawed.deliver_message(from, report(1, BinaryValue::Zero)).is_empty());
         }
     }
 }

@@ -1,33 +1,35 @@
-//! The rules that the correctness of Ben-Or's protocol depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rounds::{PhaseMessages, count};
-use super::wire::{Phase, Value};
-use super::{BenOr, Escape, quorum};
+use super::wire::{BinaryValue, Phase};
+use super::{BenOr, TerminationStrategy, quorum};
 
 impl BenOr {
-    /// A node has no value, and must not report one, until it receives one from a client or a peer.
+    /// Starts the node without a value. It must not report one until it has received one from a client or a peer.
     #[track_caller]
     pub(super) fn start(&mut self, cx: &mut Context<Self>) {
-        if self.config.escape == Escape::Detector {
-            self.watch(cx);
+        if self.config.escape == TerminationStrategy::Detector {
+            self.start_failure_detector(cx);
         }
         if self.flaw == Some(Flaw::SpeaksUnasked) {
-            self.begin(cx, Value::One);
+            self.begin(cx, BinaryValue::One);
         }
     }
 
-    /// Returns n − f, the number of nodes to wait for. The rest may have crashed.
-    pub(super) fn awaited(&self) -> usize {
+    /// Returns the number of nodes to wait for in each phase. This is n − f, because up to f of the n nodes may have
+    /// crashed.
+    pub(super) fn messages_needed(&self) -> usize {
         if self.flaw != Some(Flaw::WaitsForAll) { quorum(self.nodes) } else { self.nodes }
     }
 
     /// Returns the phase that a message counts towards, or `None` if its phase is already over.
-    pub(super) fn counts_for(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
+    pub(super) fn effective_phase(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
         let present = (self.round, self.phase);
         if self.flaw != Some(Flaw::LateOnesCounted) {
             (phase >= present).then_some(phase)
@@ -36,11 +38,11 @@ impl BenOr {
         }
     }
 
-    /// Returns the value that a majority reported, if any. To be unique, it needs a majority of all nodes, not just of
-    /// the reports received.
-    pub(super) fn majority(&self, reports: &PhaseMessages) -> Option<Value> {
+    /// Returns the value that a majority reported, if any. This must be a majority of all nodes, not just of the
+    /// reports received, or two values could win the same round.
+    pub(super) fn majority(&self, reports: &PhaseMessages) -> Option<BinaryValue> {
         let majority_of =
-            |total| Value::BOTH.into_iter().find(|value| 2 * count(reports, *value) > total);
+            |total| BinaryValue::BOTH.into_iter().find(|value| 2 * count(reports, *value) > total);
         let majority = majority_of(self.nodes);
         match self.flaw {
             Some(Flaw::MostOfThoseHeard) => majority_of(reports.len()),
@@ -51,26 +53,26 @@ impl BenOr {
 
     /// Votes for the majority value. The node must not decide yet, because other nodes may not see the same majority.
     #[track_caller]
-    pub(super) fn cast_vote(&mut self, cx: &mut Context<Self>, most: Option<Value>) {
-        if self.flaw != Some(Flaw::BelievesThePoll) || most.is_none() {
-            self.enter_phase(cx, Phase::Vote, most);
-        } else if let Some(value) = most {
+    pub(super) fn cast_vote(&mut self, cx: &mut Context<Self>, winner: Option<BinaryValue>) {
+        if self.flaw != Some(Flaw::BelievesThePoll) || winner.is_none() {
+            self.enter_phase(cx, Phase::Vote, winner);
+        } else if let Some(value) = winner {
             self.decide(cx, value);
         }
     }
 
     /// Returns f + 1, the number of votes needed to decide. Any n − f nodes include one of the voters, so every other
     /// node adopts the value.
-    pub(super) fn enough_votes(&self) -> usize {
+    pub(super) fn votes_to_decide(&self) -> usize {
         let enough = self.nodes - quorum(self.nodes) + 1;
         if self.flaw == Some(Flaw::DecidesByOneVote) { 1 } else { enough }
     }
 
     /// Tosses a coin, whose result the scheduler cannot predict.
     #[track_caller]
-    pub(super) fn toss(&self, cx: &mut Context<Self>) -> Value {
-        let toss = Value::BOTH[usize::from(cx.choose(2) == 1)];
-        if self.flaw == Some(Flaw::CoinIgnored) { Value::One } else { toss }
+    pub(super) fn toss(&self, cx: &mut Context<Self>) -> BinaryValue {
+        let toss = BinaryValue::BOTH[usize::from(cx.choose(2) == 1)];
+        if self.flaw == Some(Flaw::CoinIgnored) { BinaryValue::One } else { toss }
     }
 }
 
@@ -78,7 +80,7 @@ impl BenOr {
 pub(super) fn receive(
     received: &mut PhaseMessages,
     from: NodeId,
-    value: Option<Value>,
+    value: Option<BinaryValue>,
     nodes: usize,
     flaw: Option<Flaw>,
 ) -> bool {

@@ -5,7 +5,7 @@ use sim_core::subject::Scheduler;
 use sim_protocol_parts::prelude::*;
 
 use super::subject::BinaryConsensus;
-use super::wire::{Message, Phase, Value};
+use super::wire::{BinaryValue, Message, Phase};
 use super::{BenOr, quorum};
 
 /// The schedulers that a scenario can select by name.
@@ -15,8 +15,8 @@ pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
     puts_off: keep_undecided,
 }];
 
-/// Lets each node receive the messages of a chosen quorum, and delays the others until the phase is
-/// over.
+/// Returns whether to delay a message. Each node receives the messages of a carefully chosen quorum first, and the
+/// others only after the phase is over.
 ///
 /// The nodes form two groups according to their values. One node in the larger group, the *voter*, receives reports
 /// only from its own group, and so votes for that value. All other nodes receive reports from both groups, and abstain.
@@ -31,10 +31,11 @@ fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
         Message::Alive => return true,
         Message::Decided(_) => return false,
     };
-    let of = |value: Value| move |(_, node): &(NodeId, &BenOr)| node.value() == Some(value);
-    let size = |value: &Value| due.processes().filter(of(*value)).count();
-    let Some(larger) = Value::BOTH.into_iter().max_by_key(size) else { return false };
-    let voter = due.processes().find(of(larger)).map(|(node, _)| node);
+    let has_value =
+        |value: BinaryValue| move |(_, node): &(NodeId, &BenOr)| node.value() == Some(value);
+    let size = |value: &BinaryValue| due.processes().filter(has_value(*value)).count();
+    let Some(larger) = BinaryValue::BOTH.into_iter().max_by_key(size) else { return false };
+    let voter = due.processes().find(has_value(larger)).map(|(node, _)| node);
     let Some((_, receiver)) = due.processes().find(|(node, _)| *node == due.to) else {
         return false;
     };
@@ -42,11 +43,13 @@ fn keep_undecided(due: &Due<'_, BenOr>) -> bool {
         Phase::Report => (node.value() == Some(larger)) == (Some(due.to) == voter),
         Phase::Vote => (Some(from) == voter) == (receiver.value() == Some(larger)),
     };
-    let place = |(from, node): (NodeId, &BenOr)| (!is_chosen(from, node), from);
+    let priority = |(from, node): (NodeId, &BenOr)| (!is_chosen(from, node), from);
     let others = || due.processes().filter(|(node, _)| *node != due.to);
-    let Some(own) = others().find(|(node, _)| *node == due.from).map(place) else { return false };
+    let Some(own) = others().find(|(node, _)| *node == due.from).map(priority) else {
+        return false;
+    };
     // Add one for the receiver's own message, which cannot be delayed.
-    others().filter(|other| place(*other) < own).count() + 1 >= quorum(receiver.nodes)
+    others().filter(|other| priority(*other) < own).count() + 1 >= quorum(receiver.nodes)
 }
 
 #[cfg(test)]
@@ -57,11 +60,11 @@ mod tests {
     use sim_core::{Duration, Seat, Setup, Simulation, Time};
 
     use super::super::wire::Request;
-    use super::super::{Config, Escape};
+    use super::super::{Config, TerminationStrategy};
     use super::*;
 
     /// Returns whether any node decides within half a second, when clients propose 0 to a bare majority of the nodes.
-    fn decides(nodes: u32, escape: Escape, seed: u64) -> bool {
+    fn decides(nodes: u32, escape: TerminationStrategy, seed: u64) -> bool {
         let ms = Duration::from_millis;
         let config = Config { escape, timeout: ms(5), ..Config::default() };
         let world = World::calm(nodes, Time::ZERO + ms(500));
@@ -70,7 +73,7 @@ mod tests {
         setup.world.network.link.latency = (ms(1)..=ms(2)).into();
         setup.world.network.scheduler = Some(("keep_undecided", ms(10)));
         setup.schedulers = vec![("keep_undecided", keep_undecided)];
-        let proposal = |node| if node <= nodes / 2 { Value::Zero } else { Value::One };
+        let proposal = |node| if node <= nodes / 2 { BinaryValue::Zero } else { BinaryValue::One };
         let lines = (0..nodes).map(|node| {
             let (at, through) = (Time::ZERO, NodeId(node));
             Scripted { at, through, task: Request(proposal(node)), expect: None }
@@ -83,11 +86,15 @@ mod tests {
     }
 
     #[test]
-    fn it_prevents_decisions_for_any_number_of_nodes_unless_there_is_an_escape() {
+    fn the_scheduler_prevents_decisions_without_a_termination_strategy() {
         for (nodes, seed) in [3, 5, 7].into_iter().flat_map(|nodes| (0..5).map(move |s| (nodes, s)))
         {
-            assert!(!decides(nodes, Escape::None, seed), "{nodes} nodes, seed {seed}");
-            for escape in [Escape::Coin, Escape::Timeout, Escape::Detector] {
+            assert!(!decides(nodes, TerminationStrategy::None, seed), "{nodes} nodes, seed {seed}");
+            for escape in [
+                TerminationStrategy::Coin,
+                TerminationStrategy::Timeout,
+                TerminationStrategy::Detector,
+            ] {
                 assert!(decides(nodes, escape, seed), "{escape:?}: {nodes} nodes, seed {seed}");
             }
         }

@@ -1,16 +1,18 @@
-//! Makes this protocol available to scenarios as `ben_or`.
+//! Declares the operations, properties and fault model that `ben_or` scenarios can use.
 
 use sim_core::subject::Scheduler;
 use sim_protocol_parts::prelude::*;
 
-use super::checks::TimeoutsGrow;
+use super::checks::AdaptiveTimeoutCheck;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::scheduler::SCHEDULERS;
-use super::wire::{Message, Request, Value};
-use super::{Agreement, AllNodesDecide, BenOr, Config, OneVote, Timer, Validity, quorum};
+use super::wire::{BinaryValue, Message, Request};
+use super::{
+    Agreement, BenOr, Config, OneVotedValuePerRound, Termination, Timer, Validity, quorum,
+};
 
-/// Ben-Or's binary consensus.
+/// Registers Ben-Or's binary consensus with the simulator, as `protocol: ben_or`.
 #[derive(Clone, Copy, Debug)]
 pub struct BinaryConsensus;
 
@@ -44,17 +46,17 @@ impl Subject for BinaryConsensus {
     }
 }
 
-fn value(text: &str) -> Option<Value> {
+fn value(text: &str) -> Option<BinaryValue> {
     match text.trim() {
-        "0" => Some(Value::Zero),
-        "1" => Some(Value::One),
+        "0" => Some(BinaryValue::Zero),
+        "1" => Some(BinaryValue::One),
         _ => None,
     }
 }
 
 const OPERATIONS: OperationsOf<BinaryConsensus> = Operations {
     names: &["propose"],
-    draw: |_, _, _, draw| Request(Value::BOTH[usize::from(draw.below(2) == 1)]),
+    draw: |_, _, _, draw| Request(BinaryValue::BOTH[usize::from(draw.below(2) == 1)]),
     parse: |text, _| {
         let value = text.strip_prefix("propose ").and_then(value);
         value.map(Request).ok_or_else(|| "write `propose 0` or `propose 1`".into())
@@ -80,9 +82,9 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<BinaryConsensus>] = &[
-    Property::invariant::<OneVote>(),
+    Property::invariant::<OneVotedValuePerRound>(),
     Property::invariant::<Agreement>(),
     Property::invariant::<Validity>(),
-    Property::invariant::<TimeoutsGrow>(),
-    Property::goal::<AllNodesDecide>(),
+    Property::invariant::<AdaptiveTimeoutCheck>(),
+    Property::goal::<Termination>(),
 ];

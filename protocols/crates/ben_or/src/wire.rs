@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 /// The values to decide between: 0 and 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[display("{self:?}")]
-pub enum Value {
+pub enum BinaryValue {
     /// The value 0.
     #[debug("0")]
     Zero,
@@ -14,7 +14,7 @@ pub enum Value {
     One,
 }
 
-impl Value {
+impl BinaryValue {
     /// Both values.
     pub const BOTH: [Self; 2] = [Self::Zero, Self::One];
 }
@@ -22,14 +22,14 @@ impl Value {
 /// A client's proposal to a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("propose {_0}")]
-pub struct Request(pub Value);
+pub struct Request(pub BinaryValue);
 
 /// The two phases of a round.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Phase {
     /// Each node reports its value.
     Report,
-    /// Each node votes for the value that a majority of all nodes reported to it, or abstains.
+    /// Each node votes for a value if a majority of all nodes reported it, and otherwise abstains.
     Vote,
 }
 
@@ -40,19 +40,19 @@ pub enum Message {
     Report {
         /// The round number, starting at 1.
         round: u32,
-        /// The value.
-        value: Value,
+        /// The sender's value in this round.
+        value: BinaryValue,
     },
     /// The sender votes for the value that a majority of all nodes reported to it, or abstains.
     Vote {
         /// The round number, starting at 1.
         round: u32,
         /// The value voted for, or `None` for an abstention.
-        value: Option<Value>,
+        value: Option<BinaryValue>,
     },
-    /// The sender has decided.
-    Decided(Value),
-    /// A heartbeat.
+    /// The sender has decided this value.
+    Decided(BinaryValue),
+    /// A heartbeat for the receiver's failure detector.
     Alive,
 }
 
