@@ -4,12 +4,12 @@ use sim_protocol_parts::prelude::*;
 
 use super::Bracha;
 use super::rules::count;
-use super::wire::{Id, Message, Value};
+use super::wire::{BroadcastId, Message, Value};
 
 /// The state of one broadcast at a node.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Broadcast {
-    /// The first value received from the origin.
+pub struct BroadcastState {
+    /// The first value received from the node that started the broadcast.
     initial: Option<Value>,
     /// The value for which this node sent `Echo`.
     echoed: Option<Value>,
@@ -25,13 +25,13 @@ pub struct Broadcast {
 
 /// The number of messages needed for each step of a broadcast.
 #[derive(Clone, Copy)]
-struct Thresholds {
+struct QuorumThresholds {
     echoes_to_send: usize,
     readies_to_send: usize,
     readies_to_deliver: usize,
 }
 
-impl Broadcast {
+impl BroadcastState {
     /// Returns the value for which the node has sent `Ready`, if any.
     #[must_use]
     pub const fn readied(&self) -> Option<Value> {
@@ -52,8 +52,8 @@ impl Broadcast {
         self.readies.get(&value).map_or(0, NodeSet::len)
     }
 
-    /// Returns whether enough nodes vouch for `value` that this node should do so too.
-    fn has_support(&self, value: Value, thresholds: Thresholds) -> bool {
+    /// Returns whether enough nodes have sent `Echo` or `Ready` for `value` that this node should send them too.
+    fn has_support(&self, value: Value, thresholds: QuorumThresholds) -> bool {
         self.echoes(value) >= thresholds.echoes_to_send
             || self.readies(value) >= thresholds.readies_to_send
     }
@@ -63,8 +63,8 @@ impl Broadcast {
     fn advance(
         &mut self,
         cx: &mut Context<Bracha>,
-        thresholds: Thresholds,
-        id: Id,
+        thresholds: QuorumThresholds,
+        id: BroadcastId,
         value: Value,
         is_initial: bool,
     ) -> bool {
@@ -93,18 +93,19 @@ impl Broadcast {
 impl Bracha {
     pub(super) fn begin(&mut self, cx: &mut Context<Self>, request: RequestId, value: Value) {
         self.begun += 1;
-        let id = Id { origin: self.me, number: self.begun };
+        let id = BroadcastId { origin: self.me, number: self.begun };
         self.waiting.insert(id, request);
         cx.broadcast(Message::Initial { id, value });
         self.on_initial(cx, self.me, id, value);
     }
 
-    /// Handles an `Initial` message. It must come from the origin, and only the first value counts.
+    /// Handles an `Initial` message. It is accepted only from the node that started the broadcast, and only the first
+    /// value is echoed.
     pub(super) fn on_initial(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
-        id: Id,
+        id: BroadcastId,
         value: Value,
     ) {
         if !self.may_begin(from, id) {
@@ -121,7 +122,13 @@ impl Bracha {
         }
     }
 
-    pub(super) fn on_echo(&mut self, cx: &mut Context<Self>, from: NodeId, id: Id, value: Value) {
+    pub(super) fn on_echo(
+        &mut self,
+        cx: &mut Context<Self>,
+        from: NodeId,
+        id: BroadcastId,
+        value: Value,
+    ) {
         let thresholds = self.thresholds();
         let broadcast = self.broadcasts.entry(id).or_default();
         let elsewhere =
@@ -138,7 +145,13 @@ impl Bracha {
         }
     }
 
-    pub(super) fn on_ready(&mut self, cx: &mut Context<Self>, from: NodeId, id: Id, value: Value) {
+    pub(super) fn on_ready(
+        &mut self,
+        cx: &mut Context<Self>,
+        from: NodeId,
+        id: BroadcastId,
+        value: Value,
+    ) {
         let thresholds = self.thresholds();
         let broadcast = self.broadcasts.entry(id).or_default();
         broadcast.readies.entry(value).or_default().insert(from);
@@ -147,7 +160,7 @@ impl Bracha {
         }
     }
 
-    fn deliver(&mut self, cx: &mut Context<Self>, id: Id) {
+    fn deliver(&mut self, cx: &mut Context<Self>, id: BroadcastId) {
         *self.last_delivered = Some(id);
         cx.reached("delivered");
         if let Some(request) = self.waiting.remove(&id) {
@@ -155,10 +168,10 @@ impl Bracha {
         }
     }
 
-    fn thresholds(&self) -> Thresholds {
-        Thresholds {
+    fn thresholds(&self) -> QuorumThresholds {
+        QuorumThresholds {
             echoes_to_send: self.echo_quorum(),
-            readies_to_send: self.enough_to_join(),
+            readies_to_send: self.amplification_threshold(),
             readies_to_deliver: self.ready_quorum(),
         }
     }
@@ -171,7 +184,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::TestNode;
 
-    const ID: Id = Id { origin: NodeId(1), number: 1 };
+    const ID: BroadcastId = BroadcastId { origin: NodeId(1), number: 1 };
 
     /// Returns node 0 of a four-node cluster.
     fn node(flaw: Option<Flaw>) -> TestNode<Bracha> {

@@ -3,13 +3,14 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Id, Message, Value};
-use super::{Bracha, Broadcast};
+use super::wire::{BroadcastId, Message, Value};
+use super::{Bracha, BroadcastState};
 
-/// Returns the broadcasts for which a step sent a message or delivered a value. No other change affects the properties.
-fn touched<'a>(
+/// Returns the broadcasts for which `step` sent a message or delivered a value. These are the only ones that need to be
+/// checked again.
+fn changed_broadcasts<'a>(
     step: &'a Step<'_, Bracha>,
-) -> impl Iterator<Item = (Id, Option<&'a Broadcast>)> + 'a {
+) -> impl Iterator<Item = (BroadcastId, Option<&'a BroadcastState>)> + 'a {
     let is_delivery =
         |effect: &Effect<Bracha>| matches!(effect, Effect::Reached { point: "delivered" });
     let delivers = step.effects.iter().any(is_delivery);
@@ -18,7 +19,7 @@ fn touched<'a>(
     ids.map(|id| (id, step.state.and_then(|node| node.broadcasts().get(&id))))
 }
 
-const fn id_of(message: &Message) -> Id {
+const fn id_of(message: &Message) -> BroadcastId {
     let (Message::Initial { id, .. } | Message::Echo { id, .. } | Message::Ready { id, .. }) =
         message;
     *id
@@ -27,7 +28,7 @@ const fn id_of(message: &Message) -> Id {
 /// `agreement`: no two honest nodes deliver different values for the same broadcast.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
-    delivered: BTreeMap<Id, (NodeId, Value)>,
+    delivered: BTreeMap<BroadcastId, (NodeId, Value)>,
 }
 
 impl Invariant<Bracha> for Agreement {
@@ -35,8 +36,8 @@ impl Invariant<Bracha> for Agreement {
         if step.effects.is_empty() {
             return Ok(());
         }
-        for (id, broadcast) in touched(step) {
-            let Some(value) = broadcast.and_then(Broadcast::delivered) else { continue };
+        for (id, broadcast) in changed_broadcasts(step) {
+            let Some(value) = broadcast.and_then(BroadcastState::delivered) else { continue };
             let (first, other) = *self.delivered.entry(id).or_insert((step.node, value));
             if other != value {
                 return Err(format!(
@@ -57,11 +58,11 @@ impl Invariant<Bracha> for Agreement {
 ///
 /// See Bracha 1987, Lemma 2.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneReadyValue {
-    ready: BTreeMap<Id, (NodeId, Value)>,
+pub struct ReadyValueAgreement {
+    ready: BTreeMap<BroadcastId, (NodeId, Value)>,
 }
 
-impl Invariant<Bracha> for OneReadyValue {
+impl Invariant<Bracha> for ReadyValueAgreement {
     fn observe(&mut self, step: &Step<'_, Bracha>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Ready { id, value } = message else { continue };
@@ -86,8 +87,8 @@ impl Invariant<Bracha> for OneReadyValue {
 /// honest sender.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Integrity {
-    begun: BTreeMap<Id, Value>,
-    delivered: BTreeMap<(NodeId, Id), Value>,
+    begun: BTreeMap<BroadcastId, Value>,
+    delivered: BTreeMap<(NodeId, BroadcastId), Value>,
     byzantine: NodeSet,
 }
 
@@ -101,8 +102,8 @@ impl Invariant<Bracha> for Integrity {
                 self.begun.insert(*id, *value);
             }
         }
-        for (id, broadcast) in touched(step) {
-            let Some(value) = broadcast.and_then(Broadcast::delivered) else { continue };
+        for (id, broadcast) in changed_broadcasts(step) {
+            let Some(value) = broadcast.and_then(BroadcastState::delivered) else { continue };
             let node = step.node;
             let first = *self.delivered.entry((node, id)).or_insert(value);
             if first != value {
@@ -132,29 +133,33 @@ impl Invariant<Bracha> for Integrity {
 #[derive(Clone, Default, Hash, Debug)]
 struct DeliveryTracker {
     /// The honest nodes that are up.
-    present: NodeSet,
-    /// For each required broadcast, the nodes that have delivered it.
-    due: BTreeMap<Id, NodeSet>,
-    /// The required broadcasts that some running node has not delivered.
-    lacking: SortedSet<Id>,
+    running: NodeSet,
+    /// For each broadcast that must be delivered, the nodes that have delivered it so far.
+    required: BTreeMap<BroadcastId, NodeSet>,
+    /// The broadcasts that must be delivered, but that some running node has not delivered yet.
+    undelivered: SortedSet<BroadcastId>,
     /// The time since which every running node has delivered every required broadcast.
     since: Option<Time>,
 }
 
 impl DeliveryTracker {
-    fn update(&mut self, step: &Step<'_, Bracha>, is_due: impl Fn(Id, &Broadcast) -> bool) {
-        if !self.present.contains(step.node) {
-            self.present.insert(step.node);
-            self.review_all();
+    fn update(
+        &mut self,
+        step: &Step<'_, Bracha>,
+        is_required: impl Fn(BroadcastId, &BroadcastState) -> bool,
+    ) {
+        if !self.running.contains(step.node) {
+            self.running.insert(step.node);
+            self.recompute_undelivered();
         } else if step.effects.is_empty() {
             return;
         }
-        for (id, broadcast) in touched(step) {
+        for (id, broadcast) in changed_broadcasts(step) {
             let Some(broadcast) = broadcast else { continue };
             let is_delivered = broadcast.delivered().is_some();
-            let nodes = if is_due(id, broadcast) {
-                self.due.entry(id).or_default()
-            } else if is_delivered && let Some(nodes) = self.due.get_mut(&id) {
+            let nodes = if is_required(id, broadcast) {
+                self.required.entry(id).or_default()
+            } else if is_delivered && let Some(nodes) = self.required.get_mut(&id) {
                 nodes
             } else {
                 continue;
@@ -162,41 +167,45 @@ impl DeliveryTracker {
             if is_delivered {
                 nodes.insert(step.node);
             }
-            if nodes.overlap(&self.present) < self.present.len() {
-                self.lacking.insert(id);
+            if nodes.overlap(&self.running) < self.running.len() {
+                self.undelivered.insert(id);
             } else {
-                self.lacking.remove(&id);
+                self.undelivered.remove(&id);
             }
         }
         self.update_since(step.time);
     }
 
     fn remove_node(&mut self, time: Time, node: NodeId) {
-        self.present.remove(node);
-        self.review_all();
+        self.running.remove(node);
+        self.recompute_undelivered();
         self.update_since(time);
     }
 
-    /// Recomputes `lacking` after the set of running nodes has changed.
-    fn review_all(&mut self) {
-        let is_lacking = |nodes: &NodeSet| nodes.overlap(&self.present) < self.present.len();
-        self.lacking =
-            self.due.iter().filter(|(_, nodes)| is_lacking(nodes)).map(|(id, _)| *id).collect();
+    /// Recomputes `undelivered` after the set of running nodes has changed.
+    fn recompute_undelivered(&mut self) {
+        let is_undelivered = |nodes: &NodeSet| nodes.overlap(&self.running) < self.running.len();
+        self.undelivered = self
+            .required
+            .iter()
+            .filter(|(_, nodes)| is_undelivered(nodes))
+            .map(|(id, _)| *id)
+            .collect();
     }
 
     fn update_since(&mut self, time: Time) {
-        let done = !self.due.is_empty() && self.lacking.is_empty();
+        let done = !self.required.is_empty() && self.undelivered.is_empty();
         self.since = if done { self.since.or(Some(time)) } else { None };
     }
 
     fn waiting_for(&self) -> String {
-        let lacking = self.due.iter().find_map(|(id, nodes)| {
-            let node = self.present.iter().find(|node| !nodes.contains(*node))?;
+        let undelivered = self.required.iter().find_map(|(id, nodes)| {
+            let node = self.running.iter().find(|node| !nodes.contains(*node))?;
             Some(format!("{node} has not delivered broadcast {id}"))
         });
         let (all, none) =
             ("the last broadcast was not delivered everywhere until", "nothing was delivered");
-        lacking.unwrap_or_else(|| {
+        undelivered.unwrap_or_else(|| {
             self.since.map_or_else(|| none.into(), |since| format!("{all} {since}"))
         })
     }
@@ -236,15 +245,16 @@ pub struct Validity {
 
 impl Goal<Bracha> for Validity {
     fn observe(&mut self, step: &Step<'_, Bracha>) {
-        // A Byzantine node may echo a broadcast that this node never began.
-        let begun = |id: Id| {
+        // Require delivery only if this node really sent `Initial`, because a Byzantine node can invent a broadcast in
+        // its name.
+        let begun = |id: BroadcastId| {
             step.messages().any(|sent| matches!(sent, Message::Initial { .. }) && id_of(sent) == id)
         };
         self.deliveries.update(step, |id, _| id.origin == step.node && begun(id));
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.deliveries.due.retain(|id, _| id.origin != node);
+        self.deliveries.required.retain(|id, _| id.origin != node);
         self.deliveries.remove_node(time, node);
     }
 
@@ -270,7 +280,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing;
 
-    const ID: Id = Id { origin: NodeId(1), number: 1 };
+    const ID: BroadcastId = BroadcastId { origin: NodeId(1), number: 1 };
 
     /// Returns the state and effects of a node that has delivered `value` for n1's first broadcast, in a four-node
     /// cluster.
@@ -302,7 +312,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, 2, &delivered(2, 7))), Ok(()));
         let error = check.observe(&step(1, 3, &delivered(3, 8))).expect_err("the values differ");
         assert_eq!(error, "for broadcast n1/1, n0 delivered 7, but n3 delivered 8");
-        let mut ready = OneReadyValue::default();
+        let mut ready = ReadyValueAgreement::default();
         assert_eq!(ready.observe(&step(1, 0, &delivered(0, 7))), Ok(()));
         assert!(ready.observe(&step(1, 3, &delivered(3, 8))).is_err());
     }
@@ -345,7 +355,7 @@ mod tests {
     fn a_broadcast_that_a_byzantine_node_invents_is_not_due() {
         let (mut node, _) = delivered(1, 7);
         let mut cx = Context::bare(NodeId(1), 4);
-        let id = Id { number: 2, ..ID };
+        let id = BroadcastId { number: 2, ..ID };
         node.on_message(&mut cx, NodeId(3), Message::Echo { id, value: Value(8) });
         let mut goal = Validity::default();
         goal.observe(&step(1, 1, &(node, delivered(1, 7).1)));

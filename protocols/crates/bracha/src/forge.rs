@@ -4,9 +4,9 @@ use sim_protocol_parts::prelude::*;
 
 use super::Bracha;
 use super::subject::ReliableBroadcast;
-use super::wire::{Id, Message, Value};
+use super::wire::{BroadcastId, Message, Value};
 
-/// The forgeries that a scenario can select by name.
+/// The kinds of message forgery that a scenario can assign to Byzantine nodes.
 pub(super) const FORGERIES: &[Forgery<ReliableBroadcast>] = &[
     Forgery {
         name: "another_value",
@@ -27,7 +27,7 @@ pub(super) const FORGERIES: &[Forgery<ReliableBroadcast>] = &[
 
 /// Flips the lowest bit of the value. All Byzantine nodes forge the same value, which is as harmful as if they
 /// colluded.
-#[expect(clippy::unnecessary_wraps, reason = "the signature of all forgeries")]
+#[expect(clippy::unnecessary_wraps, reason = "every forgery must return an `Option`")]
 fn another_value(_: &mut Context<Bracha>, message: &Message) -> Option<Message> {
     let other = |value: Value| Value(value.0 ^ 1);
     Some(match *message {
@@ -40,7 +40,7 @@ fn another_value(_: &mut Context<Bracha>, message: &Message) -> Option<Message> 
 fn in_anothers_name(cx: &mut Context<Bracha>, message: &Message) -> Option<Message> {
     let next = cx.peers().into_iter().find(|node| *node > cx.me());
     let other = next.or_else(|| cx.peers().into_iter().next())?;
-    let name = |id: Id, origin: NodeId| Id { origin, ..id };
+    let name = |id: BroadcastId, origin: NodeId| BroadcastId { origin, ..id };
     match *message {
         Message::Initial { id, value } => Some(Message::Initial { id: name(id, other), value }),
         Message::Echo { id, value } if id.origin == cx.me() => {

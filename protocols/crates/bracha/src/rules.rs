@@ -1,16 +1,18 @@
-//! The rules that the correctness of reliable broadcast depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Bracha, Id, tolerated};
+use super::{Bracha, BroadcastId, tolerated};
 
 impl Bracha {
-    /// A node may start a broadcast only in its own name.
-    pub(super) fn may_begin(&self, from: NodeId, id: Id) -> bool {
+    /// Returns whether `from` may start the broadcast `id`. A node must not start a broadcast on behalf of another
+    /// node.
+    pub(super) fn may_begin(&self, from: NodeId, id: BroadcastId) -> bool {
         from == id.origin || self.flaw == Some(Flaw::SenderNotChecked)
     }
 
@@ -29,7 +31,7 @@ impl Bracha {
 
     /// Returns f + 1, the number of `Ready` messages after which a node sends its own even without an echo quorum. At
     /// least one of them is from an honest node.
-    pub(super) fn enough_to_join(&self) -> usize {
+    pub(super) fn amplification_threshold(&self) -> usize {
         let one_honest = tolerated(self.nodes) + 1;
         if self.flaw == Some(Flaw::NoAmplification) { usize::MAX } else { one_honest }
     }

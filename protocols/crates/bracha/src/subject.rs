@@ -1,4 +1,4 @@
-//! Makes this protocol available to scenarios as `bracha`.
+//! Declares the operations, properties and fault model that `bracha` scenarios can use.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,9 +6,11 @@ use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Request, Value};
-use super::{Agreement, Bracha, Config, Integrity, OneReadyValue, Totality, Validity, tolerated};
+use super::{
+    Agreement, Bracha, Config, Integrity, ReadyValueAgreement, Totality, Validity, tolerated,
+};
 
-/// Bracha's reliable broadcast.
+/// Registers Bracha's reliable broadcast with the simulator, as `protocol: bracha`.
 #[derive(Clone, Copy, Debug)]
 pub struct ReliableBroadcast;
 
@@ -43,7 +45,8 @@ impl Subject for ReliableBroadcast {
 
 const OPERATIONS: OperationsOf<ReliableBroadcast> = Operations {
     names: &["broadcast"],
-    // The values are distinct for the first 4,294 clients, and a forged value never equals that of another broadcast.
+    // Give each request a distinct value (for up to 4,294 clients). Values are multiples of 10, so a forged value,
+    // whose lowest bit is flipped, never collides with a real one.
     draw: |_, _, id, _| {
         let first = id.client.0.wrapping_mul(1_000_000);
         Request(Value(first.wrapping_add(id.number.wrapping_mul(10))))
@@ -72,7 +75,7 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ReliableBroadcast>] = &[
-    Property::invariant::<OneReadyValue>(),
+    Property::invariant::<ReadyValueAgreement>(),
     Property::invariant::<Agreement>(),
     Property::invariant::<Integrity>(),
     Property::goal::<Totality>(),

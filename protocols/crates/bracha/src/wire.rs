@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{origin}/{number}")]
 #[display("{self:?}")]
-pub struct Id {
+pub struct BroadcastId {
     /// The node that started the broadcast, as claimed in its messages.
     pub origin: NodeId,
     /// The position among the origin's broadcasts, starting at 1.
@@ -26,20 +26,20 @@ pub struct Request(pub Value);
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// The origin broadcasts a value.
+    /// Starts a broadcast by sending its value to all nodes.
     #[debug("Initial({id}: {value})")]
     Initial {
         /// The id of the broadcast.
-        id: Id,
-        /// The value.
+        id: BroadcastId,
+        /// The value being broadcast.
         value: Value,
     },
-    /// The sender echoes this value, and no other.
+    /// The sender repeats the value that it received. An honest node echoes only one value per broadcast.
     #[debug("Echo({id}: {value})")]
     Echo {
         /// The id of the broadcast.
-        id: Id,
-        /// The value.
+        id: BroadcastId,
+        /// The value being echoed.
         value: Value,
     },
     /// The sender is ready to deliver this value, and knows that no honest node will be ready to deliver a different
@@ -47,8 +47,8 @@ pub enum Message {
     #[debug("Ready({id}: {value})")]
     Ready {
         /// The id of the broadcast.
-        id: Id,
-        /// The value.
+        id: BroadcastId,
+        /// The value that the sender is ready to deliver.
         value: Value,
     },
 }
