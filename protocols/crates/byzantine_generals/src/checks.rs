@@ -8,13 +8,13 @@ use super::{COMMANDER, General, Message, Order};
 
 /// `same_order`: all loyal lieutenants obey the same order.
 ///
-/// This is condition IC1 of the paper.
+/// This is the first interactive consistency condition (IC1) of Lamport, Shostak and Pease (1982).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SameOrder {
+pub struct LieutenantAgreement {
     first: Option<(NodeId, Order)>,
 }
 
-impl Invariant<General> for SameOrder {
+impl Invariant<General> for LieutenantAgreement {
     fn observe(&mut self, step: &Step<'_, General>) -> Result<(), String> {
         let Some(order) = obeyed(step) else { return Ok(()) };
         let (first, other) = *self.first.get_or_insert((step.node, order));
@@ -31,13 +31,13 @@ impl Invariant<General> for SameOrder {
 
 /// `loyal_commander_obeyed`: if the commander is loyal, all loyal lieutenants obey his order.
 ///
-/// This is condition IC2 of the paper.
+/// This is the second interactive consistency condition (IC2) of Lamport, Shostak and Pease (1982).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LoyalCommanderObeyed {
+pub struct LoyalCommanderValidity {
     ordered: Option<Order>,
 }
 
-impl Invariant<General> for LoyalCommanderObeyed {
+impl Invariant<General> for LoyalCommanderValidity {
     fn observe(&mut self, step: &Step<'_, General>) -> Result<(), String> {
         if step.node == COMMANDER {
             self.ordered = step.state.and_then(General::ordered);
@@ -57,21 +57,18 @@ impl Invariant<General> for LoyalCommanderObeyed {
     }
 }
 
-/// The decision of a lieutenant.
+/// Returns the order that the node has decided to obey after `step`, if the node is a lieutenant.
 fn obeyed(step: &Step<'_, General>) -> Option<Order> {
     step.state.filter(|_| step.node != COMMANDER).and_then(General::obeys)
 }
 
 /// `decided`: every loyal general attacks or retreats.
 #[derive(Clone, Default, Debug, Described)]
-pub struct LoyalGeneralsDecide {
+pub struct Termination {
     undecided: Waiting<()>,
 }
 
-/// The former name of [`LoyalGeneralsDecide`], kept for backward compatibility.
-pub use self::LoyalGeneralsDecide as Decided;
-
-impl Goal<General> for LoyalGeneralsDecide {
+impl Goal<General> for Termination {
     fn observe(&mut self, step: &Step<'_, General>) {
         let Some(state) = step.state else { return };
         self.undecided.see(step.time, step.node, state.obeys().is_none().then_some(()));
@@ -98,9 +95,9 @@ impl Goal<General> for LoyalGeneralsDecide {
 ///
 /// In addition, all signatures in a relayed message must be for the same order.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub(super) struct RelaysAreSound;
+pub(super) struct ValidRelayPaths;
 
-impl Invariant<General> for RelaysAreSound {
+impl Invariant<General> for ValidRelayPaths {
     fn observe(&mut self, step: &Step<'_, General>) -> Result<(), String> {
         let is_valid_path = |path: &[NodeId]| {
             path.first() == Some(&COMMANDER)
@@ -124,13 +121,13 @@ impl Invariant<General> for RelaysAreSound {
 mod tests {
     use sim_core::context::{Destination, Effect};
 
-    use super::super::Messages;
+    use super::super::MessageModel;
     use super::super::testing::{config, in_round, signed};
     use super::*;
     use sim_protocol_parts::testing::{TestNode, step};
 
     fn obeying(order: Option<Order>) -> TestNode<General> {
-        let mut general = in_round(2, config(Messages::Oral, 1));
+        let mut general = in_round(2, config(MessageModel::Oral, 1));
         general.obeys = order;
         general
     }
@@ -138,7 +135,7 @@ mod tests {
     #[test]
     fn all_lieutenants_must_obey_the_same_order() {
         let (attacks, retreats) = (obeying(Some(Order::Attack)), obeying(Some(Order::Retreat)));
-        let mut check = SameOrder::default();
+        let mut check = LieutenantAgreement::default();
         assert_eq!(
             check.observe(&step(0, &retreats, &[])),
             Ok(()),
@@ -156,7 +153,7 @@ mod tests {
         let mut commander = obeying(None);
         commander.order = Some(Order::Attack);
         let retreats = obeying(Some(Order::Retreat));
-        let mut check = LoyalCommanderObeyed::default();
+        let mut check = LoyalCommanderValidity::default();
         assert_eq!(check.observe(&step(0, &commander, &[])), Ok(()));
         let error =
             Err("the loyal commander gave the order to attack, but n2 decided to retreat".into());
@@ -167,7 +164,7 @@ mod tests {
 
     #[test]
     fn all_generals_that_are_up_must_decide() {
-        let mut goal = LoyalGeneralsDecide::default();
+        let mut goal = Termination::default();
         goal.observe(&step(1, &obeying(None), &[]));
         assert_eq!((goal.met_since(), &*goal.waiting_for()), (None, "n1 has not decided"));
         goal.crashed(Time::from_nanos(2), NodeId(1));
@@ -178,7 +175,7 @@ mod tests {
     fn a_relayed_order_began_at_the_commander_and_passed_no_general_twice() {
         let relays = |message| {
             let sends = [Effect::Send { to: Destination::Others, message }];
-            RelaysAreSound.observe(&step(1, &obeying(None), &sends))
+            ValidRelayPaths.observe(&step(1, &obeying(None), &sends))
         };
         let order = Order::Attack;
         let oral = |path: [u32; 3]| relays(Message::Oral { path: path.map(NodeId).into(), order });

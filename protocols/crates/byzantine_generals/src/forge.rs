@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use super::subject::ByzantineGenerals;
 use super::{General, Message};
 
-/// The forgeries that a scenario can select by name.
+/// The kinds of message forgery that a scenario can assign to traitors.
 pub(super) const FORGERIES: &[Forgery<ByzantineGenerals>] = &[
     Forgery {
         name: "another_order",

@@ -18,7 +18,7 @@
 //! general sent, a lieutenant takes the majority of the order that he received himself and the orders that the other
 //! lieutenants received. He determines those recursively from the next round.
 //!
-//! With *signed* messages, SM(m), each message carries the signatures of everyone who relayed the order (`written`). If
+//! With *signed* messages, SM(m), each message carries the signatures of everyone who relayed the order (`signed`). If
 //! an order arrives in round k with k signatures, then either a loyal lieutenant has already sent it to everyone, or
 //! there is still time to relay it. All loyal lieutenants therefore know the same set of orders, and they retreat
 //! unless it contains exactly one.
@@ -31,8 +31,7 @@
 //!
 //! # Differences from the paper
 //!
-//! * There is one order, and the first general is the commander. A general without an order to
-//!   attack retreats.
+//! * Only one order is agreed on, and the first general is the commander. A general who receives no order retreats.
 //! * In the paper, a lieutenant reports that he received nothing. Here he stays silent, which is equivalent.
 //! * A general signs only the order, not the preceding signatures. Only the number of signers matters.
 //!
@@ -48,17 +47,17 @@ mod forge;
 mod oral;
 mod released;
 mod rules;
+mod signed;
 mod subject;
 #[cfg(test)]
 mod testing;
 mod wire;
-mod written;
 
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
-pub use self::checks::{Decided, LoyalCommanderObeyed, LoyalGeneralsDecide, SameOrder};
-pub use self::released::Flaw;
+pub use self::checks::{LieutenantAgreement, LoyalCommanderValidity, Termination};
+pub use self::released::{Decided, Flaw, LoyalCommanderObeyed, Messages, SameOrder};
 pub use self::subject::ByzantineGenerals;
 pub use self::wire::{Message, Order, Request, Timer};
 
@@ -71,8 +70,8 @@ pub const COMMANDER: NodeId = NodeId(0);
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// How orders are relayed.
-    pub messages: Messages,
+    /// Whether orders are relayed as oral (unsigned) or signed messages.
+    pub messages: MessageModel,
     /// The number of traitors to tolerate, called m in the paper.
     pub traitors: u32,
     /// The duration of a round, which must exceed the longest message delay.
@@ -81,20 +80,20 @@ pub struct Config {
     pub flaw: Option<Flaw>,
 }
 
-/// How orders are relayed.
+/// The kind of message in which orders are relayed, which determines the algorithm.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Messages {
-    /// Orders are relayed without signatures: OM(m), §3.
+pub enum MessageModel {
+    /// Orders are relayed without signatures (algorithm OM in Lamport, Shostak and Pease 1982, §3).
     Oral,
-    /// Every general who relays an order signs it: SM(m), §4.
+    /// Every general who relays an order signs it (algorithm SM in Lamport, Shostak and Pease 1982, §4).
     Signed,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let round = Duration::from_millis(50);
-        Self { messages: Messages::Oral, traitors: 1, round, flaw: None }
+        Self { messages: MessageModel::Oral, traitors: 1, round, flaw: None }
     }
 }
 
@@ -104,7 +103,7 @@ pub struct General {
     me: NodeId,
     nodes: u32,
     config: Config,
-    /// The flaw that is enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     /// The current round, starting at 1. It is 0 until the commander sends his order.
     round: u32,
@@ -165,7 +164,7 @@ impl Protocol for General {
         }
         match message {
             Message::Oral { path, order } => self.on_oral(cx, from, path, order),
-            Message::Written(signatures) => self.on_written(cx, signatures),
+            Message::Written(signatures) => self.on_signed(cx, signatures),
         }
     }
 
@@ -179,8 +178,8 @@ impl Protocol for General {
             (1, COMMANDER) => self.command(cx),
             (1, _) | (_, COMMANDER) => {}
             _ => match self.config.messages {
-                Messages::Oral => self.relay(cx),
-                Messages::Signed => self.sign_and_relay(cx),
+                MessageModel::Oral => self.relay(cx),
+                MessageModel::Signed => self.sign_and_relay(cx),
             },
         }
     }
@@ -194,21 +193,20 @@ impl Protocol for General {
     }
 }
 
-/// Giving the order and deciding.
 impl General {
     fn command(&mut self, cx: &mut Context<Self>) {
         let order = *self.order.get_or_insert(Order::Retreat);
         cx.broadcast(match self.config.messages {
-            Messages::Oral => Message::Oral { path: vec![self.me], order },
-            Messages::Signed => Message::Written(vec![cx.sign(order)]),
+            MessageModel::Oral => Message::Oral { path: vec![self.me], order },
+            MessageModel::Signed => Message::Written(vec![cx.sign(order)]),
         });
     }
 
     fn decide(&mut self, cx: &mut Context<Self>) {
         let order = match (self.order, self.config.messages) {
             (Some(order), _) => order,
-            (None, Messages::Oral) => self.majority_order(&mut vec![COMMANDER]),
-            (None, Messages::Signed) => self.single_signed_order(cx),
+            (None, MessageModel::Oral) => self.majority_order(&mut vec![COMMANDER]),
+            (None, MessageModel::Signed) => self.single_signed_order(cx),
         };
         self.obeys = Some(order);
         cx.reached(if order == Order::Attack { "attacked" } else { "retreated" });

@@ -29,7 +29,7 @@ impl General {
         if path.len() > 2 {
             cx.reached("relayed_twice");
         }
-        self.keep(from, path, order);
+        self.record_order(from, path, order);
     }
 
     /// Relays each order from the previous round to all generals who are not on its path.
@@ -45,8 +45,8 @@ impl General {
         }
     }
 
-    /// The order that the last general on this path seems to have sent: the majority of what this
-    /// lieutenant and all others received from him.
+    /// Infers which order the last general on `path` sent, by taking the majority of what this lieutenant and all the
+    /// others received from him.
     pub(super) fn majority_order(&self, path: &mut Vec<NodeId>) -> Order {
         let received = self.received.get(path).copied().unwrap_or(Order::Retreat);
         if path.len() >= self.longest_path() {
@@ -63,7 +63,7 @@ impl General {
         if 2 * attack > others.len() { Order::Attack } else { Order::Retreat }
     }
 
-    /// The generals who are not on a path.
+    /// Returns the generals who are not on `path`.
     fn others(&self, path: &[NodeId]) -> NodeSet {
         (0..self.nodes).map(NodeId).filter(|node| !path.contains(node)).collect()
     }
@@ -71,9 +71,9 @@ impl General {
 
 #[cfg(test)]
 mod tests {
-    use super::super::Messages;
+    use super::super::MessageModel;
     use super::super::flaw::Flaw;
-    use super::super::testing::{Army, config, in_round};
+    use super::super::testing::{CompletedRun, config, in_round};
     use super::*;
 
     fn oral(path: &[u32], order: Order) -> Message {
@@ -81,8 +81,8 @@ mod tests {
     }
 
     #[test]
-    fn messages_of_another_round_or_in_anothers_name_do_not_count() {
-        let mut general = in_round(2, config(Messages::Oral, 1));
+    fn messages_with_the_wrong_round_or_sender_are_ignored() {
+        let mut general = in_round(2, config(MessageModel::Oral, 1));
         assert!(general.deliver_message(2, oral(&[0, 2], Order::Attack)).is_empty());
         assert_eq!(general.deliver_message(0, oral(&[0], Order::Attack)), ["reached out_of_time"]);
         assert_eq!(
@@ -96,14 +96,15 @@ mod tests {
         general.round = 3;
         assert!(
             general.deliver_message(2, oral(&[0, 1, 2], Order::Attack)).is_empty(),
-            "through himself"
+            "the path includes the receiver"
         );
         assert_eq!(general.received.values().collect::<Vec<_>>(), [&Order::Attack]);
     }
 
     #[test]
     fn a_loyal_commander_is_obeyed_after_as_many_messages_as_in_the_paper() {
-        // (n - 1) + (n - 1)(n - 2) + … + (n - 1) … (n - m - 1).
+        // With n generals and m traitors, the expected number of messages is (n - 1) + (n - 1)(n - 2) + … + (n - 1) …
+        // (n - m - 1).
         for (nodes, traitors) in [(3, 0), (4, 1), (5, 1), (7, 2), (10, 3)] {
             let mut expected = 0;
             let mut of_round = 1;
@@ -111,9 +112,10 @@ mod tests {
                 of_round *= nodes - round;
                 expected += of_round;
             }
-            let army = Army::fight(nodes, config(Messages::Oral, traitors), |_, _, _| None);
-            assert_eq!(army.messages, expected, "OM({traitors}) with {nodes}");
-            assert!(army.obey().iter().all(|order| *order == Order::Attack));
+            let run =
+                CompletedRun::simulate(nodes, config(MessageModel::Oral, traitors), |_, _, _| None);
+            assert_eq!(run.messages, expected, "OM({traitors}) with {nodes}");
+            assert!(run.decisions().iter().all(|order| *order == Order::Attack));
         }
     }
 
@@ -123,18 +125,22 @@ mod tests {
         for traitor in 0..4 {
             for forges in 0..64_u32 {
                 let mut sent = 0;
-                let army = Army::fight(4, config(Messages::Oral, 1), |from, _, message| {
-                    let Message::Oral { path, .. } = message else { return None };
-                    if from != NodeId(traitor) {
-                        return None;
-                    }
-                    sent += 1;
-                    let order =
-                        if forges >> (sent - 1) & 1 == 1 { Order::Attack } else { Order::Retreat };
-                    Some(Message::Oral { path: path.clone(), order })
-                });
+                let run =
+                    CompletedRun::simulate(4, config(MessageModel::Oral, 1), |from, _, message| {
+                        let Message::Oral { path, .. } = message else { return None };
+                        if from != NodeId(traitor) {
+                            return None;
+                        }
+                        sent += 1;
+                        let order = if forges >> (sent - 1) & 1 == 1 {
+                            Order::Attack
+                        } else {
+                            Order::Retreat
+                        };
+                        Some(Message::Oral { path: path.clone(), order })
+                    });
                 let loyal: Vec<Order> =
-                    (1..4).filter(|node| *node != traitor).map(|node| army.obeys(node)).collect();
+                    (1..4).filter(|node| *node != traitor).map(|node| run.obeys(node)).collect();
                 assert!(loyal.iter().all(|order| *order == loyal[0]), "IC1: {traitor} {forges:b}");
                 assert!(traitor == 0 || loyal[0] == Order::Attack, "IC2: {traitor} {forges:b}");
             }
@@ -149,14 +155,14 @@ mod tests {
             }
             _ => None,
         };
-        let army = Army::fight(3, config(Messages::Oral, 1), forged);
-        assert_eq!(army.obeys(1), Order::Retreat, "he cannot tell which of the two is the traitor");
+        let run = CompletedRun::simulate(3, config(MessageModel::Oral, 1), forged);
+        assert_eq!(run.obeys(1), Order::Retreat, "he cannot tell which of the two is the traitor");
     }
 
     #[test]
     fn flawed_generals_accept_forged_messages_and_lose_others() {
         let flawed = |flaw| {
-            let mut general = in_round(2, config(Messages::Oral, 2));
+            let mut general = in_round(2, config(MessageModel::Oral, 2));
             general.flaw = Some(flaw);
             general
         };

@@ -1,6 +1,7 @@
-//! The rules that the correctness of Byzantine agreement depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
@@ -8,8 +9,9 @@ use super::flaw::Flaw;
 use super::{COMMANDER, General, Order};
 
 impl General {
-    /// Returns m + 1, so that an order relayed in every round passes through at least one loyal general. The generals
-    /// must agree on m, which cannot be derived from their number.
+    /// Returns the number of rounds, which is one more than the number of traitors to tolerate. An order that is
+    /// relayed in every round then passes through at least one loyal general. The number of traitors must be
+    /// configured, because it does not follow from the number of generals.
     pub(super) fn rounds(&self) -> u32 {
         let traitors = if self.flaw != Some(Flaw::TraitorsByNumber) {
             self.config.traitors
@@ -26,7 +28,7 @@ impl General {
 
     /// Stores the first order received along each path. Orders that one general relays along different paths are
     /// separate pieces of evidence.
-    pub(super) fn keep(&mut self, from: NodeId, path: Vec<NodeId>, order: Order) {
+    pub(super) fn record_order(&mut self, from: NodeId, path: Vec<NodeId>, order: Order) {
         if self.flaw != Some(Flaw::OverwritesRelays) || path.len() <= 2 {
             self.received.entry(path).or_insert(order);
         } else {
@@ -40,9 +42,9 @@ impl General {
         rounds as usize
     }
 
-    /// An order needs one signature for each round so far. With fewer, a traitor may have withheld it until it is too
-    /// late to relay.
-    pub(super) fn is_in_time(&self, signers: &NodeSet) -> bool {
+    /// Returns whether an order has at least one signature for each round so far. An order with fewer must be rejected,
+    /// because a traitor may have withheld it until it was too late to relay.
+    pub(super) fn has_enough_signatures(&self, signers: &NodeSet) -> bool {
         signers.len() >= self.round as usize || self.flaw == Some(Flaw::SignaturesNotCounted)
     }
 }

@@ -1,18 +1,18 @@
-//! Makes this protocol available to scenarios as `byzantine_generals`.
+//! Declares the operations, properties and fault model that `byzantine_generals` scenarios can use.
 
 use sim_protocol_parts::prelude::*;
 
-use super::checks::RelaysAreSound;
+use super::checks::ValidRelayPaths;
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    COMMANDER, Config, General, LoyalCommanderObeyed, LoyalGeneralsDecide, Messages, Order,
-    Request, SameOrder,
+    COMMANDER, Config, General, LieutenantAgreement, LoyalCommanderValidity, MessageModel, Order,
+    Request, Termination,
 };
 
-/// The Byzantine generals of Lamport, Shostak and Pease.
+/// Registers the Byzantine generals protocol with the simulator, as `protocol: byzantine_generals`.
 #[derive(Clone, Copy, Debug)]
 pub struct ByzantineGenerals;
 
@@ -31,7 +31,7 @@ impl Subject for ByzantineGenerals {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Every message must arrive within its round.
+        // The protocol is synchronous, so exclude every fault that could keep a message from arriving within its round.
         .without(&[
             Hazard::MessageLoss,
             Hazard::LongDelays,
@@ -49,13 +49,14 @@ impl Subject for ByzantineGenerals {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    /// With oral messages, OM(m) tolerates k traitors among more than 2k + m generals (Lemma 1).
+    /// Returns the number of traitors that the cluster tolerates. With oral messages and m + 1 rounds, tolerating k
+    /// traitors takes more than 2k + m generals (Lamport, Shostak and Pease 1982, Lemma 1).
     fn liars(cluster: &Cluster<Config>) -> usize {
         let config = cluster.config(COMMANDER);
         let most = config.traitors as usize;
         match config.messages {
-            Messages::Oral => most.min(cluster.len().saturating_sub(most + 1) / 2),
-            Messages::Signed => most,
+            MessageModel::Oral => most.min(cluster.len().saturating_sub(most + 1) / 2),
+            MessageModel::Signed => most,
         }
     }
 
@@ -96,8 +97,8 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ByzantineGenerals>] = &[
-    Property::invariant::<LoyalCommanderObeyed>(),
-    Property::invariant::<SameOrder>(),
-    Property::invariant::<RelaysAreSound>(),
-    Property::goal::<LoyalGeneralsDecide>(),
+    Property::invariant::<LoyalCommanderValidity>(),
+    Property::invariant::<LieutenantAgreement>(),
+    Property::invariant::<ValidRelayPaths>(),
+    Property::goal::<Termination>(),
 ];

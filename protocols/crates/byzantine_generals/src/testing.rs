@@ -1,12 +1,12 @@
-//! Generals and orders for the tests.
+//! Helpers for the unit tests.
 
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
-use super::{COMMANDER, Config, General, Message, Messages, Order, Request, Timer};
+use super::{COMMANDER, Config, General, Message, MessageModel, Order, Request, Timer};
 
-pub(super) fn config(messages: Messages, traitors: u32) -> Config {
+pub(super) fn config(messages: MessageModel, traitors: u32) -> Config {
     Config { messages, traitors, ..Config::default() }
 }
 
@@ -24,27 +24,28 @@ pub(super) fn signed(nodes: &[u32], order: Order) -> Vec<Signed<Order>> {
 }
 
 /// The generals after a complete run, in which the commander was asked to order an attack.
-pub(super) struct Army {
+pub(super) struct CompletedRun {
     generals: Vec<General>,
     /// The total number of messages sent.
     pub(super) messages: u32,
 }
 
-impl Army {
-    /// Runs all rounds. `forge` can replace each message.
-    pub(super) fn fight(
+impl CompletedRun {
+    /// Runs the protocol to completion. `forge` is called with the sender, receiver and content of each message, and
+    /// may return a replacement.
+    pub(super) fn simulate(
         nodes: u32,
         config: Config,
         mut forge: impl FnMut(NodeId, NodeId, &Message) -> Option<Message>,
     ) -> Self {
         let cluster = Cluster::new(vec![config; nodes as usize]);
         let generals = (0..nodes).map(|node| General::new(NodeId(node), &cluster)).collect();
-        let mut army = Self { generals, messages: 0 };
+        let mut run = Self { generals, messages: 0 };
         let mut cx = Context::bare(COMMANDER, nodes);
-        army.generals[0].on_request(&mut cx, request(1), Request(Order::Attack));
+        run.generals[0].on_request(&mut cx, request(1), Request(Order::Attack));
         for _ in 0..config.traitors + 2 {
             let mut sent = Vec::new();
-            for general in &mut army.generals {
+            for general in &mut run.generals {
                 let mut cx = Context::bare(general.me, nodes);
                 general.on_timer(&mut cx, Timer::Round);
                 sent.extend(cx.take_effects().into_iter().map(|effect| (general.me, effect)));
@@ -57,21 +58,21 @@ impl Army {
                     Destination::Others => cluster.peers(from).into_iter().collect(),
                 };
                 for to in to {
-                    army.messages += 1;
+                    run.messages += 1;
                     let message = forge(from, to, &message).unwrap_or_else(|| message.clone());
                     let mut cx = Context::bare(to, nodes);
-                    army.generals[to.index()].on_message(&mut cx, from, message);
+                    run.generals[to.index()].on_message(&mut cx, from, message);
                 }
             }
         }
-        army
+        run
     }
 
     pub(super) fn obeys(&self, node: u32) -> Order {
         self.generals[node as usize].obeys().expect("all rounds are over")
     }
 
-    pub(super) fn obey(&self) -> Vec<Order> {
+    pub(super) fn decisions(&self) -> Vec<Order> {
         (0..self.generals.len() as u32).map(|node| self.obeys(node)).collect()
     }
 }

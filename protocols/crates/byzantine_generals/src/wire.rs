@@ -3,7 +3,7 @@
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
-/// An order to all generals.
+/// The order on which the generals must agree: attack or retreat.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[display("{self:?}")]
 pub enum Order {
@@ -44,7 +44,7 @@ pub enum Message {
     Oral {
         /// The generals who relayed the order, from the commander to the sender.
         path: Vec<NodeId>,
-        /// The order.
+        /// The order being relayed.
         order: Order,
     },
     /// An order signed by everyone who relayed it, from the commander to the sender.

@@ -1,5 +1,5 @@
-//! Signed messages: an order with enough signatures becomes known to all loyal generals (Lamport,
-//! Shostak and Pease 1982, §4).
+//! The signed-message algorithm, in which an order with enough signatures reaches all loyal generals (Lamport, Shostak
+//! and Pease 1982, §4).
 
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
@@ -8,7 +8,7 @@ use super::{COMMANDER, General, Message, Order};
 
 impl General {
     /// Handles an order that is signed by everyone who relayed it.
-    pub(super) fn on_written(&mut self, cx: &mut Context<Self>, signatures: Vec<Signed<Order>>) {
+    pub(super) fn on_signed(&mut self, cx: &mut Context<Self>, signatures: Vec<Signed<Order>>) {
         let Some(&first) = signatures.first().filter(|first| first.by() == COMMANDER) else {
             return;
         };
@@ -20,7 +20,7 @@ impl General {
         if signers.len() < self.round as usize {
             cx.reached("too_few_signatures");
         }
-        if !self.is_in_time(&signers) {
+        if !self.has_enough_signatures(&signers) {
             return;
         }
         self.signed_orders.entry(*first).or_insert(signatures);
@@ -42,7 +42,7 @@ impl General {
         }
     }
 
-    /// The commander's order, if he signed exactly one; otherwise retreat.
+    /// Returns the commander's order if he signed exactly one, and `Retreat` otherwise.
     pub(super) fn single_signed_order(&self, cx: &mut Context<Self>) -> Order {
         match self.signed_orders.keys().at_most_one() {
             Ok(order) => order.copied().unwrap_or(Order::Retreat),
@@ -58,14 +58,14 @@ impl General {
 mod tests {
     use sim_core::id::NodeId;
 
-    use super::super::Messages;
+    use super::super::MessageModel;
     use super::super::flaw::Flaw;
-    use super::super::testing::{Army, config, in_round, signed};
+    use super::super::testing::{CompletedRun, config, in_round, signed};
     use super::*;
 
     #[test]
     fn an_order_needs_the_signatures_of_the_commander_and_enough_others() {
-        let mut general = in_round(2, config(Messages::Signed, 1));
+        let mut general = in_round(2, config(MessageModel::Signed, 1));
         let by = |nodes: &[u32]| Message::Written(signed(nodes, Order::Attack));
         assert!(general.deliver_message(2, by(&[2, 3])).is_empty(), "not the commander's");
         assert_eq!(general.deliver_message(2, by(&[0])), ["reached too_few_signatures"]);
@@ -73,7 +73,7 @@ mod tests {
         assert!(general.signed_orders.is_empty());
         assert!(general.deliver_message(2, by(&[0, 2])).is_empty());
         assert_eq!(general.signed_orders.len(), 1);
-        let mut flawed = in_round(2, config(Messages::Signed, 1));
+        let mut flawed = in_round(2, config(MessageModel::Signed, 1));
         flawed.flaw = Some(Flaw::SignaturesNotCounted);
         flawed.deliver_message(2, by(&[0]));
         assert_eq!(flawed.signed_orders.len(), 1);
@@ -82,10 +82,13 @@ mod tests {
     #[test]
     fn a_loyal_commander_is_obeyed_and_each_lieutenant_relays_his_order_once() {
         for (nodes, traitors) in [(3, 0), (3, 1), (4, 2), (7, 3)] {
-            let army = Army::fight(nodes, config(Messages::Signed, traitors), |_, _, _| None);
+            let run =
+                CompletedRun::simulate(nodes, config(MessageModel::Signed, traitors), |_, _, _| {
+                    None
+                });
             let relayed = if traitors > 0 { (nodes - 1) * (nodes - 2) } else { 0 };
-            assert_eq!(army.messages, nodes - 1 + relayed, "SM({traitors}) with {nodes}");
-            assert!(army.obey().iter().all(|order| *order == Order::Attack));
+            assert_eq!(run.messages, nodes - 1 + relayed, "SM({traitors}) with {nodes}");
+            assert!(run.decisions().iter().all(|order| *order == Order::Attack));
         }
     }
 
@@ -95,9 +98,9 @@ mod tests {
             let forges = from == COMMANDER && to == NodeId(2);
             forges.then(|| Message::Written(signed(&[0], Order::Retreat)))
         };
-        let army = Army::fight(3, config(Messages::Signed, 1), forged);
-        assert_eq!((army.obeys(1), army.obeys(2)), (Order::Retreat, Order::Retreat));
-        let army = Army::fight(3, config(Messages::Signed, 0), forged);
-        assert_eq!((army.obeys(1), army.obeys(2)), (Order::Attack, Order::Retreat));
+        let run = CompletedRun::simulate(3, config(MessageModel::Signed, 1), forged);
+        assert_eq!((run.obeys(1), run.obeys(2)), (Order::Retreat, Order::Retreat));
+        let run = CompletedRun::simulate(3, config(MessageModel::Signed, 0), forged);
+        assert_eq!((run.obeys(1), run.obeys(2)), (Order::Attack, Order::Retreat));
     }
 }
