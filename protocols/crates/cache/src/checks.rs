@@ -4,15 +4,15 @@ use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::place;
 
-use super::ring::Ring;
+use super::ring::HashRing;
 use super::{Cache, Config, DATABASE, Entry, Lease, Message, Row};
 
-/// The copy that a cache node served in a step.
+/// Returns the cached row that a cache node served in `step`, if any.
 fn served(step: &Step<'_, Cache>) -> Option<(Key, Row)> {
     if let Some(Cache::Node(node)) = step.state { node.served } else { None }
 }
 
-/// The rows that the database sent in a step.
+/// Returns the rows that the database sent in `step`.
 fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
     step.messages().filter_map(|message| match *message {
         Message::Row(_, key, row, _) => Some((key, row)),
@@ -22,12 +22,9 @@ fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
 
 /// `served_in_time`: no cached copy is served more than one TTL after the database last sent it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TtlIsRespected(BTreeMap<(Key, u64), Time>);
+pub struct NoExpiredReads(BTreeMap<(Key, u64), Time>);
 
-/// The former name of [`TtlIsRespected`], kept for backward compatibility.
-pub use self::TtlIsRespected as ServedInTime;
-
-impl Invariant<Cache> for TtlIsRespected {
+impl Invariant<Cache> for NoExpiredReads {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         self.0.extend(sent(step).map(|(key, row)| ((key, row.version), step.time)));
         if let Some(Cache::Node(node)) = step.state
@@ -51,12 +48,9 @@ impl Invariant<Cache> for TtlIsRespected {
 
 /// `served_is_committed`: every cached value that is served came from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CachedValuesAreCommitted(BTreeMap<(Key, u64), Option<u64>>);
+pub struct NoUncommittedReads(BTreeMap<(Key, u64), Option<u64>>);
 
-/// The former name of [`CachedValuesAreCommitted`], kept for backward compatibility.
-pub use self::CachedValuesAreCommitted as ServedIsCommitted;
-
-impl Invariant<Cache> for CachedValuesAreCommitted {
+impl Invariant<Cache> for NoUncommittedReads {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         self.0.extend(sent(step).map(|(key, row)| ((key, row.version), row.value)));
         let is_known =
@@ -73,9 +67,9 @@ impl Invariant<Cache> for CachedValuesAreCommitted {
 
 /// `invalidation_is_final`: after a cache node has acknowledged an invalidation, it serves no older version.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InvalidationIsFinal(BTreeMap<(NodeId, Key), u64>);
+pub struct NoInvalidatedReads(BTreeMap<(NodeId, Key), u64>);
 
-impl Invariant<Cache> for InvalidationIsFinal {
+impl Invariant<Cache> for NoInvalidatedReads {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         let node = step.node;
         if let Some((key, row)) = served(step)
@@ -100,23 +94,20 @@ impl Invariant<Cache> for InvalidationIsFinal {
 
 /// `leases_are_new`: a cache node never issues the same lease twice, even after a restart.
 ///
-/// Otherwise, a delayed fill for the old lease would be accepted under the new one.
+/// If a lease were reused, a delayed cache fill that carries the old lease would be accepted as current.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LeasesAreUnique(SortedMap<NodeId, (u32, Lease)>);
+pub struct LeaseUniqueness(SortedMap<NodeId, (u32, Lease)>);
 
-/// The former name of [`LeasesAreUnique`], kept for backward compatibility.
-pub use self::LeasesAreUnique as LeasesAreNew;
-
-impl Invariant<Cache> for LeasesAreUnique {
+impl Invariant<Cache> for LeaseUniqueness {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         let Some(Cache::Node(node)) = step.state else { return Ok(()) };
         let before = self.0.insert(step.node, (step.incarnation, node.lease));
-        let given = before.filter(|(incarnation, _)| *incarnation != step.incarnation);
-        match given.filter(|(_, given)| given.0 > node.lease.0) {
-            Some((_, given)) => Err(format!(
+        let issued = before.filter(|(incarnation, _)| *incarnation != step.incarnation);
+        match issued.filter(|(_, issued)| issued.0 > node.lease.0) {
+            Some((_, issued)) => Err(format!(
                 "{} reset its lease counter to {} when it restarted, although the \
                  counter had already reached {}",
-                step.node, node.lease.0, given.0
+                step.node, node.lease.0, issued.0
             )),
             None => Ok(()),
         }
@@ -127,24 +118,21 @@ impl Invariant<Cache> for LeasesAreUnique {
 ///
 /// The check examines the recipient of every read, fill and invalidation.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct KeysStayOnReplicas {
-    ring: Ring,
+pub struct CorrectKeyPlacement {
+    ring: HashRing,
 }
 
-/// The former name of [`KeysStayOnReplicas`], kept for backward compatibility.
-pub use self::KeysStayOnReplicas as OnItsReplicas;
-
-impl KeysStayOnReplicas {
+impl CorrectKeyPlacement {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
-        // The cache nodes agree on these settings.
+        // All cache nodes have the same ring settings, so read them from the last node.
         let config = cluster.config(NodeId(cluster.size() - 1));
-        Self { ring: Ring::new(cluster, config, DATABASE) }
+        Self { ring: HashRing::new(cluster, config, DATABASE) }
     }
 }
 
-impl Invariant<Cache> for KeysStayOnReplicas {
+impl Invariant<Cache> for CorrectKeyPlacement {
     fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(to), message } = effect
@@ -167,14 +155,14 @@ impl Invariant<Cache> for KeysStayOnReplicas {
 
 /// `copies_agree`: no running cache node holds a copy that differs from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CopiesAgree {
+pub struct CacheConvergence {
     rows: SortedMap<Key, Row>,
     copies: SortedMap<NodeId, Vec<(Key, Row)>>,
     since: Option<Time>,
 }
 
-impl CopiesAgree {
-    /// The copies that differ from the database.
+impl CacheConvergence {
+    /// Iterates over the cached rows that differ from the database.
     fn stale(&self) -> impl Iterator<Item = (NodeId, Key, Row)> {
         let copies = self
             .copies
@@ -188,7 +176,7 @@ impl CopiesAgree {
     }
 }
 
-impl Goal<Cache> for CopiesAgree {
+impl Goal<Cache> for CacheConvergence {
     fn observe(&mut self, step: &Step<'_, Cache>) {
         match step.state {
             Some(Cache::Database(database)) => {
@@ -208,7 +196,8 @@ impl Goal<Cache> for CopiesAgree {
                 let known = self.copies.entry(step.node).or_default();
                 known.clear();
                 known.extend(copies);
-                // The other nodes agreed with the database before this step, and have not changed.
+                // Only this node needs checking: the others matched the database before this step, and have not
+                // changed.
                 if self.since.is_some()
                     && known.iter().all(|(key, row)| self.rows.get(key) == Some(row))
                 {
@@ -246,7 +235,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    /// A node that has just served a copy.
+    /// Returns a cache node that has just served `x` from its cache.
     fn serves(flaw: Option<Flaw>) -> Node {
         let mut node = node(1, flaw);
         node.deliver_message(2, Message::Get(request(9), X));
@@ -262,17 +251,21 @@ mod tests {
     #[test]
     fn a_copy_is_served_only_if_the_database_had_it_and_nothing_newer_was_acknowledged() {
         let (database, node) = (node(0, None), serves(None));
-        let mut check = CachedValuesAreCommitted::default();
-        let error = check.clone().observe(&step(1, &node, &[])).expect_err("unknown");
+        let mut check = NoUncommittedReads::default();
+        let error = check
+            .clone()
+            .observe(&step(1, &node, &[]))
+            .expect_err("the database never sent this row");
         assert_eq!(error, "n1 served x = 7 (version 1), which was never written to the database");
         let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
         assert_eq!(check.observe(&step(0, &database, &sent)), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &[])), Ok(()));
 
-        let mut check = InvalidationIsFinal::default();
+        let mut check = NoInvalidatedReads::default();
         assert_eq!(check.observe(&step(1, &node, &sends(Message::Ack(request(1), X, 1)))), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &sends(Message::Ack(request(1), X, 2)))), Ok(()));
-        let error = check.observe(&step(1, &node, &[])).expect_err("older");
+        let error =
+            check.observe(&step(1, &node, &[])).expect_err("the served version was invalidated");
         assert_eq!(
             error,
             "n1 served version 1 of x after acknowledging that version 2 had replaced it"
@@ -282,19 +275,24 @@ mod tests {
     #[test]
     fn a_copy_is_served_for_its_time_to_live() {
         let (database, node) = (node(0, None), serves(None));
-        let mut check = TtlIsRespected::default();
+        let mut check = NoExpiredReads::default();
         let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
         assert_eq!(check.observe(&step(0, &database, &sent)), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &[])), Ok(()));
         let mut late = step(1, &*node, &[]);
         late.time = Time::from_nanos(1_100_000_000);
-        assert!(check.observe(&late).expect_err("late").ends_with("after the database sent it"));
+        assert!(
+            check
+                .observe(&late)
+                .expect_err("the TTL has expired")
+                .ends_with("after the database sent it")
+        );
     }
 
     #[test]
     fn the_goal_is_met_when_no_copy_differs_from_the_database() {
         let (mut database, node) = (node(0, None), serves(None));
-        let goal: &mut dyn Goal<Cache> = &mut CopiesAgree::default();
+        let goal: &mut dyn Goal<Cache> = &mut CacheConvergence::default();
         goal.observe(&step(1, &node, &[]));
         assert_eq!(goal.waiting_for(), "n1 still caches x = 7 (version 1)");
         database.deliver_message(1, Message::Write(request(1), PUT));

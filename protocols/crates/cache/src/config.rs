@@ -11,8 +11,8 @@ use super::released::Flaw;
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The consistency level.
-    pub level: Level,
+    /// The consistency level of reads and writes.
+    pub level: CacheConsistency,
     /// The number of replicas of each key.
     pub replicas: u32,
     /// The number of ring positions (virtual nodes) per cache node.
@@ -21,21 +21,28 @@ pub struct Config {
     pub ttl: Duration,
     /// The maximum number of entries on a cache node, or `None` for no limit.
     pub capacity: Option<NonZeroUsize>,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let ttl = Duration::from_secs(1);
-        Self { level: Level::Strong, replicas: 3, places: 100, ttl, capacity: None, flaw: None }
+        Self {
+            level: CacheConsistency::Strong,
+            replicas: 3,
+            places: 100,
+            ttl,
+            capacity: None,
+            flaw: None,
+        }
     }
 }
 
-/// The consistency level.
+/// The consistency level, which determines how many replicas a request waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Level {
+pub enum CacheConsistency {
     /// A majority of the replicas takes part in each read and write.
     Strong,
     /// A read uses a single copy, preferring the coordinator's own. A write does not wait for invalidations.

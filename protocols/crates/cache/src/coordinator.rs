@@ -5,14 +5,14 @@ use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
-use super::{CacheNode, Cx, DATABASE, Lease, Leases, Level, Message, Row};
+use super::{CacheConsistency, CacheNode, Cx, DATABASE, Lease, Leases, Message, Row};
 
 /// The result of a cache lookup: the cached row on a hit, or a lease on a miss.
 pub(super) type LookupResult = Result<Row, Lease>;
 
 /// A request that this node coordinates.
 #[derive(Clone, Debug)]
-pub(super) struct Operation {
+pub(super) struct PendingRequest {
     id: RequestId,
     command: Command,
     /// For a read, each replica's response.
@@ -24,13 +24,14 @@ pub(super) struct Operation {
 }
 
 impl CacheNode {
-    /// Starts a request. A retry starts over, which is safe because the database executes each write only once.
+    /// Starts coordinating a request. A retried request starts from the beginning, which is safe because the database
+    /// executes each write only once.
     pub(super) fn coordinate(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
-        if self.open.get(&id.client).is_some_and(|operation| operation.id.number > id.number) {
-            return; // A delayed duplicate: its client has sent a later request.
+        if self.pending.get(&id.client).is_some_and(|operation| operation.id.number > id.number) {
+            return; // Ignore a delayed duplicate of an earlier request.
         }
         let (copies, acks) = (SortedMap::new(), NodeSet::new());
-        self.open.insert(id.client, Operation { id, command, copies, row: None, acks });
+        self.pending.insert(id.client, PendingRequest { id, command, copies, row: None, acks });
         match command {
             Command::Get { key } => self.read(cx, id, key),
             Command::Put { .. } | Command::Delete { .. } => self.write(cx, id, command),
@@ -38,18 +39,19 @@ impl CacheNode {
         }
     }
 
-    fn operation(&mut self, id: RequestId) -> Option<&mut Operation> {
-        self.open.get_mut(&id.client).filter(|operation| operation.id == id)
+    fn operation(&mut self, id: RequestId) -> Option<&mut PendingRequest> {
+        self.pending.get_mut(&id.client).filter(|operation| operation.id == id)
     }
 
-    /// Sends a read to the key's replicas. At the eventual level, a coordinator that is a replica queries only itself.
-    pub(super) fn ask_replicas(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
+    /// Sends a read to the key's replicas. With eventual consistency, a coordinator that is itself a replica reads only
+    /// its own cache.
+    pub(super) fn query_replicas(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
         let replicas = self.replicas(key);
-        if self.config.level == Level::Eventual && replicas.contains(&self.me) {
-            return self.pass(cx, self.me, Message::Get(id, key));
+        if self.config.level == CacheConsistency::Eventual && replicas.contains(&self.me) {
+            return self.send_or_handle(cx, self.me, Message::Get(id, key));
         }
         for &replica in replicas.iter() {
-            self.pass(cx, replica, Message::Get(id, key));
+            self.send_or_handle(cx, replica, Message::Get(id, key));
         }
     }
 
@@ -58,7 +60,7 @@ impl CacheNode {
         let Some(operation) = self.operation(id) else { return };
         operation.copies.insert(from, copy);
         let key = operation.command.key();
-        let copies = &self.open[&id.client].copies;
+        let copies = &self.pending[&id.client].copies;
         if !self.is_quorum(copies.len()) {
             return;
         }
@@ -73,14 +75,14 @@ impl CacheNode {
 
     /// Handles the database's response by filling the replicas that issued a lease and invalidating the rest.
     pub(super) fn on_row(&mut self, cx: &mut Cx, id: RequestId, row: Row, leases: &Leases) {
-        let open = self.operation(id).filter(|operation| operation.row.is_none());
-        let Some(command) = open.map(|operation| operation.command) else { return };
+        let pending = self.operation(id).filter(|operation| operation.row.is_none());
+        let Some(command) = pending.map(|operation| operation.command) else { return };
         let (key, is_read) = (command.key(), command.is_read());
-        let row = self.numbered(row, key, is_read);
+        let row = self.with_version(row, key, is_read);
         if let Some(operation) = self.operation(id) {
             operation.row = Some(row);
         }
-        if !self.waits(is_read) {
+        if !self.waits_for_invalidation(is_read) {
             self.reply(cx, id, row);
         }
         for &replica in self.replicas_to_update(key, is_read).iter() {
@@ -88,7 +90,7 @@ impl CacheNode {
                 Some(&lease) => Message::Fill(id, key, row, lease),
                 None => Message::Invalidate(id, key, row.version),
             };
-            self.pass(cx, replica, message);
+            self.send_or_handle(cx, replica, message);
         }
     }
 
@@ -105,7 +107,7 @@ impl CacheNode {
 
     /// Completes a request and replies to the client.
     pub(super) fn reply(&mut self, cx: &mut Cx, id: RequestId, row: Row) {
-        let Some(operation) = self.open.remove(&id.client) else { return };
+        let Some(operation) = self.pending.remove(&id.client) else { return };
         self.statistics.reads += u64::from(operation.command.is_read());
         let found = row.value.map_or(Output::Absent, Output::Value);
         cx.reply(id, if operation.command.is_read() { found } else { Output::Done });
@@ -124,9 +126,9 @@ mod tests {
         let mut node = node(1, flaw);
         node.deliver_message(2, Message::Get(request(9), X));
         node.deliver_message(2, Message::Fill(request(9), X, row(1, 7), Lease(1)));
-        let mut asks = node.deliver_request(1, GET);
-        asks.sort();
-        assert_eq!(asks, ["-> n2 Get(c1#1, x)", "-> n3 Get(c1#1, x)"]);
+        let mut queries = node.deliver_request(1, GET);
+        queries.sort();
+        assert_eq!(queries, ["-> n2 Get(c1#1, x)", "-> n3 Get(c1#1, x)"]);
         node
     }
 
@@ -144,10 +146,10 @@ mod tests {
     fn a_read_of_the_database_is_answered_when_a_majority_has_nothing_older() {
         let mut node = reads(None);
         let leases = Rc::new(BTreeMap::from([(NodeId(2), Lease(5))]));
-        let mut tells = node.deliver_message(0, Message::Row(request(1), X, row(2, 8), leases));
-        tells.sort();
+        let mut effects = node.deliver_message(0, Message::Row(request(1), X, row(2, 8), leases));
+        effects.sort();
         let fill = "-> n2 Fill(c1#1, x, 8 (version 2), Lease(5))";
-        assert_eq!(tells, [fill, "-> n3 Invalidate(c1#1, x, 2)", "reached invalidated"]);
+        assert_eq!(effects, [fill, "-> n3 Invalidate(c1#1, x, 2)", "reached invalidated"]);
         assert!(
             node.deliver_message(3, Message::Ack(request(1), X, 1)).is_empty(),
             "another version"

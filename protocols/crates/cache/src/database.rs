@@ -6,7 +6,7 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::{Cx, Message, Record, Row};
 
-/// The node that has every key on disk.
+/// The database node, which stores every key on disk.
 #[derive(Clone, Default, Debug)]
 pub struct Database {
     pub(super) rows: SortedMap<Key, Row>,
@@ -43,10 +43,10 @@ impl Database {
         let value = if let Command::Put { value, .. } = command { Some(value) } else { None };
         let row = Row { version: self.row(key).version + 1, value };
         cx.persist(Record::Row(id, key, row));
-        self.keep(id, key, row);
+        self.apply(id, key, row);
     }
 
-    pub(super) fn keep(&mut self, id: RequestId, key: Key, row: Row) {
+    pub(super) fn apply(&mut self, id: RequestId, key: Key, row: Row) {
         self.rows.insert(key, row);
         self.sessions.remember(id, row);
     }
@@ -59,7 +59,7 @@ mod tests {
     use sim_protocol_parts::testing::request;
 
     #[test]
-    fn a_write_is_executed_once_through_whichever_node_it_comes() {
+    fn a_write_retried_through_another_node_is_executed_once() {
         let mut database = node(0, None);
         let write = || Message::Write(request(1), PUT);
         let executed =

@@ -1,4 +1,4 @@
-//! The entries of a cache node, which are filled under leases.
+//! Cache entries: lookup, filling, invalidation, expiry and eviction.
 
 use sim_protocol_parts::prelude::*;
 
@@ -7,7 +7,7 @@ use super::{CacheNode, Cx, Lease, Row, Timer};
 /// A cache entry for one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
-    /// The lease that a fill must present.
+    /// The lease that a coordinator must present in order to fill this entry.
     pub lease: Lease,
     /// When the entry expires, according to the node's clock.
     pub expires: Time,
@@ -16,8 +16,8 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Returns whether the cached row may be older than `version`. An empty entry counts, because an older fill may be
-    /// in flight.
+    /// Returns whether the cached row may be older than `version`. This is true of an empty entry, because a message
+    /// that fills it with an older row may still be in flight.
     fn may_be_older(&self, version: u64) -> bool {
         self.row.is_none_or(|row| row.version < version)
     }
@@ -58,7 +58,7 @@ impl CacheNode {
 
     /// Fills an entry, if its lease is valid.
     pub(super) fn fill(&mut self, cx: &mut Cx, key: Key, row: Row, lease: Lease) {
-        let Some(entry) = self.leased(cx, key, lease) else {
+        let Some(entry) = self.leased_entry(cx, key, lease) else {
             cx.reached("late_fill");
             return self.invalidate(cx, key, row.version);
         };
@@ -146,17 +146,17 @@ mod tests {
         let after = |millis| Time::ZERO.saturating_add(Duration::from_millis(millis));
         let reads_late = |flaw| {
             let mut node = node(1, flaw);
-            let mut hears = |millis, message| {
+            let mut deliver_at = |millis, message| {
                 node.call_handler(|node, cx| {
                     cx.set_clocks(after(millis), after(millis));
                     node.on_message(cx, NodeId(2), message);
                 })
             };
             let get = || Message::Get(request(9), X);
-            hears(0, get());
-            hears(500, Message::Fill(request(1), X, row(1, 7), Lease(1)));
-            assert_eq!(hears(999, get()), ["-> n2 Hit(c1#9, 7 (version 1))"]);
-            hears(1_000, get()).remove(0)
+            deliver_at(0, get());
+            deliver_at(500, Message::Fill(request(1), X, row(1, 7), Lease(1)));
+            assert_eq!(deliver_at(999, get()), ["-> n2 Hit(c1#9, 7 (version 1))"]);
+            deliver_at(1_000, get()).remove(0)
         };
         assert_eq!(reads_late(None), "-> n2 Miss(c1#9, Lease(2))");
         for flaw in [Flaw::CountsFromCopy, Flaw::RenewsOnRead] {

@@ -64,18 +64,21 @@ use std::sync::Arc;
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
-use self::coordinator::Operation;
-use self::ring::Ring;
-use self::statistics::{Recency, Statistics};
+use self::coordinator::PendingRequest;
+use self::ring::HashRing;
+use self::statistics::{CacheStatistics, LruOrder};
 
 pub use self::checks::{
-    CachedValuesAreCommitted, CopiesAgree, InvalidationIsFinal, KeysStayOnReplicas, LeasesAreNew,
-    LeasesAreUnique, OnItsReplicas, ServedInTime, ServedIsCommitted, TtlIsRespected,
+    CacheConvergence, CorrectKeyPlacement, LeaseUniqueness, NoExpiredReads, NoInvalidatedReads,
+    NoUncommittedReads,
 };
-pub use self::config::{Config, Level};
+pub use self::config::{CacheConsistency, Config};
 pub use self::database::Database;
 pub use self::entries::Entry;
-pub use self::released::Flaw;
+pub use self::released::{
+    CopiesAgree, Flaw, InvalidationIsFinal, LeasesAreNew, Level, OnItsReplicas, ServedInTime,
+    ServedIsCommitted,
+};
 pub use self::subject::DistributedCache;
 pub use self::wire::{Lease, Leases, Message, Record, Row, Timer};
 
@@ -89,7 +92,7 @@ type Cx = Context<Cache>;
 /// A node: the database or a cache node.
 #[derive(Clone, Debug)]
 pub enum Cache {
-    /// The node that has every key on disk.
+    /// The database, which stores every key on disk.
     Database(Database),
     /// A node that caches rows in memory.
     Node(CacheNode),
@@ -100,19 +103,19 @@ pub enum Cache {
 pub struct CacheNode {
     me: NodeId,
     config: Config,
-    /// The flaw enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    ring: Box<Ring>,
+    ring: Box<HashRing>,
     entries: SortedMap<Key, Entry>,
     /// The most recent lease that this node issued.
     lease: Lease,
     /// Each client's request in progress.
-    open: SortedMap<ClientId, Operation>,
+    pending: SortedMap<ClientId, PendingRequest>,
     /// The row that this node served in its last step, for use by the checkers.
     served: Option<(Key, Row)>,
     /// The order in which keys were last used, for LRU eviction.
-    recency: Recency,
-    statistics: Statistics,
+    recency: LruOrder,
+    statistics: CacheStatistics,
 }
 
 impl CacheNode {
@@ -120,15 +123,15 @@ impl CacheNode {
         let config = *cluster.config(me);
         let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         let salt = rules::salt(me, flaw);
-        let ring = Box::new(Ring::new(cluster, &config, salt));
-        let (entries, lease, open) = (SortedMap::new(), Lease(0), SortedMap::new());
-        let (recency, statistics) = (Recency::default(), Statistics::default());
-        Self { me, config, flaw, ring, entries, lease, open, served: None, recency, statistics }
+        let ring = Box::new(HashRing::new(cluster, &config, salt));
+        let (entries, lease, pending) = (SortedMap::new(), Lease(0), SortedMap::new());
+        let (recency, statistics) = (LruOrder::default(), CacheStatistics::default());
+        Self { me, config, flaw, ring, entries, lease, pending, served: None, recency, statistics }
     }
 
-    /// The replicas of a key.
+    /// Returns the cache nodes that replicate `key`.
     fn replicas(&mut self, key: Key) -> Arc<[NodeId]> {
-        self.ring.replicas(rules::place_of(key, self.flaw)).clone()
+        self.ring.replicas(rules::position_of(key, self.flaw)).clone()
     }
 
     fn handle(&mut self, cx: &mut Cx, from: NodeId, message: Message) {
@@ -136,15 +139,19 @@ impl CacheNode {
             Message::Get(id, key) => {
                 let copy = self.get(cx, key);
                 let answer = |row| Message::Hit(id, row);
-                self.pass(cx, from, copy.map_or_else(|lease| Message::Miss(id, lease), answer));
+                self.send_or_handle(
+                    cx,
+                    from,
+                    copy.map_or_else(|lease| Message::Miss(id, lease), answer),
+                );
             }
             Message::Fill(id, key, row, lease) => {
                 self.fill(cx, key, row, lease);
-                self.pass(cx, from, Message::Ack(id, key, row.version));
+                self.send_or_handle(cx, from, Message::Ack(id, key, row.version));
             }
             Message::Invalidate(id, key, version) => {
                 self.invalidate(cx, key, version);
-                self.pass(cx, from, Message::Ack(id, key, version));
+                self.send_or_handle(cx, from, Message::Ack(id, key, version));
             }
             Message::Hit(id, row) => self.on_copy(cx, from, id, Ok(row)),
             Message::Miss(id, lease) => self.on_copy(cx, from, id, Err(lease)),
@@ -155,8 +162,8 @@ impl CacheNode {
         }
     }
 
-    /// Sends a message, or handles it at once if it is for this node.
-    fn pass(&mut self, cx: &mut Cx, to: NodeId, message: Message) {
+    /// Sends a message, or handles it immediately if it is addressed to this node.
+    fn send_or_handle(&mut self, cx: &mut Cx, to: NodeId, message: Message) {
         if to == self.me { self.handle(cx, to, message) } else { cx.send(to, message) }
     }
 }
@@ -180,7 +187,7 @@ impl Protocol for Cache {
         for record in found.records() {
             match (&mut *self, record) {
                 (Self::Database(database), Record::Row(id, key, row)) => {
-                    database.keep(id, key, row)
+                    database.apply(id, key, row)
                 }
                 (Self::Node(node), Record::Entry(key, entry)) => {
                     node.entries.insert(key, entry);

@@ -1,4 +1,19 @@
-//! Items kept for compatibility with code written against version 0.1.0.
+//! Names kept for compatibility with earlier releases.
+
+/// The former name of [`CacheConsistency`](crate::CacheConsistency), kept for backward compatibility.
+pub use crate::CacheConsistency as Level;
+/// The former name of [`CacheConvergence`](crate::CacheConvergence), kept for backward compatibility.
+pub use crate::CacheConvergence as CopiesAgree;
+/// The former name of [`CorrectKeyPlacement`](crate::CorrectKeyPlacement), kept for backward compatibility.
+pub use crate::CorrectKeyPlacement as OnItsReplicas;
+/// The former name of [`LeaseUniqueness`](crate::LeaseUniqueness), kept for backward compatibility.
+pub use crate::LeaseUniqueness as LeasesAreNew;
+/// The former name of [`NoExpiredReads`](crate::NoExpiredReads), kept for backward compatibility.
+pub use crate::NoExpiredReads as ServedInTime;
+/// The former name of [`NoInvalidatedReads`](crate::NoInvalidatedReads), kept for backward compatibility.
+pub use crate::NoInvalidatedReads as InvalidationIsFinal;
+/// The former name of [`NoUncommittedReads`](crate::NoUncommittedReads), kept for backward compatibility.
+pub use crate::NoUncommittedReads as ServedIsCommitted;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

@@ -10,14 +10,14 @@ use super::{Config, DATABASE};
 /// A fixed hash ring, which memoises the replicas of each position that it looks up.
 #[derive(Clone, Hash, CustomDebug)]
 #[debug("{places:?}")]
-pub(super) struct Ring {
+pub(super) struct HashRing {
     places: Places,
     /// The number of replicas per key, which is limited by the number of cache nodes.
     pub(super) replica_count: usize,
     lookups: BTreeMap<u64, Arc<[NodeId]>>,
 }
 
-impl Ring {
+impl HashRing {
     pub(super) fn new(cluster: &Cluster<Config>, config: &Config, salt: NodeId) -> Self {
         let positions = |node| (0..config.places).map(move |at| (place(&(salt, node, at)), node));
         let places: Places = cluster.peers(DATABASE).into_iter().flat_map(positions).collect();

@@ -1,5 +1,7 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use std::sync::Arc;
 
@@ -9,7 +11,7 @@ use sim_protocol_parts::ring::place;
 
 use super::coordinator::LookupResult;
 use super::flaw::Flaw;
-use super::{CacheNode, Cx, DATABASE, Entry, Lease, Level, Message, Record, Row};
+use super::{CacheConsistency, CacheNode, Cx, DATABASE, Entry, Lease, Message, Record, Row};
 
 /// Returns the salt for ring positions. All nodes must use the same salt to agree on each key's replicas, unlike
 /// Python's `hash`, which is salted per process.
@@ -18,7 +20,7 @@ pub(super) fn salt(me: NodeId, flaw: Option<Flaw>) -> NodeId {
 }
 
 /// Returns the ring position of `key`. Hashing spreads the keys over all nodes.
-pub(super) fn place_of(key: Key, flaw: Option<Flaw>) -> u64 {
+pub(super) fn position_of(key: Key, flaw: Option<Flaw>) -> u64 {
     if flaw != Some(Flaw::HashesNoKey) { place(&key) } else { 0 }
 }
 
@@ -30,13 +32,13 @@ pub(super) fn first_lease(now: Time, flaw: Option<Flaw>) -> Lease {
 
 /// Rules for coordinators.
 impl CacheNode {
-    /// Returns how many replicas a request waits for. The strong level uses a majority: majorities overlap, so the next
-    /// read sees the latest version, and one failed replica does not block the key.
+    /// Returns how many replicas a request waits for. Strong consistency uses a majority: any two majorities overlap,
+    /// so the next read sees the latest version, and one failed replica does not make the key unavailable.
     pub(super) fn quorum(&self) -> usize {
         let replicas = self.ring.replica_count;
         let quorum = match self.config.level {
-            Level::Strong => replicas / 2 + 1,
-            Level::Eventual => 1,
+            CacheConsistency::Strong => replicas / 2 + 1,
+            CacheConsistency::Eventual => 1,
         };
         if self.flaw == Some(Flaw::NeedsEveryReplica) { replicas } else { quorum }
     }
@@ -45,14 +47,14 @@ impl CacheNode {
     #[track_caller]
     pub(super) fn read(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
         if self.flaw != Some(Flaw::DeniesForeignKeys) || self.replicas(key).contains(&self.me) {
-            self.ask_replicas(cx, id, key);
+            self.query_replicas(cx, id, key);
         } else {
             self.reply(cx, id, Row::default());
         }
     }
 
-    /// Sends a write to the database without updating any cached copy, because the write could be lost and must then
-    /// never be read.
+    /// Sends a write to the database. No cached copy is updated yet, because clients must not read a write that may
+    /// never reach the database.
     #[track_caller]
     pub(super) fn write(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         cx.send(DATABASE, Message::Write(id, command));
@@ -63,7 +65,7 @@ impl CacheNode {
         }
     }
 
-    /// Whether enough replicas have replied to a read.
+    /// Returns whether enough replicas have replied to a read.
     pub(super) fn is_quorum(&self, replies: usize) -> bool {
         replies == self.quorum() || self.flaw == Some(Flaw::ReadsOneCopy)
     }
@@ -79,7 +81,7 @@ impl CacheNode {
 
     /// Returns `row` with the version that the database assigned. The coordinator cannot assign versions, because it
     /// does not see every write.
-    pub(super) fn numbered(&self, row: Row, key: Key, is_read: bool) -> Row {
+    pub(super) fn with_version(&self, row: Row, key: Key, is_read: bool) -> Row {
         if is_read || self.flaw != Some(Flaw::CountsVersionsItself) {
             return row;
         }
@@ -97,10 +99,10 @@ impl CacheNode {
         }
     }
 
-    /// Returns whether the reply must wait until a majority has dropped older versions. At the strong level it must, or
-    /// the next read could hit a stale copy.
-    pub(super) fn waits(&self, is_read: bool) -> bool {
-        let waits = self.config.level == Level::Strong;
+    /// Returns whether the reply must wait until a majority of the replicas has dropped older versions. Strong
+    /// consistency requires this, because the next read could otherwise return a stale copy.
+    pub(super) fn waits_for_invalidation(&self, is_read: bool) -> bool {
+        let waits = self.config.level == CacheConsistency::Strong;
         match self.flaw {
             Some(Flaw::ForgetsToInvalidate | Flaw::InvalidatesLater) if !is_read => false,
             Some(Flaw::RepliesBeforeFilling) if is_read => false,
@@ -125,7 +127,7 @@ impl CacheNode {
 
     /// Returns the entry that `lease` may fill. If the key was overwritten after the database was read, an invalidation
     /// has revoked the lease (Nishtala et al. 2013, §3.2.1).
-    pub(super) fn leased(&mut self, cx: &Cx, key: Key, lease: Lease) -> Option<Entry> {
+    pub(super) fn leased_entry(&mut self, cx: &Cx, key: Key, lease: Lease) -> Option<Entry> {
         let entry = self.entries.get(&key).filter(|entry| entry.lease == lease).copied();
         if self.flaw == Some(Flaw::FillsWithoutLease) && !self.entries.contains_key(&key) {
             let entry = Entry { lease, expires: self.expiry(cx), row: None };
@@ -135,8 +137,8 @@ impl CacheNode {
         entry
     }
 
-    /// Returns `entry` filled with `row`. The TTL still counts from the lease, which predates the database read. The
-    /// entry is not persisted, because a node misses invalidations while it is down.
+    /// Returns `entry` filled with `row`. The TTL still runs from when the lease was issued, which was before the
+    /// database was read. The entry is not written to disk, because a node misses invalidations while it is down.
     #[track_caller]
     pub(super) fn filled(&self, cx: &mut Cx, key: Key, entry: Entry, row: Row) -> Entry {
         let filled = Entry { row: Some(row), ..entry };

@@ -6,7 +6,7 @@ use super::{Cache, CacheNode, DistributedCache};
 
 /// The counters of a cache node.
 #[derive(Clone, Copy, Default, Debug)]
-pub(super) struct Statistics {
+pub(super) struct CacheStatistics {
     /// The number of reads that this node completed as coordinator.
     pub(super) reads: u64,
     /// The number of reads served without querying the database.
@@ -19,13 +19,13 @@ pub(super) struct Statistics {
 
 /// The order in which keys were last used, for LRU eviction.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Recency {
+pub(super) struct LruOrder {
     uses: u64,
     last: BTreeMap<Key, u64>,
     keys: BTreeMap<u64, Key>,
 }
 
-impl Recency {
+impl LruOrder {
     pub(super) fn touch(&mut self, key: Key) {
         self.uses += 1;
         if let Some(before) = self.last.insert(key, self.uses) {
@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn the_least_recently_used_key_comes_first() {
-        let mut recency = Recency::default();
+        let mut recency = LruOrder::default();
         for key in [1, 2, 3, 1] {
             recency.touch(Key(key));
         }

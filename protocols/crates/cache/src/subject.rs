@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `cache` scenarios can use.
 
 use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Kv};
@@ -9,11 +9,11 @@ use super::released::MUTANTS;
 use super::statistics::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    Cache, CachedValuesAreCommitted, Config, CopiesAgree, InvalidationIsFinal, KeysStayOnReplicas,
-    LeasesAreUnique, TtlIsRespected,
+    Cache, CacheConvergence, Config, CorrectKeyPlacement, LeaseUniqueness, NoExpiredReads,
+    NoInvalidatedReads, NoUncommittedReads,
 };
 
-/// A distributed cache in front of a database.
+/// Registers the distributed cache with the simulator, as `protocol: cache`.
 #[derive(Clone, Copy, Debug)]
 pub struct DistributedCache;
 
@@ -34,7 +34,7 @@ impl Subject for DistributedCache {
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Leases assume that clocks keep running.
+        // Stopped clocks are excluded because lease numbers and expiry times depend on the clock advancing.
         .without(&[Hazard::StoppedClocks])
         .cluster_sizes(&[4, 5, 6, 8])
         .varies(&[
@@ -67,14 +67,14 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<DistributedCache>] = &[
-    Property::invariant::<TtlIsRespected>(),
-    Property::invariant::<CachedValuesAreCommitted>(),
-    Property::invariant::<InvalidationIsFinal>(),
-    Property::invariant::<LeasesAreUnique>(),
-    Property::of::<KeysStayOnReplicas>(Check::Invariant(|cluster| {
-        Box::new(KeysStayOnReplicas::new(cluster))
+    Property::invariant::<NoExpiredReads>(),
+    Property::invariant::<NoUncommittedReads>(),
+    Property::invariant::<NoInvalidatedReads>(),
+    Property::invariant::<LeaseUniqueness>(),
+    Property::of::<CorrectKeyPlacement>(Check::Invariant(|cluster| {
+        Box::new(CorrectKeyPlacement::new(cluster))
     })),
     kv::linearizability(Kv::linearizable),
-    Property::goal::<CopiesAgree>(),
+    Property::goal::<CacheConvergence>(),
     Property::invariant::<StateIsDurable<Cache>>(),
 ];

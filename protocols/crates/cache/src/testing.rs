@@ -13,7 +13,7 @@ pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };
 pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 
-/// The database (node 0) or one of three cache nodes, each a replica of every key.
+/// Creates node `me` of a four-node cluster. Node 0 is the database, and the other three cache every key.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }

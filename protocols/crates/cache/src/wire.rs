@@ -36,11 +36,11 @@ pub type Leases = Rc<BTreeMap<NodeId, Lease>>;
 pub enum Message {
     /// A coordinator asks a replica for its copy.
     Get(RequestId, Key),
-    /// The replica has a copy.
+    /// A replica reports a cache hit, and returns its copy.
     Hit(RequestId, Row),
-    /// The replica has no copy, and issues a lease to fill the entry.
+    /// A replica reports a cache miss, and issues a lease for filling the entry.
     Miss(RequestId, Lease),
-    /// A coordinator reads the database, with the leases that it has received.
+    /// A coordinator reads a key from the database, and attaches the leases that it has received from replicas.
     Read(RequestId, Key, Leases),
     /// A coordinator sends a write to the database.
     Write(RequestId, Command),
