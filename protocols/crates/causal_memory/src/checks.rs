@@ -6,17 +6,17 @@ use sim_protocol_parts::rows::grow_to;
 
 use super::{CausalMemory, Siblings, Write};
 
-/// The writes that a node applies in a step.
+/// Returns the writes that the node applied in `step`.
 fn writes<'a>(step: &Step<'a, CausalMemory>) -> impl Iterator<Item = &'a Write> + use<'a> {
     step.records().filter_map(|record| record.write().map(AsRef::as_ref))
 }
 
-/// The request to which each dot was first assigned, indexed by node and sequence number.
+/// Maps each write ID (a *dot*: node and sequence number) to the first request that it was assigned to.
 #[derive(Clone, Default, Hash, Debug)]
-struct RequestsByDot(SortedMap<NodeId, Vec<Option<RequestId>>>);
+struct RequestsByWriteId(SortedMap<NodeId, Vec<Option<RequestId>>>);
 
-impl RequestsByDot {
-    /// Records `write`, and returns the first request that was seen with its dot.
+impl RequestsByWriteId {
+    /// Records `write`, and returns the first request that was seen with the same write ID.
     fn first(&mut self, write: &Write) -> RequestId {
         let requests = self.0.entry(write.dot.by).or_default();
         *grow_to(requests, write.dot.number as usize).get_or_insert(write.id)
@@ -47,15 +47,13 @@ impl AppliedWrites {
 /// `causes_first`: a node makes a write visible only after all the writes that it causally depends
 /// on.
 ///
-/// This costs one vector comparison per write and identifies the faulty node and step, whereas `causal` detects only
-/// what clients observe. However, it trusts the dependencies that each write declares.
+/// This check costs one vector comparison per write and identifies the faulty node and step, whereas the `causal`
+/// history check detects only anomalies that clients observe. However, it trusts the dependencies that each write
+/// declares.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CausalVisibility {
     applied: AppliedWrites,
 }
-
-/// The former name of [`CausalVisibility`], kept for backward compatibility.
-pub use self::CausalVisibility as CausesFirst;
 
 impl Invariant<CausalMemory> for CausalVisibility {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
@@ -75,13 +73,14 @@ impl Invariant<CausalMemory> for CausalVisibility {
     }
 }
 
-/// A reference model of each node's siblings, in which a write replaces exactly the values that its client had read.
+/// A reference model of the concurrent values (siblings) that each node should hold. A write replaces exactly the
+/// values that its client had read.
 #[derive(Clone, Default, Hash, Debug)]
 struct SiblingModel {
     nodes: SortedMap<NodeId, (u32, BTreeMap<Key, SortedSet<Dot>>)>,
-    requests: RequestsByDot,
-    /// The dots that a node reused after losing its disk. Reading the first write with such a dot does not count as
-    /// reading the second.
+    requests: RequestsByWriteId,
+    /// The write IDs that a node reused after losing its disk. A client that read the first write with such an ID has
+    /// not read the second.
     reused_dots: SortedSet<Dot>,
 }
 
@@ -112,8 +111,8 @@ impl SiblingModel {
             values.insert(write.dot);
         }
         writes(step).find_map(|write| {
-            let (rule, siblings) = (keys.get(&write.key)?, state.copies().get(&write.key)?);
-            Some((write.key, find(rule, siblings)?))
+            let (model, siblings) = (keys.get(&write.key)?, state.copies().get(&write.key)?);
+            Some((write.key, find(model, siblings)?))
         })
     }
 }
@@ -121,18 +120,15 @@ impl SiblingModel {
 /// `nothing_unseen_is_lost`: a value is overwritten only by a client that has read it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
-    rule: SiblingModel,
+    model: SiblingModel,
 }
-
-/// The former name of [`NoLostUpdates`], kept for backward compatibility.
-pub use self::NoLostUpdates as NothingUnseenIsLost;
 
 impl Invariant<CausalMemory> for NoLostUpdates {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
-        let lost = |rule: &SortedSet<Dot>, siblings: &Siblings| {
-            rule.iter().copied().find(|dot| !siblings.has(*dot))
+        let lost = |model: &SortedSet<Dot>, siblings: &Siblings| {
+            model.iter().copied().find(|dot| !siblings.has(*dot))
         };
-        let Some((key, dot)) = self.rule.find_difference(step, lost) else { return Ok(()) };
+        let Some((key, dot)) = self.model.find_difference(step, lost) else { return Ok(()) };
         let node = step.node;
         Err(format!(
             "{node} discarded write {dot:?} to {key:?}, although no client \
@@ -146,19 +142,16 @@ impl Invariant<CausalMemory> for NoLostUpdates {
 ///
 /// As a result, all of a key's values are concurrent, and a key has at most one value for each client that writes it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WritesResolveConflicts {
-    rule: SiblingModel,
+pub struct NoObsoleteSiblings {
+    model: SiblingModel,
 }
 
-/// The former name of [`WritesResolveConflicts`], kept for backward compatibility.
-pub use self::WritesResolveConflicts as SeenIsReplaced;
-
-impl Invariant<CausalMemory> for WritesResolveConflicts {
+impl Invariant<CausalMemory> for NoObsoleteSiblings {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
-        let left = |rule: &SortedSet<Dot>, siblings: &Siblings| {
-            siblings.iter().map(|write| write.dot).find(|dot| !rule.contains(dot))
+        let left = |model: &SortedSet<Dot>, siblings: &Siblings| {
+            siblings.iter().map(|write| write.dot).find(|dot| !model.contains(dot))
         };
-        let Some((key, dot)) = self.rule.find_difference(step, left) else { return Ok(()) };
+        let Some((key, dot)) = self.model.find_difference(step, left) else { return Ok(()) };
         let node = step.node;
         Err(format!(
             "{node} kept write {dot:?} to {key:?}, although a client had read \
@@ -169,11 +162,11 @@ impl Invariant<CausalMemory> for WritesResolveConflicts {
 
 /// `one_write_per_dot`: no two writes have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneWritePerDot {
-    requests: RequestsByDot,
+pub struct UniqueWriteIds {
+    requests: RequestsByWriteId,
 }
 
-impl Invariant<CausalMemory> for OneWritePerDot {
+impl Invariant<CausalMemory> for UniqueWriteIds {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         for write in writes(step) {
             let first = self.requests.first(write);
@@ -191,11 +184,11 @@ impl Invariant<CausalMemory> for OneWritePerDot {
 
 /// `written_once`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WrittenOnce {
+pub struct AtMostOnceWrites {
     requests: BTreeSet<RequestId>,
 }
 
-impl Invariant<CausalMemory> for WrittenOnce {
+impl Invariant<CausalMemory> for AtMostOnceWrites {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         for write in writes(step).filter(|write| write.dot.by == step.node) {
             if !self.requests.insert(write.id) {
@@ -208,14 +201,11 @@ impl Invariant<CausalMemory> for WrittenOnce {
 
 /// `answered_is_kept`: after a crash, a node still has every write that its replies depended on.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesSurvive {
+pub struct WriteDurability {
     nodes: SortedMap<NodeId, (u32, VersionVector)>,
 }
 
-/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
-
-impl Invariant<CausalMemory> for AcknowledgedWritesSurvive {
+impl Invariant<CausalMemory> for WriteDurability {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
@@ -239,21 +229,18 @@ impl Invariant<CausalMemory> for AcknowledgedWritesSurvive {
 /// `handed_over`: a node finishes retiring only after a remaining node has received all of its
 /// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HandoffIsComplete {
+pub struct HandoffCompleteness {
     applied: AppliedWrites,
     /// The nodes that have finished retiring and may be shut down.
     retired: NodeSet,
 }
 
-/// The former name of [`HandoffIsComplete`], kept for backward compatibility.
-pub use self::HandoffIsComplete as HandedOver;
-
-impl Invariant<CausalMemory> for HandoffIsComplete {
+impl Invariant<CausalMemory> for HandoffCompleteness {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         let known = self.applied.before(step);
         writes(step).for_each(|write| known.insert(write.dot));
         let Some(state) = step.state else { return Ok(()) };
-        if state.takes_writes() {
+        if state.accepts_writes() {
             // A retired node accepts writes again if it is replaced or loses its disk.
             self.retired.remove(step.node);
         }
@@ -277,7 +264,7 @@ mod tests {
     use sim_core::Context;
     use sim_core::protocol::Protocol as _;
 
-    use super::super::testing::{Client, Node, node};
+    use super::super::testing::{Node, TestClient, node};
     use super::super::{Flaw, Message};
     use super::*;
     use sim_protocol_parts::testing::step;
@@ -286,17 +273,18 @@ mod tests {
     fn execute<I: Invariant<CausalMemory>>(
         invariant: &mut I,
         node: &mut Node,
-        client: &mut Client,
+        client: &mut TestClient,
         command: &str,
     ) -> Result<(), String> {
         let effects = client.effects(node, command);
         invariant.observe(&step(node.me.0, node, &effects))
     }
 
-    /// Ann and Bob write concurrently, and then Ann overwrites her own value.
+    /// Runs invariant `I` while two clients write the same key concurrently, and the first then overwrites its own
+    /// value.
     fn conflict<I: Invariant<CausalMemory> + Default>(flaw: Option<Flaw>) -> Result<(), String> {
         let (mut invariant, mut node) = (I::default(), node(0, flaw));
-        let [mut ann, mut bob] = [(); 2].map(|()| Client::default());
+        let [mut ann, mut bob] = [(); 2].map(|()| TestClient::default());
         execute(&mut invariant, &mut node, &mut ann, "put x 1")?;
         execute(&mut invariant, &mut node, &mut bob, "put x 2")?;
         execute(&mut invariant, &mut node, &mut ann, "put x 3")
@@ -305,46 +293,47 @@ mod tests {
     #[test]
     fn a_write_replaces_what_its_client_had_read_and_nothing_else() {
         assert_eq!(conflict::<NoLostUpdates>(None), Ok(()));
-        assert_eq!(conflict::<WritesResolveConflicts>(None), Ok(()));
+        assert_eq!(conflict::<NoObsoleteSiblings>(None), Ok(()));
         let lost = "n0 discarded write 1/n0 to x, although no client had read and \
                     then overwritten it";
         assert_eq!(conflict::<NoLostUpdates>(Some(Flaw::LastArrivalWins)), Err(lost.into()));
         let kept = "n0 kept write 1/n0 to x, although a client had read and then overwritten it";
-        assert_eq!(conflict::<WritesResolveConflicts>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
+        assert_eq!(conflict::<NoObsoleteSiblings>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
     }
 
-    /// A node that has lost its disk reuses the dot of its first write.
+    /// A node that has lost its disk reuses the ID of its first write, which makes the new value appear to be
+    /// overwritten.
     #[test]
     fn a_value_lost_through_a_reused_dot_is_detected() {
         let (mut invariant, mut before) = (NoLostUpdates::default(), node(0, None));
-        let mut ann = Client::default();
+        let mut ann = TestClient::default();
         assert_eq!(execute(&mut invariant, &mut before, &mut ann, "put x 1"), Ok(()));
         assert_eq!(execute(&mut invariant, &mut before, &mut ann, "put x 2"), Ok(()));
         let second = Rc::clone(before.log.values().next_back().expect("the log has two writes"));
         let mut restarted = node(0, None);
-        let mut sees = |node: &Node, effects: &[_]| {
+        let mut observe = |node: &Node, effects: &[_]| {
             invariant.observe(&Step { incarnation: 1, ..step(0, &**node, effects) })
         };
-        assert_eq!(sees(&restarted, &[]), Ok(()));
-        let mut bob = Client { id: 1, ..Client::default() };
+        assert_eq!(observe(&restarted, &[]), Ok(()));
+        let mut bob = TestClient { id: 1, ..TestClient::default() };
         let effects = bob.effects(&mut restarted, "put x 4");
-        assert_eq!(sees(&restarted, &effects), Ok(()));
+        assert_eq!(observe(&restarted, &effects), Ok(()));
         let mut cx = Context::bare(NodeId(0), 3);
         restarted.on_message(&mut cx, NodeId(1), Message::Writes([second].into()));
         let lost = "n0 discarded write 1/n0 to x, although no client had read and \
                     then overwritten it";
-        assert_eq!(sees(&restarted, cx.effects()), Err(lost.into()));
+        assert_eq!(observe(&restarted, cx.effects()), Err(lost.into()));
     }
 
     #[test]
-    fn a_write_comes_after_those_that_led_to_it() {
+    fn a_write_must_follow_its_dependencies() {
         let (mut causes, mut here, mut there) =
             (CausalVisibility::default(), node(0, None), node(1, None));
-        let (mut ann, mut fresh) = (Client::default(), node(2, Some(Flaw::ShowsAtOnce)));
+        let (mut ann, mut fresh) = (TestClient::default(), node(2, Some(Flaw::ShowsAtOnce)));
         assert_eq!(execute(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
         assert_eq!(execute(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
         let last = Rc::clone(here.log.values().next_back().expect("the log has two writes"));
-        for (node, says) in [
+        for (node, expected) in [
             (&mut there, None),
             (
                 &mut fresh,
@@ -356,33 +345,33 @@ mod tests {
             let mut cx = Context::bare(node.me, 3);
             node.on_message(&mut cx, NodeId(0), Message::Writes([last.clone()].into()));
             let observed = causes.observe(&step(node.me.0, node, cx.effects()));
-            assert_eq!(observed.is_err(), says.is_some());
-            assert!(says.is_none_or(|says| observed.is_err_and(|error| error.starts_with(says))));
+            assert_eq!(observed.is_err(), expected.is_some());
+            assert!(expected.is_none_or(|expected| observed.is_err_and(|error| error.starts_with(expected))));
         }
     }
 
     #[test]
-    fn a_dot_is_one_write_and_a_request_is_written_once() {
+    fn reused_write_ids_and_repeated_writes_are_detected() {
         let (mut node, mut again) = (node(0, None), node(0, None));
-        let (mut one, mut once) = (OneWritePerDot::default(), WrittenOnce::default());
-        let first = Client::default().effects(&mut node, "put x 1");
+        let (mut one, mut once) = (UniqueWriteIds::default(), AtMostOnceWrites::default());
+        let first = TestClient::default().effects(&mut node, "put x 1");
         for expected in [true, false] {
             assert_eq!(once.observe(&step(0, &node, &first)).is_ok(), expected);
         }
         assert_eq!(one.observe(&step(0, &node, &first)), Ok(()));
         // A node that has lost its disk restarts its sequence numbers at 1.
-        Client::default().execute(&mut again, "get x");
-        let second = Client { id: 7, ..Client::default() }.effects(&mut again, "put x 2");
+        TestClient::default().execute(&mut again, "get x");
+        let second = TestClient { id: 7, ..TestClient::default() }.effects(&mut again, "put x 2");
         let error = one.observe(&step(0, &again, &second)).expect_err("the dot is taken");
         assert!(error.contains("but that ID already belonged to"), "{error}");
     }
 
     #[test]
-    fn a_restarted_node_has_what_it_replied() {
+    fn acknowledged_writes_must_survive_a_restart() {
         let (mut kept, mut node, fresh) =
-            (AcknowledgedWritesSurvive::default(), node(0, None), node(0, None));
-        assert_eq!(execute(&mut kept, &mut node, &mut Client::default(), "put x 1"), Ok(()));
-        let restarts = |kept: &mut AcknowledgedWritesSurvive, node: &Node| {
+            (WriteDurability::default(), node(0, None), node(0, None));
+        assert_eq!(execute(&mut kept, &mut node, &mut TestClient::default(), "put x 1"), Ok(()));
+        let restarts = |kept: &mut WriteDurability, node: &Node| {
             kept.observe(&Step { incarnation: 1, ..step(0, &**node, &[]) })
         };
         assert_eq!(restarts(&mut kept.clone(), &node), Ok(()));
@@ -394,12 +383,12 @@ mod tests {
     #[test]
     fn a_node_that_may_be_shut_down_has_handed_over() {
         let (mut handed, mut node) =
-            (HandoffIsComplete::default(), node(0, Some(Flaw::RetiresAtOnce)));
-        let mut ann = Client::default();
+            (HandoffCompleteness::default(), node(0, Some(Flaw::RetiresAtOnce)));
+        let mut ann = TestClient::default();
         assert_eq!(execute(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
         let error = "n0 retired before any remaining node had received all of its writes: [1/n0]";
         assert_eq!(execute(&mut handed.clone(), &mut node, &mut ann, "retire"), Err(error.into()));
-        // Another node has applied the write.
+        // Retiring is allowed once another node has applied the write.
         handed.applied.nodes.insert(NodeId(1), (0, node.known().clone()));
         assert_eq!(execute(&mut handed.clone(), &mut node.clone(), &mut ann, "retire"), Ok(()));
         handed.retired.insert(NodeId(1));

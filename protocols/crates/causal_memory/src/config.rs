@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Flaw, Resolve};
+use super::{ConflictResolution, Flaw};
 
 /// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -10,16 +10,16 @@ use super::{Flaw, Resolve};
 #[non_exhaustive]
 pub struct Config {
     /// How concurrent writes are resolved.
-    pub resolve: Resolve,
+    pub resolve: ConflictResolution,
     /// How often a node compares its writes with a random peer's.
     pub anti_entropy: Delay,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let anti_entropy = Duration::from_millis(200).into();
-        Self { resolve: Resolve::Siblings, anti_entropy, flaw: None }
+        Self { resolve: ConflictResolution::Siblings, anti_entropy, flaw: None }
     }
 }

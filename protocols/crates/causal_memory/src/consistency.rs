@@ -17,18 +17,20 @@ pub(super) fn checker_for(level: Level) -> Box<dyn Judge<Request, OperationResul
     Box::new(ConsistencyChecker(level))
 }
 
+/// Checks a history against one consistency level.
 struct ConsistencyChecker(Level);
 
 impl Judge<Request, OperationResult> for ConsistencyChecker {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         let operations = history.operations();
-        // Each client's request numbers increase, so this only ever appends.
-        let mut places: SortedMap<ClientId, SortedMap<u32, u32>> = SortedMap::new();
-        for (operation, place) in operations.iter().zip(0..) {
-            places.entry(operation.id.client).or_default().insert(operation.id.number, place);
+        // Index the operations by client and request number. Request numbers increase, so each insertion is a cheap
+        // append.
+        let mut indices: SortedMap<ClientId, SortedMap<u32, u32>> = SortedMap::new();
+        for (operation, index) in operations.iter().zip(0..) {
+            indices.entry(operation.id.client).or_default().insert(operation.id.number, index);
         }
         let mut transactions = Transactions::default();
-        for (operation, place) in operations.iter().zip(0..) {
+        for (operation, index) in operations.iter().zip(0..) {
             let command = operation.asked.command;
             let (fate, result) = match &operation.outcome {
                 Outcome::Ok(result) => (Fate::Committed, Some(result)),
@@ -37,11 +39,11 @@ impl Judge<Request, OperationResult> for ConsistencyChecker {
             };
             let access = command.key().map(|key| match command.is_read() {
                 // Give every write a unique value, including deletions.
-                false => Access::Write { object: key.0, value: place },
+                false => Access::Write { object: key.0, value: index },
                 true => {
                     let newest = result.and_then(|result| result.newest);
                     let value =
-                        newest.and_then(|id| places.get(&id.client)?.get(&id.number).copied());
+                        newest.and_then(|id| indices.get(&id.client)?.get(&id.number).copied());
                     Access::Read { object: key.0, value }
                 }
             });
@@ -49,7 +51,7 @@ impl Judge<Request, OperationResult> for ConsistencyChecker {
             let (session, open) = (operation.id.client.0, operation.invoked.order..returned);
             transactions.add(session, fate, open, access.as_slice());
         }
-        // Only stronger consistency levels need a search budget.
+        // The search budget is zero, because these consistency levels are checked without a search.
         match transactions.judge_keeping(self.0, RequiredOrder::Sessions, 0) {
             Verdict::Holds => Judgement::Holds,
             Verdict::Violated(finding) => Judgement::Violated(explain(history, &finding)),
@@ -61,8 +63,8 @@ impl Judge<Request, OperationResult> for ConsistencyChecker {
 
 /// Describes an anomaly and the operations that demonstrate it.
 fn explain(history: &History<Request, OperationResult>, finding: &Finding) -> String {
-    let mut operations = finding.among.iter().map(|&place| {
-        let operation = &history.operations()[place as usize];
+    let mut operations = finding.among.iter().map(|&index| {
+        let operation = &history.operations()[index as usize];
         let (id, command) = (operation.id, operation.asked.command);
         format!("{id} {command:?}: {}", operation.outcome)
     });
@@ -95,7 +97,7 @@ mod tests {
         let mut clients: [CausalPast; 3] = Default::default();
         let mut asked = [None; 3];
         let mut in_flight: Vec<(NodeId, usize, Message)> = Vec::new();
-        let (mut causes, mut kept) = (CausalVisibility::default(), Ok(()));
+        let (mut causes, mut invariant_result) = (CausalVisibility::default(), Ok(()));
         let mut history = History::<Request, OperationResult>::default();
         for number in 1..100 {
             let client = below(3);
@@ -124,7 +126,7 @@ mod tests {
             };
             let effects = cx.take_effects();
             let observed = causes.observe(&step(to as u32, &nodes[to], &effects));
-            kept = kept.and(observed);
+            invariant_result = invariant_result.and(observed);
             for effect in effects {
                 match effect {
                     Effect::Send { to: Destination::Others, message } => {
@@ -146,20 +148,21 @@ mod tests {
                 }
             }
         }
-        (kept, checker_for(Level::Causal).judge(&history))
+        (invariant_result, checker_for(Level::Causal).judge(&history))
     }
 
     /// Counts the runs in which a violation is found by the invariant, by the history checker, and by both.
     fn found(runs: u64, flaw: Option<Flaw>) -> [usize; 3] {
         let runs: Vec<_> = (0..runs).map(|seed| check_run(seed, flaw)).collect();
-        let found =
-            runs.iter().map(|(kept, history)| [kept.is_err(), *history != Judgement::Holds]);
+        let found = runs.iter().map(|(invariant_result, history)| {
+            [invariant_result.is_err(), *history != Judgement::Holds]
+        });
         let count = |is: fn(&[bool; 2]) -> bool| found.clone().filter(is).count();
-        [count(|it| it[0]), count(|it| it[1]), count(|it| it[0] && it[1])]
+        [count(|run| run[0]), count(|run| run[1]), count(|run| run[0] && run[1])]
     }
 
     #[test]
-    fn the_invariant_finds_what_clients_notice_of_a_wrong_order() {
+    fn the_invariant_and_the_history_checker_complement_each_other() {
         assert_eq!(found(200, None), [0; 3]);
         let [_, noticed, both] = found(200, Some(Flaw::ShowsAtOnce));
         assert!(noticed > 5 && both == noticed, "{noticed} runs, {both} of them found");

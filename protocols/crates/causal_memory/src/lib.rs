@@ -9,7 +9,7 @@
 //! an effect without its cause.
 //!
 //! Two writes are concurrent if neither depends on the other. Nodes keep all concurrent writes and combine them in the
-//! same way ([`Resolve`]), so all replicas converge.
+//! same way ([`ConflictResolution`]), so all replicas converge.
 //!
 //! # How it works
 //!
@@ -55,13 +55,14 @@ mod consistency;
 mod early;
 mod flaw;
 mod quantities;
+mod released;
+mod replication;
 mod resolve;
 mod retiring;
 mod rules;
 mod serving;
 mod session;
 mod siblings;
-mod spreading;
 mod subject;
 #[cfg(test)]
 mod testing;
@@ -76,22 +77,22 @@ use self::quantities::WriteMetrics;
 use self::retiring::RetirementStatus;
 
 pub use self::checks::{
-    AcknowledgedWritesSurvive, AnsweredIsKept, CausalVisibility, CausesFirst, HandedOver,
-    HandoffIsComplete, NoLostUpdates, NothingUnseenIsLost, OneWritePerDot, SeenIsReplaced,
-    WritesResolveConflicts, WrittenOnce,
+    AtMostOnceWrites, CausalVisibility, HandoffCompleteness, NoLostUpdates, NoObsoleteSiblings,
+    UniqueWriteIds, WriteDurability,
 };
 pub use self::config::Config;
 pub use self::flaw::Flaw;
-pub use self::resolve::Resolve;
-pub use self::session::{CausalPast, OperationResult, Past};
+pub use self::released::{
+    AnsweredIsKept, CausallyConsistent, CausesFirst, HandedOver, NothingUnseenIsLost,
+    OneWritePerDot, Past, Resolve, SeenIsReplaced, Told, WrittenOnce,
+};
+pub use self::resolve::ConflictResolution;
+pub use self::session::{CausalPast, OperationResult};
 pub use self::siblings::Siblings;
-pub use self::subject::CausallyConsistent;
+pub use self::subject::CausalMemorySubject;
 pub use self::wire::{Command, Message, Record, Reply, Request, Timer, Write};
 
-/// The former name of [`OperationResult`], kept for backward compatibility.
-pub use self::session::OperationResult as Told;
-
-sim_protocol_parts::engine!(CausallyConsistent);
+sim_protocol_parts::engine!(CausalMemorySubject);
 
 /// A node of the store, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -111,16 +112,16 @@ pub struct CausalMemory {
     waiting: BTreeMap<RequestId, Request>,
     /// The highest timestamp of any applied write.
     clock: u64,
-    /// How many of this node's own writes were hidden by a concurrent write with a later timestamp.
+    /// The number of this node's writes that lost a conflict to a concurrent write with a later timestamp.
     hidden: u64,
-    standing: RetirementStatus,
-    /// The nodes that are known to be retiring.
+    retirement: RetirementStatus,
+    /// The nodes that are known to be leaving the cluster.
     retiring: NodeSet,
-    figures: Measured<WriteMetrics>,
+    metrics: Measured<WriteMetrics>,
 }
 
 impl CausalMemory {
-    /// The writes that this node has applied.
+    /// Returns the version vector of the writes that this node has applied.
     #[must_use]
     pub const fn known(&self) -> &VersionVector {
         &self.known
@@ -135,7 +136,7 @@ impl CausalMemory {
     /// Returns whether this node has finished retiring and may be shut down.
     #[must_use]
     pub fn is_retired(&self) -> bool {
-        self.standing == RetirementStatus::Retired
+        self.retirement == RetirementStatus::Retired
     }
 
     /// Applies a stored write. Its dependencies must already have been applied.
@@ -159,7 +160,7 @@ impl CausalMemory {
             && newest.dot != own
         {
             self.hidden += 1;
-            self.figures.record_hidden(own.number, newest.dot);
+            self.metrics.record_hidden(own.number, newest.dot);
         }
     }
 }
@@ -192,9 +193,9 @@ impl Protocol for CausalMemory {
             waiting: BTreeMap::new(),
             clock: 0,
             hidden: 0,
-            standing: RetirementStatus::Member,
+            retirement: RetirementStatus::Member,
             retiring: NodeSet::new(),
-            figures: Measured::default(),
+            metrics: Measured::default(),
         }
     }
 
@@ -206,12 +207,12 @@ impl Protocol for CausalMemory {
             }
         }
         if self.retiring.contains(self.me) {
-            self.standing = RetirementStatus::Retiring(None);
+            self.retirement = RetirementStatus::Retiring(None);
         }
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.start_comparison(cx);
+        self.start_anti_entropy(cx);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -227,7 +228,7 @@ impl Protocol for CausalMemory {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Timer::AntiEntropy: Timer) {
-        self.start_comparison(cx);
+        self.start_anti_entropy(cx);
     }
 
     fn kind(message: &Message) -> Kind {

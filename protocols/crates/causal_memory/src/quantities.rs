@@ -1,32 +1,32 @@
-//! Metrics for sweeps, which count the writes that are hidden by conflicts.
+//! Metrics that count *hidden* writes: those that lost a conflict to a concurrent write with a later timestamp.
 
 use sim_causal_store::Dot;
 use sim_protocol_parts::prelude::*;
 
-use super::{CausalMemory, CausallyConsistent, Resolve};
+use super::{CausalMemory, CausalMemorySubject, ConflictResolution};
 
-/// Records when a node made its writes, and which concurrent writes hid them.
+/// Records when a node made its writes, and which of them lost a conflict to a concurrent write.
 #[derive(Clone, Default, Debug)]
 pub(super) struct WriteMetrics {
     /// The time of each local write, by sequence number.
     made: SortedMap<u64, Time>,
-    /// The sequence number of each hidden local write, and the write that hid it.
+    /// For each local write that lost a conflict, its sequence number and the ID of the winning write.
     hidden: Vec<(u64, Dot)>,
 }
 
 impl WriteMetrics {
     /// Records a local write.
-    pub(super) fn makes(&mut self, number: u64, at: Time) {
+    pub(super) fn record_write(&mut self, number: u64, at: Time) {
         self.made.insert(number, at);
     }
 
-    /// Records that the write `by` has hidden a local write.
+    /// Records that the local write with sequence number `number` lost a conflict to the write `by`.
     pub(super) fn record_hidden(&mut self, number: u64, by: Dot) {
         self.hidden.push((number, by));
     }
 }
 
-pub(super) const QUANTITIES: &[Quantity<CausallyConsistent>] = &[
+pub(super) const QUANTITIES: &[Quantity<CausalMemorySubject>] = &[
     Quantity {
         name: "hidden",
         about: "the fraction of writes hidden by a concurrent write; with \
@@ -36,7 +36,9 @@ pub(super) const QUANTITIES: &[Quantity<CausallyConsistent>] = &[
     Quantity {
         name: "lost",
         about: "the fraction of writes that are lost (zero unless `resolve` is `last_writer`)",
-        gauge: Gauge::Share(|run| share(run, |node| if loses(node) { node.hidden } else { 0 })),
+        gauge: Gauge::Share(|run| {
+            share(run, |node| if discards_losing_writes(node) { node.hidden } else { 0 })
+        }),
     },
     Quantity {
         name: "lost_to_earlier",
@@ -45,31 +47,35 @@ pub(super) const QUANTITIES: &[Quantity<CausallyConsistent>] = &[
     },
 ];
 
-type Run = RunOf<CausallyConsistent>;
+type Run = RunOf<CausalMemorySubject>;
 
 /// Returns the sum of `count` over all nodes, and the total number of writes.
 fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
     run.processes().fold((0, 0), |(part, writes), node| {
-        let made = node.known.latest(node.me) - u64::from(!node.takes_writes());
+        let made = node.known.latest(node.me) - u64::from(!node.accepts_writes());
         (part + count(node), writes + made)
     })
 }
 
-/// Returns whether the node's resolver discards hidden writes.
-fn loses(node: &CausalMemory) -> bool {
-    node.config.resolve == Resolve::LastWriter
+/// Returns whether the node discards writes that lose a conflict, as last-writer-wins does.
+fn discards_losing_writes(node: &CausalMemory) -> bool {
+    node.config.resolve == ConflictResolution::LastWriter
 }
 
 fn lost_to_earlier(run: &Run, node: &CausalMemory) -> u64 {
     let made = |by: Dot| {
         let node = run.processes().find(|node| node.me == by.by)?;
-        node.figures.made.get(&by.number)
+        node.metrics.made.get(&by.number)
     };
     let is_later = |(number, by): &&(u64, Dot)| {
-        let own = node.figures.made.get(number);
+        let own = node.metrics.made.get(number);
         own.zip(made(*by)).is_some_and(|(own, other)| own > other)
     };
-    if loses(node) { node.figures.hidden.iter().filter(is_later).count() as u64 } else { 0 }
+    if discards_losing_writes(node) {
+        node.metrics.hidden.iter().filter(is_later).count() as u64
+    } else {
+        0
+    }
 }
 
 #[cfg(test)]
@@ -87,7 +93,7 @@ mod tests {
 
     /// Measures `lost` and `lost_to_earlier` when two nodes write the same key 5 ms apart, and the first node's clock
     /// is `ahead` milliseconds fast.
-    fn lost(resolve: Resolve, ahead: i64) -> [(u64, u64); 2] {
+    fn lost(resolve: ConflictResolution, ahead: i64) -> [(u64, u64); 2] {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut world = World::calm(2, at(200));
         world.network.link.latency = Duration::from_millis(10).into();
@@ -109,9 +115,9 @@ mod tests {
 
     #[test]
     fn a_clock_that_is_ahead_lets_the_earlier_write_win() {
-        assert_eq!(lost(Resolve::LastWriter, 0), [(1, 2), (0, 2)]);
-        assert_eq!(lost(Resolve::LastWriter, 20), [(1, 2), (1, 2)]);
-        assert_eq!(lost(Resolve::Siblings, 20), [(0, 2), (0, 2)]);
-        assert_eq!(lost(Resolve::Sum, 20), [(0, 2), (0, 2)]);
+        assert_eq!(lost(ConflictResolution::LastWriter, 0), [(1, 2), (0, 2)]);
+        assert_eq!(lost(ConflictResolution::LastWriter, 20), [(1, 2), (1, 2)]);
+        assert_eq!(lost(ConflictResolution::Siblings, 20), [(0, 2), (0, 2)]);
+        assert_eq!(lost(ConflictResolution::Sum, 20), [(0, 2), (0, 2)]);
     }
 }

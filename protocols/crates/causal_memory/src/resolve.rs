@@ -11,7 +11,7 @@ use super::Siblings;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Resolve {
+pub enum ConflictResolution {
     /// Returns all values, leaving the conflict to the client.
     Siblings,
     /// Returns the sum of the values.
@@ -20,7 +20,7 @@ pub enum Resolve {
     LastWriter,
 }
 
-impl Resolve {
+impl ConflictResolution {
     /// Returns the resolved values of `siblings`, in ascending order.
     #[must_use]
     pub fn values(self, siblings: &Siblings) -> Vec<u64> {
@@ -45,22 +45,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn concurrent_writes_have_one_result_in_whatever_order_they_came() {
+    fn resolution_does_not_depend_on_arrival_order() {
         let writes = [write(0, 1, Some(5)), write(1, 1, Some(3)), write(2, 1, None)];
         let (mut one, mut other) = (Siblings::default(), Siblings::default());
         writes.iter().for_each(|write| one.apply(write, None));
         writes.iter().rev().for_each(|write| other.apply(write, None));
         for (resolve, values) in [
-            (Resolve::Siblings, vec![3, 5]),
-            (Resolve::Sum, vec![8]),
+            (ConflictResolution::Siblings, vec![3, 5]),
+            (ConflictResolution::Sum, vec![8]),
             // The timestamps are equal, so the highest node ID wins, and that node deleted the key.
-            (Resolve::LastWriter, vec![]),
+            (ConflictResolution::LastWriter, vec![]),
         ] {
             assert_eq!(resolve.values(&one), values, "{resolve:?}");
             assert_eq!(resolve.values(&other), values, "{resolve:?}");
             assert!(resolve.values(&Siblings::default()).is_empty());
         }
         one.apply(&write(3, 1, Some(u64::MAX)), None);
-        assert_eq!(Resolve::Sum.values(&one), [u64::MAX]);
+        assert_eq!(ConflictResolution::Sum.values(&one), [u64::MAX]);
     }
 }

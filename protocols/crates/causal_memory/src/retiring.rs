@@ -6,53 +6,53 @@ use sim_protocol_parts::prelude::*;
 use super::CausalMemory;
 use super::wire::{Message, Record, Reply, Write};
 
-/// A node's progress towards retirement.
+/// A node's progress in leaving the cluster (retiring).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum RetirementStatus {
     /// The node accepts writes.
     Member,
-    /// The node rejects writes, and is waiting for a remaining node to receive all of its data. Holds the
-    /// administrator's request, or `None` after a restart until the request is retried.
+    /// The node rejects writes, and is waiting for a node that stays in the cluster to receive all of its data. The
+    /// field is the administrator's request to answer, which is `None` after a restart until the request is retried.
     Retiring(Option<RequestId>),
-    /// A remaining node has all of this node's writes.
+    /// A node that stays in the cluster has all of this node's writes, so this node may be shut down.
     Retired,
 }
 
 impl CausalMemory {
-    pub(super) fn takes_writes(&self) -> bool {
-        self.standing == RetirementStatus::Member
+    pub(super) fn accepts_writes(&self) -> bool {
+        self.retirement == RetirementStatus::Member
     }
 
-    /// Stops accepting writes, and starts an exchange with every peer.
+    /// Starts leaving the cluster: stops accepting writes, and begins an anti-entropy exchange with every peer.
     pub(super) fn retire(&mut self, cx: &mut Context<Self>, id: RequestId) {
         if self.may_retire() {
-            self.standing = RetirementStatus::Retired;
+            self.retirement = RetirementStatus::Retired;
             return cx.reply(id, Reply::default());
         }
-        if self.takes_writes() {
+        if self.accepts_writes() {
             let dot = Dot { number: self.known.latest(self.me) + 1, by: self.me };
             let last = Rc::new(Write::retirement(dot, id, self.known.clone(), self.clock + 1));
             // Persist the retirement, so that a refused write cannot be executed after a restart.
             cx.persist(Record::Write(Rc::clone(&last)));
             self.apply(last);
         }
-        self.standing = RetirementStatus::Retiring(Some(id));
+        self.retirement = RetirementStatus::Retiring(Some(id));
         cx.broadcast(Message::Known(self.known.clone()));
     }
 
     /// Completes retirement if the peer's version vector shows that it has all of this node's writes and is not
     /// retiring itself.
-    pub(super) fn note_known(
+    pub(super) fn try_finish_retirement(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
         theirs: &VersionVector,
     ) {
-        if let RetirementStatus::Retiring(id) = self.standing
+        if let RetirementStatus::Retiring(id) = self.retirement
             && theirs.covers(&self.known)
-            && self.stays(from, theirs)
+            && self.is_staying(from, theirs)
         {
-            self.standing = RetirementStatus::Retired;
+            self.retirement = RetirementStatus::Retired;
             if let Some(id) = id {
                 cx.reply(id, Reply::default());
             }
@@ -65,28 +65,31 @@ mod tests {
     use sim_core::protocol::{Protocol as _, Recovered, RecoveredEntry};
 
     use super::super::Flaw;
-    use super::super::testing::{Client, Node, node};
+    use super::super::testing::{Node, TestClient, node};
     use super::*;
 
     /// Returns a node that has written `x` and started to retire.
     fn retiring(me: u32, flaw: Option<Flaw>) -> Node {
         let mut node = node(me, flaw);
-        Client::default().execute(&mut node, "put x 1");
-        node.deliver_request(2, Client::default().request_for("retire"));
+        TestClient::default().execute(&mut node, "put x 1");
+        node.deliver_request(2, TestClient::default().request_for("retire"));
         node
     }
 
     #[test]
     fn a_node_retires_when_another_one_has_all_its_writes() {
         let mut node = node(0, None);
-        Client::default().execute(&mut node, "put x 1");
-        let effects = node.deliver_request(2, Client::default().request_for("retire"));
+        TestClient::default().execute(&mut node, "put x 1");
+        let effects = node.deliver_request(2, TestClient::default().request_for("retire"));
         assert_eq!(effects, ["write n0 retires (2/n0) after 1/n0", "flush", "-> * Known(2/n0)"]);
         assert_eq!(
-            node.deliver_request(3, Client::default().request_for("put x 2")),
+            node.deliver_request(3, TestClient::default().request_for("put x 2")),
             ["=> c1#3 ask another"]
         );
-        assert_eq!(node.deliver_request(4, Client::default().request_for("get x")), ["=> c1#4 1"]);
+        assert_eq!(
+            node.deliver_request(4, TestClient::default().request_for("get x")),
+            ["=> c1#4 1"]
+        );
         let nothing = Message::Known(VersionVector::default());
         let lacks = "-> n1 Missing(x = 1 (1/n0), n0 retires (2/n0) after 1/n0; of 2/n0)";
         assert_eq!(node.deliver_message(1, nothing), [lacks]);
@@ -132,13 +135,13 @@ mod tests {
             let mut node = node(0, None);
             node.restore(Recovered::new(records.into_iter().map(RecoveredEntry::Record).collect()));
             assert_eq!(
-                node.deliver_request(1, Client::default().request_for("put x 1")),
+                node.deliver_request(1, TestClient::default().request_for("put x 1")),
                 ["=> c1#1 ask another"]
             );
             node.deliver_message(1, Message::Known(node.known.clone()));
             assert!(node.is_retired());
             assert_eq!(
-                node.deliver_request(2, Client::default().request_for("retire")),
+                node.deliver_request(2, TestClient::default().request_for("retire")),
                 ["=> c1#2 nothing"]
             );
         }

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
 
 use super::wire::{Command, Message, Record, Reply, Request, Write};
-use super::{CausalMemory, Resolve, rules};
+use super::{CausalMemory, ConflictResolution, rules};
 
 impl CausalMemory {
     /// Executes a request, unless it is a retry of a write.
@@ -17,7 +17,7 @@ impl CausalMemory {
         if !is_read && self.is_written(cx, id) {
             return cx.reply(id, self.reply_of(key));
         }
-        if !is_read && !self.takes_writes() {
+        if !is_read && !self.accepts_writes() {
             return cx.redirect(id, None);
         }
         if self.must_wait(cx, &request.past) {
@@ -28,7 +28,8 @@ impl CausalMemory {
             kv::Command::Get { .. } => self.answer(cx, id, key),
             kv::Command::Put { value, .. } => self.write(cx, id, key, Some(value), request),
             kv::Command::Delete { .. } => self.write(cx, id, key, None, request),
-            // Compare-and-set requires consensus, because no single node is sure to have the latest value.
+            // Compare-and-set is not supported: it requires consensus, because no single node is sure to have the
+            // latest value.
             kv::Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
     }
@@ -64,12 +65,12 @@ impl CausalMemory {
         value: Option<u64>,
         Request { past, read: over, .. }: Request,
     ) {
-        let after = rules::causes(past, self.config.flaw);
+        let after = rules::dependencies(past, self.config.flaw);
         let dot = Dot { number: self.known.latest(self.me) + 1, by: self.me };
         let wall = match self.config.resolve {
-            Resolve::LastWriter => cx.wall().as_nanos() / 1_000_000,
+            ConflictResolution::LastWriter => cx.wall().as_nanos() / 1_000_000,
             // These resolvers ignore time, so timestamps are purely logical.
-            Resolve::Siblings | Resolve::Sum => 0,
+            ConflictResolution::Siblings | ConflictResolution::Sum => 0,
         };
         // The timestamp must exceed those of all dependencies, even if clocks are wrong.
         let at = wall.max(self.clock + 1);
@@ -79,7 +80,7 @@ impl CausalMemory {
         let write = Rc::new(Write { dot, id, key, value, after, over, at });
         cx.write(Record::Write(Rc::clone(&write)));
         self.make_durable(cx);
-        self.figures.makes(dot.number, cx.now());
+        self.metrics.record_write(dot.number, cx.now());
         self.apply(Rc::clone(&write));
         self.note_conflict(cx, key);
         cx.broadcast(Message::Writes([write].into()));
@@ -99,7 +100,6 @@ impl CausalMemory {
         let mut reply = Reply {
             values: rules::resolved_values(siblings, &self.config),
             newest: siblings.newest().map(|write| write.id),
-
             ..Reply::default()
         };
         for write in siblings.iter() {
@@ -113,7 +113,7 @@ impl CausalMemory {
 
 /// Checks that each reply matches the resolved value of the node's stored writes.
 impl ReplyOracle for CausalMemory {
-    /// One incoming write can unblock several waiting requests.
+    /// One step can answer several requests, because an incoming write may unblock all of them.
     const SERVES_SEVERAL: bool = true;
 
     fn account(&self, _: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
@@ -122,12 +122,12 @@ impl ReplyOracle for CausalMemory {
         let values = || siblings.iter().filter_map(|write| write.value);
         let returned = &reply.values;
         let is_right = match self.config.resolve {
-            Resolve::Siblings => {
+            ConflictResolution::Siblings => {
                 returned.len() == values().count()
                     && values().all(|value| returned.contains(&value))
             }
-            Resolve::Sum => returned.iter().sum::<u64>() == values().sum(),
-            Resolve::LastWriter => {
+            ConflictResolution::Sum => returned.iter().sum::<u64>() == values().sum(),
+            ConflictResolution::LastWriter => {
                 let is_last =
                     |write: &&Write| siblings.iter().all(|other| other.stamp() <= write.stamp());
                 let last = siblings.iter().find(is_last).and_then(|write| write.value);
@@ -141,21 +141,22 @@ impl ReplyOracle for CausalMemory {
 #[cfg(test)]
 mod tests {
     use super::super::Config;
-    use super::super::testing::{Client, node, with};
+    use super::super::testing::{TestClient, node, with};
     use super::*;
 
     #[test]
     fn a_write_is_durable_before_it_is_sent_and_executed_once() {
         let mut node = node(0, None);
         let expected = ["write x = 7 (1/n0)", "flush", "-> * Writes(x = 7 (1/n0))", "=> c1#1 7"];
-        let write = Client::default().request_for("put x 7");
+        let write = TestClient::default().request_for("put x 7");
         assert_eq!(node.deliver_request(1, write.clone()), expected);
         assert_eq!(node.deliver_request(1, write), ["reached asked_again", "=> c1#1 7"]);
     }
 
     #[test]
     fn a_write_replaces_what_its_client_has_read_and_depends_on_all_that_it_knows() {
-        let (mut node, mut ann, mut bob) = (node(0, None), Client::default(), Client::default());
+        let (mut node, mut ann, mut bob) =
+            (node(0, None), TestClient::default(), TestClient::default());
         ann.execute(&mut node, "put x 1");
         assert_eq!(bob.execute(&mut node, "put x 2"), "1 and 2");
         assert_eq!(ann.execute(&mut node, "put y 3"), "3");
@@ -163,14 +164,14 @@ mod tests {
         assert_eq!(bob.execute(&mut node, "put x 4"), "4");
         let last = &node.log[&(NodeId(0), 4)];
         assert_eq!(format!("{last:?}"), "x = 4 (4/n0) after 3/n0");
-        // Ann has read only the value 1.
+        // Ann has read only the value 1, so her write does not replace Bob's 4.
         assert_eq!(ann.execute(&mut node, "put x 5"), "4 and 5");
     }
 
     #[test]
     fn a_client_that_moves_waits_for_the_writes_that_it_knows() {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        let mut ann = Client::default();
+        let mut ann = TestClient::default();
         ann.execute(&mut nodes[0], "put x 1");
         let effects = nodes[1].deliver_request(2, ann.request_for("get y"));
         assert_eq!(effects, ["reached behind", "-> * Known()"]);
@@ -181,9 +182,9 @@ mod tests {
 
     #[test]
     fn the_last_writer_hides_the_others_and_each_is_counted_once() {
-        let resolve = Resolve::LastWriter;
+        let resolve = ConflictResolution::LastWriter;
         let mut node = with(0, Config { resolve, ..Config::default() });
-        let [mut ann, mut bob, mut eve] = [(); 3].map(|()| Client::default());
+        let [mut ann, mut bob, mut eve] = [(); 3].map(|()| TestClient::default());
         ann.execute(&mut node, "put x 1");
         assert_eq!(bob.execute(&mut node, "put x 2"), "2");
         assert_eq!(eve.execute(&mut node, "put x 3"), "3");

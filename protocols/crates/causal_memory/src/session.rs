@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, Command, Reply, Request};
 
-/// The causal past of a client's next request.
+/// A client's session state: the writes on which its next request causally depends.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct CausalPast {
     /// The writes that the client has made or read, and their dependencies.
@@ -15,9 +15,6 @@ pub struct CausalPast {
     /// For each key, the writes whose values the client last read.
     read: BTreeMap<Key, BTreeSet<Dot>>,
 }
-
-/// The former name of [`CausalPast`], kept for backward compatibility.
-pub use self::CausalPast as Past;
 
 impl Session<CausalMemory, Command> for CausalPast {
     type Told = OperationResult;
@@ -35,13 +32,14 @@ impl Session<CausalMemory, Command> for CausalPast {
     }
 }
 
-/// The result of an operation. Equality compares only the values, because scripts cannot express anything else.
+/// The result of an operation. Equality compares only the values, because a scenario can state only values as an
+/// expected result.
 #[derive(Clone, CustomDebug)]
 #[debug("{values:?}")]
 pub struct OperationResult {
     /// The values of the key.
     pub values: sim_causal_store::OperationResult,
-    /// The request that wrote the sibling with the latest timestamp.
+    /// The request that wrote the value with the latest timestamp.
     pub newest: Option<RequestId>,
 }
 

@@ -31,7 +31,7 @@ impl Siblings {
         self.iter().max_by_key(|write| write.stamp())
     }
 
-    /// Whether the key has several values.
+    /// Returns whether the key has several values.
     pub(super) fn has_conflict(&self) -> bool {
         self.iter().filter(|write| write.value.is_some()).nth(1).is_some()
     }
@@ -44,14 +44,14 @@ impl Siblings {
     }
 
     /// Replaces all siblings with `value`, stored under the newest write's ID.
-    pub(super) fn settle(&mut self, value: Option<u64>) {
+    pub(super) fn collapse_to(&mut self, value: Option<u64>) {
         let Some(newest) = self.newest() else { return };
         let settled = Write { value, ..newest.clone() };
         self.0 = Rc::new([(settled.dot, Rc::new(settled))].into());
     }
 }
 
-/// Formats as `5 (2/n0), deleted (1/n2)`: each value with the dot of its write.
+/// Formats each value with the ID of its write, as in `5 (2/n0), deleted (1/n2)`.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut writes = self.iter().map(|write| match write.value {

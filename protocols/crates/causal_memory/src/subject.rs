@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `causal_memory` scenarios can use.
 
 use sim_causal_store::CausalKv;
 use sim_core::check::consistency::Level;
@@ -15,16 +15,16 @@ use super::flaw::Flaw;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedWritesSurvive, CausalMemory, CausalPast, CausalVisibility, Command, Config,
-    HandoffIsComplete, NoLostUpdates, OneWritePerDot, OperationResult, Request,
-    WritesResolveConflicts, WrittenOnce,
+    AtMostOnceWrites, CausalMemory, CausalPast, CausalVisibility, Command, Config,
+    HandoffCompleteness, NoLostUpdates, NoObsoleteSiblings, OperationResult, Request,
+    UniqueWriteIds, WriteDurability,
 };
 
-/// A store that is causally consistent across keys.
+/// Registers the causally consistent store with the simulator, as `protocol: causal_memory`.
 #[derive(Clone, Copy, Debug)]
-pub struct CausallyConsistent;
+pub struct CausalMemorySubject;
 
-impl Subject for CausallyConsistent {
+impl Subject for CausalMemorySubject {
     type Protocol = CausalMemory;
     type Client = StickyClient<Command, CausalPast>;
 
@@ -73,7 +73,7 @@ impl Subject for CausallyConsistent {
     }
 }
 
-/// Parses an operation in a script.
+/// Parses an operation in a scenario's client script.
 pub(super) fn parse(text: &str, _: NodeByName<'_>) -> Result<Command, String> {
     match text.split_whitespace().next() {
         Some("put" | "get" | "delete") => kv::parse_command(text).map(Command::Store),
@@ -94,14 +94,14 @@ const POINTS: &[Point] = &[
     point("asked_again", "a client retried a write that had already been executed"),
 ];
 
-const PROPERTIES: &[Property<CausallyConsistent>] = &[
+const PROPERTIES: &[Property<CausalMemorySubject>] = &[
     Property::invariant::<CausalVisibility>(),
     Property::invariant::<NoLostUpdates>(),
-    Property::invariant::<WritesResolveConflicts>(),
-    Property::invariant::<OneWritePerDot>(),
-    Property::invariant::<WrittenOnce>(),
-    Property::invariant::<AcknowledgedWritesSurvive>(),
-    Property::invariant::<HandoffIsComplete>(),
+    Property::invariant::<NoObsoleteSiblings>(),
+    Property::invariant::<UniqueWriteIds>(),
+    Property::invariant::<AtMostOnceWrites>(),
+    Property::invariant::<WriteDurability>(),
+    Property::invariant::<HandoffCompleteness>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the stored writes of the key: all values, their sum, or the last one",
@@ -140,13 +140,13 @@ const PROPERTIES: &[Property<CausallyConsistent>] = &[
 mod tests {
     use sim_core::id::{ClientId, RequestId};
 
-    use super::super::testing::Client;
+    use super::super::testing::TestClient;
     use super::*;
 
     #[test]
     fn operations_print_as_they_are_parsed() {
         for text in ["put x 1", "get k3", "delete y", "retire"] {
-            assert_eq!(parse(text, &|_| None).map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(parse(text, &|_| None).map(|parsed| format!("{parsed:?}")), Ok(text.into()));
         }
         for text in ["cas x 1 2", "retire A", ""] {
             let error = parse(text, &|_| None).expect_err(text);
@@ -156,10 +156,10 @@ mod tests {
 
     #[test]
     fn a_write_is_a_register_operation_even_with_siblings() {
-        let operations = CausallyConsistent::OPERATIONS;
+        let operations = CausalMemorySubject::OPERATIONS;
         let result = (operations.parse_told)("1 and 2").expect("two values");
         for (text, is_register) in [("put x 1", true), ("delete x", true), ("get x", false)] {
-            let request = Client::default().request_for(text);
+            let request = TestClient::default().request_for(text);
             let id = RequestId { client: ClientId(0), number: 1 };
             assert_eq!((operations.reading)(id, &request, Some(&result)).is_some(), is_register);
         }

@@ -33,12 +33,12 @@ pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> Rc<Write> {
 
 /// A test client with a session, which calls a node directly and expects an immediate reply.
 #[derive(Default)]
-pub(super) struct Client {
+pub(super) struct TestClient {
     pub(super) id: u32,
     pub(super) past: CausalPast,
 }
 
-impl Client {
+impl TestClient {
     /// Builds the request for `command`.
     pub(super) fn request_for(&self, command: &str) -> Request {
         self.past.ask(&parsed(command))

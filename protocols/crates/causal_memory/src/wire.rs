@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 /// An operation requested by a client or an administrator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
-    /// An operation on the store.
+    /// A key-value operation, such as a read or a write.
     #[debug("{_0:?}")]
     Store(kv::Command),
     /// Prepares the node for shutdown. The node stops accepting writes, and replies once another node has all of its
@@ -37,7 +37,7 @@ impl MayBeRead for Command {
 /// A client's request.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// The command.
+    /// The operation to execute.
     pub command: Command,
     /// The writes that the client depends on.
     pub past: VersionVector,
@@ -50,7 +50,7 @@ pub struct Request {
 pub struct Reply {
     /// The values after conflict resolution, in ascending order.
     pub values: Vec<u64>,
-    /// The request that wrote the sibling with the latest timestamp.
+    /// The request that wrote the value with the latest timestamp.
     pub newest: Option<RequestId>,
     /// The writes that produced the values.
     pub read: BTreeSet<Dot>,
@@ -65,7 +65,7 @@ pub struct Write {
     pub dot: Dot,
     /// The ID of the client's request.
     pub id: RequestId,
-    /// The key.
+    /// The key that was written.
     pub key: Key,
     /// The new value, or `None` for a deletion.
     pub value: Option<u64>,
@@ -78,8 +78,9 @@ pub struct Write {
 }
 
 impl Write {
-    /// Creates a retiring node's final write, which depends on everything that the node has applied. It has no value,
-    /// and is marked by listing its own dot in `over`.
+    /// Creates the final write with which a node announces that it is leaving the cluster. It depends on everything
+    /// that the node has applied. It has no value, and is distinguished from ordinary writes by listing itself among
+    /// the writes that it replaces.
     pub(super) fn retirement(dot: Dot, id: RequestId, after: VersionVector, at: u64) -> Self {
         Self { dot, id, key: Key(0), value: None, after, over: BTreeSet::from([dot]), at }
     }
@@ -127,7 +128,7 @@ pub enum Message {
     Writes(Rc<[Rc<Write>]>),
     /// The sender's version vector. The receiver replies if its own vector differs.
     Known(VersionVector),
-    /// The response to `Known`.
+    /// The response to a peer's version vector, with the writes that the peer is missing.
     #[debug("Missing({:?}; of {known:?})", writes.iter().format(", "))]
     Missing {
         /// The writes that the receiver lacks.

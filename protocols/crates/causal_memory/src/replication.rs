@@ -8,7 +8,7 @@ use super::{CausalMemory, rules};
 
 impl CausalMemory {
     /// Starts an anti-entropy exchange by sending this node's version vector to a random peer.
-    pub(super) fn start_comparison(&self, cx: &mut Context<Self>) {
+    pub(super) fn start_anti_entropy(&self, cx: &mut Context<Self>) {
         let another = cx.sample(1);
         cx.multicast(another, Message::Known(self.known.clone()));
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
@@ -22,7 +22,7 @@ impl CausalMemory {
         from: NodeId,
         theirs: &VersionVector,
     ) {
-        self.note_known(cx, from, theirs);
+        self.try_finish_retirement(cx, from, theirs);
         if self.known != *theirs {
             let (writes, known) = (self.missing_in(theirs), self.known.clone());
             cx.send(from, Message::Missing { writes, known });
@@ -38,7 +38,7 @@ impl CausalMemory {
         theirs: &VersionVector,
     ) {
         self.receive_writes(cx, writes);
-        self.note_known(cx, from, theirs);
+        self.try_finish_retirement(cx, from, theirs);
         let missing = self.missing_in(theirs);
         if !missing.is_empty() {
             cx.send(from, Message::Writes(missing));
@@ -60,7 +60,7 @@ impl CausalMemory {
             self.early.insert((write.dot.by, write.dot.number), Rc::clone(write));
         }
         let mut has_changed = false;
-        while let Some(write) = self.next_due() {
+        while let Some(write) = self.pop_ready_write() {
             let key = write.key;
             cx.write(Record::Write(Rc::clone(&write)));
             self.apply(write);
@@ -78,10 +78,10 @@ impl CausalMemory {
 
     /// Removes and returns a buffered write that is ready to apply. Only the earliest write from each node can be
     /// ready.
-    fn next_due(&mut self) -> Option<Rc<Write>> {
+    fn pop_ready_write(&mut self) -> Option<Rc<Write>> {
         let mut from = NodeId(0);
         while let Some((&place, write)) = self.early.range((from, 0)..).next() {
-            if rules::is_due(write, &self.known, self.config.flaw) {
+            if rules::is_ready(write, &self.known, self.config.flaw) {
                 return self.early.remove(&place);
             }
             from = NodeId(place.0.0 + 1);
@@ -93,24 +93,24 @@ impl CausalMemory {
 #[cfg(test)]
 mod tests {
     use super::super::Flaw;
-    use super::super::testing::{Client, node};
+    use super::super::testing::{TestClient, node};
     use super::*;
 
     /// Returns two causally related writes: Ann writes `x` at the first node, and Bob reads it and writes `y` at the
     /// second.
     fn question_and_answer() -> [Rc<Write>; 2] {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        Client::default().execute(&mut nodes[0], "put x 1");
+        TestClient::default().execute(&mut nodes[0], "put x 1");
         let question = Rc::clone(&nodes[0].log[&(NodeId(0), 1)]);
         nodes[1].deliver_message(0, Message::Writes([Rc::clone(&question)].into()));
-        let mut bob = Client::default();
+        let mut bob = TestClient::default();
         bob.execute(&mut nodes[1], "get x");
         bob.execute(&mut nodes[1], "put y 2");
         [question, Rc::clone(&nodes[1].log[&(NodeId(1), 1)])]
     }
 
     #[test]
-    fn a_write_waits_for_those_that_led_to_it() {
+    fn a_write_waits_for_its_dependencies() {
         let [question, answer] = question_and_answer().map(|write| Message::Writes([write].into()));
         let (mut correct, mut flawed) = (node(2, None), node(2, Some(Flaw::OrdersEachNode)));
         assert_eq!(correct.deliver_message(1, answer.clone()), ["reached early"]);
@@ -122,8 +122,8 @@ mod tests {
     #[test]
     fn two_nodes_exchange_what_each_of_them_lacks() {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        Client::default().execute(&mut nodes[0], "put x 1");
-        Client::default().execute(&mut nodes[1], "put y 2");
+        TestClient::default().execute(&mut nodes[0], "put x 1");
+        TestClient::default().execute(&mut nodes[1], "put y 2");
         let known = nodes.each_ref().map(|node| node.known.clone());
         let effects = nodes[1].deliver_message(0, Message::Known(known[0].clone()));
         assert_eq!(effects, ["-> n0 Missing(y = 2 (1/n1); of 1/n1)"]);
