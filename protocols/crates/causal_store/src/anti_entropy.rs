@@ -5,12 +5,12 @@ use sim_protocol_parts::prelude::*;
 
 use super::tree::has_one_key;
 use super::wire::{Message, Record, Timer};
-use super::{Branch, CausalStore, Siblings};
+use super::{CausalStore, MerkleBranch, Siblings};
 
 impl CausalStore {
     /// Starts an anti-entropy exchange with a random peer.
-    pub(super) fn start_comparison(&mut self, cx: &mut Context<Self>) {
-        self.figures.record_exchange(self.copies.len());
+    pub(super) fn start_anti_entropy(&mut self, cx: &mut Context<Self>) {
+        self.metrics.record_exchange(self.copies.len());
         let another = cx.sample(1);
         cx.multicast(another, self.root());
         cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
@@ -18,65 +18,66 @@ impl CausalStore {
 
     /// Returns a message with the root hash of this node's Merkle tree.
     pub(super) fn root(&self) -> Message {
-        Message::Hashes([(Branch::ROOT, self.tree.hash_of(Branch::ROOT))].into())
+        Message::Hashes([(MerkleBranch::ROOT, self.tree.hash_of(MerkleBranch::ROOT))].into())
     }
 
     /// Compares a peer's hashes with the local ones, and replies with the child hashes of each branch that differs.
     ///
-    /// The copies themselves are sent only once a branch is empty on one node or has a single key on both, so the peer
-    /// is never sent a copy that it already has.
+    /// The values themselves are sent only when a branch is empty on one node, or contains a single key on both. This
+    /// avoids sending values that the peer already has.
     pub(super) fn on_hashes(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
-        hashes: &[(Branch, u64)],
+        hashes: &[(MerkleBranch, u64)],
     ) {
-        let mut closer = Vec::new();
+        let mut child_hashes = Vec::new();
         for &(branch, theirs) in hashes {
             let ours = self.tree.hash_of(branch);
             if ours == theirs {
                 continue;
             }
-            if branch == Branch::ROOT {
-                self.figures.differs();
+            if branch == MerkleBranch::ROOT {
+                self.metrics.record_root_mismatch();
             }
             let is_exact = ours == 0 || theirs == 0 || has_one_key(ours) && has_one_key(theirs);
             match branch.parts() {
-                // Never send copies in the first reply, which gives in-flight writes time to arrive.
-                Some(parts) if !is_exact || branch == Branch::ROOT => {
-                    closer.extend(parts.map(|part| (part, self.tree.hash_of(part))));
+                // Always answer the root hash with more hashes rather than values, to give in-flight writes time to
+                // arrive.
+                Some(parts) if !is_exact || branch == MerkleBranch::ROOT => {
+                    child_hashes.extend(parts.map(|part| (part, self.tree.hash_of(part))));
                 }
                 _ => {
                     let copies = Rc::new(self.copies_of(branch));
-                    self.figures.record_copies(copies.len());
+                    self.metrics.record_copies(copies.len());
                     cx.send(from, Message::Leaf { branch, copies });
                 }
             }
         }
-        if !closer.is_empty() {
-            self.figures.record_hashes(closer.len());
-            cx.send(from, Message::Hashes(closer.into()));
+        if !child_hashes.is_empty() {
+            self.metrics.record_hashes(child_hashes.len());
+            cx.send(from, Message::Hashes(child_hashes.into()));
         }
     }
 
-    /// Merges a peer's copies for one branch, and replies with any local copies that still differ from them.
+    /// Merges a peer's entries for one branch of the Merkle tree, and replies with any local entries that still differ.
     pub(super) fn on_leaf(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
-        branch: Branch,
+        branch: MerkleBranch,
         copies: &BTreeMap<Key, Siblings>,
     ) {
         self.merge_copies(cx, copies);
-        let mut lacks = self.copies_of(branch);
-        lacks.retain(|key, siblings| copies.get(key) != Some(siblings));
-        if !lacks.is_empty() {
-            self.figures.record_copies(lacks.len());
-            cx.send(from, Message::Copies(Rc::new(lacks)));
+        let mut missing = self.copies_of(branch);
+        missing.retain(|key, siblings| copies.get(key) != Some(siblings));
+        if !missing.is_empty() {
+            self.metrics.record_copies(missing.len());
+            cx.send(from, Message::Copies(Rc::new(missing)));
         }
     }
 
-    /// Merges a peer's copies into local storage.
+    /// Merges entries received from a peer into local storage.
     pub(super) fn merge_copies(
         &mut self,
         cx: &mut Context<Self>,
@@ -92,7 +93,7 @@ impl CausalStore {
             let merged = self.merge(cx, ours, theirs);
             if merged != *ours {
                 cx.write(Record { key, siblings: merged.clone(), write: None });
-                self.keep(key, merged);
+                self.store(key, merged);
                 self.update_tree(key);
                 has_changed = true;
             }
@@ -119,10 +120,10 @@ mod tests {
     fn compare(nodes: &mut [Node; 2]) -> Vec<&'static str> {
         let mut effects = Vec::new();
         let (mut from, mut to) = (0, 1);
-        let mut says = vec![nodes[from].root()];
-        while !says.is_empty() {
+        let mut in_flight = vec![nodes[from].root()];
+        while !in_flight.is_empty() {
             let mut cx = Context::bare(NodeId(to), 2);
-            for message in says {
+            for message in in_flight {
                 effects.push(message.name());
                 nodes[to as usize].on_message(&mut cx, NodeId(from as u32), message);
             }
@@ -130,14 +131,14 @@ mod tests {
                 Effect::Send { message, .. } => Some(message),
                 _ => None,
             });
-            says = messages.collect();
+            in_flight = messages.collect();
             (from, to) = (to as usize, from as u32);
         }
         effects
     }
 
-    /// Two nodes with concurrent writes.
-    fn apart(flaw: Option<Flaw>) -> [Node; 2] {
+    /// Returns two nodes that have each written a different value to the same key.
+    fn diverged_nodes(flaw: Option<Flaw>) -> [Node; 2] {
         let mut nodes = [0, 1].map(|me| node(me, flaw));
         for (number, node) in (1..).zip(&mut nodes) {
             node.deliver_request(number, put(u64::from(number), &VersionVector::default()));
@@ -147,7 +148,7 @@ mod tests {
 
     #[test]
     fn two_nodes_exchange_only_the_keys_that_differ() {
-        let mut nodes = apart(None);
+        let mut nodes = diverged_nodes(None);
         assert_eq!(compare(&mut nodes), ["Hashes", "Hashes", "Leaf", "Copies"]);
         assert_eq!(nodes[0].copies(), nodes[1].copies());
         assert_eq!(format!("{:?}", nodes[0].copies()), "{x: 1 (1/n0), 2 (1/n1)}");
@@ -163,17 +164,18 @@ mod tests {
         nodes[0].deliver_request(3, ask(50));
         nodes[1].deliver_request(3, ask(51));
         nodes[1].deliver_request(4, ask(2_000));
-        let before = nodes.each_ref().map(|node| node.figures.sent());
+        let before = nodes.each_ref().map(|node| node.metrics.sent());
         compare(&mut nodes);
         assert_eq!(nodes[0].copies(), nodes[1].copies());
-        let after = nodes.each_ref().map(|node| node.figures.sent());
-        // Three new copies are sent, plus one stale copy from the node that reached that leaf first.
+        let after = nodes.each_ref().map(|node| node.metrics.sent());
+        // Four entries are sent: the three new ones, and one stale entry from the node that first reached that key's
+        // leaf.
         assert_eq!(after.iter().sum::<u64>() - before.iter().sum::<u64>(), 4);
     }
 
     #[test]
     fn with_hashes_of_the_keys_alone_no_difference_is_found() {
-        let mut nodes = apart(Some(Flaw::HashesTheKeys));
+        let mut nodes = diverged_nodes(Some(Flaw::HashesTheKeys));
         assert_eq!(compare(&mut nodes), ["Hashes"]);
         assert_ne!(nodes[0].copies(), nodes[1].copies());
     }

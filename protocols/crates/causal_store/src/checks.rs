@@ -1,11 +1,13 @@
-//! Invariants of siblings, which are checked against disk records, and session guarantees, which are checked against
-//! the history.
+//! Checkers for the store. The invariants about concurrent values examine disk records, and the session guarantees
+//! examine the client history.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
-use super::{CausalStore, Dot, OperationResult, Record, Request, Siblings, VersionVector, Write};
+use super::{
+    CausalStore, Dot, OperationResult, Record, Request, Siblings, VersionVector, WriteMetadata,
+};
 
 /// `nothing_unseen_is_lost`: a value is overwritten only by a client that has seen it.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -14,9 +16,6 @@ pub struct NoLostUpdates {
     incarnations: SortedMap<NodeId, u32>,
 }
 
-/// The former name of [`NoLostUpdates`], kept for backward compatibility.
-pub use self::NoLostUpdates as NothingUnseenIsLost;
-
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
 struct KeyHistory {
@@ -24,16 +23,17 @@ struct KeyHistory {
     overwritten: VersionVector,
     /// The writes whose values have not been overwritten.
     live: SortedSet<Dot>,
-    /// The request that produced each dot. A node that has lost its disk may reuse a dot.
+    /// The request that produced each write ID. A node that has lost its disk may reuse an ID.
     written: BTreeMap<Dot, RequestId>,
 }
 
 impl KeyHistory {
-    fn note(&mut self, write: &Write, siblings: &Siblings) {
+    fn record(&mut self, write: &WriteMetadata, siblings: &Siblings) {
         self.overwritten.merge(&write.over);
         self.live.retain(|dot| !self.overwritten.contains(*dot));
         let is_value = siblings.values.contains_key(&write.dot);
-        // If a dot is reused, a client that overwrote its first value has not seen the second.
+        // A different request with a reused write ID is a new write: a client that overwrote the first value has not
+        // seen this one.
         let is_new = self.written.insert(write.dot, write.id) != Some(write.id);
         if is_value && (is_new || !self.overwritten.contains(write.dot)) {
             self.live.insert(write.dot);
@@ -46,15 +46,16 @@ impl Invariant<CausalStore> for NoLostUpdates {
         if let Some(state) = step.state
             && self.incarnations.insert(step.node, step.incarnation) != Some(step.incarnation)
         {
-            // A write may have reached the disk even though a crash interrupted its step.
+            // After a restart, record the recovered writes. One may have reached the disk even though a crash
+            // interrupted its step.
             for (key, write) in state.written() {
-                self.keys.entry(*key).or_default().note(write, &state.copy_of(*key));
+                self.keys.entry(*key).or_default().record(write, &state.copy_of(*key));
             }
         }
         for Record { key, siblings, write } in step.records() {
             let history = self.keys.entry(*key).or_default();
             if let Some(write) = write {
-                history.note(write, siblings);
+                history.record(write, siblings);
             }
             let is_lost =
                 |dot: &&Dot| siblings.seen.contains(**dot) && !siblings.values.contains_key(*dot);
@@ -74,20 +75,17 @@ impl Invariant<CausalStore> for NoLostUpdates {
 /// node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoResurrectedValues {
-    nodes: SortedMap<NodeId, (u32, BTreeMap<Key, CopyDots>)>,
+    nodes: SortedMap<NodeId, (u32, BTreeMap<Key, KnownWriteIds>)>,
 }
 
-/// The former name of [`NoResurrectedValues`], kept for backward compatibility.
-pub use self::NoResurrectedValues as OverwrittenStaysAway;
-
-/// The parts of a copy that determine which writes it has overwritten.
+/// The write IDs in a node's entry for one key. A write that is in `seen` but not in `live` has been overwritten.
 #[derive(Clone, Default, Hash, Debug)]
-struct CopyDots {
+struct KnownWriteIds {
     seen: VersionVector,
     live: Vec<Dot>,
 }
 
-impl CopyDots {
+impl KnownWriteIds {
     fn of(siblings: &Siblings) -> Self {
         Self { seen: siblings.seen.clone(), live: siblings.values.keys().copied().collect() }
     }
@@ -99,7 +97,8 @@ impl Invariant<CausalStore> for NoResurrectedValues {
         let (incarnation, copies) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
             // The node has restarted, so continue from the copies that it recovered.
-            let recovered = state.copies().iter().map(|(key, copy)| (*key, CopyDots::of(copy)));
+            let recovered =
+                state.copies().iter().map(|(key, copy)| (*key, KnownWriteIds::of(copy)));
             (*incarnation, *copies) = (step.incarnation, recovered.collect());
             return Ok(());
         }
@@ -114,7 +113,7 @@ impl Invariant<CausalStore> for NoResurrectedValues {
                      that this value had been overwritten"
                 ));
             }
-            *before = CopyDots::of(now);
+            *before = KnownWriteIds::of(now);
         }
         Ok(())
     }
@@ -122,11 +121,11 @@ impl Invariant<CausalStore> for NoResurrectedValues {
 
 /// `one_value_per_dot`: no two writes of a key have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneValuePerDot {
+pub struct UniqueWriteIds {
     values: BTreeMap<(Key, Dot), u64>,
 }
 
-impl Invariant<CausalStore> for OneValuePerDot {
+impl Invariant<CausalStore> for UniqueWriteIds {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for record in step.records() {
             for (&dot, &value) in &record.siblings.values {
@@ -147,11 +146,11 @@ impl Invariant<CausalStore> for OneValuePerDot {
 
 /// `written_once`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WrittenOnce {
+pub struct AtMostOnceWrites {
     written: BTreeSet<RequestId>,
 }
 
-impl Invariant<CausalStore> for WrittenOnce {
+impl Invariant<CausalStore> for AtMostOnceWrites {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for write in step.records().filter_map(|record| record.write.as_ref()) {
             if !self.written.insert(write.id) {
@@ -164,14 +163,11 @@ impl Invariant<CausalStore> for WrittenOnce {
 
 /// `answered_is_kept`: after a crash, a node still has every write that it has acknowledged.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesSurvive {
+pub struct WriteDurability {
     nodes: SortedMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
 }
 
-/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
-
-impl Invariant<CausalStore> for AcknowledgedWritesSurvive {
+impl Invariant<CausalStore> for WriteDurability {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
@@ -200,9 +196,6 @@ impl Invariant<CausalStore> for AcknowledgedWritesSurvive {
 /// node. This combines *monotonic reads* and *read your writes* (Terry et al. 1994).
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SessionGuarantees;
-
-/// The former name of [`SessionGuarantees`], kept for backward compatibility.
-pub use self::SessionGuarantees as ShowsWhatWasSeen;
 
 impl Judge<Request, OperationResult> for SessionGuarantees {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {

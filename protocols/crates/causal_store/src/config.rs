@@ -8,9 +8,9 @@ use super::Flaw;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// How often a node compares its copies with a random peer's.
+    /// How often a node compares its data with a random peer.
     pub anti_entropy: Duration,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 

@@ -41,7 +41,8 @@ impl Goal<CausalStore> for Convergence {
                 }
             }
             None => {
-                // A confirmed key is on all of the other nodes or on none, so one of them is enough to list these keys.
+                // A node has started, so all keys must be compared again. The other nodes agree on every key that is
+                // not already in `unconfirmed`, so it is enough to list the keys of one of them.
                 let others = self.nodes.values().take(1).flat_map(BTreeMap::keys);
                 self.unconfirmed.extend(others.chain(state.copies.keys()));
                 self.nodes.insert(step.node, state.copies.clone());

@@ -21,8 +21,8 @@
 //! key retains only its version vector.
 //!
 //! A node broadcasts each write once it is on disk. It also periodically compares its copies with a peer's using a
-//! [Merkle tree](Branch) (*anti-entropy*). Subtrees with equal hashes are skipped, so only the copies that differ are
-//! sent.
+//! [Merkle tree](MerkleBranch) (*anti-entropy*). Subtrees with equal hashes are skipped, so only the copies that differ
+//! are sent.
 //!
 //! A client that switches nodes may have seen writes that the new node has not. The client's writes are still safe
 //! because they carry its version vector, and its reads wait until the node has caught up.
@@ -55,8 +55,8 @@ mod checks;
 mod config;
 mod convergence;
 mod early;
-mod figures;
 pub mod flaw;
+mod quantities;
 mod released;
 mod rules;
 mod serving;
@@ -72,29 +72,23 @@ use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 
-use self::figures::NodeMetrics;
-use self::tree::Tree;
+use self::quantities::AntiEntropyMetrics;
+use self::tree::MerkleTree;
 
 pub use self::checks::{
-    AcknowledgedWritesSurvive, AnsweredIsKept, NoLostUpdates, NoResurrectedValues,
-    NothingUnseenIsLost, OneValuePerDot, OverwrittenStaysAway, SessionGuarantees, ShowsWhatWasSeen,
-    WrittenOnce,
+    AtMostOnceWrites, NoLostUpdates, NoResurrectedValues, SessionGuarantees, UniqueWriteIds,
+    WriteDurability,
 };
 pub use self::config::Config;
-pub use self::released::Flaw;
+pub use self::released::{
+    AnsweredIsKept, Branch, Flaw, HasSeen, NothingUnseenIsLost, OneValuePerDot,
+    OverwrittenStaysAway, ShowsWhatWasSeen, SideBySide, Told, Write, WrittenOnce,
+};
 pub use self::session::{CausalContext, OperationResult};
 pub use self::siblings::{Dot, Siblings, VersionVector};
 pub use self::subject::CausalKv;
-/// The originally released name of [`CausalKv`].
-#[doc(hidden)]
-pub use self::subject::CausalKv as SideBySide;
-pub use self::tree::Branch;
-pub use self::wire::{Message, Record, Request, Timer, Write};
-
-/// The former name of [`CausalContext`], kept for backward compatibility.
-pub use self::session::CausalContext as HasSeen;
-/// The former name of [`OperationResult`], kept for backward compatibility.
-pub use self::session::OperationResult as Told;
+pub use self::tree::MerkleBranch;
+pub use self::wire::{Message, Record, Request, Timer, WriteMetadata};
 
 sim_protocol_parts::engine!(CausalKv);
 
@@ -103,16 +97,16 @@ sim_protocol_parts::engine!(CausalKv);
 pub struct CausalStore {
     me: NodeId,
     config: Config,
-    /// The flaw enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     copies: BTreeMap<Key, Siblings>,
     /// The Merkle tree over `copies`.
-    tree: Tree,
+    tree: MerkleTree,
     /// For each client, the key and metadata of the last write that this node executed.
-    written: SortedMap<ClientId, (Key, Write)>,
+    written: SortedMap<ClientId, (Key, WriteMetadata)>,
     /// Reads that are waiting for this node to receive writes that the client has already seen.
     waiting: SortedMap<RequestId, (Key, VersionVector)>,
-    figures: Measured<NodeMetrics>,
+    metrics: Measured<AntiEntropyMetrics>,
 }
 
 impl CausalStore {
@@ -123,7 +117,7 @@ impl CausalStore {
     }
 
     /// Returns, for each client, the key and metadata of the last write that this node executed.
-    pub fn written(&self) -> impl Iterator<Item = &(Key, Write)> {
+    pub fn written(&self) -> impl Iterator<Item = &(Key, WriteMetadata)> {
         self.written.values()
     }
 }
@@ -151,10 +145,10 @@ impl Protocol for CausalStore {
             config,
             flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             copies: BTreeMap::new(),
-            tree: Tree::default(),
+            tree: MerkleTree::default(),
             written: SortedMap::new(),
             waiting: SortedMap::new(),
-            figures: Measured::default(),
+            metrics: Measured::default(),
         }
     }
 
@@ -167,7 +161,7 @@ impl Protocol for CausalStore {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.start_comparison(cx);
+        self.start_anti_entropy(cx);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -183,7 +177,7 @@ impl Protocol for CausalStore {
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Timer::AntiEntropy: Timer) {
-        self.start_comparison(cx);
+        self.start_anti_entropy(cx);
     }
 
     fn kind(message: &Message) -> Kind {

@@ -1,5 +1,7 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
@@ -17,10 +19,10 @@ impl CausalStore {
 
     /// Returns whether this write was already executed. Repeating it could restore a value that has since been
     /// overwritten.
-    pub(super) fn is_done(&self, id: RequestId) -> bool {
+    pub(super) fn is_duplicate(&self, id: RequestId) -> bool {
         let last = self.written.get(&id.client);
-        let is_done = last.is_some_and(|(_, write)| write.id.number >= id.number);
-        is_done && self.flaw != Some(Flaw::WritesAgain)
+        let is_duplicate = last.is_some_and(|(_, write)| write.id.number >= id.number);
+        is_duplicate && self.flaw != Some(Flaw::WritesAgain)
     }
 
     /// Returns the writes that a new write replaces: those that its client had seen. All others are concurrent, and
@@ -29,7 +31,7 @@ impl CausalStore {
         if self.flaw != Some(Flaw::OverwritesUnseen) { seen.clone() } else { local.seen.clone() }
     }
 
-    /// Makes a write durable before it is broadcast, so that this node cannot reuse its dot after a crash.
+    /// Makes a write durable before it is broadcast, so that this node cannot reuse the write's ID after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
         cx.write(record);
@@ -39,11 +41,11 @@ impl CausalStore {
     }
 }
 
-/// Rules for storing and merging copies.
+/// Rules for storing and merging the values of a key.
 impl CausalStore {
-    /// Stores a copy, even if it has no values. An empty copy is a tombstone, which records that the values were
-    /// deleted.
-    pub(super) fn keep(&mut self, key: Key, siblings: Siblings) {
+    /// Stores the entry for `key`, even if it has no values. An empty entry is a tombstone, which records that the
+    /// values were deleted.
+    pub(super) fn store(&mut self, key: Key, siblings: Siblings) {
         if self.flaw != Some(Flaw::ForgetsTheDeleted) || !siblings.values.is_empty() {
             self.copies.insert(key, siblings);
         } else {
@@ -64,7 +66,7 @@ impl CausalStore {
         if self.flaw == Some(Flaw::HashesTheKeys) { content(&key) } else { hash }
     }
 
-    /// Merges two copies, keeping the values that neither side knows to be overwritten.
+    /// Merges two replicas of a key, keeping the values that neither side knows to be overwritten.
     #[track_caller]
     pub(super) fn merge(
         &self,
@@ -84,7 +86,8 @@ impl CausalStore {
         if merged.values.len() > ours.values.len().max(theirs.values.len()) {
             cx.reached("met");
             if self.flaw == Some(Flaw::MoreWins) {
-                // The copy with more writes does not necessarily include all of the other copy's writes.
+                // Bug: only the replica with more writes is kept, although it may lack some of the other replica's
+                // writes.
                 let knows_more = theirs.seen.len() > ours.seen.len();
                 merged.values.clone_from(if knows_more { &theirs.values } else { &ours.values });
             }

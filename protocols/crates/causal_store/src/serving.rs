@@ -3,7 +3,7 @@
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Message, Record, Request, Write};
+use super::wire::{Message, Record, Request, WriteMetadata};
 use super::{CausalStore, Siblings, VersionVector};
 
 impl CausalStore {
@@ -20,7 +20,8 @@ impl CausalStore {
             Command::Get { .. } => self.read(cx, id, key, seen),
             Command::Put { value, .. } => self.write(cx, id, key, seen, Some(value)),
             Command::Delete { .. } => self.write(cx, id, key, seen, None),
-            // Compare-and-set requires consensus, because no single node is sure to have the latest value.
+            // Compare-and-set is not supported: it requires consensus, because no single node is sure to have the
+            // latest value.
             Command::CompareAndSet { .. } => cx.redirect(id, None),
         }
     }
@@ -64,17 +65,17 @@ impl CausalStore {
             cx.reached("asked_again");
         }
         let mut siblings = self.copy_of(key);
-        if self.is_done(id) {
+        if self.is_duplicate(id) {
             return cx.reply(id, siblings);
         }
         let dot = siblings.write(self.me, &self.replaced(&siblings, seen), value);
         if siblings.values.len() > 1 {
             cx.reached("side_by_side");
         }
-        let write = Write { id, dot, over: seen.clone() };
+        let write = WriteMetadata { id, dot, over: seen.clone() };
         self.written.insert(id.client, (key, write.clone()));
         self.persist(cx, Record { key, siblings: siblings.clone(), write: Some(write) });
-        self.keep(key, siblings.clone());
+        self.store(key, siblings.clone());
         self.update_tree_after_write(key);
         cx.broadcast(Message::Copies(Rc::new(BTreeMap::from([(key, siblings.clone())]))));
         cx.reply(id, siblings);
@@ -90,14 +91,14 @@ mod tests {
     #[test]
     fn a_write_is_durable_before_it_is_sent_and_executed_once() {
         let mut node = node(0, None);
-        let does = [
+        let expected = [
             "write Written(c1#1, x = 7 (1/n0))",
             "flush",
             "-> * Copies({x: 7 (1/n0)})",
             "=> c1#1 7 (1/n0)",
         ];
         let write = put(7, &VersionVector::default());
-        assert_eq!(node.deliver_request(1, write.clone()), does);
+        assert_eq!(node.deliver_request(1, write.clone()), expected);
         assert_eq!(node.deliver_request(1, write), ["reached asked_again", "=> c1#1 7 (1/n0)"]);
     }
 

@@ -8,8 +8,7 @@ use sim_protocol_parts::prelude::*;
 use super::{CausalStore, Request, Siblings, VersionVector};
 
 /// For each key, the writes that a client has seen.
-#[derive(Clone, Default, Hash, CustomDebug)]
-#[debug("HasSeen({_0:?})")]
+#[derive(Clone, Default, Hash, Debug)]
 pub struct CausalContext(BTreeMap<Key, VersionVector>);
 
 impl Session<CausalStore, Command> for CausalContext {
@@ -33,7 +32,7 @@ impl Session<CausalStore, Command> for CausalContext {
 pub struct OperationResult {
     /// The values, in ascending order.
     pub values: Vec<u64>,
-    /// The version vector of the values. Equality ignores it, because scripts cannot express it.
+    /// The version vector of the values. Equality ignores it, because a scenario cannot state it in an expected result.
     pub seen: VersionVector,
 }
 
@@ -49,7 +48,7 @@ impl Hash for OperationResult {
     }
 }
 
-/// Formats the result as it is written in scripts.
+/// Formats the result in the syntax of scenario files, as in `5 and 7`.
 impl fmt::Debug for OperationResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {

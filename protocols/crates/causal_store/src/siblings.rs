@@ -18,7 +18,7 @@ pub struct Dot {
 pub struct VersionVector(SortedMap<NodeId, u64>);
 
 impl VersionVector {
-    /// Whether a write is in the set.
+    /// Returns whether the set contains the write `dot`.
     #[must_use]
     pub fn contains(&self, dot: Dot) -> bool {
         self.latest(dot.by) >= dot.number
@@ -41,13 +41,13 @@ impl VersionVector {
         *known = number.max(*known);
     }
 
-    /// The number of writes.
+    /// Returns the number of writes in the set.
     #[must_use]
     pub fn len(&self) -> u64 {
         self.0.values().sum()
     }
 
-    /// Whether there are no writes.
+    /// Returns whether the set contains no writes.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -79,13 +79,14 @@ impl Siblings {
         &self.seen
     }
 
-    /// The values, each with the dot of its write.
+    /// Returns the values, keyed by the ID of the write that produced each one.
     #[must_use]
     pub const fn values(&self) -> &BTreeMap<Dot, u64> {
         &self.values
     }
 
-    /// Replaces the values in `over` with `value`, or deletes them if it is `None`. Returns the new write's dot.
+    /// Replaces the values whose writes are in `over` with `value`, or deletes them if it is `None`. Returns the ID of
+    /// the new write.
     pub(super) fn write(&mut self, by: NodeId, over: &VersionVector, value: Option<u64>) -> Dot {
         self.values.retain(|dot, _| !over.contains(*dot));
         self.seen.merge(over);
@@ -97,15 +98,15 @@ impl Siblings {
 
     /// Merges `other` into this copy, dropping every value that either side knows to be overwritten.
     pub(super) fn merge(&mut self, other: &Self) {
-        let is_there = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
-        self.values.retain(|dot, _| is_there(dot));
-        let news = other.values.iter().filter(|(dot, _)| !self.seen.contains(**dot));
-        self.values.extend(news);
+        let survives = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
+        self.values.retain(|dot, _| survives(dot));
+        let unseen = other.values.iter().filter(|(dot, _)| !self.seen.contains(**dot));
+        self.values.extend(unseen);
         self.seen.merge(&other.seen);
     }
 }
 
-/// Formats as `5 (2/n0), 7 (1/n2)`: each value with the dot of its write.
+/// Formats each value with the ID of its write, as in `5 (2/n0), 7 (1/n2)`.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {
@@ -166,9 +167,10 @@ mod tests {
             one.merge(other);
             one
         };
-        // Unlike a real run, this test reuses dots, so compare the dots and ignore the values.
-        let names =
-            |it: &Siblings| (it.seen.clone(), it.values.keys().copied().collect::<Vec<_>>());
+        // Unlike a real run, this test gives different values the same write ID, so compare only the IDs.
+        let names = |siblings: &Siblings| {
+            (siblings.seen.clone(), siblings.values.keys().copied().collect::<Vec<_>>())
+        };
         for a in &reachable {
             assert_eq!(merged(a, a), *a);
             for b in &reachable {

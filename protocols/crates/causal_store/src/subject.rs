@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `causal_store` scenarios can use.
 
 use sim_core::history::{Reading, Value};
 use sim_protocol_parts::client::{MayBeRead, StickyClient};
@@ -7,17 +7,16 @@ use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
 
 use super::convergence::Convergence;
-use super::figures::QUANTITIES;
 use super::flaw::Flaw;
+use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedWritesSurvive, CausalContext, CausalStore, Config, NoLostUpdates,
-    NoResurrectedValues, OneValuePerDot, OperationResult, SessionGuarantees, VersionVector,
-    WrittenOnce,
+    AtMostOnceWrites, CausalContext, CausalStore, Config, NoLostUpdates, NoResurrectedValues,
+    OperationResult, SessionGuarantees, UniqueWriteIds, VersionVector, WriteDurability,
 };
 
-/// A store that keeps concurrent writes as siblings.
+/// Registers the store with dotted version vectors with the simulator, as `protocol: causal_store`.
 #[derive(Clone, Copy, Debug)]
 pub struct CausalKv;
 
@@ -80,7 +79,7 @@ fn reading(command: &Command, result: Option<&OperationResult>) -> Reading {
     Reading { found, accesses: None, ..kv::reading(command, None) }
 }
 
-/// The operations whose replies no property checks, and the reason for each.
+/// The operations whose replies are not checked by any property, each with an explanation.
 const UNJUDGED: &[Point] = &[
     point("get", "a client that sends no causal context may receive any earlier values"),
     point("put", "the reply lists the values on one replica, which may be missing any other write"),
@@ -119,9 +118,9 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<CausalKv>] = &[
     Property::invariant::<NoLostUpdates>(),
     Property::invariant::<NoResurrectedValues>(),
-    Property::invariant::<OneValuePerDot>(),
-    Property::invariant::<WrittenOnce>(),
-    Property::invariant::<AcknowledgedWritesSurvive>(),
+    Property::invariant::<UniqueWriteIds>(),
+    Property::invariant::<AtMostOnceWrites>(),
+    Property::invariant::<WriteDurability>(),
     Property::of_the_history(
         "shows_what_was_seen",
         "a read at any node reflects every write that its client has previously made or read",

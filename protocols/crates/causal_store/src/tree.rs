@@ -1,4 +1,4 @@
-//! A Merkle tree over a node's copies (Merkle 1987), which lets two nodes compare only the branches that differ.
+//! A Merkle tree over a node's entries (Merkle 1987), which lets two nodes compare only the branches that differ.
 
 use std::ops::RangeInclusive;
 
@@ -8,7 +8,7 @@ use super::{CausalStore, Siblings};
 
 /// A subtree of the Merkle tree, containing the keys whose hashes start with a given prefix.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Branch {
+pub struct MerkleBranch {
     /// The length of the prefix, in two-bit digits.
     digits: u32,
     prefix: u64,
@@ -18,7 +18,7 @@ pub struct Branch {
 /// a single key.
 const LEVELS: u32 = u64::BITS / 2;
 
-impl Branch {
+impl MerkleBranch {
     /// The root, which contains every key.
     pub const ROOT: Self = Self { digits: 0, prefix: 0 };
 
@@ -29,14 +29,14 @@ impl Branch {
         (self.digits < LEVELS).then(|| [0, 1, 2, 3].map(part))
     }
 
-    /// Whether a key belongs to this branch.
+    /// Returns whether a key belongs to this branch.
     #[must_use]
     pub fn has(self, key: Key) -> bool {
-        self.places().contains(&place(key))
+        self.positions().contains(&position(key))
     }
 
     /// Returns the contiguous range of positions that this branch covers.
-    fn places(self) -> RangeInclusive<(u64, Key)> {
+    fn positions(self) -> RangeInclusive<(u64, Key)> {
         let first = self.prefix.checked_shl(u64::BITS - 2 * self.digits).unwrap_or(0);
         let last = first | u64::MAX.checked_shr(2 * self.digits).unwrap_or(0);
         (first, Key(0))..=(last, Key(u32::MAX))
@@ -44,37 +44,37 @@ impl Branch {
 }
 
 /// Returns the position of `key` in the tree.
-fn place(key: Key) -> (u64, Key) {
+fn position(key: Key) -> (u64, Key) {
     (content(&key), key)
 }
 
-/// A Merkle tree that stores only its leaves: the hash of each copy, ordered by position.
+/// A Merkle tree that stores only its leaves: the hash of each entry, ordered by the hash of its key.
 ///
 /// A branch's hash is the XOR of its leaves, so there are no inner nodes to update. The lowest two bits are replaced
 /// with the number of keys in the branch, capped at two.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Tree {
+pub(super) struct MerkleTree {
     leaves: BTreeMap<(u64, Key), u64>,
     sum: u64,
 }
 
-impl Tree {
+impl MerkleTree {
     /// Sets the hash for `key`, or removes the key if `hash` is `None`.
     fn set(&mut self, key: Key, hash: Option<u64>) {
         let before = match hash {
-            Some(hash) => self.leaves.insert(place(key), hash),
-            None => self.leaves.remove(&place(key)),
+            Some(hash) => self.leaves.insert(position(key), hash),
+            None => self.leaves.remove(&position(key)),
         };
         self.sum ^= before.unwrap_or(0) ^ hash.unwrap_or(0);
     }
 
-    /// Returns the hash of a branch. Barring collisions, two branches have the same hash exactly when their copies are
-    /// equal.
-    pub(super) fn hash_of(&self, branch: Branch) -> u64 {
-        let (keys, sum) = if branch == Branch::ROOT {
+    /// Returns the hash of a branch. Barring collisions, two branches have the same hash exactly when they contain the
+    /// same entries.
+    pub(super) fn hash_of(&self, branch: MerkleBranch) -> u64 {
+        let (keys, sum) = if branch == MerkleBranch::ROOT {
             (self.leaves.len(), self.sum)
         } else {
-            let leaves = self.leaves.range(branch.places());
+            let leaves = self.leaves.range(branch.positions());
             leaves.fold((0, 0), |(keys, sum), (_, hash)| (keys + 1, sum ^ hash))
         };
         sum & !3 | keys.min(2) as u64
@@ -87,9 +87,9 @@ pub(super) const fn has_one_key(hash: u64) -> bool {
 }
 
 impl CausalStore {
-    /// The copies of the keys in a branch.
-    pub(super) fn copies_of(&self, branch: Branch) -> BTreeMap<Key, Siblings> {
-        let keys = self.tree.leaves.range(branch.places()).map(|((_, key), _)| *key);
+    /// Returns this node's entries for the keys in `branch`.
+    pub(super) fn copies_of(&self, branch: MerkleBranch) -> BTreeMap<Key, Siblings> {
+        let keys = self.tree.leaves.range(branch.positions()).map(|((_, key), _)| *key);
         keys.map(|key| (key, self.copy_of(key))).collect()
     }
 
@@ -101,7 +101,7 @@ impl CausalStore {
 }
 
 /// Formats the branch as `root`, or as its prefix digits, such as `03`.
-impl fmt::Debug for Branch {
+impl fmt::Debug for MerkleBranch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if *self == Self::ROOT {
             return f.write_str("root");
@@ -116,36 +116,37 @@ mod tests {
 
     #[test]
     fn each_key_is_in_one_part_of_each_level() {
-        assert!((0..100).map(Key).all(|key| Branch::ROOT.has(key)));
+        assert!((0..100).map(Key).all(|key| MerkleBranch::ROOT.has(key)));
         for key in (0..100).map(Key) {
-            let (mut branch, mut levels) = (Branch::ROOT, 0);
+            let (mut branch, mut levels) = (MerkleBranch::ROOT, 0);
             while let Some(parts) = branch.parts() {
                 let mut has = parts.into_iter().filter(|part| part.has(key));
-                branch = has.next().expect("at least one candidate matches");
+                branch = has.next().expect("one child contains the key");
                 assert_eq!(has.next(), None, "{key:?} in {branch:?}");
                 levels += 1;
             }
             assert_eq!((levels, branch.prefix), (32, content(&key)));
         }
-        let second = Branch::ROOT.parts().and_then(|parts| parts[1].parts()).expect("two levels");
-        assert_eq!(format!("{:?} {:?}", Branch::ROOT, second[3]), "root 13");
+        let second =
+            MerkleBranch::ROOT.parts().and_then(|parts| parts[1].parts()).expect("two levels");
+        assert_eq!(format!("{:?} {:?}", MerkleBranch::ROOT, second[3]), "root 13");
     }
 
     #[test]
     fn a_branch_hash_does_not_depend_on_insertion_order() {
-        let (mut one, mut other) = (Tree::default(), Tree::default());
+        let (mut one, mut other) = (MerkleTree::default(), MerkleTree::default());
         (0..50).for_each(|key| one.set(Key(key), Some(content(&key))));
         (0..50).rev().for_each(|key| other.set(Key(key), Some(1)));
         (0..50).for_each(|key| other.set(Key(key), Some(content(&key))));
         assert_eq!(one, other);
         other.set(Key(7), None);
-        let parts = Branch::ROOT.parts().expect("the root has children");
+        let parts = MerkleBranch::ROOT.parts().expect("the root has children");
         for part in parts {
             assert_eq!(one.hash_of(part) == other.hash_of(part), !part.has(Key(7)), "{part:?}");
         }
-        assert_ne!(one.hash_of(Branch::ROOT), other.hash_of(Branch::ROOT));
+        assert_ne!(one.hash_of(MerkleBranch::ROOT), other.hash_of(MerkleBranch::ROOT));
         (0..50).for_each(|key| other.set(Key(key), None));
-        assert_eq!(other, Tree::default());
-        assert_eq!(other.hash_of(Branch::ROOT), 0);
+        assert_eq!(other, MerkleTree::default());
+        assert_eq!(other.hash_of(MerkleBranch::ROOT), 0);
     }
 }

@@ -3,12 +3,12 @@
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
-use super::{Branch, Dot, Siblings, VersionVector};
+use super::{Dot, MerkleBranch, Siblings, VersionVector};
 
 /// A client's request.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// The command.
+    /// The operation to execute.
     pub command: Command,
     /// The writes to this key that the client has seen.
     pub seen: VersionVector,
@@ -17,19 +17,19 @@ pub struct Request {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// A batch of copies for the receiver to merge.
+    /// A batch of keys and their values, for the receiver to merge.
     #[debug("Copies({_0:?})")]
     Copies(Rc<BTreeMap<Key, Siblings>>),
-    /// The hashes of some branches. The receiver replies if its own hashes differ.
+    /// The hashes of some branches of the sender's Merkle tree. The receiver replies if its own hashes differ.
     #[debug("Hashes({})", _0.iter().map(|(branch, hash)| format!("{branch:?} {hash:016x}")).join(", "))]
-    Hashes(Rc<[(Branch, u64)]>),
-    /// All of the sender's copies in a branch on which the two nodes differ. The receiver replies with the copies that
-    /// the sender is missing.
+    Hashes(Rc<[(MerkleBranch, u64)]>),
+    /// All of the sender's entries in a Merkle tree branch on which the two nodes differ. The receiver replies with the
+    /// entries that the sender is missing.
     #[debug("Leaf({branch:?}, {copies:?})")]
     Leaf {
         /// The branch that differs.
-        branch: Branch,
-        /// The sender's copies in that branch.
+        branch: MerkleBranch,
+        /// The sender's entries in that branch.
         copies: Rc<BTreeMap<Key, Siblings>>,
     },
 }
@@ -41,20 +41,20 @@ pub enum Timer {
     AntiEntropy,
 }
 
-/// A record on disk: a new copy of a key.
+/// A disk record that stores the new state of a key.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// The key.
+    /// The key that changed.
     pub key: Key,
     /// The key's new values.
     pub siblings: Siblings,
-    /// The write that produced this copy, if this node executed it.
-    pub write: Option<Write>,
+    /// The client write that caused the change, or `None` if the change came from another node.
+    pub write: Option<WriteMetadata>,
 }
 
 /// The metadata of a client's write.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Write {
+pub struct WriteMetadata {
     /// The request that made the write.
     pub id: RequestId,
     /// The write's unique ID.
@@ -72,7 +72,7 @@ impl fmt::Debug for Request {
 }
 
 /// Formats as `c1#2 as 1/n0`, followed by the writes that it replaced, if any.
-impl fmt::Debug for Write {
+impl fmt::Debug for WriteMetadata {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} as {:?}", self.id, self.dot)?;
         if self.over.is_empty() { Ok(()) } else { write!(f, " over {:?}", self.over) }

@@ -1,15 +1,15 @@
-//! Metrics for sweeps, which measure the cost of anti-entropy.
+//! Metrics that measure the network cost of anti-entropy.
 
 use sim_protocol_parts::prelude::*;
 
 use super::{CausalKv, CausalStore};
 
-/// A node's counters for sweep metrics.
+/// Counters for the anti-entropy traffic that a node sends.
 #[derive(Clone, Copy, Default, Debug)]
-pub(super) struct NodeMetrics {
-    /// The number of copies that this node would have sent if every exchange transferred all keys.
+pub(super) struct AntiEntropyMetrics {
+    /// The number of entries that this node would have sent if every exchange transferred all keys.
     full: u64,
-    /// The number of copies actually sent.
+    /// The number of entries actually sent.
     sent: u64,
     /// The number of hashes sent.
     hashes: u64,
@@ -19,7 +19,7 @@ pub(super) struct NodeMetrics {
     messages: u64,
 }
 
-impl NodeMetrics {
+impl AntiEntropyMetrics {
     /// Records that this node, which stores `copies` keys, started an exchange by sending its root hash.
     pub(super) const fn record_exchange(&mut self, copies: usize) {
         self.full += copies as u64;
@@ -27,7 +27,7 @@ impl NodeMetrics {
     }
 
     /// Records that a peer's root hash differed from the local one.
-    pub(super) const fn differs(&mut self) {
+    pub(super) const fn record_root_mismatch(&mut self) {
         self.unequal += 1;
         self.messages += 1;
     }
@@ -55,7 +55,7 @@ impl NodeMetrics {
     }
 }
 
-/// The assumed size of a copy in bytes: a key, a small value and a version.
+/// The assumed size of an entry in bytes: a key, a small value and a version.
 const COPY: u64 = 100;
 /// The assumed size in bytes of a hash and its position in the tree.
 const HASH: u64 = 16;
@@ -65,19 +65,19 @@ pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
         name: "copies_sent",
         about: "the number of values that anti-entropy sends, as a fraction of sending all \
                 values in every exchange",
-        gauge: Gauge::Share(|run| share(run, |node| [node.figures.sent, node.figures.full])),
+        gauge: Gauge::Share(|run| share(run, |node| [node.metrics.sent, node.metrics.full])),
     },
     Quantity {
         name: "bytes_sent",
         about: "the bytes that anti-entropy sends, as a fraction of sending all values (16 bytes \
                 per hash, 100 per value)",
-        gauge: Gauge::Share(|run| share(run, |node| node.figures.bytes())),
+        gauge: Gauge::Share(|run| share(run, |node| node.metrics.bytes())),
     },
     Quantity {
         name: "messages_each",
         about: "the messages per anti-entropy exchange that finds a \
              difference, as a percentage (400% means four)",
-        gauge: Gauge::Share(|run| share(run, |node| [node.figures.messages, node.figures.unequal])),
+        gauge: Gauge::Share(|run| share(run, |node| [node.metrics.messages, node.metrics.unequal])),
     },
 ];
 
