@@ -7,17 +7,17 @@ use super::{Config, PaymentNode};
 
 /// A circuit breaker, which admits or rejects each call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Breaker {
+pub struct CircuitBreaker {
     config: Config,
     pub(super) flaw: Option<Flaw>,
-    circuit: Circuit,
+    circuit: CircuitState,
     /// The number of state transitions so far.
     changes: u32,
 }
 
-/// The state of a circuit.
+/// The state of a circuit breaker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Circuit {
+pub enum CircuitState {
     /// Calls are allowed. Holds the number of consecutive failures.
     Closed(u32),
     /// Calls are rejected. Holds the time at which the circuit opened, on the caller's clock.
@@ -28,73 +28,75 @@ pub enum Circuit {
 
 /// Permission to make a call. It records the breaker's transition count, so that stale results can be recognised.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Permit(u32);
+pub(super) struct CallPermit(u32);
 
-impl Breaker {
+impl CircuitBreaker {
     pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, circuit: Circuit::Closed(0), changes: 0 }
+        Self { config, flaw, circuit: CircuitState::Closed(0), changes: 0 }
     }
 
-    /// The state of the circuit.
+    /// Returns the current state of the circuit.
     #[must_use]
-    pub const fn circuit(&self) -> Circuit {
+    pub const fn circuit(&self) -> CircuitState {
         self.circuit
     }
 
     /// Returns a permit if a call is allowed now.
-    pub(super) fn admit(&mut self, cx: &mut Context<PaymentNode>) -> Option<Permit> {
+    pub(super) fn admit(&mut self, cx: &mut Context<PaymentNode>) -> Option<CallPermit> {
         match self.circuit {
-            Circuit::Closed(_) => {}
-            Circuit::Open(since) if self.clock(cx) >= since.saturating_add(self.config.rest) => {
+            CircuitState::Closed(_) => {}
+            CircuitState::Open(since)
+                if self.clock(cx) >= since.saturating_add(self.config.rest) =>
+            {
                 cx.reached("tried_again");
-                self.change(Circuit::HalfOpen);
+                self.change(CircuitState::HalfOpen);
             }
-            Circuit::HalfOpen if self.admits_more() => {}
-            Circuit::Open(_) | Circuit::HalfOpen => return None,
+            CircuitState::HalfOpen if self.admits_calls_while_probing() => {}
+            CircuitState::Open(_) | CircuitState::HalfOpen => return None,
         }
         Some(self.permit())
     }
 
     /// Returns a permit for the circuit's current state.
-    pub(super) const fn permit(&self) -> Permit {
-        Permit(self.changes)
+    pub(super) const fn permit(&self) -> CallPermit {
+        CallPermit(self.changes)
     }
 
     /// Records that a call was answered in time.
-    pub(super) fn succeeded(&mut self, cx: &mut Context<PaymentNode>, permit: Permit) {
+    pub(super) fn succeeded(&mut self, cx: &mut Context<PaymentNode>, permit: CallPermit) {
         match self.circuit {
-            Circuit::Closed(failures) => {
-                self.circuit = Circuit::Closed(self.failures_after_success(failures));
+            CircuitState::Closed(failures) => {
+                self.circuit = CircuitState::Closed(self.failures_after_success(failures));
             }
-            Circuit::Open(_) | Circuit::HalfOpen => {
-                if self.counts(permit) {
+            CircuitState::Open(_) | CircuitState::HalfOpen => {
+                if self.is_current(permit) {
                     cx.reached("closed_again");
-                    self.change(Circuit::Closed(0));
+                    self.change(CircuitState::Closed(0));
                 }
             }
         }
     }
 
     /// Records that a call timed out.
-    pub(super) fn failed(&mut self, cx: &mut Context<PaymentNode>, permit: Permit) {
-        if !self.counts(permit) {
+    pub(super) fn failed(&mut self, cx: &mut Context<PaymentNode>, permit: CallPermit) {
+        if !self.is_current(permit) {
             return;
         }
         match self.circuit {
-            Circuit::HalfOpen if !self.opens_again() => return,
-            Circuit::Closed(failures) => {
-                self.circuit = Circuit::Closed(failures + 1);
+            CircuitState::HalfOpen if !self.reopens_after_failed_probe() => return,
+            CircuitState::Closed(failures) => {
+                self.circuit = CircuitState::Closed(failures + 1);
                 if failures + 1 < self.config.failures {
                     return;
                 }
             }
-            Circuit::Open(_) | Circuit::HalfOpen => {}
+            CircuitState::Open(_) | CircuitState::HalfOpen => {}
         }
         cx.reached("opened");
-        self.change(Circuit::Open(self.clock(cx)));
+        self.change(CircuitState::Open(self.clock(cx)));
     }
 
-    fn change(&mut self, circuit: Circuit) {
+    fn change(&mut self, circuit: CircuitState) {
         self.circuit = circuit;
         self.changes += 1;
     }
@@ -111,11 +113,11 @@ mod tests {
         Time::from_nanos(millis * 1_000_000)
     }
 
-    /// A breaker that opens after a single failure, and the context of its caller.
-    fn breaker(flaw: Option<Flaw>) -> (Breaker, Context<PaymentNode>) {
+    /// Returns a breaker that opens after a single failure, and a context for calling it.
+    fn breaker(flaw: Option<Flaw>) -> (CircuitBreaker, Context<PaymentNode>) {
         let rest = Duration::from_millis(500);
         let config = Config { failures: 1, rest, ..Config::default() };
-        (Breaker::new(config, flaw), Context::bare(NodeId(1), 2))
+        (CircuitBreaker::new(config, flaw), Context::bare(NodeId(1), 2))
     }
 
     #[test]
@@ -124,20 +126,20 @@ mod tests {
         let before = breaker.admit(&mut cx).expect("the circuit is closed");
         cx.set_clocks(after(100), after(100));
         breaker.failed(&mut cx, before);
-        assert_eq!(breaker.circuit(), Circuit::Open(after(100)));
+        assert_eq!(breaker.circuit(), CircuitState::Open(after(100)));
         cx.set_clocks(after(599), after(9_999));
         assert_eq!(breaker.admit(&mut cx), None);
         cx.set_clocks(after(600), after(0));
         let first = breaker.admit(&mut cx).expect("the cool-down has ended");
         assert_eq!(breaker.admit(&mut cx), None, "only one probe is allowed");
         breaker.succeeded(&mut cx, before);
-        assert_eq!(breaker.circuit(), Circuit::HalfOpen, "a stale result is ignored");
+        assert_eq!(breaker.circuit(), CircuitState::HalfOpen, "a stale result is ignored");
         breaker.failed(&mut cx, first);
-        assert_eq!(breaker.circuit(), Circuit::Open(after(600)));
+        assert_eq!(breaker.circuit(), CircuitState::Open(after(600)));
         cx.set_clocks(after(1_100), after(0));
         let second = breaker.admit(&mut cx).expect("the second cool-down has ended");
         breaker.succeeded(&mut cx, second);
-        assert_eq!(breaker.circuit(), Circuit::Closed(0));
+        assert_eq!(breaker.circuit(), CircuitState::Closed(0));
     }
 
     #[test]

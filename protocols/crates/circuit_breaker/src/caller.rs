@@ -4,20 +4,20 @@ use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::breaker::{Breaker, Permit};
+use super::breaker::{CallPermit, CircuitBreaker};
 use super::flaw::Flaw;
-use super::wire::{Attempt, Message, Outcome, Timer};
+use super::wire::{Message, PaymentAttempt, PaymentOutcome, Timer};
 use super::{Config, PaymentNode, SERVICE};
 
 /// A node that calls the service through a circuit breaker on behalf of clients.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Caller {
     pub(super) config: Config,
-    breaker: Breaker,
-    calls: SortedMap<RequestId, Call>,
+    breaker: CircuitBreaker,
+    calls: SortedMap<RequestId, PendingCall>,
     /// The last reply to each client, for answering retries.
-    told: Sessions<Outcome>,
-    pauses: Measured<RetryDelays>,
+    replies: Sessions<PaymentOutcome>,
+    retry_delays: Measured<RetryDelays>,
 }
 
 /// Measurements of the delay between a failed call and the next attempt.
@@ -29,68 +29,72 @@ pub(super) struct RetryDelays {
 
 /// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Call {
+struct PendingCall {
     /// The number of calls made so far.
     attempts: u32,
     /// The latest call's permit, or `None` once that call has timed out.
-    awaited: Option<Permit>,
+    awaited: Option<CallPermit>,
 }
 
 impl Caller {
     pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        let breaker = Breaker::new(config, flaw);
-        let (calls, told, pauses) = (SortedMap::new(), Sessions::default(), Measured::default());
-        Self { config, breaker, calls, told, pauses }
+        let breaker = CircuitBreaker::new(config, flaw);
+        let (calls, replies, retry_delays) =
+            (SortedMap::new(), Sessions::default(), Measured::default());
+        Self { config, breaker, calls, replies, retry_delays }
     }
 
     /// Returns the back-off delays measured so far.
-    pub(super) fn pauses(&self) -> &[Duration] {
-        &self.pauses.lengths
+    pub(super) fn retry_delays(&self) -> &[Duration] {
+        &self.retry_delays.lengths
     }
 
-    /// The circuit breaker of this caller.
+    /// Returns the circuit breaker of this caller.
     #[must_use]
-    pub const fn breaker(&self) -> &Breaker {
+    pub const fn breaker(&self) -> &CircuitBreaker {
         &self.breaker
     }
 
     /// Handles a client's payment request, which may be a retry.
     pub(super) fn on_request(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
-        if let Some(outcome) = self.told.output(id) {
+        if let Some(outcome) = self.replies.output(id) {
             return cx.reply(id, *outcome);
         }
-        if self.calls.contains_key(&id) || self.told.is_past(id) {
+        if self.calls.contains_key(&id) || self.replies.is_past(id) {
             return;
         }
         if cx.buggify("invalid_request") {
             cx.reached("invalid");
-            self.breaker.note_own_error(cx);
-            return self.end(cx, id, Outcome::TurnedAway);
+            self.breaker.on_invalid_request(cx);
+            return self.end(cx, id, PaymentOutcome::TurnedAway);
         }
-        self.call(cx, Attempt { id, number: 1 });
+        self.call(cx, PaymentAttempt { id, number: 1 });
     }
 
-    fn call(&mut self, cx: &mut Context<PaymentNode>, attempt: Attempt) {
-        let Attempt { id, number } = attempt;
+    fn call(&mut self, cx: &mut Context<PaymentNode>, attempt: PaymentAttempt) {
+        let PaymentAttempt { id, number } = attempt;
         let Some(permit) = self.breaker.admit(cx) else {
             cx.reached("spared");
             let was_called = number > 1;
-            let outcome = if was_called { Outcome::Unanswered } else { Outcome::TurnedAway };
+            let outcome =
+                if was_called { PaymentOutcome::Unanswered } else { PaymentOutcome::TurnedAway };
             return self.end(cx, id, outcome);
         };
-        self.calls.insert(id, Call { attempts: number, awaited: Some(permit) });
+        self.calls.insert(id, PendingCall { attempts: number, awaited: Some(permit) });
         cx.send(SERVICE, Message::Pay(attempt));
         cx.set_timer(Timer::Silence(id), self.config.timeout);
     }
 
     /// Handles a payment confirmation. It is ignored if it belongs to an earlier attempt or arrives after the timeout.
-    pub(super) fn on_paid(&mut self, cx: &mut Context<PaymentNode>, attempt: Attempt) {
-        let Attempt { id, number } = attempt;
+    pub(super) fn on_paid(&mut self, cx: &mut Context<PaymentNode>, attempt: PaymentAttempt) {
+        let PaymentAttempt { id, number } = attempt;
         let call = self.calls.get(&id).filter(|call| call.attempts == number);
-        let Some(&Call { awaited: Some(permit), .. }) = call else { return cx.reached("late") };
+        let Some(&PendingCall { awaited: Some(permit), .. }) = call else {
+            return cx.reached("late");
+        };
         cx.cancel_timer(Timer::Silence(id));
         self.breaker.succeeded(cx, permit);
-        self.end(cx, id, Outcome::Paid);
+        self.end(cx, id, PaymentOutcome::Paid);
     }
 
     /// Handles a call timeout by scheduling a retry or giving up.
@@ -103,28 +107,28 @@ impl Caller {
         if attempts >= self.config.attempts {
             return self.end(cx, id, self.breaker.unanswered());
         }
-        self.pauses.since.insert(id, cx.now());
-        cx.set_timer(Timer::Again(id), self.breaker.pause(&self.config, attempts));
+        self.retry_delays.since.insert(id, cx.now());
+        cx.set_timer(Timer::Again(id), self.breaker.retry_delay(&self.config, attempts));
     }
 
     pub(super) fn retry(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
-        let pause = self.pauses.since.remove(&id).map(|since| cx.now().since(since));
-        self.pauses.lengths.extend(pause);
-        if let Some(Call { attempts, .. }) = self.calls.get(&id) {
-            self.call(cx, Attempt { id, number: attempts + 1 });
+        let pause = self.retry_delays.since.remove(&id).map(|since| cx.now().since(since));
+        self.retry_delays.lengths.extend(pause);
+        if let Some(PendingCall { attempts, .. }) = self.calls.get(&id) {
+            self.call(cx, PaymentAttempt { id, number: attempts + 1 });
         }
     }
 
-    fn end(&mut self, cx: &mut Context<PaymentNode>, id: RequestId, outcome: Outcome) {
+    fn end(&mut self, cx: &mut Context<PaymentNode>, id: RequestId, outcome: PaymentOutcome) {
         self.calls.remove(&id);
-        self.told.remember(id, outcome);
+        self.replies.remember(id, outcome);
         cx.reply(id, outcome);
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::Pay;
+    use super::super::PaymentRequest;
     use super::super::testing::{self, ID};
     use super::*;
     use sim_protocol_parts::testing::{TestNode, request};
@@ -136,14 +140,14 @@ mod tests {
     }
 
     fn paid(number: u32) -> Message {
-        Message::Paid(Attempt { id: ID, number })
+        Message::Paid(PaymentAttempt { id: ID, number })
     }
 
     #[test]
     fn a_call_is_retried_until_it_is_answered_in_time() {
         let mut node = caller();
-        assert_eq!(node.deliver_request(1, Pay), ["-> n0 Pay(c1#1, 1)", SILENCE]);
-        assert!(node.deliver_request(1, Pay).is_empty(), "the request is in progress");
+        assert_eq!(node.deliver_request(1, PaymentRequest), ["-> n0 Pay(c1#1, 1)", SILENCE]);
+        assert!(node.deliver_request(1, PaymentRequest).is_empty(), "the request is in progress");
         assert_eq!(node.fire_timer(Timer::Silence(ID)), ["timer Again(c1#1) in 0s..100ms"]);
         assert_eq!(node.deliver_message(0, paid(1)), ["reached late"]);
         assert_eq!(node.fire_timer(Timer::Again(ID)), ["-> n0 Pay(c1#1, 2)", SILENCE]);
@@ -154,23 +158,30 @@ mod tests {
     #[test]
     fn a_caller_gives_up_after_the_last_attempt() {
         let mut node = caller();
-        node.deliver_request(1, Pay);
+        node.deliver_request(1, PaymentRequest);
         for longest in ["100ms", "200ms"] {
             let again = format!("timer Again(c1#1) in 0s..{longest}");
             assert_eq!(node.fire_timer(Timer::Silence(ID)), [again]);
             node.fire_timer(Timer::Again(ID));
         }
         assert_eq!(node.fire_timer(Timer::Silence(ID)), ["reached opened", "=> c1#1 unanswered"]);
-        assert_eq!(node.deliver_request(1, Pay), ["=> c1#1 unanswered"], "it may have been paid");
+        assert_eq!(
+            node.deliver_request(1, PaymentRequest),
+            ["=> c1#1 unanswered"],
+            "it may have been paid"
+        );
     }
 
     #[test]
     fn requests_are_rejected_while_the_circuit_is_open() {
         let mut node = caller();
-        (1..=3).for_each(|number| drop(node.deliver_request(number, Pay)));
+        (1..=3).for_each(|number| drop(node.deliver_request(number, PaymentRequest)));
         (1..=2).for_each(|number| drop(node.fire_timer(Timer::Silence(request(number)))));
         assert_eq!(node.fire_timer(Timer::Silence(request(3)))[0], "reached opened");
-        assert_eq!(node.deliver_request(4, Pay), ["reached spared", "=> c1#4 turned_away"]);
+        assert_eq!(
+            node.deliver_request(4, PaymentRequest),
+            ["reached spared", "=> c1#4 turned_away"]
+        );
         assert_eq!(node.fire_timer(Timer::Again(ID)), ["reached spared", "=> c1#1 unanswered"]);
     }
 }

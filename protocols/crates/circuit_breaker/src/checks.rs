@@ -5,8 +5,8 @@ mod table;
 use sim_protocol_parts::prelude::*;
 
 use self::table::RequestTable;
-use super::wire::{Attempt, Message, Outcome, Record, Timer};
-use super::{Caller, Circuit, PaymentNode, SERVICE};
+use super::wire::{Message, PaymentAttempt, PaymentOutcome, Record, Timer};
+use super::{Caller, CircuitState, PaymentNode, SERVICE};
 
 /// Returns the state after `step` if the node is a caller.
 fn caller<'a>(step: &Step<'a, PaymentNode>) -> Option<&'a Caller> {
@@ -16,16 +16,16 @@ fn caller<'a>(step: &Step<'a, PaymentNode>) -> Option<&'a Caller> {
     }
 }
 
-/// The call that was made in a step.
-fn call(step: &Step<'_, PaymentNode>) -> Option<Attempt> {
+/// Returns the call that the node sent to the service in `step`, if any.
+fn call(step: &Step<'_, PaymentNode>) -> Option<PaymentAttempt> {
     step.messages().find_map(|message| match message {
         Message::Pay(attempt) => Some(*attempt),
         Message::Paid(_) => None,
     })
 }
 
-/// The calls that the service answered in a step.
-fn answered<'a>(step: &Step<'a, PaymentNode>) -> impl Iterator<Item = Attempt> + use<'a> {
+/// Returns the calls that the service answered in `step`.
+fn answered<'a>(step: &Step<'a, PaymentNode>) -> impl Iterator<Item = PaymentAttempt> + use<'a> {
     step.messages().filter_map(|message| match message {
         Message::Paid(attempt) => Some(*attempt),
         Message::Pay(_) => None,
@@ -34,11 +34,11 @@ fn answered<'a>(step: &Step<'a, PaymentNode>) -> impl Iterator<Item = Attempt> +
 
 /// `paid_once`: no confirmed payment is made again.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PaidOnce {
+pub struct NoDuplicatePayments {
     confirmed: RequestTable<bool>,
 }
 
-impl Invariant<PaymentNode> for PaidOnce {
+impl Invariant<PaymentNode> for NoDuplicatePayments {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         for Record::Paid(id) in step.records() {
             if self.confirmed.get(*id) {
@@ -56,13 +56,13 @@ impl Invariant<PaymentNode> for PaidOnce {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct OpenCircuit {
     incarnation: u32,
-    circuit: Circuit,
+    circuit: CircuitState,
     /// The time of the last state transition or call, whichever was later.
     since: Time,
     /// The configured cool-down period.
     rest: Duration,
     /// The caller's most recent call.
-    call: Option<Attempt>,
+    call: Option<PaymentAttempt>,
 }
 
 /// All callers whose circuit is not closed.
@@ -78,7 +78,7 @@ impl OpenCircuits {
     fn update(&mut self, step: &Step<'_, PaymentNode>) {
         let Some(caller) = caller(step) else { return };
         let circuit = caller.breaker().circuit();
-        if let Circuit::Closed(_) = circuit {
+        if let CircuitState::Closed(_) = circuit {
             self.0.remove(&step.node);
             return;
         }
@@ -94,20 +94,18 @@ impl OpenCircuits {
 /// `left_alone`: while its circuit is not closed, a caller makes at most one call per cool-down
 /// period (`rest`).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OpenCircuitLimitsCalls {
+pub struct NoCallsDuringCoolDown {
     callers: OpenCircuits,
 }
 
-/// The former name of [`OpenCircuitLimitsCalls`], kept for backward compatibility.
-pub use self::OpenCircuitLimitsCalls as LeftAlone;
-
-impl Invariant<PaymentNode> for OpenCircuitLimitsCalls {
+impl Invariant<PaymentNode> for NoCallsDuringCoolDown {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         if let (Some(OpenCircuit { since, rest, .. }), Some(_)) =
             (self.callers.before(step), call(step))
         {
             let waited = step.time.since(since);
-            // The caller measures the cool-down with its own clock, which may run slightly fast.
+            // Allow a margin of 1%, because the caller measures the cool-down with its own clock, which may run
+            // slightly fast.
             if waited < Duration::from_nanos(rest.as_nanos() / 100 * 99) {
                 return Err(format!(
                     "{} waited only {waited} before calling the service, but the \
@@ -123,18 +121,15 @@ impl Invariant<PaymentNode> for OpenCircuitLimitsCalls {
 
 /// `closes_when_answered`: a circuit closes only when the service answers the probe call.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CircuitClosesAfterProbe {
+pub struct NoCloseWithoutProbe {
     callers: OpenCircuits,
     /// The calls that the service has answered, by attempt number and request.
     answered: SortedMap<u32, RequestTable<bool>>,
 }
 
-/// The former name of [`CircuitClosesAfterProbe`], kept for backward compatibility.
-pub use self::CircuitClosesAfterProbe as ClosesWhenAnswered;
-
-impl Invariant<PaymentNode> for CircuitClosesAfterProbe {
+impl Invariant<PaymentNode> for NoCloseWithoutProbe {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
-        for Attempt { id, number } in answered(step) {
+        for PaymentAttempt { id, number } in answered(step) {
             *self.answered.entry(number).or_default().get_mut(id) = true;
         }
         let before = self.callers.before(step);
@@ -154,16 +149,13 @@ impl Invariant<PaymentNode> for CircuitClosesAfterProbe {
 
 /// `opens_for_a_reason`: a circuit opens only after the configured number of consecutive failures.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CircuitOpensAtThreshold {
-    /// For each caller, its last observed incarnation and its number of consecutive failures.
+pub struct FailureThresholdCheck {
+    /// For each caller, its incarnation (restart count) and its number of consecutive failures.
     failed: SortedMap<NodeId, (u32, u32)>,
     callers: OpenCircuits,
 }
 
-/// The former name of [`CircuitOpensAtThreshold`], kept for backward compatibility.
-pub use self::CircuitOpensAtThreshold as OpensForAReason;
-
-impl Invariant<PaymentNode> for CircuitOpensAtThreshold {
+impl Invariant<PaymentNode> for FailureThresholdCheck {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         let Some(caller) = caller(step) else { return Ok(()) };
         let (incarnation, failed) = self.failed.entry(step.node).or_default();
@@ -174,7 +166,7 @@ impl Invariant<PaymentNode> for CircuitOpensAtThreshold {
             match effect {
                 Effect::CancelTimer { timer: Timer::Silence(_) } => *failed = 0,
                 Effect::SetTimer { timer: Timer::Again(_), .. }
-                | Effect::Reply { reply: Outcome::Unanswered, .. } => *failed += 1,
+                | Effect::Reply { reply: PaymentOutcome::Unanswered, .. } => *failed += 1,
                 _ => {}
             }
         }
@@ -196,17 +188,14 @@ impl Invariant<PaymentNode> for CircuitOpensAtThreshold {
 /// `backs_off`: a failed call is retried after a random back-off, whose upper limit doubles with
 /// each attempt.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RetriesBackOff {
+pub struct ExponentialBackoffCheck {
     /// The latest attempt number for each caller and request.
     called: SortedMap<NodeId, RequestTable<u32>>,
     /// The requests that are currently backing off.
-    pausing: SortedSet<(NodeId, RequestId)>,
+    backing_off: SortedSet<(NodeId, RequestId)>,
 }
 
-/// The former name of [`RetriesBackOff`], kept for backward compatibility.
-pub use self::RetriesBackOff as BacksOff;
-
-impl Invariant<PaymentNode> for RetriesBackOff {
+impl Invariant<PaymentNode> for ExponentialBackoffCheck {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         let Some(caller) = caller(step) else { return Ok(()) };
         for effect in step.effects {
@@ -219,13 +208,13 @@ impl Invariant<PaymentNode> for RetriesBackOff {
                          should have been {due:?}"
                     ));
                 }
-                self.pausing.insert((step.node, *id));
+                self.backing_off.insert((step.node, *id));
             }
         }
-        let Some(Attempt { id, number }) = call(step) else { return Ok(()) };
+        let Some(PaymentAttempt { id, number }) = call(step) else { return Ok(()) };
         *self.called.entry(step.node).or_default().get_mut(id) = number;
         // A first attempt needs no back-off, even if the caller is starting over after a crash.
-        if !self.pausing.remove(&(step.node, id)) && number > 1 {
+        if !self.backing_off.remove(&(step.node, id)) && number > 1 {
             return Err(format!("{} retried {id} without backing off", step.node));
         }
         Ok(())
@@ -235,29 +224,26 @@ impl Invariant<PaymentNode> for RetriesBackOff {
 /// `outcome_is_true`: a reply of `paid` means that the payment was made, and `turned_away` means
 /// that the service was never called.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RepliesMatchOutcomes {
+pub struct ReplyAccuracy {
     /// The payments that the service has confirmed.
     made: RequestTable<bool>,
-    /// For each caller and request, the last incarnation that called the service.
+    /// For each caller and request, the caller's incarnation (restart count) when it last called the service.
     called: SortedMap<NodeId, RequestTable<Option<u32>>>,
 }
 
-/// The former name of [`RepliesMatchOutcomes`], kept for backward compatibility.
-pub use self::RepliesMatchOutcomes as OutcomeIsTrue;
-
-impl Invariant<PaymentNode> for RepliesMatchOutcomes {
+impl Invariant<PaymentNode> for ReplyAccuracy {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         answered(step).for_each(|attempt| *self.made.get_mut(attempt.id) = true);
         let (node, incarnation) = (step.node, step.incarnation);
-        if let Some(Attempt { id, .. }) = call(step) {
+        if let Some(PaymentAttempt { id, .. }) = call(step) {
             *self.called.entry(node).or_default().get_mut(id) = Some(incarnation);
         }
         for (id, outcome) in step.replies() {
             let was_called = self.called.entry(node).or_default().get(id) == Some(incarnation);
             let is_true = match outcome {
-                Outcome::Paid => self.made.get(id),
-                Outcome::TurnedAway => !was_called,
-                Outcome::Unanswered => was_called,
+                PaymentOutcome::Paid => self.made.get(id),
+                PaymentOutcome::TurnedAway => !was_called,
+                PaymentOutcome::Unanswered => was_called,
             };
             if !is_true {
                 return Err(format!(
@@ -271,20 +257,17 @@ impl Invariant<PaymentNode> for RepliesMatchOutcomes {
 
 /// `recovers`: eventually all circuits are closed and the service answers in time.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CircuitsRecover {
+pub struct EventualRecovery {
     callers: OpenCircuits,
     is_overloaded: bool,
     since: Option<Time>,
 }
 
-/// The former name of [`CircuitsRecover`], kept for backward compatibility.
-pub use self::CircuitsRecover as Recovers;
-
-impl CircuitsRecover {
-    /// Returns a caller that is blocked until its probe is answered. An open circuit does not count: it allows a call
-    /// after the cool-down, even if no request arrives to demonstrate that.
+impl EventualRecovery {
+    /// Returns a caller whose circuit is half-open, and which is therefore blocked until its probe is answered. An open
+    /// circuit does not count as blocked, because it will allow the next call after the cool-down.
     fn waiting(&self) -> Option<NodeId> {
-        let waits = |open: &OpenCircuit| !matches!(open.circuit, Circuit::Open(_));
+        let waits = |open: &OpenCircuit| !matches!(open.circuit, CircuitState::Open(_));
         self.callers.0.iter().find(|(_, open)| waits(open)).map(|(node, _)| *node)
     }
 
@@ -298,7 +281,7 @@ impl CircuitsRecover {
     }
 }
 
-impl Goal<PaymentNode> for CircuitsRecover {
+impl Goal<PaymentNode> for EventualRecovery {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) {
         self.callers.update(step);
         if let Some(PaymentNode::Service(service)) = step.state {
@@ -332,7 +315,7 @@ impl Goal<PaymentNode> for CircuitsRecover {
 mod tests {
     use sim_core::context::Destination;
 
-    use super::super::Pay;
+    use super::super::PaymentRequest;
     use super::super::testing::{self, ID};
     use super::*;
     use sim_protocol_parts::testing::{TestNode, request, step};
@@ -342,7 +325,7 @@ mod tests {
     /// Returns a caller whose third consecutive call has just failed, and the effects of that failure.
     fn opened() -> (TestNode<PaymentNode>, [Effect<PaymentNode>; 1]) {
         let mut node = testing::node(CALLER, None);
-        (1..=3).for_each(|number| drop(node.deliver_request(number, Pay)));
+        (1..=3).for_each(|number| drop(node.deliver_request(number, PaymentRequest)));
         (1..=3).for_each(|number| drop(node.fire_timer(Timer::Silence(request(number)))));
         (node, [fails()])
     }
@@ -355,8 +338,8 @@ mod tests {
         Effect::Send { to: Destination::One(to), message }
     }
 
-    const fn attempt(number: u32) -> Attempt {
-        Attempt { id: ID, number }
+    const fn attempt(number: u32) -> PaymentAttempt {
+        PaymentAttempt { id: ID, number }
     }
 
     /// Runs `check` on a step that the caller takes `millis` milliseconds into the run.
@@ -372,22 +355,22 @@ mod tests {
 
     #[test]
     fn a_confirmed_payment_is_not_made_again() {
-        let (mut check, service) = (PaidOnce::default(), testing::node(SERVICE.0, None));
+        let (mut check, service) = (NoDuplicatePayments::default(), testing::node(SERVICE.0, None));
         let pays = [Effect::Write { record: Record::Paid(ID) }];
         let confirms = [sends(NodeId(CALLER), Message::Paid(attempt(1)))];
-        let mut sees = |effects: &[_]| check.observe(&step(SERVICE.0, &service, effects));
-        assert_eq!(sees(&pays), Ok(()));
-        assert_eq!(sees(&pays), Ok(()), "the first payment was never confirmed");
-        assert_eq!(sees(&confirms), Ok(()));
+        let mut observe = |effects: &[_]| check.observe(&step(SERVICE.0, &service, effects));
+        assert_eq!(observe(&pays), Ok(()));
+        assert_eq!(observe(&pays), Ok(()), "the first payment was never confirmed");
+        assert_eq!(observe(&confirms), Ok(()));
         assert_eq!(
-            sees(&pays),
+            observe(&pays),
             Err("c1#1 was paid a second time after the first payment had been confirmed".into())
         );
     }
 
     #[test]
     fn an_open_circuit_must_wait_for_the_cool_down() {
-        let (mut check, (node, failed)) = (OpenCircuitLimitsCalls::default(), opened());
+        let (mut check, (node, failed)) = (NoCallsDuringCoolDown::default(), opened());
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
@@ -404,7 +387,7 @@ mod tests {
         let (node, failed) = opened();
         let closed = testing::node(CALLER, None);
         let answered = [Effect::CancelTimer { timer: Timer::Silence(ID) }];
-        let mut check = CircuitOpensAtThreshold::default();
+        let mut check = FailureThresholdCheck::default();
         (1..=2).for_each(|_| assert_eq!(at(0, &mut check, &closed, &failed), Ok(())));
         let mut other = check.clone();
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
@@ -417,7 +400,7 @@ mod tests {
 
     #[test]
     fn a_circuit_closes_when_the_probing_call_is_answered() {
-        let (mut check, (node, failed)) = (CircuitClosesAfterProbe::default(), opened());
+        let (mut check, (node, failed)) = (NoCloseWithoutProbe::default(), opened());
         let closed = testing::node(CALLER, None);
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
@@ -434,7 +417,7 @@ mod tests {
 
     #[test]
     fn recovery_requires_closed_circuits_and_no_overload() {
-        let (mut goal, (node, _)) = (CircuitsRecover::default(), opened());
+        let (mut goal, (node, _)) = (EventualRecovery::default(), opened());
         let mut service = testing::node(SERVICE.0, None);
         let mut update = |me, state: &TestNode<PaymentNode>| {
             goal.observe(&step(me, state, &[]));

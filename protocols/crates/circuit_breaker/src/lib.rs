@@ -15,7 +15,7 @@
 //!
 //! Retries keep an overloaded service overloaded: the longer its queue, the more calls time out and are repeated, until
 //! all its work is for callers that have given up. An overload that outlasts its cause is a *metastable failure*
-//! (Bronson et al. 2021). To prevent it, each caller has a [`Breaker`]. After too many consecutive failures, the
+//! (Bronson et al. 2021). To prevent it, each caller has a [`CircuitBreaker`]. After too many consecutive failures, the
 //! circuit opens and no calls are made. After a cool-down, a single call probes the service: a reply closes the
 //! circuit, and a timeout starts another cool-down.
 //!
@@ -55,19 +55,21 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::turns::in_turn;
 
-pub use self::breaker::{Breaker, Circuit};
+pub use self::breaker::{CircuitBreaker, CircuitState};
 pub use self::caller::Caller;
 pub use self::checks::{
-    BacksOff, CircuitClosesAfterProbe, CircuitOpensAtThreshold, CircuitsRecover,
-    ClosesWhenAnswered, LeftAlone, OpenCircuitLimitsCalls, OpensForAReason, OutcomeIsTrue,
-    PaidOnce, Recovers, RepliesMatchOutcomes, RetriesBackOff,
+    EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck, NoCallsDuringCoolDown,
+    NoCloseWithoutProbe, NoDuplicatePayments, ReplyAccuracy,
 };
-pub use self::released::{Flaw, Shielded};
-pub use self::service::Service;
-pub use self::subject::Payments;
-pub use self::wire::{Attempt, Message, Outcome, Pay, Record, Timer};
+pub use self::released::{
+    Attempt, BacksOff, Breaker, Circuit, ClosesWhenAnswered, Flaw, LeftAlone, OpensForAReason,
+    Outcome, OutcomeIsTrue, PaidOnce, Pay, Payments, Recovers, Service, Shielded,
+};
+pub use self::service::PaymentService;
+pub use self::subject::CircuitBreakerSubject;
+pub use self::wire::{Message, PaymentAttempt, PaymentOutcome, PaymentRequest, Record, Timer};
 
-sim_protocol_parts::engine!(Payments);
+sim_protocol_parts::engine!(CircuitBreakerSubject);
 
 /// The service: the first node. All others are callers.
 pub const SERVICE: NodeId = NodeId(0);
@@ -76,7 +78,7 @@ pub const SERVICE: NodeId = NodeId(0);
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The time that the service needs for a payment.
+    /// How long the service takes to process one payment.
     pub work: Duration,
     /// How long a caller waits for an answer.
     pub timeout: Duration,
@@ -118,9 +120,9 @@ impl Config {
 /// A node: the service or a caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum PaymentNode {
-    /// Makes payments.
-    Service(Service),
-    /// Calls the service for clients.
+    /// The service, which processes payments.
+    Service(PaymentService),
+    /// A caller, which forwards clients' requests to the service through a circuit breaker.
     Caller(Caller),
 }
 
@@ -128,15 +130,15 @@ impl Protocol for PaymentNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
-    type Request = Pay;
-    type Reply = Outcome;
+    type Request = PaymentRequest;
+    type Reply = PaymentOutcome;
     type Record = Record;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
         let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
-            SERVICE => Self::Service(Service::new(config, flaw)),
+            SERVICE => Self::Service(PaymentService::new(config, flaw)),
             _ => Self::Caller(Caller::new(config, flaw)),
         }
     }
@@ -167,7 +169,12 @@ impl Protocol for PaymentNode {
         }
     }
 
-    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, Pay: Pay) {
+    fn on_request(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        PaymentRequest: PaymentRequest,
+    ) {
         match self {
             Self::Caller(caller) => caller.on_request(cx, id),
             Self::Service(_) => cx.redirect(id, in_turn(cx, SERVICE, id.client.index())),

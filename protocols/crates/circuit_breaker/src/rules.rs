@@ -1,18 +1,19 @@
-//! The rules that the protocol's correctness depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-use super::breaker::{Breaker, Permit};
+use super::breaker::{CallPermit, CircuitBreaker};
 use super::flaw::Flaw;
-use super::wire::{Outcome, Record};
-use super::{Config, PaymentNode, Service};
+use super::wire::{PaymentOutcome, Record};
+use super::{Config, PaymentNode, PaymentService};
 
-impl Breaker {
+impl CircuitBreaker {
     /// Returns whether a half-open circuit admits calls besides the probe. It must not, or they would overload the
     /// service again.
-    pub(super) fn admits_more(&self) -> bool {
+    pub(super) fn admits_calls_while_probing(&self) -> bool {
         self.flaw == Some(Flaw::FloodsHalfOpen)
     }
 
@@ -23,37 +24,37 @@ impl Breaker {
     }
 
     /// Returns whether a failed probe reopens the circuit. It must, so that another probe is sent later.
-    pub(super) fn opens_again(&self) -> bool {
+    pub(super) fn reopens_after_failed_probe(&self) -> bool {
         self.flaw != Some(Flaw::TriesOnce)
     }
 
-    /// Returns whether a call's result is still relevant, which it is not if the circuit has changed state since the
-    /// call.
-    pub(super) fn counts(&self, permit: Permit) -> bool {
+    /// Returns whether a call's result should affect the circuit. The result is ignored if the circuit has changed
+    /// state since the call was made.
+    pub(super) fn is_current(&self, permit: CallPermit) -> bool {
         permit == self.permit() || self.flaw == Some(Flaw::CountsStragglers)
     }
 
-    /// Ignores an invalid request. It is the fault of the caller or its client, and says nothing about the service's
-    /// health.
+    /// Handles an invalid request, which must not count as a failure: it is the fault of the caller or its client, and
+    /// says nothing about the service's health.
     #[track_caller]
-    pub(super) fn note_own_error(&mut self, cx: &mut Context<PaymentNode>) {
+    pub(super) fn on_invalid_request(&mut self, cx: &mut Context<PaymentNode>) {
         if self.flaw == Some(Flaw::CountsOwnErrors) {
             self.failed(cx, self.permit());
         }
     }
 
     /// Returns the outcome of a request whose calls all timed out. The payment may or may not have been made.
-    pub(super) fn unanswered(&self) -> Outcome {
+    pub(super) fn unanswered(&self) -> PaymentOutcome {
         if self.flaw != Some(Flaw::ConfirmsTheUnanswered) {
-            Outcome::Unanswered
+            PaymentOutcome::Unanswered
         } else {
-            Outcome::Paid
+            PaymentOutcome::Paid
         }
     }
 
     /// Returns the back-off after `failed` failed calls. Retrying immediately would keep an overloaded service
     /// overloaded.
-    pub(super) fn pause(&self, config: &Config, failed: u32) -> Delay {
+    pub(super) fn retry_delay(&self, config: &Config, failed: u32) -> Delay {
         if self.flaw != Some(Flaw::NeverPauses) {
             return config.back_off(failed);
         }
@@ -66,8 +67,8 @@ impl Breaker {
     }
 }
 
-impl Service {
-    /// Makes a payment at most once, however often it is retried, and syncs it before it is confirmed.
+impl PaymentService {
+    /// Makes a payment at most once, however often it is retried, and flushes it to disk before it is confirmed.
     #[track_caller]
     pub(super) fn pay(&mut self, cx: &mut Context<PaymentNode>, id: RequestId) {
         let is_new = self.paid.insert(id);

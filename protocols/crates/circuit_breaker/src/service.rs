@@ -3,21 +3,21 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::wire::{Attempt, Message, Timer};
+use super::wire::{Message, PaymentAttempt, Timer};
 use super::{Config, PaymentNode};
 
 /// The node that processes payments.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Service {
+pub struct PaymentService {
     config: Config,
     pub(super) flaw: Option<Flaw>,
     /// The pending calls in arrival order. The first one is in progress.
-    queue: VecDeque<(NodeId, Attempt)>,
+    queue: VecDeque<(NodeId, PaymentAttempt)>,
     /// The payments that were made.
     pub(super) paid: BTreeSet<RequestId>,
 }
 
-impl Service {
+impl PaymentService {
     pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
         Self { config, flaw, queue: VecDeque::new(), paid: BTreeSet::new() }
     }
@@ -29,7 +29,12 @@ impl Service {
         Duration::from_nanos(wait) > self.config.timeout
     }
 
-    pub(super) fn on_pay(&mut self, cx: &mut Context<PaymentNode>, from: NodeId, attempt: Attempt) {
+    pub(super) fn on_pay(
+        &mut self,
+        cx: &mut Context<PaymentNode>,
+        from: NodeId,
+        attempt: PaymentAttempt,
+    ) {
         self.queue.push_back((from, attempt));
         if self.queue.len() == 1 {
             cx.set_timer(Timer::Work, self.config.work);
@@ -61,11 +66,11 @@ mod tests {
     }
 
     fn call(id: RequestId, number: u32) -> Message {
-        Message::Pay(Attempt { id, number })
+        Message::Pay(PaymentAttempt { id, number })
     }
 
     #[test]
-    fn it_does_one_payment_after_the_other() {
+    fn payments_are_processed_one_at_a_time() {
         let mut node = service(None);
         assert_eq!(node.deliver_message(1, call(ID, 1)), [WORK]);
         assert!(node.deliver_message(2, call(request(2), 1)).is_empty(), "the service is busy");

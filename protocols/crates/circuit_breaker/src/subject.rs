@@ -6,17 +6,17 @@ use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
-use super::wire::{Message, Outcome, Pay, Timer};
+use super::wire::{Message, PaymentOutcome, PaymentRequest, Timer};
 use super::{
-    CircuitClosesAfterProbe, CircuitOpensAtThreshold, CircuitsRecover, Config,
-    OpenCircuitLimitsCalls, PaidOnce, PaymentNode, RepliesMatchOutcomes, RetriesBackOff,
+    Config, EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck,
+    NoCallsDuringCoolDown, NoCloseWithoutProbe, NoDuplicatePayments, PaymentNode, ReplyAccuracy,
 };
 
-/// Payments at a service that can be overloaded.
+/// Registers the payment service with circuit breakers with the simulator, as `protocol: circuit_breaker`.
 #[derive(Clone, Copy, Debug)]
-pub struct Payments;
+pub struct CircuitBreakerSubject;
 
-impl Subject for Payments {
+impl Subject for CircuitBreakerSubject {
     type Protocol = PaymentNode;
     type Client = OneReply<PaymentNode>;
 
@@ -61,28 +61,33 @@ impl Subject for Payments {
     }
 }
 
-const QUANTITIES: &[Quantity<Payments>] = &[Quantity {
+const QUANTITIES: &[Quantity<CircuitBreakerSubject>] = &[Quantity {
     name: "pause",
     about: "the time from an unanswered call to the next attempt",
-    gauge: Gauge::Lengths(pauses),
+    gauge: Gauge::Lengths(retry_delays),
 }];
 
-fn pauses(run: &RunOf<Payments>) -> Vec<Duration> {
+fn retry_delays(run: &RunOf<CircuitBreakerSubject>) -> Vec<Duration> {
     let callers = run.processes().filter_map(|node| match node {
         PaymentNode::Caller(caller) => Some(caller),
         PaymentNode::Service(_) => None,
     });
-    callers.flat_map(|caller| caller.pauses().iter().copied()).collect()
+    callers.flat_map(|caller| caller.retry_delays().iter().copied()).collect()
 }
 
-const OPERATIONS: OperationsOf<Payments> = Operations {
+const OPERATIONS: OperationsOf<CircuitBreakerSubject> = Operations {
     names: &["pay"],
-    draw: |_, _, _, _| Pay,
+    draw: |_, _, _, _| PaymentRequest,
     parse: |text, _| match text.trim() {
-        "pay" => Ok(Pay),
+        "pay" => Ok(PaymentRequest),
         _ => Err("write `pay`; each request is a separate payment".into()),
     },
-    parse_told: |text| parse_word(text, &[Outcome::Paid, Outcome::TurnedAway, Outcome::Unanswered]),
+    parse_told: |text| {
+        parse_word(
+            text,
+            &[PaymentOutcome::Paid, PaymentOutcome::TurnedAway, PaymentOutcome::Unanswered],
+        )
+    },
     ..Operations::NONE
 };
 
@@ -99,14 +104,14 @@ const POINTS: &[Point] = &[
     ),
 ];
 
-const PROPERTIES: &[Property<Payments>] = &[
-    Property::invariant::<PaidOnce>(),
-    Property::invariant::<OpenCircuitLimitsCalls>(),
-    Property::invariant::<CircuitOpensAtThreshold>(),
-    Property::invariant::<CircuitClosesAfterProbe>(),
-    Property::invariant::<RetriesBackOff>(),
-    Property::invariant::<RepliesMatchOutcomes>(),
-    Property::goal::<CircuitsRecover>(),
+const PROPERTIES: &[Property<CircuitBreakerSubject>] = &[
+    Property::invariant::<NoDuplicatePayments>(),
+    Property::invariant::<NoCallsDuringCoolDown>(),
+    Property::invariant::<FailureThresholdCheck>(),
+    Property::invariant::<NoCloseWithoutProbe>(),
+    Property::invariant::<ExponentialBackoffCheck>(),
+    Property::invariant::<ReplyAccuracy>(),
+    Property::goal::<EventualRecovery>(),
     Property::invariant::<StateIsDurable<PaymentNode>>(),
 ];
 
@@ -115,8 +120,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_payment_is_written_as_in_a_script() {
-        assert_eq!((OPERATIONS.parse)("pay", &|_| None), Ok(Pay));
+    fn payments_are_parsed_from_scenario_syntax() {
+        assert_eq!((OPERATIONS.parse)("pay", &|_| None), Ok(PaymentRequest));
         assert!((OPERATIONS.parse)("pay x", &|_| None).is_err());
         for outcome in ["paid", "turned_away", "unanswered"] {
             let told = (OPERATIONS.parse_told)(outcome).expect("a valid outcome");

@@ -8,7 +8,7 @@ use super::{Config, PaymentNode};
 
 pub(super) const ID: RequestId = request(1);
 
-/// Node `me` of a cluster of three.
+/// Creates node `me` of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<PaymentNode> {
     TestNode::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

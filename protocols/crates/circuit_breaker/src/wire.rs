@@ -5,16 +5,16 @@ use sim_protocol_parts::prelude::*;
 /// A client's request to make a payment.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("pay")]
-pub struct Pay;
+pub struct PaymentRequest;
 
 /// The reply to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Outcome {
+pub enum PaymentOutcome {
     /// The payment was made.
     #[debug("paid")]
     Paid,
-    /// The request was rejected without a call, because the circuit is open or the request is invalid. Another caller, or this
-    /// one before a crash, may have called the service for it.
+    /// The request was rejected without a call, because the circuit is open or the request is invalid. Another caller,
+    /// or this one before a crash, may have called the service for it.
     #[debug("turned_away")]
     TurnedAway,
     /// The payment may have been made, or may still be made.
@@ -25,10 +25,10 @@ pub enum Outcome {
 /// A single attempt to make a payment.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{id}, {number}")]
-pub struct Attempt {
+pub struct PaymentAttempt {
     /// The client's request.
     pub id: RequestId,
-    /// The number of the attempt, counted from one.
+    /// The attempt number, starting at 1.
     pub number: u32,
 }
 
@@ -36,9 +36,9 @@ pub struct Attempt {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A caller requests a payment.
-    Pay(Attempt),
+    Pay(PaymentAttempt),
     /// The service confirms the payment, which an earlier attempt may have made.
-    Paid(Attempt),
+    Paid(PaymentAttempt),
 }
 
 /// The timers of a node.

@@ -1,6 +1,7 @@
 //! Per-request storage for the checks.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 /// A value for every request, initially `V::default()`.
 ///
@@ -16,14 +17,9 @@ impl<V: Copy + Default> RequestTable<V> {
     }
 
     pub(super) fn get_mut(&mut self, id: RequestId) -> &mut V {
-        slot(slot(&mut self.0, id.client.index()), id.number as usize)
+        let (row, index) = (grow_to(&mut self.0, id.client.index()), id.number as usize);
+        // Grow the row 32 elements at a time, so that most new requests do not have to resize it.
+        grow_to(row, index | 31);
+        &mut row[index]
     }
-}
-
-/// Returns the element at `index`, growing `values` if necessary.
-fn slot<T: Default>(values: &mut Vec<T>, index: usize) -> &mut T {
-    if values.len() <= index {
-        values.resize_with((index + 1).next_multiple_of(32), T::default);
-    }
-    &mut values[index]
 }
