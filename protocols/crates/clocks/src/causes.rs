@@ -4,8 +4,8 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::Clocks;
-use super::wire::{Event, EventId, Input, Message};
+use super::ClockNode;
+use super::wire::{Event, EventId, EventTrigger, Message};
 
 /// The events of a run, each annotated with a value of type `F` that a checker computes.
 #[derive(Clone, Hash, Debug)]
@@ -15,8 +15,8 @@ pub(super) struct CausalGraph<F> {
     /// The latest event of each node.
     latest: Vec<Option<EventId>>,
     /// For each node, an event that a crash interrupted, and that may or may not have reached the disk.
-    cut_short: SortedMap<NodeId, Rc<Event>>,
-    /// Whether any node is Byzantine. Its messages could refer to events that never happened.
+    interrupted: SortedMap<NodeId, Rc<Event>>,
+    /// Whether checking is disabled because a node is Byzantine, and so could refer to events that never happened.
     is_disabled: bool,
 }
 
@@ -24,13 +24,13 @@ pub(super) struct CausalGraph<F> {
 #[derive(Clone, Hash, Debug)]
 pub(super) struct AnnotatedEvent<F> {
     pub(super) event: Rc<Event>,
-    pub(super) fact: F,
+    pub(super) annotation: F,
 }
 
 impl<F> Default for CausalGraph<F> {
     fn default() -> Self {
-        let (events, latest, cut_short) = (Vec::new(), Vec::new(), SortedMap::new());
-        Self { events, latest, cut_short, is_disabled: false }
+        let (events, latest, interrupted) = (Vec::new(), Vec::new(), SortedMap::new());
+        Self { events, latest, interrupted, is_disabled: false }
     }
 }
 
@@ -40,17 +40,17 @@ impl<F> CausalGraph<F> {
     /// whole causal history.
     pub(super) fn check(
         &mut self,
-        step: &Step<'_, Clocks>,
+        step: &Step<'_, ClockNode>,
         rule: impl FnOnce(&Event, &[&AnnotatedEvent<F>]) -> Result<F, String>,
     ) -> Result<(), String> {
         let Some(event) = self.event(step).filter(|_| !self.is_disabled) else { return Ok(()) };
         let before = *grow_to(&mut self.latest, step.node.index());
         let sent = match event.input {
-            Input::Message(sent) => Some(sent),
-            Input::Request(_) => None,
+            EventTrigger::Message(sent) => Some(sent),
+            EventTrigger::Request(_) => None,
         };
         let known = |id: Option<EventId>| self.get(id?);
-        let fact = match (known(before), known(sent)) {
+        let annotation = match (known(before), known(sent)) {
             (Some(before), Some(sent)) => rule(&event, &[before, sent]),
             (Some(one), None) | (None, Some(one)) => rule(&event, &[one]),
             (None, None) => rule(&event, &[]),
@@ -58,12 +58,12 @@ impl<F> CausalGraph<F> {
         let EventId { node, number } = event.id;
         self.latest[step.node.index()] = Some(event.id);
         let events = grow_to(&mut self.events, node.index());
-        *grow_to(events, number as usize) = Some(AnnotatedEvent { event, fact });
+        *grow_to(events, number as usize) = Some(AnnotatedEvent { event, annotation });
         Ok(())
     }
 
     /// Returns the event that occurred in this step, or an interrupted event that turns out to have survived a crash.
-    fn event(&mut self, step: &Step<'_, Clocks>) -> Option<Rc<Event>> {
+    fn event(&mut self, step: &Step<'_, ClockNode>) -> Option<Rc<Event>> {
         let made = step.effects.iter().find_map(|effect| match effect {
             Effect::Write { record } => Some(record),
             Effect::Send { message: Message(event), .. } => Some(event),
@@ -72,14 +72,14 @@ impl<F> CausalGraph<F> {
         let Some(event) = made else {
             // The first step after a crash shows whether the interrupted event reached the disk.
             let state = step.state?;
-            let event = self.cut_short.remove(&step.node)?;
+            let event = self.interrupted.remove(&step.node)?;
             return (state.journal().last() == Some(&event)).then_some(event);
         };
         let has_happened = step.state.is_some()
             || step.records().next().is_some()
             || step.messages().next().is_some();
         if !has_happened {
-            self.cut_short.insert(step.node, event.clone());
+            self.interrupted.insert(step.node, event.clone());
         }
         has_happened.then(|| event.clone())
     }
@@ -114,7 +114,7 @@ mod tests {
     use sim_protocol_parts::client::StickyClient;
     use sim_protocol_parts::testing::{request, step};
 
-    use super::super::{Config, Request, Stamp};
+    use super::super::{Config, EventTimestamps, Request};
     use super::*;
 
     fn at(millis: u64) -> Time {
@@ -129,7 +129,7 @@ mod tests {
         let kind = FaultKind::Crash { seats: vec![Seat(0)], mid_step: true };
         world.faults.push(Fault { at: at(50), until: Some(at(60)), kind });
         let cluster = Cluster::new(vec![Config::default(); 3]);
-        let mut setup = Setup::<Clocks, StickyClient<Request>>::new(seed, world, cluster);
+        let mut setup = Setup::<ClockNode, StickyClient<Request>>::new(seed, world, cluster);
         let mut draw = Key::new(seed).draw();
         let mut node = || NodeId([0, 1, 2][draw.below(3) as usize]);
         for step in 0..25 {
@@ -149,8 +149,8 @@ mod tests {
             let Some(event) = events.iter().find(|event| event.id == id) else { continue };
             let before = EventId { number: id.number - 1, ..id };
             let sent = match event.input {
-                Input::Message(sent) => sent,
-                Input::Request(_) => before,
+                EventTrigger::Message(sent) => sent,
+                EventTrigger::Request(_) => before,
             };
             open.extend([before, sent].into_iter().filter(|cause| found.insert(*cause)));
         }
@@ -167,7 +167,8 @@ mod tests {
             for ((other, before), one) in
                 searched.iter().flat_map(|pair| events.iter().map(move |one| (pair, one)))
             {
-                let [Stamp { wall, lamport, vector, hybrid }, later] = [&one.stamp, &other.stamp];
+                let [EventTimestamps { wall, lamport, vector, hybrid }, later] =
+                    [&one.stamp, &other.stamp];
                 let is_cause = before.contains(&one.id);
                 assert_eq!(vector < &later.vector, is_cause, "{one:?} {other:?}");
                 assert!(!is_cause || (lamport < &later.lamport && hybrid < &later.hybrid));
@@ -180,7 +181,8 @@ mod tests {
             }
         }
         assert!(causes > 100 && concurrent > 100 && wrong > 10, "{causes} {concurrent} {wrong}");
-        // Two clocks differ by up to 100 ms (Kulkarni et al. 2014, corollary 1).
+        // A hybrid time leads its wall clock by at most the difference between two wall clocks, which is 100 ms here
+        // (Kulkarni et al. 2014, corollary 1).
         let (least, most) = (Duration::from_millis(50), Duration::from_millis(100));
         assert!((least..=most).contains(&ahead), "{ahead}");
     }
@@ -189,18 +191,18 @@ mod tests {
     fn an_event_that_a_crash_cut_short_counts_if_the_disk_has_kept_it() {
         let cluster = Cluster::new(vec![Config::default()]);
         let id = EventId { node: NodeId(0), number: 1 };
-        let input = Input::Request(request(1));
-        let event = Rc::new(Event { id, input, stamp: Stamp::default() });
+        let input = EventTrigger::Request(request(1));
+        let event = Rc::new(Event { id, input, stamp: EventTimestamps::default() });
         for kept in [false, true] {
             let mut causes = CausalGraph::default();
-            let mut observe = |step: &Step<'_, Clocks>| {
+            let mut observe = |step: &Step<'_, ClockNode>| {
                 causes.check(step, |_, _| Ok(())).expect("the rule accepts every event");
                 causes.event_by_id(id).is_some()
             };
-            let mut node = Clocks::new(NodeId(0), &cluster);
+            let mut node = ClockNode::new(NodeId(0), &cluster);
             let writes = [Effect::Write { record: event.clone() }];
             assert!(!observe(&Step { state: None, ..step(0, &node, &writes) }));
-            let found = kept.then(|| sim_core::protocol::Found::Record(event.clone()));
+            let found = kept.then(|| sim_core::protocol::RecoveredEntry::Record(event.clone()));
             node.restore(Recovered::new(found.into_iter().collect()));
             assert_eq!(observe(&step(0, &node, &[])), kept);
         }

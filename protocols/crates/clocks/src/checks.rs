@@ -4,13 +4,13 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
 use super::causes::CausalGraph;
-use super::{Clocks, Input, Stamp};
+use super::{ClockNode, EventTimestamps, EventTrigger};
 
 /// Checks that the step's event has a higher timestamp than its direct predecessors.
-fn grows<T: Copy + PartialOrd + fmt::Debug>(
+fn check_increasing<T: Copy + PartialOrd + fmt::Debug>(
     causes: &mut CausalGraph<()>,
-    step: &Step<'_, Clocks>,
-    time_of: impl Fn(&Stamp) -> T,
+    step: &Step<'_, ClockNode>,
+    time_of: impl Fn(&EventTimestamps) -> T,
 ) -> Result<(), String> {
     causes.check(step, |event, causes| {
         let (id, time) = (event.id, time_of(&event.stamp));
@@ -29,13 +29,13 @@ fn grows<T: Copy + PartialOrd + fmt::Debug>(
 
 /// `lamport_order`: an event has a higher Lamport time than every event that happened before it.
 ///
-/// See Lamport 1978, the clock condition.
+/// This is the *clock condition* of Lamport (1978).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LamportOrder(CausalGraph<()>);
 
-impl Invariant<Clocks> for LamportOrder {
-    fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
-        grows(&mut self.0, step, |stamp| stamp.lamport)
+impl Invariant<ClockNode> for LamportOrder {
+    fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
+        check_increasing(&mut self.0, step, |stamp| stamp.lamport)
     }
 
     fn corrupted(&mut self, _: NodeId) {
@@ -55,8 +55,8 @@ pub struct VectorOrder {
     counts: Vec<u64>,
 }
 
-impl Invariant<Clocks> for VectorOrder {
-    fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
+impl Invariant<ClockNode> for VectorOrder {
+    fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         let node = step.node.index();
         let counts = &mut self.counts;
         self.causes.check(step, |event, causes| {
@@ -99,9 +99,9 @@ impl Invariant<Clocks> for VectorOrder {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridOrder(CausalGraph<()>);
 
-impl Invariant<Clocks> for HybridOrder {
-    fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
-        grows(&mut self.0, step, |stamp| stamp.hybrid)
+impl Invariant<ClockNode> for HybridOrder {
+    fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
+        check_increasing(&mut self.0, step, |stamp| stamp.hybrid)
     }
 
     fn corrupted(&mut self, _: NodeId) {
@@ -112,30 +112,30 @@ impl Invariant<Clocks> for HybridOrder {
 /// `hybrid_is_latest_reading`: the hybrid time of an event is the latest wall-clock reading in its
 /// causal history.
 ///
-/// In addition, its counter is at most the length of the longest causal chain since that reading (Kulkarni et al. 2014,
-/// theorems 2 to 4).
+/// In addition, the logical counter is at most the length of the longest causal chain from that wall-clock reading to
+/// the event (Kulkarni et al. 2014, theorems 2 to 4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HybridIsLatestReading(CausalGraph<LatestReading>);
+pub struct HybridClockAccuracy(CausalGraph<LatestWallTime>);
 
 /// The latest wall-clock reading in an event's causal history, and the length of the longest causal chain from that
 /// reading to the event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-struct LatestReading {
+struct LatestWallTime {
     latest: Time,
     chain: u64,
 }
 
-impl Invariant<Clocks> for HybridIsLatestReading {
-    fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
+impl Invariant<ClockNode> for HybridClockAccuracy {
+    fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         self.0.check(step, |event, causes| {
             // All clocks start at zero, so an event at time zero already increments the counter.
             let wall = event.stamp.wall;
-            let own = LatestReading { latest: wall, chain: u64::from(wall == Time::ZERO) };
-            let after = |cause: LatestReading| LatestReading { chain: cause.chain + 1, ..cause };
+            let own = LatestWallTime { latest: wall, chain: u64::from(wall == Time::ZERO) };
+            let after = |cause: LatestWallTime| LatestWallTime { chain: cause.chain + 1, ..cause };
             let reading =
-                causes.iter().map(|cause| after(cause.fact)).fold(own, LatestReading::max);
+                causes.iter().map(|cause| after(cause.annotation)).fold(own, LatestWallTime::max);
             let (id, time) = (event.id, event.stamp.hybrid);
-            let LatestReading { latest, chain } = reading;
+            let LatestWallTime { latest, chain } = reading;
             if time.time != latest {
                 return Err(format!(
                     "event {id:?} was stamped {time:?}, but the latest wall-clock \
@@ -160,20 +160,20 @@ impl Invariant<Clocks> for HybridIsLatestReading {
 /// `hybrid_near_wall`: a hybrid time is never behind the node's wall clock, nor more than
 /// `max_offset` ahead of that clock's latest reading.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HybridNearWall {
+pub struct BoundedHybridClockDrift {
     causes: CausalGraph<()>,
-    nodes: Vec<HybridBound>,
+    nodes: Vec<HybridTimeBound>,
 }
 
 /// The upper bound on a node's hybrid times.
 #[derive(Clone, Copy, Default, Hash, Debug)]
-struct HybridBound {
+struct HybridTimeBound {
     max_offset: Duration,
     latest: Time,
 }
 
-impl Invariant<Clocks> for HybridNearWall {
-    fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
+impl Invariant<ClockNode> for BoundedHybridClockDrift {
+    fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         let bound = grow_to(&mut self.nodes, step.node.index());
         if let Some(state) = step.state {
             bound.max_offset = state.max_offset();
@@ -206,16 +206,13 @@ impl Invariant<Clocks> for HybridNearWall {
 /// `final_stamps`: a client receives the timestamp of its own event, and that timestamp never
 /// changes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TimestampsAreStable(CausalGraph<()>);
+pub struct TimestampStability(CausalGraph<()>);
 
-/// The former name of [`TimestampsAreStable`], kept for backward compatibility.
-pub use self::TimestampsAreStable as FinalStamps;
-
-impl Invariant<Clocks> for TimestampsAreStable {
-    fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
+impl Invariant<ClockNode> for TimestampStability {
+    fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         self.0.check(step, |_, _| Ok(()))?;
         for (request, reply) in step.replies() {
-            if reply.input != Input::Request(request) {
+            if reply.input != EventTrigger::Request(request) {
                 return Err(format!(
                     "{request} returned {:?}, which is the event of another request",
                     reply.id
@@ -246,7 +243,10 @@ mod tests {
     use sim_core::protocol::{Cluster, Protocol};
     use sim_protocol_parts::testing::{request, step};
 
-    use super::super::{Config, Event, EventId, Hybrid, Input, Lamport, Stamp, Vector};
+    use super::super::{
+        Config, Event, EventId, EventTimestamps, EventTrigger, HybridTimestamp, LamportTimestamp,
+        VectorTimestamp,
+    };
     use super::*;
 
     const fn at(millis: u64) -> Time {
@@ -255,29 +255,33 @@ mod tests {
 
     const SENT: EventId = EventId { node: NodeId(0), number: 1 };
 
-    /// The first event of `n0`, which sends a message, and that of `n1`, which receives it. The
-    /// clock of `n1` is 5 ms behind.
-    fn pair(change: impl FnOnce(&mut Stamp)) -> [Rc<Event>; 2] {
-        let hybrid = |counter| Hybrid { time: at(10), counter };
-        let sent =
-            Stamp { wall: at(10), lamport: Lamport(1), vector: Vector(vec![1]), hybrid: hybrid(0) };
-        let mut received = Stamp {
+    /// Returns a send event on `n0` and the matching receive event on `n1`, whose wall clock is 5 ms behind. `change`
+    /// modifies the timestamps of the receive event.
+    fn pair(change: impl FnOnce(&mut EventTimestamps)) -> [Rc<Event>; 2] {
+        let hybrid = |counter| HybridTimestamp { time: at(10), counter };
+        let sent = EventTimestamps {
+            wall: at(10),
+            lamport: LamportTimestamp(1),
+            vector: VectorTimestamp(vec![1]),
+            hybrid: hybrid(0),
+        };
+        let mut received = EventTimestamps {
             wall: at(5),
-            lamport: Lamport(2),
-            vector: Vector(vec![1, 1]),
+            lamport: LamportTimestamp(2),
+            vector: VectorTimestamp(vec![1, 1]),
             hybrid: hybrid(1),
         };
         change(&mut received);
         let id = EventId { node: NodeId(1), number: 1 };
-        let sent = Event { id: SENT, input: Input::Request(request(1)), stamp: sent };
-        [sent, Event { id, input: Input::Message(SENT), stamp: received }].map(Rc::new)
+        let sent = Event { id: SENT, input: EventTrigger::Request(request(1)), stamp: sent };
+        [sent, Event { id, input: EventTrigger::Message(SENT), stamp: received }].map(Rc::new)
     }
 
-    fn node(me: NodeId) -> Clocks {
-        Clocks::new(me, &Cluster::new(vec![Config::default(); 3]))
+    fn node(me: NodeId) -> ClockNode {
+        ClockNode::new(me, &Cluster::new(vec![Config::default(); 3]))
     }
 
-    fn check<I: Invariant<Clocks> + Default>(events: &[Rc<Event>]) -> Result<(), String> {
+    fn check<I: Invariant<ClockNode> + Default>(events: &[Rc<Event>]) -> Result<(), String> {
         let mut check = I::default();
         events.iter().try_for_each(|event| {
             let effects = [Effect::Write { record: event.clone() }, Effect::Flush];
@@ -286,11 +290,11 @@ mod tests {
     }
 
     #[test]
-    fn a_receipt_has_a_higher_time_than_its_sending() {
+    fn a_receive_event_must_be_later_than_its_send_event() {
         let right = pair(|_| {});
         assert_eq!(check::<LamportOrder>(&right), Ok(()));
         assert_eq!(check::<HybridOrder>(&right), Ok(()));
-        let error = check::<LamportOrder>(&pair(|stamp| stamp.lamport = Lamport(1)));
+        let error = check::<LamportOrder>(&pair(|stamp| stamp.lamport = LamportTimestamp(1)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 1, which is not later than the timestamp \
@@ -310,7 +314,7 @@ mod tests {
     fn a_vector_counts_all_causes_and_no_others() {
         assert_eq!(check::<VectorOrder>(&pair(|_| {})), Ok(()));
         for vector in [vec![0, 1], vec![2, 1], vec![1, 1, 1]] {
-            let error = check::<VectorOrder>(&pair(|stamp| stamp.vector = Vector(vector)));
+            let error = check::<VectorOrder>(&pair(|stamp| stamp.vector = VectorTimestamp(vector)));
             assert!(
                 error
                     .expect_err("the vector is wrong")
@@ -320,16 +324,16 @@ mod tests {
     }
 
     #[test]
-    fn a_hybrid_time_is_a_reading_and_the_causes_since() {
-        assert_eq!(check::<HybridIsLatestReading>(&pair(|_| {})), Ok(()));
-        let error = check::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.time = at(11)));
+    fn a_wrong_hybrid_time_or_counter_is_detected() {
+        assert_eq!(check::<HybridClockAccuracy>(&pair(|_| {})), Ok(()));
+        let error = check::<HybridClockAccuracy>(&pair(|stamp| stamp.hybrid.time = at(11)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 11.000ms+1, but the latest wall-clock \
                  reading in its causal history is 10.000ms"
                 .into())
         );
-        let error = check::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.counter = 2));
+        let error = check::<HybridClockAccuracy>(&pair(|stamp| stamp.hybrid.counter = 2));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 10.000ms+2, but its logical counter should be at most 1"
@@ -339,8 +343,9 @@ mod tests {
 
     #[test]
     fn a_hybrid_time_is_near_the_wall_clock() {
-        let verdict =
-            |millis| check::<HybridNearWall>(&pair(|stamp| stamp.hybrid.time = at(millis)));
+        let verdict = |millis| {
+            check::<BoundedHybridClockDrift>(&pair(|stamp| stamp.hybrid.time = at(millis)))
+        };
         assert_eq!(verdict(505), Ok(()));
         let error = "event n1#1 was stamped 506.000ms+1, which is 501ms ahead of its \
                      node's wall clock";
@@ -357,12 +362,12 @@ mod tests {
     fn a_client_gets_the_stamp_of_its_event() {
         let [sent, _] = pair(|_| {});
         let answer = |reply| [Effect::Reply { request: request(1), reply }];
-        let mut check = TimestampsAreStable::default();
+        let mut check = TimestampStability::default();
         let node = node(NodeId(0));
         let write = [Effect::Write { record: sent.clone() }, Effect::Flush];
         assert_eq!(check.observe(&step(0, &node, &write)), Ok(()));
         assert_eq!(check.observe(&step(0, &node, &answer((*sent).clone()))), Ok(()));
-        let later = Stamp { lamport: Lamport(2), ..sent.stamp.clone() };
+        let later = EventTimestamps { lamport: LamportTimestamp(2), ..sent.stamp.clone() };
         let reply = answer(Event { stamp: later, ..*sent });
         let error = check.observe(&step(0, &node, &reply)).expect_err("another stamp");
         assert!(

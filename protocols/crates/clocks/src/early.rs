@@ -1,10 +1,10 @@
-//! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
 use sim_protocol_parts::early::{Durable, DurableState};
 
-use super::Clocks;
+use super::ClockNode;
 
-impl Durable for Clocks {
+impl Durable for ClockNode {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("clocks", &self.clocks);
         state.part("number of events", &self.journal.len());

@@ -8,27 +8,27 @@ use sim_protocol_parts::prelude::*;
 /// It orders events like a Lamport clock, while staying close to physical time.
 ///
 /// ```
-/// use sim_clocks::Hybrid;
+/// use sim_clocks::HybridTimestamp;
 /// use sim_core::Time;
 ///
-/// let at = |nanos, counter| Hybrid { time: Time::from_nanos(nanos), counter };
+/// let at = |nanos, counter| HybridTimestamp { time: Time::from_nanos(nanos), counter };
 /// // The wall clock has advanced, or it has not.
 /// assert_eq!(at(10, 5).next(Time::from_nanos(11)), at(11, 0));
 /// assert_eq!(at(10, 5).next(Time::from_nanos(9)), at(10, 6));
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{time}+{counter}")]
-pub struct Hybrid {
-    /// The wall-clock reading: `l` in the paper.
+pub struct HybridTimestamp {
+    /// The physical component: the latest known wall-clock reading (`l` in Kulkarni et al. 2014).
     pub time: Time,
-    /// The counter: `c` in the paper.
+    /// The logical component, which orders events that have the same `time` (`c` in Kulkarni et al. 2014).
     pub counter: u64,
 }
 
-impl Hybrid {
+impl HybridTimestamp {
     /// Returns the timestamp of the next event, given the node's wall clock. When receiving a message, call this on the
-    /// greater of the local and received timestamps. That covers every case in figure 5 of the paper, because the
-    /// counter that continues is the one that belongs to the greater reading.
+    /// greater of the local and received timestamps. This is equivalent to the four cases in Kulkarni et al. (2014,
+    /// figure 5), which always continue the counter of the greater timestamp.
     #[must_use]
     pub const fn next(self, wall: Time) -> Self {
         if wall.as_nanos() > self.time.as_nanos() {
@@ -49,8 +49,8 @@ impl Hybrid {
 mod tests {
     use super::*;
 
-    /// The rule for receiving a message, exactly as in figure 5 of the paper.
-    fn figure_5(own: Hybrid, received: Hybrid, wall: Time) -> Hybrid {
+    /// A reference implementation of the rule for receiving a message, following Kulkarni et al. (2014, figure 5).
+    fn figure_5(own: HybridTimestamp, received: HybridTimestamp, wall: Time) -> HybridTimestamp {
         let time = own.time.max(received.time).max(wall);
         let counter = if time == own.time && time == received.time {
             own.counter.max(received.counter) + 1
@@ -61,14 +61,15 @@ mod tests {
         } else {
             0
         };
-        Hybrid { time, counter }
+        HybridTimestamp { time, counter }
     }
 
     #[test]
     fn a_receipt_follows_figure_5_of_the_paper() {
         let readings = || (0..4).map(Time::from_nanos);
-        let times =
-            || readings().flat_map(|time| (0..4).map(move |counter| Hybrid { time, counter }));
+        let times = || {
+            readings().flat_map(|time| (0..4).map(move |counter| HybridTimestamp { time, counter }))
+        };
         for (own, received) in times().flat_map(|own| times().map(move |received| (own, received)))
         {
             for wall in readings() {

@@ -8,18 +8,18 @@ use sim_protocol_parts::prelude::*;
 /// ID gives a total order.
 ///
 /// ```
-/// use sim_clocks::Lamport;
+/// use sim_clocks::LamportTimestamp;
 ///
-/// let (latest, received) = (Lamport(3), Lamport(7));
-/// assert_eq!(latest.max(received).next(), Lamport(8));
+/// let (latest, received) = (LamportTimestamp(3), LamportTimestamp(7));
+/// assert_eq!(latest.max(received).next(), LamportTimestamp(8));
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{_0:?}")]
-pub struct Lamport(pub u64);
+pub struct LamportTimestamp(pub u64);
 
-impl Lamport {
-    /// Returns the timestamp of the next event (rule IR1). When receiving a message, call this on the greater of the
-    /// local and received timestamps (rule IR2).
+impl LamportTimestamp {
+    /// Returns the timestamp of the next event. When receiving a message, call this on the greater of the local and
+    /// received timestamps (Lamport 1978, rules IR1 and IR2).
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)

@@ -1,6 +1,6 @@
-//! The probability that, according to the wall clocks, a message is received before it was sent.
+//! A formula for the probability that clock skew makes a message appear to be received before it was sent.
 
-#![expect(clippy::float_arithmetic, reason = "this is a law about probabilities")]
+#![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
 use sim_core::world::World;
 use sim_protocol_parts::measured::seconds;
@@ -18,7 +18,8 @@ pub(super) const LAWS: &[Law<LogicalClocks>] = &[Law {
             _ => return None,
         };
         let (_, skew) = world.clocks.skew;
-        is_plain(world, cluster).then(|| effect_before_cause(seconds(skew), delays.map(seconds)))
+        assumptions_hold(world, cluster)
+            .then(|| effect_before_cause(seconds(skew), delays.map(seconds)))
     },
 }];
 
@@ -41,8 +42,9 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
     }
 }
 
-/// Returns whether skew is the only clock error, every message is accepted, and disks add no delay.
-fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
+/// Returns whether the formula's assumptions hold: skew is the only clock error, every message is accepted, and disks
+/// add no delay.
+fn assumptions_hold(world: &World, cluster: &Cluster<Config>) -> bool {
     let (clocks, network) = (&world.clocks, &world.network);
     let (least, skew) = clocks.skew;
     let accepts_all = |node| {
@@ -58,7 +60,7 @@ fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
         && world.disk.fsync.longest().is_zero()
         && world.faults.is_empty()
         && world.traps.is_empty()
-        // A wall clock never reads less than zero, which would distort the skew early in the run.
+        // Clients must start late enough that no wall clock is still clamped to zero, which would distort the skew.
         && world.clients.from >= Time::ZERO + skew
         && (0..cluster.size()).all(accepts_all)
 }
@@ -68,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_delays_help_and_large_errors_do_not() {
+    fn inversions_become_rarer_with_longer_delays_and_less_skew() {
         let percent = |skew, delays| (effect_before_cause(skew, delays) * 1_000.0).round() / 10.0;
         assert_eq!(percent(10.0, [0.0, 0.0]), 50.0);
         assert_eq!(percent(10.0, [10.0, 10.0]), 12.5);

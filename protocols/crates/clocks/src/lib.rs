@@ -1,4 +1,5 @@
-//! Which event came first? Lamport clocks, vector clocks and hybrid logical clocks, side by side.
+//! Lamport clocks, vector clocks and hybrid logical clocks, run side by side so that their orderings of events can be
+//! compared.
 //!
 //! # Guarantees
 //!
@@ -6,12 +7,13 @@
 //! chain of messages leads from it to the other. Otherwise, the events are concurrent. Each node stamps its events with
 //! three logical clocks, whose guarantees hold regardless of the wall clocks, and across restarts:
 //!
-//! * [`Lamport`] timestamps are consistent with the causal order: an event has a higher timestamp than each of its
-//!   causes. Concurrent events are ordered arbitrarily.
-//! * [`Vector`] timestamps capture the causal order exactly: one is less than another if and only if its event happened
-//!   before the other. They need one entry per node.
-//! * [`Hybrid`] timestamps are consistent with the causal order and have a constant size, like Lamport timestamps. They
-//!   also stay close to the wall clock, because they hold the latest reading in the event's causal history.
+//! * [Lamport timestamps](LamportTimestamp) are consistent with the causal order: an event has a higher timestamp than
+//!   each of its causes. Concurrent events are ordered arbitrarily.
+//! * [Vector timestamps](VectorTimestamp) capture the causal order exactly: one is less than another if and only if its
+//!   event happened before the other. They need one entry per node.
+//! * [Hybrid timestamps](HybridTimestamp) are consistent with the causal order and have a constant size, like Lamport
+//!   timestamps. They also stay close to the wall clock, because they hold the latest reading in the event's causal
+//!   history.
 //!
 //! Each event also records the wall-clock time, which guarantees nothing: with skewed clocks, an effect often appears
 //! to precede its cause. The quantity `effect_before_cause` measures how often.
@@ -61,6 +63,7 @@ mod hybrid;
 mod lamport;
 pub mod laws;
 mod quantities;
+mod released;
 mod rules;
 mod subject;
 mod vector;
@@ -69,15 +72,19 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    FinalStamps, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder,
-    TimestampsAreStable, VectorOrder,
+    BoundedHybridClockDrift, HybridClockAccuracy, HybridOrder, LamportOrder, TimestampStability,
+    VectorOrder,
 };
 pub use self::flaw::Flaw;
-pub use self::hybrid::Hybrid;
-pub use self::lamport::Lamport;
+pub use self::hybrid::HybridTimestamp;
+pub use self::lamport::LamportTimestamp;
+pub use self::released::{
+    Clocks, FinalStamps, Hybrid, HybridIsLatestReading, HybridNearWall, Input, Lamport, Stamp,
+    Vector,
+};
 pub use self::subject::LogicalClocks;
-pub use self::vector::Vector;
-pub use self::wire::{Event, EventId, Input, Message, Request, Stamp};
+pub use self::vector::VectorTimestamp;
+pub use self::wire::{Event, EventId, EventTimestamps, EventTrigger, Message, Request};
 
 sim_protocol_parts::engine!(LogicalClocks);
 
@@ -98,20 +105,20 @@ impl Default for Config {
     }
 }
 
-/// A node with its clocks.
+/// A node that timestamps its events with a Lamport clock, a vector clock and a hybrid logical clock.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Clocks {
+pub struct ClockNode {
     me: NodeId,
     config: Config,
     /// The timestamps of the node's latest event.
-    clocks: Stamp,
+    clocks: EventTimestamps,
     /// All of the node's events, which are also stored on disk.
     journal: Vec<Rc<Event>>,
-    /// The event of each client's latest request.
+    /// The event created by each client's latest request, kept for answering retries.
     answered: BTreeMap<ClientId, Rc<Event>>,
 }
 
-impl Protocol for Clocks {
+impl Protocol for ClockNode {
     type Config = Config;
     type Message = Message;
     type Timer = Never;
@@ -121,13 +128,13 @@ impl Protocol for Clocks {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let (clocks, journal, answered) = (Stamp::default(), Vec::new(), BTreeMap::new());
+        let (clocks, journal, answered) = (EventTimestamps::default(), Vec::new(), BTreeMap::new());
         Self { me, config, clocks, journal, answered }
     }
 
     fn restore(&mut self, found: Recovered<Rc<Event>>) {
         for event in found.records() {
-            self.keep(event);
+            self.record(event);
         }
         self.clocks.hybrid = rules::restored(self.config.flaw, self.clocks.hybrid);
     }
@@ -135,13 +142,15 @@ impl Protocol for Clocks {
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         if let Some(event) = self.answered.get(&id.client) {
             match event.input {
-                Input::Request(latest) if latest == id => return self.answer_again(cx, id),
+                EventTrigger::Request(latest) if latest == id => {
+                    return self.reply_to_retry(cx, id);
+                }
                 // This is a delayed retry of a request that the client has already completed.
-                Input::Request(latest) if latest.number > id.number => return,
+                EventTrigger::Request(latest) if latest.number > id.number => return,
                 _ => {}
             }
         }
-        let event = self.next_event(cx, Input::Request(id), None);
+        let event = self.next_event(cx, EventTrigger::Request(id), None);
         rules::persist_and_send(self.config.flaw, cx, &event, request);
         cx.reply(id, (*event).clone());
     }
@@ -154,7 +163,7 @@ impl Protocol for Clocks {
                 return;
             }
         }
-        let event = self.next_event(cx, Input::Message(sent.id), Some(&sent.stamp));
+        let event = self.next_event(cx, EventTrigger::Message(sent.id), Some(&sent.stamp));
         cx.persist(event);
     }
 
@@ -163,24 +172,24 @@ impl Protocol for Clocks {
     }
 }
 
-impl Clocks {
+impl ClockNode {
     /// Creates and records the node's next event. For a receive event, `received` is the message's timestamp.
     fn next_event(
         &mut self,
         cx: &mut Context<Self>,
-        input: Input,
-        received: Option<&Stamp>,
+        input: EventTrigger,
+        received: Option<&EventTimestamps>,
     ) -> Rc<Event> {
-        self.note_points(cx, received);
+        self.report_coverage(cx, received);
         let id = EventId { node: self.me, number: self.journal.len() as u64 + 1 };
         let stamp = rules::next(self.config.flaw, self.me, &self.clocks, received, cx.wall());
         let event = Rc::new(Event { id, input, stamp });
-        self.keep(event.clone());
+        self.record(event.clone());
         event
     }
 
-    fn keep(&mut self, event: Rc<Event>) {
-        if let Input::Request(id) = event.input {
+    fn record(&mut self, event: Rc<Event>) {
+        if let EventTrigger::Request(id) = event.input {
             self.answered.insert(id.client, event.clone());
         }
         self.clocks = event.stamp.clone();
@@ -188,13 +197,16 @@ impl Clocks {
     }
 
     /// Answers a retry of a client's latest request with the original event.
-    fn answer_again(&self, cx: &mut Context<Self>, id: RequestId) {
+    fn reply_to_retry(&self, cx: &mut Context<Self>, id: RequestId) {
         cx.reached("asked_again");
-        cx.reply(id, rules::repeated(self.config.flaw, &self.answered[&id.client], &self.clocks));
+        cx.reply(
+            id,
+            rules::retry_reply(self.config.flaw, &self.answered[&id.client], &self.clocks),
+        );
     }
 
     /// Reports the coverage points that the next event reaches.
-    fn note_points(&self, cx: &mut Context<Self>, received: Option<&Stamp>) {
+    fn report_coverage(&self, cx: &mut Context<Self>, received: Option<&EventTimestamps>) {
         let (latest, wall) = (&self.clocks, cx.wall());
         if wall < latest.wall {
             cx.reached("clock_went_back");
@@ -221,8 +233,8 @@ impl Clocks {
     }
 }
 
-/// Accessors for invariants, quantities and tests.
-impl Clocks {
+/// Accessors for invariants, metrics and tests.
+impl ClockNode {
     /// Returns all of the node's events, oldest first.
     #[must_use]
     pub fn journal(&self) -> &[Rc<Event>] {
@@ -244,7 +256,7 @@ mod tests {
 
     use super::*;
 
-    fn node(me: u32) -> TestNode<Clocks> {
+    fn node(me: u32) -> TestNode<ClockNode> {
         TestNode::new(me, 2, Config::default())
     }
 
@@ -273,7 +285,10 @@ mod tests {
             assert_eq!(node.deliver_request(1, Request::Work), ["reached asked_again", &reply]);
             node.deliver_request(2, Request::Work);
             assert!(node.deliver_request(1, Request::Work).is_empty(), "the client has its answer");
-            assert_eq!(node.journal().last().map(|event| event.stamp.lamport), Some(Lamport(2)));
+            assert_eq!(
+                node.journal().last().map(|event| event.stamp.lamport),
+                Some(LamportTimestamp(2))
+            );
         }
     }
 
@@ -281,9 +296,12 @@ mod tests {
     fn a_message_from_the_far_future_is_dropped() {
         let send = |millis| {
             let time = Time::ZERO + Duration::from_millis(millis);
-            let stamp = Stamp { hybrid: Hybrid { time, counter: 0 }, ..Stamp::default() };
+            let stamp = EventTimestamps {
+                hybrid: HybridTimestamp { time, counter: 0 },
+                ..EventTimestamps::default()
+            };
             let id = EventId { node: NodeId(1), number: 1 };
-            Message(Rc::new(Event { id, input: Input::Request(request(1)), stamp }))
+            Message(Rc::new(Event { id, input: EventTrigger::Request(request(1)), stamp }))
         };
         let mut node = node(0);
         assert_eq!(node.deliver_message(1, send(501)), ["reached too_far_ahead"]);

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Clocks, Event, EventId, Input, LogicalClocks};
+use super::{ClockNode, Event, EventId, EventTrigger, LogicalClocks};
 
 pub(super) const QUANTITIES: &[Quantity<LogicalClocks>] = &[
     Quantity {
@@ -32,11 +32,11 @@ pub(super) const QUANTITIES: &[Quantity<LogicalClocks>] = &[
 type Run = RunOf<LogicalClocks>;
 
 /// The journals of the nodes that are up.
-struct Journals<'a>(Vec<&'a [Rc<Event>]>);
+struct NodeJournals<'a>(Vec<&'a [Rc<Event>]>);
 
-impl<'a> Journals<'a> {
+impl<'a> NodeJournals<'a> {
     fn of(run: &'a Run) -> Self {
-        let journal = |seat| run.process(Seat(seat)).map_or(&[][..], Clocks::journal);
+        let journal = |seat| run.process(Seat(seat)).map_or(&[][..], ClockNode::journal);
         Self((0..run.world().seats()).map(journal).collect())
     }
 
@@ -68,10 +68,10 @@ impl<'a> Journals<'a> {
 }
 
 fn effect_before_cause(run: &Run) -> (u64, u64) {
-    let journals = Journals::of(run);
+    let journals = NodeJournals::of(run);
     let (mut wrong, mut all) = (0, 0);
     for event in journals.events() {
-        let Input::Message(sent) = event.input else { continue };
+        let EventTrigger::Message(sent) = event.input else { continue };
         let Some(cause) = journals.event(sent).filter(|_| sent.node != event.id.node) else {
             continue;
         };
@@ -82,7 +82,7 @@ fn effect_before_cause(run: &Run) -> (u64, u64) {
 }
 
 fn wrong_order(run: &Run) -> (u64, u64) {
-    let journals = Journals::of(run);
+    let journals = NodeJournals::of(run);
     // The running maximum of each node's wall-clock readings. It lets the backward search below stop early, even if a
     // clock has jumped.
     let latest_so_far: Vec<Vec<Time>> = journals
@@ -109,7 +109,7 @@ fn wrong_order(run: &Run) -> (u64, u64) {
 }
 
 fn concurrent_pairs(run: &Run) -> (u64, u64) {
-    let journals = Journals::of(run);
+    let journals = NodeJournals::of(run);
     let ordered: u64 = journals.causes().map(|(_, causes)| causes.len() as u64).sum();
     let count = |events: usize| events as u64 * events.saturating_sub(1) as u64 / 2;
     let on_one_node: u64 = journals.0.iter().map(|journal| count(journal.len())).sum();
@@ -118,6 +118,6 @@ fn concurrent_pairs(run: &Run) -> (u64, u64) {
 }
 
 fn hybrid_ahead(run: &Run) -> Vec<Duration> {
-    let journals = Journals::of(run);
+    let journals = NodeJournals::of(run);
     journals.events().map(|event| event.stamp.hybrid.ahead_of(event.stamp.wall)).collect()
 }

@@ -1,21 +1,25 @@
-//! The rules that the correctness of logical clocks depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Clocks, Event, Flaw, Hybrid, Lamport, Message, Request, Stamp, Vector};
+use super::{
+    ClockNode, Event, EventTimestamps, Flaw, HybridTimestamp, LamportTimestamp, Message, Request,
+    VectorTimestamp,
+};
 
 /// Computes the timestamps of a node's next event from those of its latest event, those of the received message (if
 /// any), and the wall clock.
 pub(super) fn next(
     flaw: Option<Flaw>,
     me: NodeId,
-    latest: &Stamp,
-    received: Option<&Stamp>,
+    latest: &EventTimestamps,
+    received: Option<&EventTimestamps>,
     wall: Time,
-) -> Stamp {
-    Stamp {
+) -> EventTimestamps {
+    EventTimestamps {
         wall,
         lamport: lamport(flaw, latest.lamport, received.map(|sent| sent.lamport), wall),
         vector: vector(flaw, latest.vector.clone(), received.map(|sent| &sent.vector)).next(me),
@@ -23,45 +27,62 @@ pub(super) fn next(
     }
 }
 
-/// An event is later than the node's previous event, and a receive event is later than the corresponding send (Lamport
-/// 1978, IR1 and IR2).
-fn lamport(flaw: Option<Flaw>, latest: Lamport, sent: Option<Lamport>, wall: Time) -> Lamport {
+/// Computes an event's Lamport timestamp. It must exceed that of the node's previous event and, for a receive event,
+/// that of the corresponding send (Lamport 1978, IR1 and IR2).
+fn lamport(
+    flaw: Option<Flaw>,
+    latest: LamportTimestamp,
+    sent: Option<LamportTimestamp>,
+    wall: Time,
+) -> LamportTimestamp {
     let next = latest.max(sent.unwrap_or_default()).next();
     match (flaw, sent) {
-        (Some(Flaw::OrdersByWallClock), _) => Lamport(wall.as_nanos()),
+        (Some(Flaw::OrdersByWallClock), _) => LamportTimestamp(wall.as_nanos()),
         (Some(Flaw::ReceiptDoesNotTick), Some(sent)) if sent > latest => sent,
         _ => next,
     }
 }
 
-/// A receive event merges both vectors in full. The longer one has entries for nodes that joined later.
-fn vector(flaw: Option<Flaw>, latest: Vector, sent: Option<&Vector>) -> Vector {
+/// Merges a received vector clock into the local one. Every entry must be merged even if the lengths differ, because
+/// the longer vector has entries for nodes that joined later.
+fn vector(
+    flaw: Option<Flaw>,
+    latest: VectorTimestamp,
+    sent: Option<&VectorTimestamp>,
+) -> VectorTimestamp {
     let Some(sent) = sent else { return latest };
     if flaw != Some(Flaw::StopsAtShorterVector) {
         return latest.merge(sent);
     }
     let known = latest.0.len().min(sent.0.len());
-    latest.merge(&Vector(sent.0[..known].to_vec()))
+    latest.merge(&VectorTimestamp(sent.0[..known].to_vec()))
 }
 
-/// The time is the latest wall-clock reading in the event's causal history. The counter is reset whenever that reading
-/// advances, or it would grow without bound (Kulkarni et al. 2014, Figure 5).
-fn hybrid(flaw: Option<Flaw>, latest: Hybrid, sent: Option<Hybrid>, wall: Time) -> Hybrid {
+/// Computes an event's hybrid timestamp, whose time is the latest wall-clock reading in the event's causal history. The
+/// counter is reset whenever that reading advances, or it would grow without bound (Kulkarni et al. 2014, Figure 5).
+fn hybrid(
+    flaw: Option<Flaw>,
+    latest: HybridTimestamp,
+    sent: Option<HybridTimestamp>,
+    wall: Time,
+) -> HybridTimestamp {
     let greater = latest.max(sent.unwrap_or_default());
     let next = greater.next(wall);
     match (flaw, sent) {
         (Some(Flaw::KeepsSendersCounter), Some(sent)) if next.time > sent.time.max(wall) => {
-            Hybrid { counter: sent.counter + 1, ..next }
+            HybridTimestamp { counter: sent.counter + 1, ..next }
         }
-        (Some(Flaw::CounterNeverReset), _) => Hybrid { counter: greater.counter + 1, ..next },
+        (Some(Flaw::CounterNeverReset), _) => {
+            HybridTimestamp { counter: greater.counter + 1, ..next }
+        }
         _ => next,
     }
 }
 
 /// After a restart, the hybrid clock resumes from the last event on disk, because the wall clock may be behind that
 /// event.
-pub(super) fn restored(flaw: Option<Flaw>, last: Hybrid) -> Hybrid {
-    if flaw != Some(Flaw::RestartsFromWallClock) { last } else { Hybrid::default() }
+pub(super) fn restored(flaw: Option<Flaw>, last: HybridTimestamp) -> HybridTimestamp {
+    if flaw != Some(Flaw::RestartsFromWallClock) { last } else { HybridTimestamp::default() }
 }
 
 /// Persists an event before sending its timestamp. Otherwise, a second event could get the same timestamp after a
@@ -69,7 +90,7 @@ pub(super) fn restored(flaw: Option<Flaw>, last: Hybrid) -> Hybrid {
 #[track_caller]
 pub(super) fn persist_and_send(
     flaw: Option<Flaw>,
-    cx: &mut Context<Clocks>,
+    cx: &mut Context<ClockNode>,
     event: &Rc<Event>,
     request: Request,
 ) {
@@ -91,8 +112,9 @@ pub(super) fn refuses_times_far_ahead(flaw: Option<Flaw>) -> bool {
     flaw != Some(Flaw::AcceptsAnyTime)
 }
 
-/// A retry gets the event with its original timestamps, even though the clocks have advanced since.
-pub(super) fn repeated(flaw: Option<Flaw>, event: &Event, clocks: &Stamp) -> Event {
+/// Returns the reply to a retried request: the event with its original timestamps, even if the clocks have advanced
+/// since.
+pub(super) fn retry_reply(flaw: Option<Flaw>, event: &Event, clocks: &EventTimestamps) -> Event {
     let mut event = event.clone();
     if flaw == Some(Flaw::TellsTheLiveClock) {
         event.stamp = clocks.clone();

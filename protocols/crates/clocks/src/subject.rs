@@ -1,4 +1,4 @@
-//! Makes this protocol available to scenarios as `clocks`.
+//! Declares the operations, properties and fault model that `clocks` scenarios can use.
 
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::StateIsDurable;
@@ -10,16 +10,16 @@ use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Request};
 use super::{
-    Clocks, Config, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder,
-    TimestampsAreStable, VectorOrder,
+    BoundedHybridClockDrift, ClockNode, Config, HybridClockAccuracy, HybridOrder, LamportOrder,
+    TimestampStability, VectorOrder,
 };
 
-/// Lamport, vector and hybrid logical clocks.
+/// Registers the Lamport, vector and hybrid logical clocks with the simulator, as `protocol: clocks`.
 #[derive(Clone, Copy, Debug)]
 pub struct LogicalClocks;
 
 impl Subject for LogicalClocks {
-    type Protocol = Clocks;
+    type Protocol = ClockNode;
     type Client = StickyClient<Request>;
 
     const NAME: &'static str = "clocks";
@@ -81,8 +81,8 @@ const PROPERTIES: &[Property<LogicalClocks>] = &[
     Property::invariant::<LamportOrder>(),
     Property::invariant::<VectorOrder>(),
     Property::invariant::<HybridOrder>(),
-    Property::invariant::<HybridNearWall>(),
-    Property::invariant::<HybridIsLatestReading>(),
-    Property::invariant::<TimestampsAreStable>(),
-    Property::invariant::<StateIsDurable<Clocks>>(),
+    Property::invariant::<BoundedHybridClockDrift>(),
+    Property::invariant::<HybridClockAccuracy>(),
+    Property::invariant::<TimestampStability>(),
+    Property::invariant::<StateIsDurable<ClockNode>>(),
 ];

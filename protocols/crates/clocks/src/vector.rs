@@ -11,11 +11,11 @@ use sim_protocol_parts::prelude::*;
 /// counts as zero, so vectors of different lengths are comparable and nodes can join later.
 ///
 /// ```
-/// use sim_clocks::Vector;
+/// use sim_clocks::VectorTimestamp;
 /// use sim_core::NodeId;
 ///
-/// let one = Vector::default().next(NodeId(0));
-/// let other = Vector::default().next(NodeId(2));
+/// let one = VectorTimestamp::default().next(NodeId(0));
+/// let other = VectorTimestamp::default().next(NodeId(2));
 /// assert_eq!(one.partial_cmp(&other), None, "they are concurrent");
 /// let both = one.clone().merge(&other).next(NodeId(0));
 /// assert_eq!(format!("{both:?}"), "[2, 0, 1]");
@@ -23,9 +23,9 @@ use sim_protocol_parts::prelude::*;
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_0:?}")]
-pub struct Vector(pub(super) Vec<u64>);
+pub struct VectorTimestamp(pub(super) Vec<u64>);
 
-impl Vector {
+impl VectorTimestamp {
     /// Returns the entry for `node`.
     #[must_use]
     pub fn of(&self, node: NodeId) -> u64 {
@@ -51,7 +51,7 @@ impl Vector {
     }
 }
 
-impl PartialOrd for Vector {
+impl PartialOrd for VectorTimestamp {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         let longer = u32::try_from(self.0.len().max(other.0.len())).expect("node IDs fit in a u32");
         let mut entries =
@@ -69,8 +69,9 @@ mod tests {
 
     #[test]
     fn vectors_of_different_lengths_are_compared_by_all_entries() {
-        let order =
-            |one: &[u64], other: &[u64]| Vector(one.to_vec()).partial_cmp(&Vector(other.to_vec()));
+        let order = |one: &[u64], other: &[u64]| {
+            VectorTimestamp(one.to_vec()).partial_cmp(&VectorTimestamp(other.to_vec()))
+        };
         // A comparison that stopped at the end of the shorter vector would wrongly return `Less`.
         assert_eq!(order(&[1, 1, 9], &[2, 2]), None);
         assert_eq!(order(&[1, 1], &[1, 1, 1]), Some(Ordering::Less));

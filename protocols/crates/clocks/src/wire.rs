@@ -3,7 +3,7 @@
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
-use super::{Hybrid, Lamport, Vector};
+use super::{HybridTimestamp, LamportTimestamp, VectorTimestamp};
 
 /// Identifies an event.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
@@ -23,16 +23,16 @@ pub struct Event {
     /// The event's ID.
     pub id: EventId,
     /// The request or message that triggered the event.
-    pub input: Input,
+    pub input: EventTrigger,
     /// The event's timestamps.
-    pub stamp: Stamp,
+    pub stamp: EventTimestamps,
 }
 
 impl Event {
     /// Returns a sort key for a total order that respects causality: the Lamport time, followed by the node. Vector
     /// timestamps cannot be used for sorting, because they leave concurrent events unordered.
     #[must_use]
-    pub const fn place(&self) -> (Lamport, NodeId) {
+    pub const fn place(&self) -> (LamportTimestamp, NodeId) {
         (self.stamp.lamport, self.id.node)
     }
 }
@@ -40,7 +40,7 @@ impl Event {
 /// The input that triggered an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
-pub enum Input {
+pub enum EventTrigger {
     /// A client's request to do local work or send a message.
     #[debug("{_0}")]
     Request(RequestId),
@@ -53,15 +53,15 @@ pub enum Input {
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 #[debug("wall {wall}, Lamport {lamport:?}, vector {vector:?}, hybrid {hybrid:?}")]
-pub struct Stamp {
+pub struct EventTimestamps {
     /// The reading of the node's wall clock.
     pub wall: Time,
     /// The Lamport timestamp.
-    pub lamport: Lamport,
+    pub lamport: LamportTimestamp,
     /// The vector timestamp.
-    pub vector: Vector,
+    pub vector: VectorTimestamp,
     /// The hybrid logical timestamp.
-    pub hybrid: Hybrid,
+    pub hybrid: HybridTimestamp,
 }
 
 /// A message between nodes, which carries its send event and that event's timestamps.
