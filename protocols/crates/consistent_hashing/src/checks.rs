@@ -1,14 +1,14 @@
-//! The invariants of consistent hashing, checked on the sample of keys whenever the ring changes.
+//! The invariants of consistent hashing, which are checked against a sample of keys whenever the ring changes.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
 
-use super::ring::{Ring, Server};
+use super::ring::{HashRing, SharedServerName};
 use super::wire::{Record, Reply, Request};
-use super::{KEEPER, Keeper};
+use super::{KEEPER, RingManager};
 
-/// Returns the keeper's ring after `step` if it differs from `last`.
-fn changed(step: &Step<'_, Keeper>, last: Option<&Rc<Ring>>) -> Option<Rc<Ring>> {
+/// Returns the hash ring after `step`, if the step ran on the node that stores it and the ring differs from `last`.
+fn changed(step: &Step<'_, RingManager>, last: Option<&Rc<HashRing>>) -> Option<Rc<HashRing>> {
     let ring = &step.state.filter(|_| step.node == KEEPER)?.ring;
     last.is_none_or(|last| !Rc::ptr_eq(last, ring)).then(|| Rc::clone(ring))
 }
@@ -16,18 +16,18 @@ fn changed(step: &Step<'_, Keeper>, last: Option<&Rc<Ring>>) -> Option<Rc<Ring>>
 /// `replicas_differ`: the replicas of a key are on distinct servers, or on all servers if there are
 /// too few.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ReplicasDiffer(Option<Rc<Ring>>);
+pub struct DistinctReplicas(Option<Rc<HashRing>>);
 
-impl Invariant<Keeper> for ReplicasDiffer {
-    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+impl Invariant<RingManager> for DistinctReplicas {
+    fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         let Some(ring) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let ring = self.0.insert(ring);
         for (key, servers) in ring.placement.iter().enumerate() {
             let different = (0..servers.len()).filter(|&at| !servers[..at].contains(&servers[at]));
-            if different.count() != ring.copies() {
-                let (servers, copies) = (servers.iter().join(", "), ring.copies());
+            if different.count() != ring.replica_count() {
+                let (servers, replica_count) = (servers.iter().join(", "), ring.replica_count());
                 return Err(format!(
-                    "the replicas of key_{key} are on [{servers}], but should be on {copies} \
+                    "the replicas of key_{key} are on [{servers}], but should be on {replica_count} \
                      distinct servers"
                 ));
             }
@@ -38,13 +38,10 @@ impl Invariant<Keeper> for ReplicasDiffer {
 
 /// `moves_little`: adding or removing a server never moves a key between two other servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct MinimalKeyMovement(Option<Rc<Ring>>);
+pub struct MinimalKeyMovement(Option<Rc<HashRing>>);
 
-/// The former name of [`MinimalKeyMovement`], kept for backward compatibility.
-pub use self::MinimalKeyMovement as MovesLittle;
-
-impl Invariant<Keeper> for MinimalKeyMovement {
-    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+impl Invariant<RingManager> for MinimalKeyMovement {
+    fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
         for (key, (was, is)) in before.placement.iter().zip(&now.placement).enumerate() {
@@ -66,19 +63,17 @@ impl Invariant<Keeper> for MinimalKeyMovement {
 
 /// `counts_the_affected`: the reply to a membership change reports how many keys changed servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct MovedKeysAreCounted(Option<Rc<Ring>>);
+pub struct AccurateMovedKeyCount(Option<Rc<HashRing>>);
 
-/// The former name of [`MovedKeysAreCounted`], kept for backward compatibility.
-pub use self::MovedKeysAreCounted as CountsTheAffected;
-
-impl Invariant<Keeper> for MovedKeysAreCounted {
-    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+impl Invariant<RingManager> for AccurateMovedKeyCount {
+    fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
         let Some((id, Reply::Affects(reported))) = step.replies().next() else { return Ok(()) };
         let keys = before.placement.iter().zip(&now.placement);
-        let is_subset =
-            |one: &[Server], other: &[Server]| one.iter().all(|server| other.contains(server));
+        let is_subset = |one: &[SharedServerName], other: &[SharedServerName]| {
+            one.iter().all(|server| other.contains(server))
+        };
         let affected = keys.filter(|(was, is)| !is_subset(was, is) || !is_subset(is, was)).count();
         if affected == *reported {
             return Ok(());
@@ -91,13 +86,10 @@ impl Invariant<Keeper> for MovedKeysAreCounted {
 
 /// `changes_once`: a change is executed once, even if its request is duplicated or delayed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ChangesApplyOnce(BTreeSet<RequestId>);
+pub struct AtMostOnceChanges(BTreeSet<RequestId>);
 
-/// The former name of [`ChangesApplyOnce`], kept for backward compatibility.
-pub use self::ChangesApplyOnce as ChangesOnce;
-
-impl Invariant<Keeper> for ChangesApplyOnce {
-    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+impl Invariant<RingManager> for AtMostOnceChanges {
+    fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         step.records()
             .find(|Record(id, _)| !self.0.insert(*id))
             .map_or(Ok(()), |Record(id, request)| {
@@ -110,19 +102,19 @@ impl Invariant<Keeper> for ChangesApplyOnce {
 ///
 /// A change that the crash interrupted may be lost.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ChangesAreKept {
-    ring: Option<Rc<Ring>>,
+pub struct MembershipDurability {
+    ring: Option<Rc<HashRing>>,
     incarnation: u32,
     /// The number of steps interrupted by a crash since `ring` was observed. Each may have added or removed one server.
     in_doubt: usize,
 }
 
-impl Invariant<Keeper> for ChangesAreKept {
-    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+impl Invariant<RingManager> for MembershipDurability {
+    fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         if step.node != KEEPER {
             return Ok(());
         }
-        let Some(Keeper { ring: now, .. }) = step.state else {
+        let Some(RingManager { ring: now, .. }) = step.state else {
             self.in_doubt += 1;
             return Ok(());
         };
@@ -144,16 +136,18 @@ impl Invariant<Keeper> for ChangesAreKept {
 }
 
 /// Checks that queries are answered from the current ring, and that a retried change gets its original reply.
-impl ReplyOracle for Keeper {
+impl ReplyOracle for RingManager {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
-        let due = match request {
+        let expected = match request {
             Request::Add(..) | Request::Remove(_) => self.sessions.output(id).cloned(),
             Request::Replicas(key) => Some(self.ring.replicas_of(key)),
             Request::Distribution => Some(self.ring.distribution()),
         };
-        match due {
-            Some(due) if due == *reply => Ok(()),
-            Some(due) => Err(format!("according to the ring, the reply should be {due:?}")),
+        match expected {
+            Some(expected) if expected == *reply => Ok(()),
+            Some(expected) => {
+                Err(format!("according to the ring, the reply should be {expected:?}"))
+            }
             None => Err("the node that stores the ring has not executed this request".into()),
         }
     }

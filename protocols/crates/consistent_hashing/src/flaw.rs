@@ -1,4 +1,4 @@
-//! The flaws of consistent hashing that a scenario can configure.
+//! Known bugs (*flaws*) that a scenario can deliberately enable in this protocol.
 
 use sim_protocol_parts::prelude::*;
 

@@ -33,6 +33,7 @@
 
 mod checks;
 mod flaw;
+mod released;
 mod ring;
 mod rules;
 mod subject;
@@ -43,11 +44,14 @@ use std::num::{NonZeroU16, NonZeroUsize};
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    ChangesApplyOnce, ChangesAreKept, ChangesOnce, CountsTheAffected, MinimalKeyMovement,
-    MovedKeysAreCounted, MovesLittle, ReplicasDiffer,
+    AccurateMovedKeyCount, AtMostOnceChanges, DistinctReplicas, MembershipDurability,
+    MinimalKeyMovement,
 };
 pub use self::flaw::Flaw;
-use self::ring::Ring;
+pub use self::released::{
+    ChangesAreKept, ChangesOnce, CountsTheAffected, Keeper, MovesLittle, ReplicasDiffer,
+};
+use self::ring::HashRing;
 pub use self::subject::ConsistentHashing;
 pub use self::wire::{Record, Reply, Request, Weight};
 use sim_protocol_parts::sessions::Sessions;
@@ -66,9 +70,9 @@ pub struct Config {
     pub virtual_nodes: NonZeroU16,
     /// The number of servers to which each key is assigned.
     pub replicas: NonZeroUsize,
-    /// The number of keys in the sample: `key_0`, `key_1`, …
+    /// The number of sample keys (`key_0`, `key_1`, …) used to measure key distribution and movement.
     pub keys: u32,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -85,14 +89,14 @@ impl Default for Config {
 
 /// A node that stores the ring. Only the first node's ring is used.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Keeper {
+pub struct RingManager {
     me: NodeId,
-    ring: Rc<Ring>,
+    ring: Rc<HashRing>,
     /// The reply to each client's last change, so that a retried `add` does not fail with `exists`.
     sessions: Sessions<Reply>,
 }
 
-impl Keeper {
+impl RingManager {
     /// Executes a request that is not a retry.
     fn serve(&mut self, id: RequestId, request: &Request) -> Reply {
         let mut servers = self.ring.servers().clone();
@@ -117,7 +121,7 @@ impl Keeper {
     }
 }
 
-impl Protocol for Keeper {
+impl Protocol for RingManager {
     type Config = Config;
     type Message = Never;
     type Timer = Never;
@@ -128,7 +132,7 @@ impl Protocol for Keeper {
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
         let keys = if me == KEEPER { config.keys } else { 0 };
-        let ring = Rc::new(Ring::new(Config { keys, ..config }));
+        let ring = Rc::new(HashRing::new(Config { keys, ..config }));
         Self { me, ring, sessions: Sessions::default() }
     }
 
@@ -160,7 +164,7 @@ impl Protocol for Keeper {
             _ => {}
         }
         if self.sessions.is_past(id) {
-            self.keep(cx, Record(id, request));
+            self.persist(cx, Record(id, request));
         }
         cx.reply(id, reply);
     }

@@ -6,7 +6,7 @@ use super::Config;
 use super::wire::{Reply, Weight};
 
 /// A shared reference to a server's name.
-pub(super) type Server = Rc<ServerName>;
+pub(super) type SharedServerName = Rc<ServerName>;
 
 /// A server's name, preceded by its hash so that unequal names compare quickly.
 #[derive(PartialEq, Eq, Hash, Display)]
@@ -25,26 +25,27 @@ impl ServerName {
 /// An immutable hash ring. Each membership change creates a new one.
 #[derive(PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{servers:?}")]
-pub(super) struct Ring {
+pub(super) struct HashRing {
     pub(super) config: Config,
     servers: BTreeMap<Rc<str>, Weight>,
     /// The virtual nodes, sorted by position.
-    pub(super) virtual_nodes: Vec<(u128, Server)>,
+    pub(super) virtual_nodes: Vec<(u128, SharedServerName)>,
     /// The position of each sample key.
     sample: Rc<[u128]>,
     /// The replicas of each sample key.
-    pub(super) placement: Vec<Rc<[Server]>>,
+    pub(super) placement: Vec<Rc<[SharedServerName]>>,
 }
 
 /// Returns the position of `text` on the ring.
-fn place(text: &str) -> u128 {
+fn position(text: &str) -> u128 {
     u128::from_be_bytes(md5::compute(text).0)
 }
 
-impl Ring {
-    /// A ring without servers.
+impl HashRing {
+    /// Creates a ring with no servers.
     pub(super) fn new(config: Config) -> Self {
-        let sample: Rc<[u128]> = (0..config.keys).map(|key| place(&format!("key_{key}"))).collect();
+        let sample: Rc<[u128]> =
+            (0..config.keys).map(|key| position(&format!("key_{key}"))).collect();
         let placement = std::iter::repeat_n(Rc::from([]), sample.len()).collect();
         Self { config, servers: BTreeMap::new(), virtual_nodes: Vec::new(), sample, placement }
     }
@@ -67,15 +68,15 @@ impl Ring {
             let usual = u64::from(self.config.virtual_nodes.get());
             // Every server gets at least one virtual node, however low its weight.
             let count = (usual * u64::from(weight.thousandths) / 1_000).max(1);
-            let places = (0..count).map(|number| place(&format!("{name}:vnode{number}")));
-            virtual_nodes.extend(places.map(|place| (place, Rc::clone(&server))));
+            let positions = (0..count).map(|number| position(&format!("{name}:vnode{number}")));
+            virtual_nodes.extend(positions.map(|position| (position, Rc::clone(&server))));
         }
-        virtual_nodes.sort_by_key(|(place, _)| *place);
+        virtual_nodes.sort_by_key(|(position, _)| *position);
         let (config, sample) = (self.config, Rc::clone(&self.sample));
         let mut ring = Self { config, servers, virtual_nodes, sample, placement: Vec::new() };
         let mut replicas = Vec::new();
-        for (place, before) in self.sample.iter().zip(&self.placement) {
-            ring.find_replicas(*place, &mut replicas);
+        for (position, before) in self.sample.iter().zip(&self.placement) {
+            ring.find_replicas(*position, &mut replicas);
             ring.placement.push(if replicas == **before {
                 Rc::clone(before)
             } else {
@@ -89,21 +90,21 @@ impl Ring {
         &self.servers
     }
 
-    pub(super) fn contains(&self, server: &Server) -> bool {
+    pub(super) fn contains(&self, server: &SharedServerName) -> bool {
         self.servers.contains_key(&server.name)
     }
 
     /// Returns the number of replicas per key, which is limited by the number of servers.
-    pub(super) fn copies(&self) -> usize {
+    pub(super) fn replica_count(&self) -> usize {
         self.config.replicas.get().min(self.servers.len())
     }
 
     /// Fills `replicas` with the first distinct servers clockwise from a position, wrapping around the ring.
-    fn find_replicas(&self, place: u128, replicas: &mut Vec<Server>) {
-        let (before, after) = self.virtual_nodes.split_at(self.first_of(place));
+    fn find_replicas(&self, position: u128, replicas: &mut Vec<SharedServerName>) {
+        let (before, after) = self.virtual_nodes.split_at(self.first_virtual_node(position));
         replicas.clear();
         for (_, server) in after.iter().chain(before) {
-            if replicas.len() == self.copies() {
+            if replicas.len() == self.replica_count() {
                 break;
             }
             if self.is_new_replica(server, replicas) {
@@ -115,7 +116,7 @@ impl Ring {
     /// Returns the replicas of `key`, which need not be in the sample.
     pub(super) fn replicas_of(&self, key: &str) -> Reply {
         let mut replicas = Vec::new();
-        self.find_replicas(place(key), &mut replicas);
+        self.find_replicas(position(key), &mut replicas);
         match &replicas[..] {
             [] => Reply::Empty,
             servers => Reply::Replicas(servers.iter().map(ToString::to_string).collect()),
@@ -140,7 +141,11 @@ impl Ring {
 
     /// Counts the sample keys whose replicas are different on `next`.
     pub(super) fn affected_by(&self, next: &Self) -> usize {
-        self.placement.iter().zip(&next.placement).filter(|(was, is)| self.differ(was, is)).count()
+        self.placement
+            .iter()
+            .zip(&next.placement)
+            .filter(|(was, is)| self.replicas_differ(was, is))
+            .count()
     }
 }
 
@@ -149,14 +154,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_place_is_the_digest_as_it_is_printed() {
-        // From the test suite of RFC 1321.
-        assert_eq!(place("abc"), 0x9001_5098_3cd2_4fb0_d696_3f7d_28e1_7f72);
+    fn a_position_is_the_big_endian_md5_digest() {
+        // The expected digest is a test vector from the MD5 specification (RFC 1321).
+        assert_eq!(position("abc"), 0x9001_5098_3cd2_4fb0_d696_3f7d_28e1_7f72);
     }
 
     #[test]
     fn the_lightest_server_has_a_virtual_node_and_an_empty_ring_no_replicas() {
-        let empty = Ring::new(Config { keys: 10, ..Config::default() });
+        let empty = HashRing::new(Config { keys: 10, ..Config::default() });
         assert_eq!((empty.replicas_of("x"), empty.distribution()), (Reply::Empty, Reply::Empty));
         let ring = empty.with([("a".into(), Weight { thousandths: 5 })].into());
         assert_eq!(ring.virtual_nodes.len(), 1);

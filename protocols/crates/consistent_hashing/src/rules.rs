@@ -1,48 +1,58 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-use super::ring::{Ring, Server};
-use super::{Flaw, Keeper, Record};
+use super::ring::{HashRing, SharedServerName};
+use super::{Flaw, Record, RingManager};
 
-impl Ring {
+impl HashRing {
     /// Returns the index of the first virtual node at or after a position. The choice does not depend on the number of
     /// virtual nodes, so adding a server moves keys only to that server.
-    pub(super) fn first_of(&self, place: u128) -> usize {
+    pub(super) fn first_virtual_node(&self, position: u128) -> usize {
         if self.config.flaw != Some(Flaw::HashesModulo) {
-            return self.virtual_nodes.partition_point(|(other, _)| *other < place);
+            return self.virtual_nodes.partition_point(|(other, _)| *other < position);
         }
-        let remainder = place.checked_rem(self.virtual_nodes.len() as u128).unwrap_or(0);
+        let remainder = position.checked_rem(self.virtual_nodes.len() as u128).unwrap_or(0);
         usize::try_from(remainder).expect("the remainder is less than a vector length")
     }
 
     /// Returns whether `server` can be added to `replicas`. A server must not appear twice, because both copies would
     /// be lost together.
-    pub(super) fn is_new_replica(&self, server: &Server, replicas: &[Server]) -> bool {
+    pub(super) fn is_new_replica(
+        &self,
+        server: &SharedServerName,
+        replicas: &[SharedServerName],
+    ) -> bool {
         !replicas.contains(server) || self.config.flaw == Some(Flaw::CountsVirtualNodes)
     }
 
     /// Returns whether a key's replicas have changed. Gaining a replica counts even if none is lost, because the key
     /// must still be copied.
-    pub(super) fn differ(&self, was: &[Server], is: &[Server]) -> bool {
+    pub(super) fn replicas_differ(
+        &self,
+        was: &[SharedServerName],
+        is: &[SharedServerName],
+    ) -> bool {
         let gains = was.len() < is.len() && self.config.flaw != Some(Flaw::OverlooksNewCopies);
         gains || was.iter().any(|server| !is.contains(server))
     }
 }
 
-impl Keeper {
+impl RingManager {
     /// Makes a change durable before the reply, because the client relies on it surviving a crash.
     #[track_caller]
-    pub(super) fn keep(&self, cx: &mut Context<Self>, change: Record) {
+    pub(super) fn persist(&self, cx: &mut Context<Self>, change: Record) {
         cx.write(change);
         if self.ring.config.flaw != Some(Flaw::AnswersBeforeSync) {
             cx.flush();
         }
     }
 
-    /// Returns whether the client has already completed this change or a later one. Duplicates can be delayed for
-    /// arbitrarily long.
+    /// Returns whether this request, or a later one from the same client, has already been executed. Older requests
+    /// must be recognised too, because a duplicate can be delayed indefinitely.
     pub(super) fn is_retry(&self, id: RequestId) -> bool {
         let is_past = self.sessions.is_past(id);
         match self.ring.config.flaw {

@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `consistent_hashing` scenarios can use.
 
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
@@ -6,18 +6,18 @@ use sim_protocol_parts::replies::ReplyIsConsistent;
 
 use super::wire::{Request, Weight};
 use super::{
-    ChangesApplyOnce, ChangesAreKept, Config, Flaw, Keeper, MinimalKeyMovement,
-    MovedKeysAreCounted, ReplicasDiffer,
+    AccurateMovedKeyCount, AtMostOnceChanges, Config, DistinctReplicas, Flaw, MembershipDurability,
+    MinimalKeyMovement, RingManager,
 };
 
-/// A ring with virtual nodes, weights and MD5.
+/// Registers the consistent hash ring with the simulator, as `protocol: consistent_hashing`.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct ConsistentHashing;
 
 impl Subject for ConsistentHashing {
-    type Protocol = Keeper;
-    type Client = OneReply<Keeper>;
+    type Protocol = RingManager;
+    type Client = OneReply<RingManager>;
 
     const NAME: &'static str = "consistent_hashing";
     const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
@@ -60,11 +60,11 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Reques
 }
 
 const PROPERTIES: &[Property<ConsistentHashing>] = &[
-    Property::invariant::<ReplicasDiffer>(),
+    Property::invariant::<DistinctReplicas>(),
     Property::invariant::<MinimalKeyMovement>(),
-    Property::invariant::<MovedKeysAreCounted>(),
-    Property::invariant::<ChangesApplyOnce>(),
-    Property::invariant::<ChangesAreKept>(),
+    Property::invariant::<AccurateMovedKeyCount>(),
+    Property::invariant::<AtMostOnceChanges>(),
+    Property::invariant::<MembershipDurability>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the state of the ring",

@@ -1,4 +1,4 @@
-//! Requests, replies and records, and their notation in scripts.
+//! Requests, replies and disk records, and their syntax in scenario files.
 
 use std::str::FromStr;
 
@@ -42,7 +42,7 @@ pub enum Reply {
     Distribution(Vec<(String, usize)>),
 }
 
-/// A membership change request, as recorded on the keeper's disk.
+/// A disk record of a request to add or remove a server.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Record(pub(super) RequestId, pub(super) Request);
 
@@ -142,11 +142,14 @@ mod tests {
     fn requests_and_replies_print_as_they_are_parsed() {
         for text in ["add a", "add a weight 0.5", "add a weight 10", "remove a", "replicas user:1"]
         {
-            assert_eq!(text.parse::<Request>().map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(
+                text.parse::<Request>().map(|parsed| format!("{parsed:?}")),
+                Ok(text.into())
+            );
         }
         for text in ["affects 7 keys", "exists", "unknown", "empty", "on b, a", "a has 3, b has 7"]
         {
-            assert_eq!(text.parse::<Reply>().map(|it| format!("{it:?}")), Ok(text.into()));
+            assert_eq!(text.parse::<Reply>().map(|parsed| format!("{parsed:?}")), Ok(text.into()));
         }
         for text in ["0", "-1", "0.0005", "101", "heavy", "."] {
             assert!(text.parse::<Weight>().is_err(), "{text}");
