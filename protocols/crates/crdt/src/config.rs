@@ -13,17 +13,17 @@ pub struct Config {
     #[serde(rename = "type")]
     pub data_type: Option<DataType>,
     /// Whether replicas send their full state or only deltas.
-    pub spread: Spread,
+    pub spread: ReplicationMode,
     /// The delay between anti-entropy messages, each of which goes to a random peer.
     pub anti_entropy: Delay,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let anti_entropy = Delay::Fixed(Duration::from_millis(200));
-        Self { data_type: None, spread: Spread::Delta, anti_entropy, flaw: None }
+        Self { data_type: None, spread: ReplicationMode::Delta, anti_entropy, flaw: None }
     }
 }
 
@@ -46,7 +46,7 @@ pub enum DataType {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Spread {
+pub enum ReplicationMode {
     /// Every message contains the full state.
     State,
     /// Messages contain only the changes that the receiver has not acknowledged.

@@ -4,24 +4,25 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
-/// One node's totals. Neither total ever decreases, so a higher value is always more recent.
+/// The totals of one node's increments and decrements. Neither ever decreases, so a higher value is always more recent.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
-pub struct Tally {
+pub struct CounterEntry {
     /// The sum of the node's increments.
     pub up: i64,
     /// The sum of the node's decrements.
     pub down: i64,
 }
 
-/// A counter with one tally per node, whose value is the sum of the tallies.
+/// A PN-counter, which tracks each node's increments and decrements separately. Its value is the net sum over all
+/// nodes.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{}", tallies.iter().map(|(node, tally)| format!("{node}{tally:?}")).join(" "))]
 pub struct Counter {
-    tallies: SortedMap<NodeId, Tally>,
+    tallies: SortedMap<NodeId, CounterEntry>,
     value: i64,
 }
 
-impl Tally {
+impl CounterEntry {
     pub(super) const fn value(self) -> i64 {
         self.up - self.down
     }
@@ -39,7 +40,7 @@ impl Counter {
         self.value
     }
 
-    /// Returns the number of tallies.
+    /// Returns the number of nodes that have updated the counter.
     #[must_use]
     pub fn len(&self) -> usize {
         self.tallies.len()
@@ -53,22 +54,22 @@ impl Counter {
 
     /// Returns the totals of `node`, which are zero if it has never updated the counter.
     #[must_use]
-    pub fn tally(&self, node: NodeId) -> Tally {
+    pub fn tally(&self, node: NodeId) -> CounterEntry {
         self.tallies.get(&node).copied().unwrap_or_default()
     }
 
-    /// Creates a delta that contains a single tally.
-    pub(super) fn of(node: NodeId, tally: Tally) -> Self {
+    /// Creates a delta that contains the totals of a single node.
+    pub(super) fn of(node: NodeId, tally: CounterEntry) -> Self {
         Self { tallies: SortedMap::from([(node, tally)]), value: tally.value() }
     }
 
     /// Replaces the tally of `node`.
-    pub(super) fn set(&mut self, node: NodeId, tally: Tally) {
+    pub(super) fn set(&mut self, node: NodeId, tally: CounterEntry) {
         let before = self.tallies.insert(node, tally).unwrap_or_default();
         self.value = self.value.saturating_add(tally.value() - before.value());
     }
 
-    /// Like `join`, but does not collect the tallies that changed.
+    /// Merges `other` into this counter like [`Self::join`], but without collecting the entries that changed.
     pub(super) fn absorb(&mut self, other: &Self) {
         for (&node, &theirs) in &other.tallies {
             let ours = self.tally(node);
@@ -81,21 +82,21 @@ impl Counter {
 
     /// Merges `other` by taking component-wise maxima, and returns the tallies that changed.
     pub(super) fn join(&mut self, other: &Self, flaw: Option<Flaw>) -> Self {
-        let mut news = Self::default();
+        let mut unseen = Self::default();
         for (&node, &theirs) in &other.tallies {
             let ours = self.tally(node);
             let joined = rules::joined(ours, theirs, flaw);
             if joined != ours {
                 self.set(node, joined);
-                news.set(node, joined);
+                unseen.set(node, joined);
             }
         }
-        news
+        unseen
     }
 }
 
 /// Formats the tally as `+5` or `+5-2`.
-impl fmt::Debug for Tally {
+impl fmt::Debug for CounterEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self { up, down: 0 } => write!(f, "+{up}"),
@@ -112,9 +113,9 @@ mod tests {
     #[test]
     fn tallies_are_joined_by_the_higher_number_and_the_value_is_their_sum() {
         let (mut one, mut other) = (Counter::default(), Counter::default());
-        one.set(NodeId(0), Tally { up: 5, down: 0 });
-        other.set(NodeId(0), Tally { up: 4, down: 2 });
-        other.set(NodeId(1), Tally { up: 3, down: 0 });
+        one.set(NodeId(0), CounterEntry { up: 5, down: 0 });
+        other.set(NodeId(0), CounterEntry { up: 4, down: 2 });
+        other.set(NodeId(1), CounterEntry { up: 3, down: 0 });
         assert_eq!(format!("{:?}", one.join(&other, None)), "n0+5-2 n1+3");
         assert_eq!((one.value(), other.value()), (6, 5));
         assert!(one.join(&other, None).is_empty(), "joining again changes nothing");

@@ -1,4 +1,4 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
 use sim_protocol_parts::early::{Durable, DurableState};
 

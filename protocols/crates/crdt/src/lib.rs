@@ -52,16 +52,17 @@
 //! State-based CRDTs* (ICDE 2019; arXiv:1803.02750). Sebastian Burckhardt, Alexey Gotsman, Hongseok Yang and Marek Zawirski,
 //! *Replicated Data Types: Specification, Verification, Optimality* (POPL 2014).
 
+mod anti_entropy;
 mod checks;
 mod config;
 mod counter;
 mod early;
-mod figures;
 mod flaw;
+mod quantities;
 mod register;
+mod released;
 mod rules;
 mod set;
-mod spreading;
 mod state;
 mod subject;
 #[cfg(test)]
@@ -72,45 +73,47 @@ mod wire;
 use sim_protocol_parts::measured::Measured;
 use sim_protocol_parts::prelude::*;
 
-use self::figures::NodeMetrics;
-use self::spreading::Changes;
+use self::anti_entropy::DeltaBuffer;
+use self::quantities::NodeMetrics;
 
 pub use self::checks::{
-    AdditionsWin, CountedOnce, CounterMatchesUpdates, CountsWhatItKnows, LastWriteWins,
-    NothingIsForgotten, OneUpdatePerDot, SameState, SameUpdatesSameState, WritesTakeEffect,
+    AddWinsSemantics, AtMostOnceUpdates, CounterCorrectness, LastWriteWins, LocalWriteVisibility,
+    ReplicaConvergence, StrongEventualConsistency, UniqueUpdateIds, UpdateDurability,
 };
-pub use self::config::{Config, DataType, Spread};
-pub use self::counter::{Counter, Tally};
+pub use self::config::{Config, DataType, ReplicationMode};
+pub use self::counter::{Counter, CounterEntry};
 pub use self::flaw::Flaw;
-pub use self::register::{Register, Timestamp, Write};
+pub use self::register::{Register, RegisterWrite, Timestamp};
+pub use self::released::{
+    AdditionsWin, CountedOnce, CountsWhatItKnows, NothingIsForgotten, OneUpdatePerDot,
+    ReplicatedData, SameState, SameUpdatesSameState, Spread, Stamp, State, Tally, Write,
+    WritesTakeEffect,
+};
 pub use self::set::OrSet;
-pub use self::state::State;
-pub use self::subject::ReplicatedData;
+pub use self::state::CrdtState;
+pub use self::subject::CrdtSubject;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
 pub use sim_protocol_parts::dots::{Dot, Dots};
 
-/// The former name of [`Timestamp`], kept for backward compatibility.
-pub use self::register::Timestamp as Stamp;
+sim_protocol_parts::engine!(CrdtSubject);
 
-sim_protocol_parts::engine!(ReplicatedData);
-
-/// One node with a copy of the data.
+/// A node that holds a replica of each CRDT.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica {
     me: NodeId,
     config: Config,
     /// The replicated data, which is also stored on disk.
-    state: State,
+    state: CrdtState,
     /// For each client, the request number of the last update applied at this replica.
     done: SortedMap<ClientId, u32>,
-    changes: Changes,
-    figures: Measured<NodeMetrics>,
+    changes: DeltaBuffer,
+    metrics: Measured<NodeMetrics>,
 }
 
 impl Replica {
-    /// The state of this replica.
+    /// Returns the replicated data as this node currently sees it.
     #[must_use]
-    pub const fn state(&self) -> &State {
+    pub const fn state(&self) -> &CrdtState {
         &self.state
     }
 }
@@ -127,10 +130,10 @@ impl Protocol for Replica {
         Self {
             me,
             config: *cluster.config(me),
-            state: State::default(),
+            state: CrdtState::default(),
             done: SortedMap::new(),
-            changes: Changes::default(),
-            figures: Measured::default(),
+            changes: DeltaBuffer::default(),
+            metrics: Measured::default(),
         }
     }
 

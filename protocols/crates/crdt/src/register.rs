@@ -17,16 +17,16 @@ pub struct Timestamp {
 /// A value and its timestamp.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{value} @{}/{}", self.stamp.millis, self.stamp.by)]
-pub struct Write {
+pub struct RegisterWrite {
     /// When the value was written.
     pub stamp: Timestamp,
-    /// The value.
+    /// The value that was written.
     pub value: i64,
 }
 
 /// The latest write that a replica has received, if any.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
-pub struct Register(pub Option<Write>);
+pub struct Register(pub Option<RegisterWrite>);
 
 impl Register {
     /// Returns the timestamp for the next write.
@@ -35,7 +35,8 @@ impl Register {
         Timestamp { millis: rules::time_of_write(clock, self.0, flaw), by }
     }
 
-    /// Keeps the later write, and returns it if it is new.
+    /// Merges `other` by keeping the later write. Returns `other` if it replaced this register's value, and an empty
+    /// register otherwise.
     pub(super) fn join(&mut self, other: Self, flaw: Option<Flaw>) -> Self {
         if !rules::is_later(other.0, self.0, flaw) {
             return Self(None);
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     const fn write(millis: u64, by: u32, value: i64) -> Register {
-        Register(Some(Write { stamp: Timestamp { millis, by: NodeId(by) }, value }))
+        Register(Some(RegisterWrite { stamp: Timestamp { millis, by: NodeId(by) }, value }))
     }
 
     #[test]
@@ -79,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_is_later_than_what_its_node_has_heard_of() {
+    fn a_new_timestamp_exceeds_all_received_ones() {
         let wall = Time::ZERO + Duration::from_millis(3);
         let stamp = |flaw| write(5, 1, 7).next_stamp(NodeId(2), wall, flaw).millis;
         assert_eq!((stamp(None), stamp(Some(Flaw::StampsByClock))), (6, 3));

@@ -1,19 +1,22 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-use super::register::Write;
-use super::{Dot, Dots, Flaw, Replica, State, Tally};
+use super::register::RegisterWrite;
+use super::{CounterEntry, CrdtState, Dot, Dots, Flaw, Replica};
 
-/// Merges two tallies by taking the maximum of each total, which makes reordered and duplicated messages harmless.
-pub(super) fn joined(ours: Tally, theirs: Tally, flaw: Option<Flaw>) -> Tally {
+/// Merges two copies of a node's counter entry by taking the maximum of each total, which makes reordered and
+/// duplicated messages harmless.
+pub(super) fn joined(ours: CounterEntry, theirs: CounterEntry, flaw: Option<Flaw>) -> CounterEntry {
     let joined = ours.join(theirs);
     match flaw {
-        // A decrement lowers the net value, so it loses to the older tally.
+        // Bug: comparing net values loses decrements, because a decrement makes the newer entry the smaller one.
         Some(Flaw::MergesBalances) if theirs.value() > ours.value() => theirs,
         Some(Flaw::MergesBalances) => ours,
-        Some(Flaw::AddsUpTallies) => Tally {
+        Some(Flaw::AddsUpTallies) => CounterEntry {
             up: ours.up.saturating_add(theirs.up),
             down: ours.down.saturating_add(theirs.down),
         },
@@ -21,14 +24,15 @@ pub(super) fn joined(ours: Tally, theirs: Tally, flaw: Option<Flaw>) -> Tally {
     }
 }
 
-/// Returns whether an addition is new to a replica. An addition that is known but no longer stored has been removed.
+/// Returns whether a set addition is new to a replica. One that the replica already knows must be ignored, because it
+/// may have been removed since.
 pub(super) fn is_new(addition: Dot, known: &Dots, flaw: Option<Flaw>) -> bool {
     !known.contains(addition) || flaw == Some(Flaw::RemovedComesBack)
 }
 
 /// Returns the timestamp for a register write: the clock time, raised above every write that the node has seen. The
 /// write therefore replaces the current value even if clocks are wrong.
-pub(super) fn time_of_write(clock: u64, last: Option<Write>, flaw: Option<Flaw>) -> u64 {
+pub(super) fn time_of_write(clock: u64, last: Option<RegisterWrite>, flaw: Option<Flaw>) -> u64 {
     let earliest = last.map_or(0, |last| last.stamp.millis + 1);
     let time = clock.max(earliest);
     if flaw == Some(Flaw::StampsByClock) { clock } else { time }
@@ -36,7 +40,11 @@ pub(super) fn time_of_write(clock: u64, last: Option<Write>, flaw: Option<Flaw>)
 
 /// Returns whether `theirs` replaces `ours`. The later write wins, and ties go to the higher node ID so that all
 /// replicas agree.
-pub(super) fn is_later(theirs: Option<Write>, ours: Option<Write>, flaw: Option<Flaw>) -> bool {
+pub(super) fn is_later(
+    theirs: Option<RegisterWrite>,
+    ours: Option<RegisterWrite>,
+    flaw: Option<Flaw>,
+) -> bool {
     let is_later = theirs > ours;
     match (flaw, theirs.zip(ours)) {
         (Some(Flaw::TieByArrival), Some((theirs, ours))) => theirs.stamp.millis > ours.stamp.millis,
@@ -45,7 +53,7 @@ pub(super) fn is_later(theirs: Option<Write>, ours: Option<Write>, flaw: Option<
 }
 
 impl Replica {
-    fn has(&self, flaw: Flaw) -> bool {
+    fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
 }
@@ -54,28 +62,36 @@ impl Replica {
 impl Replica {
     /// Returns the ID under which this replica records its updates, which must be unique.
     pub(super) fn identity(&self) -> NodeId {
-        if !self.has(Flaw::SharesAnIdentity) {
+        if !self.has_flaw(Flaw::SharesAnIdentity) {
             return self.me;
         }
-        // Every odd-numbered node was set up with a copy of the previous node's configuration.
+        // Bug: each odd-numbered node uses the previous node's ID, as if its configuration had been copied.
         NodeId(self.me.0 & !1)
     }
 
     /// Returns whether `id` is a retry of the client's last update, which must not be applied again.
-    pub(super) fn is_done(&self, id: RequestId) -> bool {
-        self.done.get(&id.client) == Some(&id.number) && !self.has(Flaw::CountsRetries)
+    pub(super) fn is_duplicate(&self, id: RequestId) -> bool {
+        self.done.get(&id.client) == Some(&id.number) && !self.has_flaw(Flaw::CountsRetries)
     }
 
     /// Applies a decrement by increasing `down`. Neither total may decrease, because merges keep the maximum.
-    pub(super) fn decremented(&self, Tally { up, down }: Tally, amount: i64) -> Tally {
-        let tally = Tally { up, down: down + amount };
-        if self.has(Flaw::DecrementsInPlace) { Tally { up: up - amount, down } } else { tally }
+    pub(super) fn decremented(
+        &self,
+        CounterEntry { up, down }: CounterEntry,
+        amount: i64,
+    ) -> CounterEntry {
+        let tally = CounterEntry { up, down: down + amount };
+        if self.has_flaw(Flaw::DecrementsInPlace) {
+            CounterEntry { up: up - amount, down }
+        } else {
+            tally
+        }
     }
 
-    /// Applies a local update by joining its delta, exactly as other replicas will.
-    pub(super) fn apply(&mut self, by: NodeId, delta: &State) {
+    /// Applies a local update by merging its delta into the state, exactly as other replicas will.
+    pub(super) fn apply(&mut self, by: NodeId, delta: &CrdtState) {
         self.state.absorb(delta);
-        if self.has(Flaw::DecrementsInPlace) && !delta.counter.is_empty() {
+        if self.has_flaw(Flaw::DecrementsInPlace) && !delta.counter.is_empty() {
             self.state.counter.set(by, delta.counter.tally(by));
         }
     }
@@ -83,13 +99,13 @@ impl Replica {
     /// Returns whether to record an addition. An element is added even if it is already present, so that it survives a
     /// concurrent removal that saw only the earlier addition.
     pub(super) fn adds(&self, element: Key) -> bool {
-        !(self.has(Flaw::IgnoresAddingAgain) && self.state.set.contains(element))
+        !(self.has_flaw(Flaw::IgnoresAddingAgain) && self.state.set.contains(element))
     }
 
-    /// Makes an update durable before the reply. Otherwise a crash could lose the update, and its dot would be reused.
+    /// Makes an update durable before the reply. Otherwise a crash could lose the update, and its ID would be reused.
     #[track_caller]
     pub(super) fn make_update_durable(&self, cx: &mut Context<Self>) {
-        if !self.has(Flaw::AnswersBeforeSync) {
+        if !self.has_flaw(Flaw::AnswersBeforeSync) {
             cx.flush();
         }
     }
@@ -99,7 +115,7 @@ impl Replica {
 impl Replica {
     /// Returns the elements to list in a reply, which must be the entire set.
     pub(super) fn listed(&self) -> impl Iterator<Item = Key> + '_ {
-        self.state.set.iter().skip(usize::from(self.has(Flaw::SkipsTheFirst)))
+        self.state.set.iter().skip(usize::from(self.has_flaw(Flaw::SkipsTheFirst)))
     }
 }
 
@@ -108,20 +124,20 @@ impl Replica {
     /// Makes a peer's change durable before acknowledging it, because the peer will not send it again.
     #[track_caller]
     pub(super) fn make_merge_durable(&self, cx: &mut Context<Self>) {
-        if !self.has(Flaw::AcknowledgesBeforeSync) {
+        if !self.has_flaw(Flaw::AcknowledgesBeforeSync) {
             cx.flush();
         }
     }
 
     /// Returns whether a peer needs the full state because it is missing more deltas than are buffered, for example
     /// after a crash.
-    pub(super) fn needs_everything(&self, lacks: usize, there: usize) -> bool {
-        lacks > there && !self.has(Flaw::TellsOnlyTheLatest)
+    pub(super) fn needs_full_state(&self, missing: usize, buffered: usize) -> bool {
+        missing > buffered && !self.has_flaw(Flaw::TellsOnlyTheLatest)
     }
 
     /// Returns whether a delta can be treated as received without an acknowledgement. Messages can be lost, so this is
     /// safe only for an empty delta.
-    pub(super) fn is_received(&self, delta: &State) -> bool {
-        delta.is_empty() || self.has(Flaw::CountsSentAsReceived)
+    pub(super) fn is_received(&self, delta: &CrdtState) -> bool {
+        delta.is_empty() || self.has_flaw(Flaw::CountsSentAsReceived)
     }
 }

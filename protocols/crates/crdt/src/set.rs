@@ -14,7 +14,7 @@ pub struct OrSet {
 }
 
 impl OrSet {
-    /// Whether an element is in the set.
+    /// Returns whether an element is in the set.
     #[must_use]
     pub fn contains(&self, element: Key) -> bool {
         self.elements.contains_key(&element)
@@ -57,13 +57,13 @@ impl OrSet {
         &mut self,
         known: &Dots,
         other: &Self,
-        known_there: &Dots,
+        other_known: &Dots,
         flaw: Option<Flaw>,
     ) -> (Self, Vec<Dot>) {
-        let (mut news, mut gone) = (Self::default(), Vec::new());
+        let (mut unseen, mut gone) = (Self::default(), Vec::new());
         self.elements.retain(|&element, additions| {
             additions.retain(|&addition| {
-                let stays = !known_there.contains(addition) || other.has(element, addition);
+                let stays = !other_known.contains(addition) || other.has(element, addition);
                 if !stays {
                     gone.push(addition);
                 }
@@ -75,23 +75,23 @@ impl OrSet {
             for &addition in additions {
                 if rules::is_new(addition, known, flaw) && !self.has(element, addition) {
                     self.elements.entry(element).or_default().insert(addition);
-                    news.elements.entry(element).or_default().insert(addition);
+                    unseen.elements.entry(element).or_default().insert(addition);
                 }
             }
         }
-        (news, gone)
+        (unseen, gone)
     }
 
     /// Returns whether an element that `other` has removed will survive the merge because of a concurrent addition.
-    pub(super) fn outlasts(&self, other: &Self, known_there: &Dots) -> bool {
+    pub(super) fn has_surviving_addition(&self, other: &Self, other_known: &Dots) -> bool {
         self.elements.iter().any(|(element, additions)| {
-            let seen = additions.iter().filter(|addition| known_there.contains(**addition)).count();
+            let seen = additions.iter().filter(|addition| other_known.contains(**addition)).count();
             0 < seen && seen < additions.len() && !other.contains(*element)
         })
     }
 }
 
-/// Formats as `x(1/n0) y(2/n0 1/n1)`.
+/// Formats each element with the IDs of its additions, as in `x(1/n0) y(2/n0 1/n1)`.
 impl fmt::Debug for OrSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let element = |(element, additions): (&Key, &SortedSet<Dot>)| {

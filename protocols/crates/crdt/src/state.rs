@@ -4,36 +4,37 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Counter, Dots, Flaw, OrSet, Register};
 
-/// A replica's full state, or a fragment of it called a *delta*. Both are joined in the same way.
+/// A replica's full state, or a fragment of it called a *delta*. Both are merged (*joined*) in the same way.
 ///
 /// States form a semilattice: joining is commutative, associative and idempotent, so deltas can safely be reordered or
 /// duplicated.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct State {
+pub struct CrdtState {
     /// The causal context: the updates that this state reflects.
     pub known: Dots,
-    /// The counter.
+    /// The counter, which supports increments and decrements.
     pub counter: Counter,
-    /// The set.
+    /// The observed-remove set.
     pub set: OrSet,
-    /// The register.
+    /// The last-writer-wins register.
     pub register: Register,
 }
 
-impl State {
+impl CrdtState {
     /// Merges another state or delta. Returns the part that was new, as a delta, or `None` if nothing changed.
     pub(super) fn join(&mut self, other: &Self, flaw: Option<Flaw>) -> Option<Self> {
         let (set, gone) = self.set.join(&self.known, &other.set, &other.known, flaw);
         let counter = self.counter.join(&other.counter, flaw);
         let register = self.register.join(other.register, flaw);
-        // A delta's context must include the additions that it removes, even if they were already known.
+        // A delta expresses a removal by listing the removed additions in its causal context, so include those even
+        // though they were already known.
         let known: Dots = other.known.missing_in(&self.known).chain(gone).collect();
         self.known.join(&known);
-        let news = Self { known, counter, set, register };
-        (news != Self::default()).then_some(news)
+        let unseen = Self { known, counter, set, register };
+        (unseen != Self::default()).then_some(unseen)
     }
 
-    /// Like `join`, but faster because it does not work out which updates were new.
+    /// Merges `other` like [`Self::join`], but is faster because it does not compute which updates were new.
     pub(super) fn absorb(&mut self, other: &Self) {
         self.set.join(&self.known, &other.set, &other.known, None);
         self.counter.absorb(&other.counter);
@@ -41,7 +42,7 @@ impl State {
         self.known.join(&other.known);
     }
 
-    /// Returns the total number of tallies, set elements and register writes.
+    /// Returns the total number of counter entries, set elements and register writes.
     #[must_use]
     pub fn len(&self) -> usize {
         self.counter.len() + self.set.len() + usize::from(self.register.0.is_some())
@@ -54,8 +55,9 @@ impl State {
     }
 }
 
-/// Formats as `n0+5 n1+3; x(1/n0); 7 @1200/n1; of ..3/n0 ..1/n1`, without the parts that are empty.
-impl fmt::Debug for State {
+/// Formats the counter, set, register and causal context, omitting empty data types:
+/// `n0+5 n1+3; x(1/n0); 7 @1200/n1; of ..3/n0 ..1/n1`.
+impl fmt::Debug for CrdtState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { known, counter, set, register } = self;
         let parts = [format!("{counter:?}"), format!("{set:?}"), format!("{register:?}")];
@@ -76,10 +78,10 @@ mod tests {
     use sim_protocol_parts::kv::Key;
 
     /// Returns the states that three replicas pass through during random updates and occasional merges.
-    fn reached(seed: u64) -> Vec<State> {
+    fn reached(seed: u64) -> Vec<CrdtState> {
         let mut draw = Seed::new(seed).draw();
         let mut nodes: Vec<Node> = (0..3).map(|me| node(me, None)).collect();
-        let mut states = vec![State::default()];
+        let mut states = vec![CrdtState::default()];
         for number in 1..=12 {
             let (here, there) = (draw.below(3) as usize, draw.below(3) as usize);
             let element = Key(draw.below(2) as u32);
@@ -101,8 +103,8 @@ mod tests {
         states
     }
 
-    fn joined(states: &[&State]) -> State {
-        let mut all = State::default();
+    fn joined(states: &[&CrdtState]) -> CrdtState {
+        let mut all = CrdtState::default();
         for state in states {
             all.join(state, None);
         }
@@ -136,9 +138,9 @@ mod tests {
             let states = reached(seed);
             for (a, b) in states.iter().flat_map(|a| states.iter().map(move |b| (a, b))) {
                 let (mut whole, mut by_delta) = (a.clone(), a.clone());
-                if let Some(news) = whole.join(b, None) {
-                    by_delta.absorb(&news);
-                    assert!(news.len() <= b.len());
+                if let Some(unseen) = whole.join(b, None) {
+                    by_delta.absorb(&unseen);
+                    assert!(unseen.len() <= b.len());
                 }
                 assert_eq!(whole, by_delta, "seed {seed}");
             }

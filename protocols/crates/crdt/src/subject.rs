@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `crdt` scenarios can use.
 
 use sim_core::history::{Access, Reading, Value};
 use sim_protocol_parts::client::StickyClient;
@@ -8,20 +8,21 @@ use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyIsConsistent;
 
-use super::checks::within_what_was_asked;
-use super::figures::{LAWS, NUMBERS, QUANTITIES};
+use super::checks::counter_bounds_checker;
 use super::flaw::Flaw;
+use super::quantities::{LAWS, NUMBERS, QUANTITIES};
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    AdditionsWin, Config, CountedOnce, CounterMatchesUpdates, LastWriteWins, NothingIsForgotten,
-    OneUpdatePerDot, Replica, SameState, SameUpdatesSameState, WritesTakeEffect,
+    AddWinsSemantics, AtMostOnceUpdates, Config, CounterCorrectness, LastWriteWins,
+    LocalWriteVisibility, Replica, ReplicaConvergence, StrongEventualConsistency, UniqueUpdateIds,
+    UpdateDurability,
 };
 
-/// A counter, a set and a register on every node.
+/// Registers the replicated counter, set and register with the simulator, as `protocol: crdt`.
 #[derive(Clone, Copy, Debug)]
-pub struct ReplicatedData;
+pub struct CrdtSubject;
 
-impl Subject for ReplicatedData {
+impl Subject for CrdtSubject {
     type Protocol = Replica;
     type Client = StickyClient<Command>;
 
@@ -47,7 +48,7 @@ impl Subject for ReplicatedData {
     }
 }
 
-const OPERATIONS: OperationsOf<ReplicatedData> = Operations {
+const OPERATIONS: OperationsOf<CrdtSubject> = Operations {
     names: &["increment", "decrement", "count", "add", "remove", "members", "write", "read"],
     draw,
     parse: |text, _| command(text),
@@ -70,7 +71,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Comma
     }
 }
 
-/// Parses an operation in a script.
+/// Parses an operation in a scenario's client script.
 fn command(text: &str) -> Result<Command, String> {
     const HELP: &str = "write `increment 5`, `decrement 2`, `count`, `add x`, `remove x`, `members`, `write 7` or `read`";
     let amount = |text: &str| {
@@ -94,7 +95,7 @@ fn command(text: &str) -> Result<Command, String> {
     }
 }
 
-/// Parses an expected reply in a script.
+/// Parses an expected reply in a scenario's client script.
 fn parse_reply(text: &str) -> Result<Reply, String> {
     const HELP: &str = "write `done`, `nothing`, a number such as `11`, or elements such as `x y`";
     match (text.trim(), text.trim().parse()) {
@@ -164,15 +165,15 @@ const POINTS: &[Point] = &[
     ),
 ];
 
-const PROPERTIES: &[Property<ReplicatedData>] = &[
-    Property::invariant::<NothingIsForgotten>(),
-    Property::invariant::<OneUpdatePerDot>(),
-    Property::invariant::<CountedOnce>(),
-    Property::invariant::<CounterMatchesUpdates>(),
-    Property::invariant::<AdditionsWin>(),
+const PROPERTIES: &[Property<CrdtSubject>] = &[
+    Property::invariant::<UpdateDurability>(),
+    Property::invariant::<UniqueUpdateIds>(),
+    Property::invariant::<AtMostOnceUpdates>(),
+    Property::invariant::<CounterCorrectness>(),
+    Property::invariant::<AddWinsSemantics>(),
     Property::invariant::<LastWriteWins>(),
-    Property::invariant::<WritesTakeEffect>(),
-    Property::invariant::<SameUpdatesSameState>(),
+    Property::invariant::<LocalWriteVisibility>(),
+    Property::invariant::<StrongEventualConsistency>(),
     Property::always::<ReplyIsConsistent<Command>>(
         "reply_fits",
         "every reply matches the state of the replica",
@@ -181,9 +182,9 @@ const PROPERTIES: &[Property<ReplicatedData>] = &[
         "within_what_was_asked",
         "a counter never exceeds the sum of the increments requested so far, or falls below that \
          of the decrements",
-        within_what_was_asked,
+        counter_bounds_checker,
     ),
-    Property::goal::<SameState>(),
+    Property::goal::<ReplicaConvergence>(),
     Property::invariant::<StateIsDurable<Replica>>(),
 ];
 

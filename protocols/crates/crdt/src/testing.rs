@@ -61,7 +61,7 @@ impl<I: Invariant<Replica> + Default> TestCluster<I> {
     }
 
     /// Restarts a replica with an empty disk.
-    pub(super) fn forget(&mut self, at: usize) -> Result<(), String> {
+    pub(super) fn restart_empty(&mut self, at: usize) -> Result<(), String> {
         let me = self.replicas[at].me;
         let config = self.replicas[at].config;
         self.replicas[at] = Replica::new(me, &Cluster::new(vec![config; 3]));

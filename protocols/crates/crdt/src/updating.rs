@@ -4,10 +4,10 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
 
-use super::register::Write;
+use super::register::RegisterWrite;
 use super::set::OrSet;
 use super::wire::{Command, Record, Reply, Update};
-use super::{Counter, Dot, Dots, Register, Replica, State, Tally};
+use super::{Counter, CounterEntry, CrdtState, Dot, Dots, Register, Replica};
 
 impl Replica {
     /// Handles a client's request.
@@ -20,9 +20,9 @@ impl Replica {
             return cx.reply(id, reply);
         }
         if self.done.get(&id.client).is_some_and(|done| *done > id.number) {
-            return; // A delayed duplicate: its client has sent a later request.
+            return; // Ignore a delayed duplicate of an earlier request.
         }
-        if self.is_done(id) {
+        if self.is_duplicate(id) {
             cx.reached("asked_again");
         } else {
             self.update(cx, id, command);
@@ -32,7 +32,7 @@ impl Replica {
 
     /// Executes `command` if it is a read. Returns `None` for an update.
     fn read(&self, command: &Command) -> Option<Reply> {
-        let State { counter, set, register, .. } = &self.state;
+        let CrdtState { counter, set, register, .. } = &self.state;
         match command {
             Command::Count => Some(Reply::Number(counter.value())),
             Command::Members if set.is_empty() => Some(Reply::Nothing),
@@ -54,17 +54,18 @@ impl Replica {
         let (delta, update) = (Rc::new(delta), Some(Update { dot, id, command }));
         cx.write(Record { delta: Rc::clone(&delta), update });
         self.make_update_durable(cx);
-        self.changed(self.me, delta);
-        self.figures.updated(cx.now());
+        self.buffer_delta(self.me, delta);
+        self.metrics.updated(cx.now());
     }
 
     /// Returns the minimal delta that expresses an update.
-    fn delta(&self, cx: &mut Context<Self>, dot: Dot, command: Command) -> State {
-        let mut delta = State { known: Dots::from_iter([dot]), ..State::default() };
+    fn delta(&self, cx: &mut Context<Self>, dot: Dot, command: Command) -> CrdtState {
+        let mut delta = CrdtState { known: Dots::from_iter([dot]), ..CrdtState::default() };
         match command {
             Command::Increment(amount) => {
-                let Tally { up, down } = self.state.counter.tally(dot.by);
-                delta.counter = Counter::of(dot.by, Tally { up: up + i64::from(amount), down });
+                let CounterEntry { up, down } = self.state.counter.tally(dot.by);
+                delta.counter =
+                    Counter::of(dot.by, CounterEntry { up: up + i64::from(amount), down });
             }
             Command::Decrement(amount) => {
                 let tally = self.state.counter.tally(dot.by);
@@ -75,7 +76,8 @@ impl Replica {
                     cx.reached("added_again");
                 }
                 if self.adds(element) {
-                    // Replace this node's earlier addition, so that an element has at most one dot per node.
+                    // Replace this node's earlier addition of the element, so that at most one addition per node is
+                    // stored.
                     let additions = self.state.set.additions(element);
                     delta.known.extend(additions.filter(|addition| addition.by == dot.by));
                     delta.set = OrSet::of(element, dot);
@@ -88,7 +90,7 @@ impl Replica {
                 if stamp.millis > cx.wall().as_nanos() / 1_000_000 {
                     cx.reached("clock_behind");
                 }
-                delta.register = Register(Some(Write { stamp, value }));
+                delta.register = Register(Some(RegisterWrite { stamp, value }));
             }
             Command::Count | Command::Members | Command::Read => {}
         }
@@ -98,7 +100,7 @@ impl Replica {
 
 impl ReplyOracle for Replica {
     fn account(&self, id: RequestId, command: &Command, reply: &Reply) -> Result<(), String> {
-        let State { counter, set, register, .. } = &self.state;
+        let CrdtState { counter, set, register, .. } = &self.state;
         let is_right = match (command, reply) {
             (Command::Count, Reply::Number(value)) => *value == counter.value(),
             (Command::Members, Reply::Members(elements)) => {

@@ -3,7 +3,7 @@
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::prelude::*;
 
-use super::{Dot, State};
+use super::{CrdtState, Dot};
 
 /// An operation requested by a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
@@ -58,15 +58,15 @@ pub enum Message {
     #[debug("State({state:?})")]
     State {
         /// The sender's state.
-        state: Rc<State>,
+        state: Rc<CrdtState>,
         /// The sequence number of the sender's latest change, if the sender wants an acknowledgement.
         up_to: Option<u64>,
     },
     /// Carries the changes that the receiver has not acknowledged.
     #[debug("Delta {up_to}({delta:?})")]
     Delta {
-        /// The join of the unacknowledged changes.
-        delta: Rc<State>,
+        /// All unacknowledged changes, merged into one delta.
+        delta: Rc<CrdtState>,
         /// The sequence number of the sender's latest change.
         up_to: u64,
     },
@@ -85,11 +85,11 @@ pub enum Timer {
     AntiEntropy,
 }
 
-/// A record on disk: one change of a replica's state.
+/// A disk record of one change to a replica's state.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// The part of the state that was new.
-    pub delta: Rc<State>,
+    /// The change, as a delta to merge into the state.
+    pub delta: Rc<CrdtState>,
     /// The client update that caused the change, or `None` if the change came from another replica.
     pub update: Option<Update>,
 }
@@ -123,7 +123,8 @@ impl MayBeRead for Command {
     }
 }
 
-/// Formats the record as `increment 5 as 1/n0` or `Heard(n0+5; of ..1/n0)`.
+/// Formats a local update as in `increment 5 as 1/n0`, and a change from another replica as in
+/// `Heard(n0+5; of ..1/n0)`.
 impl fmt::Debug for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.update {

@@ -28,13 +28,13 @@ struct ReplicaSummaries {
 impl ReplicaSummaries {
     /// Updates and returns the replica's summary, or returns `None` if `step` changed nothing.
     fn after(&mut self, step: &Step<'_, Replica>) -> Option<ReplicaSummary> {
-        let news = self.received.learn(step);
+        let received = self.received.learn(step);
         let state = step.state?.state();
-        if !news.is_restart && step.records().next().is_none() {
+        if !received.is_restart && step.records().next().is_none() {
             return None;
         }
         let (summary, members) = self.summary.entry(step.node).or_default();
-        if news.is_restart {
+        if received.is_restart {
             *members = state.set.iter().collect();
             let sum = |sum: u64, key: &Key| sum.wrapping_add(content(key));
             *summary = ReplicaSummary {
@@ -44,7 +44,7 @@ impl ReplicaSummaries {
         }
         let mut touched = Vec::new();
         step.records().for_each(|record| touched.extend(record.delta.set.iter()));
-        for (update, _) in news.updates {
+        for (update, _) in received.updates {
             summary.updates += 1;
             summary.received = summary.received.wrapping_add(content(&update.dot));
             if let Command::Add(element) | Command::Remove(element) = update.command {
@@ -71,14 +71,14 @@ impl ReplicaSummaries {
 ///
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SameUpdatesSameState {
+pub struct StrongEventualConsistency {
     replicas: ReplicaSummaries,
     /// Maps the hash of a set of updates to the first replica that received exactly that set, and its summary at the
     /// time.
     first: BTreeMap<u64, (NodeId, ReplicaSummary)>,
 }
 
-impl Invariant<Replica> for SameUpdatesSameState {
+impl Invariant<Replica> for StrongEventualConsistency {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let Some(summary) = self.replicas.after(step) else { return Ok(()) };
         let node = step.node;
@@ -102,36 +102,36 @@ impl Invariant<Replica> for SameUpdatesSameState {
 
 /// `same_state`: all running replicas have received the same updates and have the same state.
 #[derive(Default, Debug, Described)]
-pub struct SameState {
+pub struct ReplicaConvergence {
     replicas: ReplicaSummaries,
     up: SortedMap<NodeId, ReplicaSummary>,
     /// The number of replicas with each summary, keyed by the summary's hash.
-    alike: SortedMap<u64, usize>,
+    summary_counts: SortedMap<u64, usize>,
     since: Option<Time>,
 }
 
-impl SameState {
+impl ReplicaConvergence {
     fn set(&mut self, time: Time, node: NodeId, summary: Option<ReplicaSummary>) {
         if let Some(summary) = &summary {
-            *self.alike.entry(content(summary)).or_default() += 1;
+            *self.summary_counts.entry(content(summary)).or_default() += 1;
         }
         let before = match summary {
             Some(summary) => self.up.insert(node, summary),
             None => self.up.remove(&node),
         };
         if let Some(before) = before.as_ref().map(content)
-            && let Some(count) = self.alike.get_mut(&before)
+            && let Some(count) = self.summary_counts.get_mut(&before)
         {
             *count -= 1;
             if *count == 0 {
-                self.alike.remove(&before);
+                self.summary_counts.remove(&before);
             }
         }
-        self.since = if self.alike.len() == 1 { self.since.or(Some(time)) } else { None };
+        self.since = if self.summary_counts.len() == 1 { self.since.or(Some(time)) } else { None };
     }
 }
 
-impl Goal<Replica> for SameState {
+impl Goal<Replica> for ReplicaConvergence {
     fn observe(&mut self, step: &Step<'_, Replica>) {
         if let Some(summary) = self.replicas.after(step) {
             self.set(step.time, step.node, Some(summary));
@@ -184,7 +184,7 @@ mod tests {
                 ),
             ),
         ] {
-            let mut cluster = TestCluster::<SameUpdatesSameState>::new(flaw);
+            let mut cluster = TestCluster::<StrongEventualConsistency>::new(flaw);
             cluster.submit(0, Command::Write(7)).expect("the first write is valid");
             cluster.submit(1, Command::Write(8)).expect("a concurrent write is valid");
             cluster.sync(0, 1).expect("only one replica has both writes");
@@ -194,7 +194,8 @@ mod tests {
 
     #[test]
     fn sets_are_compared_too() {
-        let mut cluster = TestCluster::<SameUpdatesSameState>::new(Some(Flaw::RemovedComesBack));
+        let mut cluster =
+            TestCluster::<StrongEventualConsistency>::new(Some(Flaw::RemovedComesBack));
         cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
         cluster.sync(0, 1).expect("replicating the addition is valid");
         cluster.submit(0, Command::Remove(X)).expect("removing the element is valid");
@@ -204,20 +205,20 @@ mod tests {
 
     #[test]
     fn running_replicas_converge() {
-        let mut goal = SameState::default();
+        let mut goal = ReplicaConvergence::default();
         let summary = |count| Some(ReplicaSummary { count, ..ReplicaSummary::default() });
         let at = Time::from_nanos;
         goal.set(at(1), NodeId(0), summary(5));
         assert_eq!(goal.since, Some(at(1)));
         goal.set(at(2), NodeId(1), summary(3));
-        assert_eq!((goal.since, goal.alike.len()), (None, 2));
+        assert_eq!((goal.since, goal.summary_counts.len()), (None, 2));
         assert_eq!(
             goal.waiting_for(),
             "n0 has received 0 updates: count 5, set size 0; n1 has received 0 updates: count 3, set size 0"
         );
         goal.set(at(3), NodeId(1), summary(5));
         goal.set(at(4), NodeId(0), summary(5));
-        assert_eq!((goal.since, goal.alike.len()), (Some(at(3)), 1));
+        assert_eq!((goal.since, goal.summary_counts.len()), (Some(at(3)), 1));
         goal.set(at(5), NodeId(1), summary(3));
         goal.crashed(at(6), NodeId(1));
         assert_eq!(goal.since, Some(at(6)));

@@ -7,13 +7,13 @@ use crate::{Command, Dot, Dots, Replica, Reply};
 
 /// `one_update_per_dot`: no two updates have the same dot (node and sequence number).
 ///
-/// If two replicas share a counter entry, merging discards the lower count.
+/// Duplicate IDs mean that two replicas update the same counter entry, in which case a merge discards the lower count.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneUpdatePerDot {
+pub struct UniqueUpdateIds {
     updates: BTreeMap<Dot, RequestId>,
 }
 
-impl Invariant<Replica> for OneUpdatePerDot {
+impl Invariant<Replica> for UniqueUpdateIds {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         for update in step.records().filter_map(|record| record.update) {
             let (node, id, dot) = (step.node, update.id, update.dot);
@@ -31,11 +31,11 @@ impl Invariant<Replica> for OneUpdatePerDot {
 
 /// `counted_once`: a request is applied once, no matter how often its client retries it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CountedOnce {
+pub struct AtMostOnceUpdates {
     done: BTreeSet<RequestId>,
 }
 
-impl Invariant<Replica> for CountedOnce {
+impl Invariant<Replica> for AtMostOnceUpdates {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         for update in step.records().filter_map(|record| record.update) {
             if !self.done.insert(update.id) {
@@ -51,11 +51,11 @@ impl Invariant<Replica> for CountedOnce {
 ///
 /// In particular, clients of one replica never see a grow-only counter decrease.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NothingIsForgotten {
+pub struct UpdateDurability {
     replicas: SortedMap<NodeId, (u32, Dots)>,
 }
 
-impl Invariant<Replica> for NothingIsForgotten {
+impl Invariant<Replica> for UpdateDurability {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let (incarnation, known) = self.replicas.entry(step.node).or_default();
         if let Some(state) = step.state
@@ -77,10 +77,11 @@ impl Invariant<Replica> for NothingIsForgotten {
 
 /// `within_what_was_asked`: a counter read returns at most the sum of the increments requested so far, and at least the
 /// negated sum of the decrements.
-pub(crate) fn within_what_was_asked() -> Box<dyn Judge<Command, Reply>> {
+pub(crate) fn counter_bounds_checker() -> Box<dyn Judge<Command, Reply>> {
     Box::new(CounterBoundsChecker)
 }
 
+/// Checks that every counter read lies within the range that the requested updates allow.
 struct CounterBoundsChecker;
 
 impl Judge<Command, Reply> for CounterBoundsChecker {
@@ -136,7 +137,7 @@ mod tests {
                 ),
             ),
         ] {
-            let mut cluster = TestCluster::<OneUpdatePerDot>::new(flaw);
+            let mut cluster = TestCluster::<UniqueUpdateIds>::new(flaw);
             cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
             assert_eq!(cluster.submit(1, Command::Increment(3)).err().as_deref(), expected);
         }
@@ -147,19 +148,19 @@ mod tests {
         for (flaw, expected) in
             [(None, None), (Some(Flaw::CountsRetries), Some("n0 applied c1#1 a second time"))]
         {
-            let mut cluster = TestCluster::<CountedOnce>::new(flaw);
+            let mut cluster = TestCluster::<AtMostOnceUpdates>::new(flaw);
             cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
             assert_eq!(cluster.retry(0, Command::Increment(4)).err().as_deref(), expected);
         }
     }
 
     #[test]
-    fn a_replica_that_has_lost_its_disk_has_forgotten_something() {
-        let mut cluster = TestCluster::<NothingIsForgotten>::new(None);
-        cluster.forget(0).expect("an empty replica has nothing to lose");
+    fn updates_lost_with_a_disk_are_detected() {
+        let mut cluster = TestCluster::<UpdateDurability>::new(None);
+        cluster.restart_empty(0).expect("an empty replica has nothing to lose");
         cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
         let expected = "n0 lost update 1/n0 in a crash";
-        assert_eq!(cluster.forget(0), Err(expected.into()));
+        assert_eq!(cluster.restart_empty(0), Err(expected.into()));
     }
 
     #[test]
@@ -172,7 +173,7 @@ mod tests {
             history.invoke(request(2), Command::Count, at(3));
             history.complete(request(2).client, Outcome::Ok(Reply::Number(read)), at(4));
             history.invoke(request(3), Command::Increment(9), at(5));
-            within_what_was_asked().judge(&history)
+            counter_bounds_checker().judge(&history)
         };
         assert_eq!([0, 5].map(judge), [Judgement::Holds, Judgement::Holds]);
         let expected =

@@ -8,9 +8,7 @@ mod exactly_once;
 mod received;
 mod values;
 
-pub use self::convergence::{SameState, SameUpdatesSameState};
-pub(super) use self::exactly_once::within_what_was_asked;
-pub use self::exactly_once::{CountedOnce, NothingIsForgotten, OneUpdatePerDot};
-pub use self::values::{
-    AdditionsWin, CounterMatchesUpdates, CountsWhatItKnows, LastWriteWins, WritesTakeEffect,
-};
+pub use self::convergence::{ReplicaConvergence, StrongEventualConsistency};
+pub(super) use self::exactly_once::counter_bounds_checker;
+pub use self::exactly_once::{AtMostOnceUpdates, UniqueUpdateIds, UpdateDurability};
+pub use self::values::{AddWinsSemantics, CounterCorrectness, LastWriteWins, LocalWriteVisibility};

@@ -9,14 +9,15 @@ use crate::{Dot, Record, Register, Replica, Update};
 /// All updates in a run, and the subset that each replica has received.
 #[derive(Clone, Default, Hash, Debug)]
 pub(super) struct UpdateTracker {
-    /// The updates, indexed by the node and sequence number of their dots.
+    /// The updates, indexed by the node that made them and then by sequence number.
     updates: Vec<Vec<TrackedUpdate>>,
-    /// The incarnation in which each replica was last observed.
+    /// Each replica's incarnation (restart count) when it was last observed.
     incarnations: Vec<Option<u32>>,
     /// A reusable buffer for the result of `learn`.
     new: Unhashed<Vec<(Update, Register)>>,
 }
 
+/// An update, and the replicas that have received it.
 #[derive(Clone, Default, Hash, Debug)]
 struct TrackedUpdate {
     /// The record written by the replica that made the update.
@@ -50,7 +51,7 @@ impl UpdateTracker {
         for (update, record) in client_updates(step) {
             self.entry(update.dot).record = Some(record.clone());
         }
-        // Skip interrupted steps: the restart will show what reached the disk.
+        // Skip a step that a crash interrupted. The state after the restart will show which updates reached the disk.
         let Some(state) = step.state else { return NewUpdates { is_restart: false, updates: &[] } };
         let before = grow_to(&mut self.incarnations, step.node.index()).replace(step.incarnation);
         let is_restart = before != Some(step.incarnation);

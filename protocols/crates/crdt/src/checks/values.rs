@@ -7,22 +7,19 @@ use crate::{Command, Dot, Register, Replica};
 
 /// `counts_what_it_knows`: a counter equals the sum of the updates that its replica has received.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct CounterMatchesUpdates {
+pub struct CounterCorrectness {
     received: UpdateTracker,
     sums: SortedMap<NodeId, i64>,
 }
 
-/// The former name of [`CounterMatchesUpdates`], kept for backward compatibility.
-pub use self::CounterMatchesUpdates as CountsWhatItKnows;
-
-impl Invariant<Replica> for CounterMatchesUpdates {
+impl Invariant<Replica> for CounterCorrectness {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
-        let news = self.received.learn(step);
+        let received = self.received.learn(step);
         let sum = self.sums.entry(step.node).or_default();
-        if news.is_restart {
+        if received.is_restart {
             *sum = 0;
         }
-        for (update, _) in news.updates {
+        for (update, _) in received.updates {
             *sum += update.command.amount();
         }
         let (node, sum) = (step.node, *sum);
@@ -39,21 +36,21 @@ impl Invariant<Replica> for CounterMatchesUpdates {
 ///
 /// Conversely, an element must be absent once all of its additions have been removed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AdditionsWin {
+pub struct AddWinsSemantics {
     received: UpdateTracker,
-    /// The additions that each removal had seen.
+    /// Maps the ID of each removal to the IDs of the additions that it observed, and therefore cancels.
     seen: BTreeMap<Dot, Vec<Dot>>,
-    replicas: SortedMap<NodeId, Additions>,
+    replicas: SortedMap<NodeId, ReceivedAdditions>,
 }
 
 /// The additions that a replica has received, divided into live and removed ones.
 #[derive(Clone, Default, Hash, Debug)]
-struct Additions {
+struct ReceivedAdditions {
     live: SortedSet<(Key, Dot)>,
     removed: BTreeSet<Dot>,
 }
 
-impl Additions {
+impl ReceivedAdditions {
     fn of(&self, element: Key) -> impl Iterator<Item = Dot> + '_ {
         let first = Dot { by: NodeId(0), number: 0 };
         let all = self.live.range((element, first)..);
@@ -61,7 +58,7 @@ impl Additions {
     }
 }
 
-impl Invariant<Replica> for AdditionsWin {
+impl Invariant<Replica> for AddWinsSemantics {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let additions = self.replicas.entry(step.node).or_default();
         for (update, _) in client_updates(step) {
@@ -69,12 +66,12 @@ impl Invariant<Replica> for AdditionsWin {
                 self.seen.insert(update.dot, additions.of(element).collect());
             }
         }
-        let news = self.received.learn(step);
-        if news.is_restart {
-            *additions = Additions::default();
+        let received = self.received.learn(step);
+        if received.is_restart {
+            *additions = ReceivedAdditions::default();
         }
         let mut touched = SortedSet::new();
-        for (update, _) in news.updates {
+        for (update, _) in received.updates {
             match update.command {
                 Command::Add(element) => {
                     touched.insert(element);
@@ -121,7 +118,7 @@ impl Invariant<Replica> for AdditionsWin {
 
 /// `last_write_wins`: the register holds the latest write that its replica has received.
 ///
-/// Writes are ordered by timestamp.
+/// The latest write is the one with the highest timestamp.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LastWriteWins {
     received: UpdateTracker,
@@ -130,17 +127,17 @@ pub struct LastWriteWins {
 
 impl Invariant<Replica> for LastWriteWins {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
-        let news = self.received.learn(step);
+        let received = self.received.learn(step);
         let last = self.last.entry(step.node).or_default();
-        if news.is_restart {
+        if received.is_restart {
             *last = Register::default();
         }
-        for (_, register) in news.updates {
+        for (_, register) in received.updates {
             last.0 = last.0.max(register.0);
         }
         match step.state.map(|state| state.state().register) {
-            Some(has) if has != *last => Err(format!(
-                "the register on {} holds {has:?}, although that node has \
+            Some(actual) if actual != *last => Err(format!(
+                "the register on {} holds {actual:?}, although that node has \
                  received the later write {last:?}",
                 step.node
             )),
@@ -151,18 +148,18 @@ impl Invariant<Replica> for LastWriteWins {
 
 /// `writes_take_effect`: a write replaces the value that its replica held.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WritesTakeEffect;
+pub struct LocalWriteVisibility;
 
-impl Invariant<Replica> for WritesTakeEffect {
+impl Invariant<Replica> for LocalWriteVisibility {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for (update, record) in client_updates(step) {
-            let (wrote, has) = (record.delta.register, state.state().register);
-            if wrote.0.is_some() && wrote != has {
+            let (wrote, actual) = (record.delta.register, state.state().register);
+            if wrote.0.is_some() && wrote != actual {
                 let (node, id) = (step.node, update.id);
                 return Err(format!(
                     "{id} wrote {wrote:?} to the register on {node}, but the register \
-                     kept the old value {has:?}"
+                     kept the old value {actual:?}"
                 ));
             }
         }
@@ -177,7 +174,7 @@ mod tests {
     use crate::testing::{TestCluster, X};
 
     #[test]
-    fn a_decrement_is_lost_where_the_higher_number_is_known() {
+    fn a_decrement_lost_in_a_merge_is_detected() {
         for (flaw, expected) in [
             (None, None),
             (
@@ -189,7 +186,7 @@ mod tests {
                 Some("n1 has a count of 5, but the updates that it has received sum to 3"),
             ),
         ] {
-            let mut cluster = TestCluster::<CounterMatchesUpdates>::new(flaw);
+            let mut cluster = TestCluster::<CounterCorrectness>::new(flaw);
             cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
             cluster.sync(0, 1).expect("replicating the increment is valid");
             cluster.submit(0, Command::Decrement(2)).expect("the local count is correct");
@@ -200,7 +197,7 @@ mod tests {
     #[test]
     fn a_duplicated_state_is_counted_once() {
         for (flaw, holds) in [(None, true), (Some(Flaw::AddsUpTallies), false)] {
-            let mut cluster = TestCluster::<CounterMatchesUpdates>::new(flaw);
+            let mut cluster = TestCluster::<CounterCorrectness>::new(flaw);
             cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
             cluster.sync(0, 1).expect("the first delivery is valid");
             assert_eq!(cluster.sync(0, 1).is_ok(), holds, "{flaw:?}");
@@ -210,7 +207,7 @@ mod tests {
     #[test]
     fn an_addition_outlasts_a_removal_that_had_not_seen_it() {
         for (flaw, holds) in [(None, true), (Some(Flaw::IgnoresAddingAgain), false)] {
-            let mut cluster = TestCluster::<AdditionsWin>::new(flaw);
+            let mut cluster = TestCluster::<AddWinsSemantics>::new(flaw);
             cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
             cluster.sync(0, 1).expect("replicating the addition is valid");
             cluster.submit(0, Command::Remove(X)).expect("removing the element is valid");
@@ -221,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_element_stays_away() {
+    fn a_removed_element_does_not_reappear() {
         for (flaw, expected) in [
             (None, None),
             (
@@ -229,7 +226,7 @@ mod tests {
                 Some("x is still in the set on n0, although n0 has received its removal"),
             ),
         ] {
-            let mut cluster = TestCluster::<AdditionsWin>::new(flaw);
+            let mut cluster = TestCluster::<AddWinsSemantics>::new(flaw);
             cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
             cluster.sync(0, 1).expect("replicating the addition is valid");
             cluster.submit(0, Command::Remove(X)).expect("removing the element is valid");
@@ -249,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_takes_the_place_of_what_its_node_had() {
+    fn a_write_replaces_the_local_value() {
         for (flaw, expected) in [
             (None, None),
             (
@@ -260,7 +257,7 @@ mod tests {
                 ),
             ),
         ] {
-            let mut cluster = TestCluster::<WritesTakeEffect>::new(flaw);
+            let mut cluster = TestCluster::<LocalWriteVisibility>::new(flaw);
             cluster.submit(1, Command::Write(7)).expect("the first write is valid");
             cluster.sync(1, 0).expect("replicating the write is valid");
             assert_eq!(cluster.submit(0, Command::Write(8)).err().as_deref(), expected);

@@ -1,4 +1,4 @@
-//! Metrics for sweeps: redundant traffic, buffered deltas, and the time that an update takes to propagate.
+//! Metrics for redundant traffic, buffered deltas, and the time that an update takes to propagate.
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
@@ -6,12 +6,12 @@ use sim_core::world::World;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, ReplicatedData};
+use super::{Config, CrdtSubject};
 
-/// A replica's measurements for sweep metrics.
+/// Measurements of how much data a replica received, and when.
 #[derive(Clone, Default, Debug)]
 pub(super) struct NodeMetrics {
-    /// The number of tallies, set elements and register writes that this replica received.
+    /// The number of counter entries, set elements and register writes that this replica received.
     received: u64,
     /// How many of the received items were new.
     new: u64,
@@ -36,7 +36,7 @@ impl NodeMetrics {
     }
 }
 
-pub(super) const QUANTITIES: &[Quantity<ReplicatedData>] = &[
+pub(super) const QUANTITIES: &[Quantity<CrdtSubject>] = &[
     Quantity {
         name: "redundant",
         about: "the fraction of the replicated data that its receiver already had",
@@ -59,27 +59,27 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedData>] = &[
 
 pub(super) const NUMBERS: &[&str] = &["deltas"];
 
-type Run = RunOf<ReplicatedData>;
+type Run = RunOf<CrdtSubject>;
 
-fn figures(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
-    run.processes().map(|replica| &*replica.figures)
+fn metrics(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
+    run.processes().map(|replica| &*replica.metrics)
 }
 
 fn redundant(run: &Run) -> (u64, u64) {
-    let received: u64 = figures(run).map(|node| node.received).sum();
-    let new: u64 = figures(run).map(|node| node.new).sum();
+    let received: u64 = metrics(run).map(|node| node.received).sum();
+    let new: u64 = metrics(run).map(|node| node.new).sum();
     (received - new, received)
 }
 
 fn spreading(run: &Run) -> Vec<Duration> {
-    let updated = figures(run).filter_map(|node| node.updated).max();
-    let learned = figures(run).map(|node| node.learned).min().flatten();
+    let updated = metrics(run).filter_map(|node| node.updated).max();
+    let learned = metrics(run).map(|node| node.learned).min().flatten();
     // If any replica has received nothing at all, the last update has not finished propagating.
-    let all = learned.and_then(|_| figures(run).filter_map(|node| node.learned).max());
+    let all = learned.and_then(|_| metrics(run).filter_map(|node| node.learned).max());
     all.zip(updated).map(|(all, updated)| all.since(updated)).into_iter().collect()
 }
 
-pub(super) const LAWS: &[Law<ReplicatedData>] =
+pub(super) const LAWS: &[Law<CrdtSubject>] =
     &[Law { of: "spreading", source: "a simple epidemic", says: epidemic }];
 
 /// Returns the expected time in seconds for an update to reach all replicas, assuming that each replica contacts a
@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_law_is_that_of_a_simple_epidemic_and_holds_nowhere_else() {
+    fn the_formula_applies_only_to_a_simple_epidemic() {
         let mean = Duration::from_millis(100);
         let cluster = |nodes, anti_entropy| {
             Cluster::new(vec![Config { anti_entropy, ..Config::default() }; nodes])

@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Timer};
-use super::{Replica, Spread, State};
+use super::{CrdtState, Replica, ReplicationMode};
 
 /// The maximum number of unacknowledged deltas that a replica buffers. A peer that falls further behind is sent the
 /// full state.
@@ -11,17 +11,17 @@ const MAX_DELTAS: usize = 1_000;
 
 /// A replica's recent changes, and how far each peer has acknowledged them.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Changes {
+pub(super) struct DeltaBuffer {
     /// The sequence number of the latest change. It equals the number of records on disk, so it survives a crash.
     last: u64,
     /// The most recent deltas, each with the replica that it came from. They are lost in a crash.
-    pub(super) deltas: VecDeque<(NodeId, Rc<State>)>,
+    pub(super) deltas: VecDeque<(NodeId, Rc<CrdtState>)>,
     /// The highest sequence number that each peer has acknowledged.
     acknowledged: SortedMap<NodeId, u64>,
 }
 
-impl Changes {
-    /// Counts a record recovered from disk.
+impl DeltaBuffer {
+    /// Advances the sequence number for one record that was recovered from disk.
     pub(super) const fn count_recovered(&mut self) {
         self.last += 1;
     }
@@ -44,9 +44,9 @@ impl Changes {
 
 impl Replica {
     /// Buffers a change for anti-entropy after it has been written to disk.
-    pub(super) fn changed(&mut self, from: NodeId, delta: Rc<State>) {
+    pub(super) fn buffer_delta(&mut self, from: NodeId, delta: Rc<CrdtState>) {
         self.changes.last += 1;
-        if self.config.spread == Spread::Delta {
+        if self.config.spread == ReplicationMode::Delta {
             self.changes.deltas.push_back((from, delta));
             if self.changes.deltas.len() > MAX_DELTAS {
                 self.changes.deltas.pop_front();
@@ -58,11 +58,11 @@ impl Replica {
     pub(super) fn sync_with_peer(&mut self, cx: &mut Context<Self>) {
         for to in cx.sample(1).iter() {
             let message = match self.config.spread {
-                Spread::State if self.state.is_empty() => None,
-                Spread::State => {
+                ReplicationMode::State if self.state.is_empty() => None,
+                ReplicationMode::State => {
                     Some(Message::State { state: Rc::new(self.state.clone()), up_to: None })
                 }
-                Spread::Delta => self.due(cx, to),
+                ReplicationMode::Delta => self.sync_message(cx, to),
             };
             if let Some(message) = message {
                 cx.send(to, message);
@@ -73,21 +73,21 @@ impl Replica {
 
     /// Builds a message that combines all changes that `to` has not acknowledged. Falls back to the full state if some
     /// of them are no longer buffered.
-    fn due(&mut self, cx: &mut Context<Self>, to: NodeId) -> Option<Message> {
-        let Changes { last, deltas, .. } = &self.changes;
+    fn sync_message(&mut self, cx: &mut Context<Self>, to: NodeId) -> Option<Message> {
+        let DeltaBuffer { last, deltas, .. } = &self.changes;
         let (up_to, others) = (*last, cx.peers().len());
-        let lacks = last.saturating_sub(self.changes.acknowledged(to));
-        let lacks = usize::try_from(lacks).unwrap_or(usize::MAX);
-        if lacks == 0 {
+        let missing = last.saturating_sub(self.changes.acknowledged(to));
+        let missing = usize::try_from(missing).unwrap_or(usize::MAX);
+        if missing == 0 {
             return None;
         }
-        if self.needs_everything(lacks, deltas.len()) {
+        if self.needs_full_state(missing, deltas.len()) {
             cx.reached("sent_everything");
             return Some(Message::State { state: Rc::new(self.state.clone()), up_to: Some(up_to) });
         }
-        let mut delta = State::default();
-        // Changes that came from that replica need not go back to it (Enes et al. 2019).
-        for (from, change) in deltas.iter().skip(deltas.len().saturating_sub(lacks)) {
+        let mut delta = CrdtState::default();
+        // Leave out the changes that came from the recipient, which already has them (Enes et al. 2019).
+        for (from, change) in deltas.iter().skip(deltas.len().saturating_sub(missing)) {
             if *from != to {
                 delta.absorb(change);
             }
@@ -103,22 +103,22 @@ impl Replica {
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
-        state: &State,
+        state: &CrdtState,
         up_to: Option<u64>,
     ) {
         if self.state.register.ties_with(state.register) {
             cx.reached("same_time");
         }
-        if self.state.set.outlasts(&state.set, &state.known) {
+        if self.state.set.has_surviving_addition(&state.set, &state.known) {
             cx.reached("addition_won");
         }
-        let news = self.state.join(state, self.config.flaw);
-        self.figures.received(cx.now(), state.len(), news.as_ref().map_or(0, State::len));
-        if let Some(news) = news {
-            let delta = Rc::new(news);
+        let unseen = self.state.join(state, self.config.flaw);
+        self.metrics.received(cx.now(), state.len(), unseen.as_ref().map_or(0, CrdtState::len));
+        if let Some(unseen) = unseen {
+            let delta = Rc::new(unseen);
             cx.write(Record { delta: Rc::clone(&delta), update: None });
             self.make_merge_durable(cx);
-            self.changed(from, delta);
+            self.buffer_delta(from, delta);
         } else {
             cx.reached("heard_again");
         }
@@ -141,9 +141,9 @@ mod tests {
 
     /// Fires the anti-entropy timer and returns the effects, except for the one that resets the timer.
     fn sync_effects(node: &mut Node) -> Vec<String> {
-        let mut does = node.fire_timer(Timer::AntiEntropy);
-        assert_eq!(does.pop().expect("the timer is reset"), "timer AntiEntropy in 200ms");
-        does
+        let mut effects = node.fire_timer(Timer::AntiEntropy);
+        assert_eq!(effects.pop().expect("the timer is reset"), "timer AntiEntropy in 200ms");
+        effects
     }
 
     #[test]
@@ -158,8 +158,8 @@ mod tests {
             "nothing is acknowledged"
         );
         let delta = Rc::new(one.state().clone());
-        let hears = ["write Heard(n0+8; of ..2/n0)", "flush", "-> n0 Acknowledged 2"];
-        assert_eq!(other.deliver_message(0, Message::Delta { delta, up_to: 2 }), hears);
+        let expected = ["write Heard(n0+8; of ..2/n0)", "flush", "-> n0 Acknowledged 2"];
+        assert_eq!(other.deliver_message(0, Message::Delta { delta, up_to: 2 }), expected);
         assert!(sync_effects(&mut other).is_empty(), "a delta is not sent back to its source");
         one.deliver_message(1, Message::Acknowledged { up_to: 2 });
         assert!(sync_effects(&mut one).is_empty());
