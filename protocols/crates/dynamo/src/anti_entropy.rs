@@ -4,8 +4,8 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::place;
 
-use super::wire::{Copies, Message};
-use super::{Dynamo, Placement, Siblings};
+use super::wire::{Message, SiblingsByKey};
+use super::{Dynamo, ReplicaPlacement, Siblings};
 
 /// The number of separately hashed parts into which the key space is divided.
 const PARTS: usize = 64;
@@ -14,9 +14,9 @@ const PARTS: usize = 64;
 ///
 /// A write updates one hash per replica, so the cost of a comparison does not depend on the number of keys.
 #[derive(Clone, Default)]
-pub(super) struct Digests(SortedMap<NodeId, Rc<[u64; PARTS]>>);
+pub(super) struct PeerDigests(SortedMap<NodeId, Rc<[u64; PARTS]>>);
 
-impl fmt::Debug for Digests {
+impl fmt::Debug for PeerDigests {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_set().entries(self.0.keys()).finish()
     }
@@ -26,8 +26,8 @@ fn part(key: Key) -> usize {
     (place(&key) % PARTS as u64) as usize
 }
 
-impl Digests {
-    pub(super) fn new(me: NodeId, placement: &Placement, copies: &Copies) -> Self {
+impl PeerDigests {
+    pub(super) fn new(me: NodeId, placement: &ReplicaPlacement, copies: &SiblingsByKey) -> Self {
         let mut digests = Self::default();
         for (&key, copy) in copies {
             digests.change(me, placement, key, None, Some(copy));
@@ -39,7 +39,7 @@ impl Digests {
     pub(super) fn change(
         &mut self,
         me: NodeId,
-        placement: &Placement,
+        placement: &ReplicaPlacement,
         key: Key,
         before: Option<&Rc<Siblings>>,
         now: Option<&Rc<Siblings>>,
@@ -62,7 +62,7 @@ impl Digests {
 
 impl Dynamo {
     /// Starts an anti-entropy exchange with the next peer, in round-robin order.
-    pub(super) fn compare(&self, cx: &mut Context<Self>) {
+    pub(super) fn start_anti_entropy(&self, cx: &mut Context<Self>) {
         let peers = cx.peers();
         if !peers.is_empty() {
             let next = peers.get(self.ticks as usize % peers.len());
@@ -71,7 +71,8 @@ impl Dynamo {
         }
     }
 
-    /// Sends the peer this node's copies of the keys in every part whose hashes differ.
+    /// Compares a peer's hashes with the local ones, and sends the peer the keys and values in every part of the key
+    /// space where they differ.
     pub(super) fn on_hashes(
         &self,
         cx: &mut Context<Self>,
@@ -95,7 +96,7 @@ impl Dynamo {
         };
         let differs = |key: Key| ours[part(key)] != hashes[part(key)] && is_shared(key);
         let copies = self.copies.iter().filter(|(key, _)| differs(**key));
-        let copies: Copies = copies.map(|(&key, copy)| (key, copy.clone())).collect();
+        let copies: SiblingsByKey = copies.map(|(&key, copy)| (key, copy.clone())).collect();
         if !copies.is_empty() {
             cx.send(from, Message::Copies(Rc::new(copies)));
         }

@@ -19,19 +19,19 @@ pub struct Config {
     pub places: NonZeroU32,
     /// The node's share of the keys, relative to other nodes.
     pub weight: Weight,
-    /// The number of replicas of each key: `N` in the paper.
+    /// The number of replicas of each key (the replication factor, `N`).
     pub replicas: NonZeroU32,
     /// Whether fallback nodes count towards the consistency level (a *sloppy quorum*).
     pub sloppy: bool,
     /// How long a coordinator waits for replicas before it retries and contacts fallback nodes.
     pub patience: Duration,
-    /// The interval between anti-entropy exchanges, and between the keeper's heartbeats.
+    /// The interval between anti-entropy exchanges, and between the membership manager's heartbeats.
     pub interval: Duration,
-    /// How long a member may be unresponsive before the keeper removes it from the ring. `None` disables failover.
+    /// How long a member may be unresponsive before it is removed from the ring. `None` disables failover.
     pub failover: Option<Duration>,
     /// Whether ring positions are randomised for each run, instead of depending only on node IDs.
     pub random_places: bool,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -73,7 +73,7 @@ impl Weight {
 
 impl<'de> Deserialize<'de> for Weight {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        #![expect(clippy::float_arithmetic, reason = "a factor of ten is exact enough to round")]
+        #![expect(clippy::float_arithmetic, reason = "the product is rounded to an integer")]
         let thousandths = f64::deserialize(deserializer)? * 1_000.0;
         if !(1.0..=1_000_000.0).contains(&thousandths) {
             return Err(D::Error::custom(
@@ -86,21 +86,21 @@ impl<'de> Deserialize<'de> for Weight {
 
 /// A consistency level, which determines how many replicas must respond to a request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Level {
+pub enum ConsistencyLevel {
     /// One replica. Requests succeed as long as any replica is reachable.
     One,
-    /// A majority of the replicas.
+    /// A majority of the replicas must respond.
     Quorum,
-    /// Every replica.
+    /// Every replica must respond.
     All,
 }
 
-impl Level {
-    /// All levels, with their names in scripts.
+impl ConsistencyLevel {
+    /// All consistency levels, with their names in scenario files.
     pub const ALL: [(&'static str, Self); 3] =
         [("one", Self::One), ("quorum", Self::Quorum), ("all", Self::All)];
 
-    /// Returns the level's name as written in scripts.
+    /// Returns the level's name as written in scenario files.
     #[must_use]
     pub const fn name(self) -> &'static str {
         Self::ALL[self as usize].0
@@ -144,7 +144,14 @@ mod tests {
 
     #[test]
     fn a_quorum_is_more_than_half() {
-        assert_eq!([1, 2, 3, 4, 5].map(|replicas| Level::Quorum.of(replicas)), [1, 2, 2, 3, 3]);
-        assert!(Level::ALL.iter().all(|(name, level)| level.name() == *name && level.of(0) == 1));
+        assert_eq!(
+            [1, 2, 3, 4, 5].map(|replicas| ConsistencyLevel::Quorum.of(replicas)),
+            [1, 2, 2, 3, 3]
+        );
+        assert!(
+            ConsistencyLevel::ALL
+                .iter()
+                .all(|(name, level)| level.name() == *name && level.of(0) == 1)
+        );
     }
 }

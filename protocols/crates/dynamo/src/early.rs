@@ -1,4 +1,5 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and how replies
+//! are counted towards a quorum.
 
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally};
 use sim_protocol_parts::prelude::*;
@@ -10,10 +11,11 @@ impl Durable for Dynamo {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("ring", &self.placement.epoch());
         state.part("copies", &self.copies);
-        state.part("version counters", &self.given);
+        state.part("version counters", &self.assigned_versions);
     }
 
-    /// If a dropped copy reappears after a crash, it is simply handed off again.
+    /// The record that a key was dropped need not be durable: if the key reappears after a crash, it is simply handed
+    /// off again.
     fn may_lose(&self, record: &Record) -> bool {
         matches!(record, Record::Dropped(_))
     }

@@ -3,31 +3,36 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Copies, Message};
+use super::wire::{Message, SiblingsByKey};
 use super::{Dynamo, Siblings};
 
 impl Dynamo {
     /// Sends the keys that this node does not own to their replicas.
     pub(super) fn hand_over(&mut self, cx: &mut Context<Self>) {
-        let mut parcels: SortedMap<NodeId, Copies> = SortedMap::new();
-        for (&key, holders) in &self.strays {
+        let mut batches: SortedMap<NodeId, SiblingsByKey> = SortedMap::new();
+        for (&key, holders) in &self.pending_handoffs {
             for node in self.placement.replicas(key).iter().filter(|node| !holders.contains(*node))
             {
-                let parcel = parcels.entry(node).or_default();
-                // One key is enough to probe whether an unresponsive node has recovered.
-                if parcel.is_empty() || !self.silent.contains(node) {
-                    parcel.insert(key, self.copy_of(key));
+                let batch = batches.entry(node).or_default();
+                // Send an unresponsive node only one key, which is enough to find out whether it has recovered.
+                if batch.is_empty() || !self.unresponsive.contains(node) {
+                    batch.insert(key, self.copy_of(key));
                 }
             }
         }
-        for (node, parcel) in parcels {
-            self.silent.insert(node);
-            self.send_handoff(cx, node, parcel);
+        for (node, batch) in batches {
+            self.unresponsive.insert(node);
+            self.send_handoff(cx, node, batch);
         }
     }
 
     /// Merges copies received from a peer, and replies with the merged copies.
-    pub(super) fn on_copies(&mut self, cx: &mut Context<Self>, from: NodeId, copies: &Copies) {
+    pub(super) fn on_copies(
+        &mut self,
+        cx: &mut Context<Self>,
+        from: NodeId,
+        copies: &SiblingsByKey,
+    ) {
         if self.merge_copies(cx, copies) {
             cx.reached("caught_up");
         }
@@ -36,7 +41,7 @@ impl Dynamo {
     }
 
     /// Merges `copies` into local storage and flushes. Returns whether anything changed.
-    pub(super) fn merge_copies(&mut self, cx: &mut Context<Self>, copies: &Copies) -> bool {
+    pub(super) fn merge_copies(&mut self, cx: &mut Context<Self>, copies: &SiblingsByKey) -> bool {
         let mut has_changed = false;
         for (&key, copy) in copies {
             has_changed |= self.merge_copy(cx, key, copy);
@@ -48,11 +53,11 @@ impl Dynamo {
     }
 
     /// Handles a peer's acknowledgement, which contains the copies that the peer now stores.
-    pub(super) fn on_have(&mut self, cx: &mut Context<Self>, from: NodeId, copies: &Copies) {
-        self.silent.remove(from);
-        let mut own = Copies::new();
+    pub(super) fn on_have(&mut self, cx: &mut Context<Self>, from: NodeId, copies: &SiblingsByKey) {
+        self.unresponsive.remove(from);
+        let mut own = SiblingsByKey::new();
         for (&key, copy) in copies {
-            if self.strays.contains_key(&key) {
+            if self.pending_handoffs.contains_key(&key) {
                 self.note_holder(cx, key, from, copy);
             } else if self.placement.is_replica(self.me, key) {
                 own.insert(key, copy.clone());
@@ -70,7 +75,7 @@ impl Dynamo {
         node: NodeId,
         theirs: &Siblings,
     ) {
-        let Some(holders) = self.strays.get_mut(&key) else { return };
+        let Some(holders) = self.pending_handoffs.get_mut(&key) else { return };
         if self.copies.get(&key).is_some_and(|ours| theirs.seen().covers(ours.seen())) {
             holders.insert(node);
             if self.placement.replicas(key).iter().all(|node| holders.contains(node)) {
@@ -84,7 +89,7 @@ impl Dynamo {
 #[cfg(test)]
 mod tests {
     use super::super::testing::{Node, X, put, ring};
-    use super::super::{Config, Level, Timer};
+    use super::super::{Config, ConsistencyLevel, Timer};
     use super::*;
     use sim_core::id::RequestId;
     use sim_protocol_parts::testing::request;
@@ -106,29 +111,29 @@ mod tests {
     #[test]
     fn a_non_replica_coordinator_keeps_a_write_until_all_replicas_have_it() {
         let (mut node, replicas, id) = outsider();
-        node.deliver_request(1, put(7, Level::Quorum));
+        node.deliver_request(1, put(7, ConsistencyLevel::Quorum));
         for from in &replicas[..2] {
             node.deliver_message(*from, Message::Written { id, epoch: 1 });
         }
         let copy = node.copies()[&X].clone();
         let effects = node.fire_timer(Timer::Tick);
-        let parcel = format!("-> n{} Copies({{x: 7 ", replicas[2]);
-        assert!(effects.iter().any(|it| it.starts_with(&parcel)), "{effects:?}");
+        let batch = format!("-> n{} Copies({{x: 7 ", replicas[2]);
+        assert!(effects.iter().any(|effect| effect.starts_with(&batch)), "{effects:?}");
         let have = Message::Have(Rc::new([(X, copy)].into()));
         assert_eq!(
             node.deliver_message(replicas[2], have),
             ["reached handed_over", "write Dropped(x)"]
         );
         assert!(node.copies().is_empty());
-        // The node must not reuse the version of its first write.
-        assert!(node.deliver_request(2, put(8, Level::One))[0].contains("8 (2/"));
+        // Although it has dropped the key, the node must not reuse the version of its first write.
+        assert!(node.deliver_request(2, put(8, ConsistencyLevel::One))[0].contains("8 (2/"));
     }
 
     #[test]
-    fn a_node_that_has_dropped_a_key_takes_it_in_again_as_a_replica_on_the_next_ring() {
+    fn a_coordinator_stores_a_dropped_key_again_when_it_becomes_a_replica() {
         let (mut node, replicas, id) = outsider();
         let me = (1..5).find(|node| !replicas.contains(node)).expect("some node is not a replica");
-        node.deliver_request(1, put(7, Level::All));
+        node.deliver_request(1, put(7, ConsistencyLevel::All));
         let copy = node.copies()[&X].clone();
         for from in &replicas {
             node.deliver_message(*from, Message::Have(Rc::new([(X, copy.clone())].into())));
@@ -143,7 +148,7 @@ mod tests {
                 .flat_map(|from| node.deliver_message(*from, Message::Written { id, epoch }))
                 .collect();
             assert_eq!(
-                effects.iter().any(|it| it.starts_with("=> c1#1 done")),
+                effects.iter().any(|effect| effect.starts_with("=> c1#1 done")),
                 is_enough,
                 "{effects:?}"
             );

@@ -5,25 +5,25 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Copies, Message};
-use super::{Dynamo, Placement, rules};
+use super::wire::{Message, SiblingsByKey};
+use super::{Dynamo, ReplicaPlacement, rules};
 
 /// Tracks the transfers that a node still needs before it can serve the next ring.
 #[derive(Clone, Default, Debug)]
 pub(super) struct PendingTransfers {
-    /// The old replica sets of the key ranges that this node gains. A set is removed once a majority of it has
-    /// responded.
+    /// For each key range that this node takes over, the nodes that used to replicate it. An entry is removed once a
+    /// majority of them has sent its keys.
     sources: BTreeSet<NodeSet>,
     received: NodeSet,
 }
 
 impl PendingTransfers {
-    pub(super) fn new(me: NodeId, placement: &Placement) -> Self {
+    pub(super) fn new(me: NodeId, placement: &ReplicaPlacement) -> Self {
         Self { sources: placement.gains(me), received: NodeSet::new() }
     }
 
     /// Returns whether the node has received all of the keys that it owns on the next ring.
-    pub(super) fn is_settled(&self) -> bool {
+    pub(super) fn has_all_keys(&self) -> bool {
         self.sources.is_empty()
     }
 }
@@ -32,15 +32,20 @@ impl Dynamo {
     /// Requests keys from the old replicas that have not sent them yet.
     pub(super) fn fetch(&self, cx: &mut Context<Self>) {
         let PendingTransfers { sources, received } = &self.joining;
-        let silent =
+        let unresponsive =
             sources.iter().flat_map(|old| old.iter()).filter(|node| !received.contains(*node));
-        self.multicast(cx, silent.collect(), Message::Fetch { epoch: self.placement.epoch() });
+        self.multicast(
+            cx,
+            unresponsive.collect(),
+            Message::Fetch { epoch: self.placement.epoch() },
+        );
     }
 
-    /// Sends `from` the keys that it gains in this ring change and that this node replicated on the old ring.
+    /// Sends `from` the keys that it takes over in this membership change, limited to those that this node replicated
+    /// on the old ring.
     pub(super) fn on_fetch(&self, cx: &mut Context<Self>, from: NodeId, epoch: u64) {
-        // Once in this epoch, this node rejects coordinators that use the old ring, so the transfer includes every
-        // write that it will ever accept from them.
+        // Respond only after switching to the same ring epoch. From then on, this node rejects coordinators that use
+        // the old ring, so the transfer cannot miss any of their writes.
         if epoch != self.placement.epoch() {
             return;
         }
@@ -50,7 +55,7 @@ impl Dynamo {
             old.contains(&self.me) && new.contains(&from) && !old.contains(&from)
         };
         let copies = self.copies.iter().filter(|(key, _)| is_theirs(**key));
-        let copies: Copies = copies.map(|(&key, copy)| (key, copy.clone())).collect();
+        let copies: SiblingsByKey = copies.map(|(&key, copy)| (key, copy.clone())).collect();
         cx.send(from, Message::Keys { epoch, copies: Rc::new(copies) });
     }
 
@@ -60,9 +65,9 @@ impl Dynamo {
         cx: &mut Context<Self>,
         from: NodeId,
         epoch: u64,
-        copies: &Copies,
+        copies: &SiblingsByKey,
     ) {
-        if epoch != self.placement.epoch() || self.joining.is_settled() {
+        if epoch != self.placement.epoch() || self.joining.has_all_keys() {
             return;
         }
         self.merge_copies(cx, copies);
@@ -76,7 +81,7 @@ impl Dynamo {
 #[cfg(test)]
 mod tests {
     use super::super::testing::{Node, put, ring};
-    use super::super::{Config, Flaw, Level};
+    use super::super::{Config, ConsistencyLevel, Flaw};
     use super::*;
     use sim_protocol_parts::ring::place;
     use sim_protocol_parts::testing::request;
@@ -89,10 +94,10 @@ mod tests {
             let effects = node.deliver_message(0, change.clone());
             assert_eq!(effects[2..], ["-> {n0, n1, n2} Fetch(2)", "-> n0 Alive(2, not settled)"]);
             for from in 0..needed {
-                assert!(!node.joining.is_settled());
+                assert!(!node.joining.has_all_keys());
                 node.deliver_message(from, Message::Keys { epoch: 2, copies: Rc::default() });
             }
-            assert!(node.joining.is_settled());
+            assert!(node.joining.has_all_keys());
             assert_eq!(node.deliver_message(0, change), ["-> n0 Alive(2, settled)"]);
         }
     }
@@ -101,7 +106,7 @@ mod tests {
     fn an_old_replica_sends_the_keys_that_move_and_refuses_the_old_ring_from_then_on() {
         let mut node = Node::new(1, 4, Config::default());
         node.deliver_message(0, ring(1, &[0, 1, 2], None));
-        node.deliver_request(1, put(7, Level::One));
+        node.deliver_request(1, put(7, ConsistencyLevel::One));
         node.deliver_message(0, ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3])));
         let key = super::super::testing::X;
         let moves = node.placement().rings()[1].replicas(place(&key), 3).contains(&NodeId(3));

@@ -1,4 +1,4 @@
-//! Ring membership, as announced by the keeper.
+//! The membership of the hash ring.
 
 use sim_protocol_parts::prelude::*;
 
@@ -13,7 +13,7 @@ pub struct Membership {
     pub members: BTreeMap<NodeId, u32>,
     /// The new members, if a membership change is in progress.
     pub next: Option<BTreeMap<NodeId, u32>>,
-    /// The nodes that the keeper removed for being unresponsive. They rejoin when they recover.
+    /// The nodes that were removed for being unresponsive. They rejoin when they recover.
     pub absent: NodeSet,
 }
 
@@ -25,7 +25,7 @@ impl Membership {
     }
 }
 
-/// Formats as `3: {n0, n1, n2} to {n0, n1, n2, n3}`.
+/// Formats the epoch, the members and any pending change, as in `3: {n0, n1, n2} to {n0, n1, n2, n3}`.
 impl fmt::Debug for Membership {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = |nodes: &BTreeMap<NodeId, u32>| nodes.keys().copied().collect::<NodeSet>();

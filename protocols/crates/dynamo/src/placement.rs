@@ -5,19 +5,19 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
 
 use super::preference::PreferenceLists;
-use super::{Config, Flaw, Level, Membership, rules};
+use super::{Config, ConsistencyLevel, Flaw, Membership, rules};
 
-/// The mapping from keys to replicas in one epoch.
+/// The mapping from keys to replicas for one version (epoch) of the ring.
 ///
 /// The mapping is derived from the membership, so every node would compute the same one. To save time, ring
 /// announcements carry it, and nodes with the same configuration share it.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[debug("{membership:?}")]
-pub struct Placement {
+pub struct ReplicaPlacement {
     membership: Rc<Membership>,
     /// The current ring and, during a membership change, the next one.
     rings: Vec<Places>,
-    /// The preference lists of each ring in `rings`.
+    /// For each ring in `rings`, the precomputed replicas of every position.
     preferences: Vec<PreferenceLists>,
     replicas: usize,
     /// For each node that gains key ranges in the current change, the old replica set of each range.
@@ -31,15 +31,15 @@ pub struct Placement {
 ///
 /// The hash is mixed again because it is not uniform enough on its own: with 150 virtual nodes each, the largest of ten
 /// nodes would own 11.8 % of the ring instead of 11.3 %.
-pub(super) fn place_of(salt: u64, node: NodeId, number: u32) -> u64 {
+pub(super) fn position_of(salt: u64, node: NodeId, number: u32) -> u64 {
     rng::Key::new(place(&(salt, node.0, number))).draw().word()
 }
 
-impl Placement {
+impl ReplicaPlacement {
     pub(super) fn new(me: NodeId, membership: Rc<Membership>, config: &Config) -> Self {
         let salt = rules::salt(me, membership.salt, config.flaw);
         let of = |(&node, &places): (&NodeId, &u32)| {
-            (0..places).map(move |number| (place_of(salt, node, number), node))
+            (0..places).map(move |number| (position_of(salt, node, number), node))
         };
         let ring = |members: &BTreeMap<NodeId, u32>| -> Places {
             rules::ring(members.iter().flat_map(of), config.flaw)
@@ -67,7 +67,8 @@ impl Placement {
     fn find_gains(&self) -> BTreeMap<NodeId, BTreeSet<NodeSet>> {
         let mut gains: BTreeMap<_, BTreeSet<NodeSet>> = BTreeMap::new();
         let [old, new] = &self.preferences[..] else { return gains };
-        // All keys between two adjacent positions have the same replicas.
+        // It is enough to examine the positions of virtual nodes, because all keys between two adjacent ones have the
+        // same replicas.
         for (at, _) in self.rings.iter().flat_map(Places::iter) {
             let was = old.get(at);
             if was.is_empty() {
@@ -115,13 +116,14 @@ impl Placement {
         self.sloppy
     }
 
-    /// Returns the preference lists for `key`, one for each ring.
+    /// Returns the replicas of `key` in clockwise order (its *preference list*), for the current ring and any pending
+    /// one.
     pub(super) fn lists_of(&self, key: Key) -> impl Iterator<Item = &[NodeId]> {
         let at = place(&key);
         self.preferences.iter().map(move |lists| lists.get(at))
     }
 
-    /// Returns the preference lists for position `at`, one for each ring.
+    /// Returns the replicas for ring position `at` in clockwise order, for the current ring and any pending one.
     pub fn lists(&self, at: u64) -> impl Iterator<Item = Vec<NodeId>> + '_ {
         self.preferences.iter().map(move |lists| lists.get(at).to_vec())
     }
@@ -138,7 +140,7 @@ impl Placement {
         replicas
     }
 
-    /// Whether a node is a replica of a key.
+    /// Returns whether a node is a replica of a key.
     #[must_use]
     pub fn is_replica(&self, node: NodeId, key: Key) -> bool {
         self.lists_of(key).any(|list| list.contains(&node))
@@ -146,13 +148,13 @@ impl Placement {
 
     /// Returns whether responses from `nodes` satisfy the consistency level for `key`.
     #[must_use]
-    pub fn suffice(&self, level: Level, key: Key, nodes: &NodeSet) -> bool {
+    pub fn suffice(&self, level: ConsistencyLevel, key: Key, nodes: &NodeSet) -> bool {
         let is_met = |list: &[NodeId]| {
             rules::counted(list, nodes, self.sloppy, self.flaw) >= level.of(list.len())
         };
         let mut lists = self.lists_of(key).map(is_met);
-        // At level `one`, quorums need not overlap, so either ring is enough.
-        if level == Level::One { lists.any(|met| met) } else { lists.all(|met| met) }
+        // Level `one` does not rely on overlapping quorums, so a replica on either the old or the new ring is enough.
+        if level == ConsistencyLevel::One { lists.any(|met| met) } else { lists.all(|met| met) }
     }
 
     /// Returns `count` fallback nodes for `key`: the nodes that follow its replicas on the ring.
@@ -166,7 +168,7 @@ impl Placement {
 
 /// Hashes the digest instead of the member list. Every heartbeat is hashed once per recipient, so hashing the list
 /// would take quadratic time.
-impl Hash for Placement {
+impl Hash for ReplicaPlacement {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.epoch(), self.digest, &self.membership.absent).hash(state);
     }
@@ -177,8 +179,8 @@ mod tests {
     use super::super::testing::membership;
     use super::*;
 
-    fn placement(members: &[u32], next: Option<&[u32]>, config: &Config) -> Placement {
-        Placement::new(NodeId(0), Rc::new(membership(2, members, next)), config)
+    fn placement(members: &[u32], next: Option<&[u32]>, config: &Config) -> ReplicaPlacement {
+        ReplicaPlacement::new(NodeId(0), Rc::new(membership(2, members, next)), config)
     }
 
     fn nodes(nodes: &[u32]) -> NodeSet {
@@ -190,23 +192,35 @@ mod tests {
         let config = Config::default();
         let changes = placement(&[0, 1, 2], Some(&[1, 2, 3]), &config);
         let suffice = |level, there: &[u32]| changes.suffice(level, Key(0), &nodes(there));
-        assert!(suffice(Level::Quorum, &[1, 2]) && suffice(Level::Quorum, &[0, 1, 3]));
-        assert!(!suffice(Level::Quorum, &[0, 1]) && !suffice(Level::Quorum, &[1, 3]));
-        assert!(suffice(Level::One, &[3]) && !suffice(Level::All, &[0, 1, 2]));
-        let none = Placement::new(NodeId(0), Rc::default(), &config);
-        assert!(Level::ALL.iter().all(|(_, level)| !none.suffice(*level, Key(0), &nodes(&[0]))));
+        assert!(
+            suffice(ConsistencyLevel::Quorum, &[1, 2])
+                && suffice(ConsistencyLevel::Quorum, &[0, 1, 3])
+        );
+        assert!(
+            !suffice(ConsistencyLevel::Quorum, &[0, 1])
+                && !suffice(ConsistencyLevel::Quorum, &[1, 3])
+        );
+        assert!(
+            suffice(ConsistencyLevel::One, &[3]) && !suffice(ConsistencyLevel::All, &[0, 1, 2])
+        );
+        let none = ReplicaPlacement::new(NodeId(0), Rc::default(), &config);
+        assert!(ConsistencyLevel::ALL.iter().all(|(_, level)| !none.suffice(
+            *level,
+            Key(0),
+            &nodes(&[0])
+        )));
     }
 
     #[test]
-    fn the_next_nodes_of_the_ring_stand_in() {
+    fn fallback_nodes_count_only_in_sloppy_quorums() {
         let ring = placement(&[0, 1, 2, 3, 4], None, &Config::default());
         for key in (0..20).map(Key) {
             let (replicas, others) = (ring.replicas(key), ring.substitutes(key, 2));
             assert_eq!((replicas.len(), others.len(), replicas.overlap(&others)), (3, 2, 0));
             let sloppy = Config { sloppy: true, ..Config::default() };
             let sloppy = placement(&[0, 1, 2, 3, 4], None, &sloppy);
-            assert!(sloppy.suffice(Level::Quorum, key, &others));
-            assert!(!ring.suffice(Level::Quorum, key, &others));
+            assert!(sloppy.suffice(ConsistencyLevel::Quorum, key, &others));
+            assert!(!ring.suffice(ConsistencyLevel::Quorum, key, &others));
         }
     }
 }

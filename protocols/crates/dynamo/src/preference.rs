@@ -5,7 +5,7 @@ use sim_protocol_parts::ring::Places;
 
 use super::{Flaw, rules};
 
-/// The preference list that starts at each virtual node of a ring.
+/// For each virtual node of a ring, the replicas of the keys that it owns, in clockwise order (its *preference list*).
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct PreferenceLists {
     positions: Vec<u64>,
@@ -34,7 +34,7 @@ impl PreferenceLists {
         Self { positions, nodes, width }
     }
 
-    /// Returns the preference list for position `at`, which is empty if the ring is.
+    /// Returns the replicas for ring position `at`. The list is empty if the ring has no members.
     pub(super) fn get(&self, at: u64) -> &[NodeId] {
         let next = self.positions.partition_point(|position| *position < at);
         let start = if next < self.positions.len() { next * self.width } else { 0 };

@@ -66,14 +66,14 @@ impl Dynamo {
         let has_changed = copy != ours;
         if has_changed {
             cx.write(Record::Copy { key, copy: copy.clone(), write: None });
-            self.keep(key, copy);
+            self.store(key, copy);
         }
         has_changed
     }
 
     pub(super) fn insert(&mut self, key: Key, copy: Rc<Siblings>) {
         if !self.placement.is_replica(self.me, key) {
-            self.strays.insert(key, NodeSet::new());
+            self.pending_handoffs.insert(key, NodeSet::new());
         }
         let before = self.copies.insert(key, copy.clone());
         self.digests.change(self.me, &self.placement, key, before.as_ref(), Some(&copy));
@@ -82,7 +82,7 @@ impl Dynamo {
     /// Drops the copy of a key.
     pub(super) fn drop_copy(&mut self, cx: &mut Context<Self>, key: Key) {
         cx.write(Record::Dropped(key));
-        self.strays.remove(&key);
+        self.pending_handoffs.remove(&key);
         let before = self.copies.remove(&key);
         self.digests.change(self.me, &self.placement, key, before.as_ref(), None);
     }

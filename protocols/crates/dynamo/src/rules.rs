@@ -1,12 +1,14 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
 
-use super::wire::{Copies, Message, Reply};
-use super::{Config, Dynamo, Flaw, Level, Membership, Siblings};
+use super::wire::{Message, Reply, SiblingsByKey};
+use super::{Config, ConsistencyLevel, Dynamo, Flaw, Membership, Siblings};
 
 /// Returns a node's number of virtual nodes, rounding up so that every member owns keys.
 pub(super) fn places_by_weight(thousandths: u64, flaw: Option<Flaw>) -> u64 {
@@ -19,7 +21,7 @@ pub(super) fn salt(me: NodeId, salt: u64, flaw: Option<Flaw>) -> u64 {
     if flaw != Some(Flaw::HashesByProcess) {
         return salt;
     }
-    // Some languages seed their string hashes differently in each process.
+    // Bug: each node uses a different salt, as in languages that seed their string hashes per process.
     salt ^ u64::from(me.0 + 1)
 }
 
@@ -53,7 +55,7 @@ pub(super) fn counted(
     }
 }
 
-/// Merges two copies. Concurrent values are kept as siblings, because neither writer had seen the other's value.
+/// Merges two copies of a key. Concurrent values are all kept, because neither writer had seen the other's value.
 pub(super) fn merged(one: &Rc<Siblings>, other: &Rc<Siblings>, flaw: Option<Flaw>) -> Rc<Siblings> {
     let mut copy = Siblings::union(one, other);
     if flaw == Some(Flaw::LastWriteWins) && one != other {
@@ -65,12 +67,13 @@ pub(super) fn merged(one: &Rc<Siblings>, other: &Rc<Siblings>, flaw: Option<Flaw
 /// Returns how many old replicas a new replica must fetch from. A majority contains every write that a quorum
 /// acknowledged.
 pub(super) fn needed_sources(old: &NodeSet, flaw: Option<Flaw>) -> usize {
-    let majority = Level::Quorum.of(old.len());
+    let majority = ConsistencyLevel::Quorum.of(old.len());
     if flaw == Some(Flaw::FetchesFromOne) { 1 } else { majority }
 }
 
 impl Config {
-    /// Returns how long a member may be unresponsive before the keeper removes it, so that its keys are re-replicated.
+    /// Returns how long a member may be unresponsive before it is removed from the ring. Removing it lets other nodes
+    /// restore the replication of its keys.
     pub(super) fn failover_timeout(&self) -> Option<Duration> {
         self.failover.filter(|_| self.flaw != Some(Flaw::NeverFailsOver))
     }
@@ -78,20 +81,26 @@ impl Config {
 
 /// Rules for coordinators.
 impl Dynamo {
-    fn has(&self, flaw: Flaw) -> bool {
+    fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
 
     /// Returns whether `id` repeats the client's latest request. A retry must not be executed again, because it could
     /// restore a value that has since been overwritten.
     pub(super) fn is_retry(&self, id: RequestId, latest: u32) -> bool {
-        id.number == latest && !self.has(Flaw::WritesAgain)
+        id.number == latest && !self.has_flaw(Flaw::WritesAgain)
     }
 
     /// Reads `key` from its replicas, because the coordinator itself may not store the key.
     #[track_caller]
-    pub(super) fn read(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key, level: Level) {
-        if !self.has(Flaw::AnswersForOthers) || self.placement.is_replica(self.me, key) {
+    pub(super) fn read(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        key: Key,
+        level: ConsistencyLevel,
+    ) {
+        if !self.has_flaw(Flaw::AnswersForOthers) || self.placement.is_replica(self.me, key) {
             self.read_replicas(cx, id, key, level);
         } else {
             cx.reply(id, Reply::Values(self.copy_of(key)));
@@ -100,15 +109,15 @@ impl Dynamo {
 
     /// Returns the writes that a new write replaces, which are those that its client had seen.
     pub(super) fn replaced(&self, seen: Dots) -> Dots {
-        if !self.has(Flaw::IgnoresContext) { seen } else { Dots::default() }
+        if !self.has_flaw(Flaw::IgnoresContext) { seen } else { Dots::default() }
     }
 
     /// Returns the version for a new write. The version includes this node's ID, because other coordinators may use the
     /// same number. The number keeps increasing even if this node has dropped the key.
     pub(super) fn next_version(&mut self, key: Key) -> Dot {
-        let given = self.given.entry(key).or_insert(0);
-        *given += 1;
-        let dot = Dot { by: self.me, number: *given };
+        let assigned_versions = self.assigned_versions.entry(key).or_insert(0);
+        *assigned_versions += 1;
+        let dot = Dot { by: self.me, number: *assigned_versions };
         let last = |by| self.copies.get(&key).map_or(0, |copy| copy.seen().up_to(by));
         match self.config.flaw {
             Some(Flaw::VersionsWithoutNode) => Dot { by: NodeId(0), number: last(NodeId(0)) + 1 },
@@ -117,32 +126,32 @@ impl Dynamo {
         }
     }
 
-    /// Returns whether enough nodes have stored the result for later reads to see it, so that the coordinator can
-    /// reply. A read at `one` guarantees nothing about later reads.
+    /// Returns whether the coordinator can reply: enough nodes must have stored the result for later reads to see it. A
+    /// read at level `one` need not wait, because it guarantees nothing about later reads.
     pub(super) fn may_reply(
         &self,
         key: Key,
-        level: Level,
+        level: ConsistencyLevel,
         is_read: bool,
         holders: &NodeSet,
     ) -> bool {
         self.placement.suffice(level, key, holders)
-            || is_read && level == Level::One
-            || is_read && self.has(Flaw::NoReadRepair)
-            || self.has(Flaw::AnswersAlone)
+            || is_read && level == ConsistencyLevel::One
+            || is_read && self.has_flaw(Flaw::NoReadRepair)
+            || self.has_flaw(Flaw::AnswersAlone)
     }
 
     /// Returns the nodes to repair after a read. All stale nodes are repaired, so that no later read returns older
     /// data.
     pub(super) fn to_repair(&self, behind: NodeSet) -> NodeSet {
-        if !self.has(Flaw::NoReadRepair) { behind } else { NodeSet::new() }
+        if !self.has_flaw(Flaw::NoReadRepair) { behind } else { NodeSet::new() }
     }
 
     /// Returns the nodes contacted so far for `key`: its replicas and any fallback nodes. Fallback nodes can be
     /// unresponsive too, in which case further ones are needed.
     pub(super) fn contacted(&self, key: Key, substitutes: usize) -> NodeSet {
         let mut asked = self.placement.replicas(key);
-        if !self.has(Flaw::AsksTheNextOnly) {
+        if !self.has_flaw(Flaw::AsksTheNextOnly) {
             asked.extend(&self.placement.substitutes(key, substitutes));
         }
         asked
@@ -151,12 +160,17 @@ impl Dynamo {
     /// Returns whether the coordinator abandoned a write that timed out. A correct coordinator keeps retrying instead,
     /// because clients can already read the write from some replicas.
     #[track_caller]
-    pub(super) fn gives_up(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key) -> bool {
-        if !self.has(Flaw::RefusesAfterWriting) && !self.has(Flaw::RollsBack) {
+    pub(super) fn abandon_write(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: RequestId,
+        key: Key,
+    ) -> bool {
+        if !self.has_flaw(Flaw::RefusesAfterWriting) && !self.has_flaw(Flaw::RollsBack) {
             return false;
         }
-        if self.has(Flaw::RollsBack) {
-            // The value that the write replaced is dropped too.
+        if self.has_flaw(Flaw::RollsBack) {
+            // Bug: rolling back by deleting the key also destroys its previous value.
             self.drop_copy(cx, key);
         }
         self.open.remove(&id);
@@ -169,40 +183,46 @@ impl Dynamo {
 impl Dynamo {
     /// Returns whether a coordinator in `epoch` must be rejected because it computes quorums from an outdated ring.
     pub(super) fn is_behind(&self, epoch: u64) -> bool {
-        epoch < self.placement.epoch() && !self.has(Flaw::ServesOldRings)
+        epoch < self.placement.epoch() && !self.has_flaw(Flaw::ServesOldRings)
     }
 
     /// Flushes written copies before they are acknowledged, so that a crash cannot lose them.
     #[track_caller]
     pub(super) fn sync(&self, cx: &mut Context<Self>) {
-        if !self.has(Flaw::AcknowledgesBeforeSync) {
+        if !self.has_flaw(Flaw::AcknowledgesBeforeSync) {
             cx.flush();
         }
     }
 
     /// Replaces the in-memory copy of `key`. A deleted key keeps its causal context as a tombstone; otherwise a stale
     /// replica would bring the deleted values back.
-    pub(super) fn keep(&mut self, key: Key, copy: Rc<Siblings>) {
-        if !self.has(Flaw::ForgetsTheDeleted) || !copy.values().is_empty() {
+    pub(super) fn store(&mut self, key: Key, copy: Rc<Siblings>) {
+        if !self.has_flaw(Flaw::ForgetsTheDeleted) || !copy.values().is_empty() {
             self.insert(key, copy);
         } else {
             self.copies.remove(&key);
         }
     }
 
-    /// Sends a batch of copies to their replica. This node keeps its own copies until the replica acknowledges them.
+    /// Hands off a batch of keys to one of their replicas. This node must keep its own copies until the replica
+    /// acknowledges them.
     #[track_caller]
-    pub(super) fn send_handoff(&mut self, cx: &mut Context<Self>, node: NodeId, parcel: Copies) {
-        let parcel = Rc::new(parcel);
-        cx.send(node, Message::Copies(parcel.clone()));
-        if self.has(Flaw::DropsUnacknowledged) {
-            parcel.keys().for_each(|key| self.drop_copy(cx, *key));
+    pub(super) fn send_handoff(
+        &mut self,
+        cx: &mut Context<Self>,
+        node: NodeId,
+        batch: SiblingsByKey,
+    ) {
+        let batch = Rc::new(batch);
+        cx.send(node, Message::Copies(batch.clone()));
+        if self.has_flaw(Flaw::DropsUnacknowledged) {
+            batch.keys().for_each(|key| self.drop_copy(cx, *key));
         }
     }
 
     /// Returns whether a new ring takes effect immediately. Only the initial ring does; later rings must wait until
     /// their members have received their keys.
     pub(super) fn takes_effect_immediately(&self, now: &Membership) -> bool {
-        now.members.is_empty() || self.has(Flaw::SwitchesAtOnce)
+        now.members.is_empty() || self.has_flaw(Flaw::SwitchesAtOnce)
     }
 }

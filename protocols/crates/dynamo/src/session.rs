@@ -8,8 +8,7 @@ use sim_protocol_parts::prelude::*;
 use super::{ClientOperation, Dynamo, Reply, Request, Siblings};
 
 /// For each key, the writes that a client has seen.
-#[derive(Clone, Default, Hash, CustomDebug)]
-#[debug("HasSeen({_0:?})")]
+#[derive(Clone, Default, Hash, Debug)]
 pub struct CausalContext(BTreeMap<Key, Dots>);
 
 impl Session<Dynamo, ClientOperation> for CausalContext {
@@ -53,7 +52,7 @@ pub struct OperationResult {
     /// Whether the operation was a read.
     pub(super) is_read: bool,
     /// The values that were read, or the written value and its causal context. Equality compares only the values that
-    /// were read, because scripts cannot express anything else.
+    /// were read, because a scenario can state nothing else as an expected result.
     pub(super) copy: Siblings,
 }
 
@@ -66,7 +65,8 @@ impl OperationResult {
         self.is_read.then_some(values)
     }
 
-    /// Converts the result to that of a single-valued store. Returns `None` if there are siblings.
+    /// Converts the result to that of an ordinary key-value store. Returns `None` if a read found several concurrent
+    /// values.
     pub(super) fn output(&self) -> Option<Output> {
         match self.values().as_deref() {
             None => Some(Output::Done),
@@ -76,7 +76,7 @@ impl OperationResult {
         }
     }
 
-    /// Parses an expected result in a script.
+    /// Parses an expected result in a scenario's client script.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         const HELP: &str = "write `done`, `nothing`, a value such as `1`, or siblings: `1 and 2`";
         let mut copy = Siblings::default();
@@ -107,7 +107,7 @@ impl Hash for OperationResult {
     }
 }
 
-/// Formats the result as it is written in scripts.
+/// Formats the result in the syntax of scenario files, as in `done` or `5 and 7`.
 impl fmt::Debug for OperationResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.values().as_deref() {

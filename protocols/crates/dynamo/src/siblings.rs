@@ -1,7 +1,7 @@
 //! A key's values and their causal context (Preguiça et al. 2012).
 //!
-//! A coordinator that is not a replica may have dropped its own earlier writes to a key. The context can therefore have
-//! gaps, so it is a set of dots rather than a version vector as in `causal_store`.
+//! The causal context is an explicit set of write IDs (*dots*), rather than a version vector as in `causal_store`,
+//! because it can have gaps: a coordinator that is not a replica may have dropped its own earlier writes to the key.
 
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::prelude::*;
@@ -14,7 +14,7 @@ pub struct Siblings {
 }
 
 impl Siblings {
-    /// Creates a copy that contains only the write `dot`, which replaces the writes in `over`.
+    /// Creates the state that results from a single write with version `dot`, which replaces the writes in `over`.
     #[must_use]
     pub fn written(dot: Dot, over: &Dots, value: Option<u64>) -> Self {
         let mut copy = Self { seen: over.clone(), values: BTreeMap::new() };
@@ -29,7 +29,7 @@ impl Siblings {
         &self.seen
     }
 
-    /// The values, each with the version of its write.
+    /// Returns the values, keyed by the version of the write that produced each one.
     #[must_use]
     pub const fn values(&self) -> &BTreeMap<Dot, u64> {
         &self.values
@@ -37,10 +37,10 @@ impl Siblings {
 
     /// Merges `other` into this copy, dropping every value that either side knows to be overwritten.
     pub fn merge(&mut self, other: &Self) {
-        let is_there = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
-        self.values.retain(|dot, _| is_there(dot));
-        let news = other.values.iter().filter(|(dot, _)| !self.seen.contains(**dot));
-        self.values.extend(news);
+        let survives = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
+        self.values.retain(|dot, _| survives(dot));
+        let unseen = other.values.iter().filter(|(dot, _)| !self.seen.contains(**dot));
+        self.values.extend(unseen);
         self.seen.join(&other.seen);
     }
 
@@ -94,7 +94,8 @@ mod tests {
     fn a_write_replaces_only_the_values_that_were_seen_whatever_else_its_coordinator_wrote() {
         let dot = |number| Dot { by: NodeId(0), number };
         let mut replica = Siblings::written(dot(1), &Dots::default(), Some(7));
-        // The coordinator is not a replica, and has dropped its first write.
+        // The second write does not know of the first, as when a coordinator that is not a replica has dropped the key
+        // in between.
         replica.merge(&Siblings::written(dot(2), &Dots::default(), Some(8)));
         assert_eq!(format!("{replica:?}"), "7 (1/n0), 8 (2/n0)");
         let over = [dot(2)].into_iter().collect();

@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `dynamo` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
@@ -7,20 +7,21 @@ use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
-use super::figures::{LAWS, QUANTITIES};
 use super::flaw::Flaw;
+use super::quantities::{LAWS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedWritesAreStored, CausalContext, ClientOperation, Config, Dynamo, FullyReplicated,
-    Level, MembersAreUp, NoLostUpdates, NothingIsForgotten, OneVersionPerWrite, OperationResult,
-    RefusedHasNoEffect, SameRing, UpToDate, WeightedPlacement,
+    CausalContext, ClientOperation, Config, ConsistencyLevel, Dynamo, FullReplication,
+    MonotonicReplicaState, NoDeadMembers, NoLostUpdates, NoReadsOfRejectedWrites,
+    NoStaleQuorumReads, OperationResult, RingAgreement, UniqueWriteVersions, WeightedPlacement,
+    WriteDurability,
 };
 
-/// A replicated ring with a consistency level for each request.
+/// Registers the Dynamo-style key-value store with the simulator, as `protocol: dynamo`.
 #[derive(Clone, Copy, Debug)]
-pub struct ReplicatedRing;
+pub struct DynamoSubject;
 
-impl Subject for ReplicatedRing {
+impl Subject for DynamoSubject {
     type Protocol = Dynamo;
     type Client = StickyClient<ClientOperation, CausalContext>;
 
@@ -70,7 +71,7 @@ impl Subject for ReplicatedRing {
         .may_not_answer(&["add", "remove"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    /// A request at `one` needs a single replica.
+    /// Returns 1, because a request at consistency level `one` needs only a single replica.
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
@@ -91,10 +92,10 @@ impl Subject for ReplicatedRing {
 
 /// Generates a random operation. Membership changes never involve the first node.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> ClientOperation {
-    let (name, level) = match ReplicatedRing::OPERATIONS.names[operation] {
+    let (name, level) = match DynamoSubject::OPERATIONS.names[operation] {
         "add" => return ClientOperation::Add(node_after(1, scope, draw)),
         "remove" => return ClientOperation::Remove(node_after(1, scope, draw)),
-        name => split_level(name).unwrap_or((name, Level::Quorum)),
+        name => split_level(name).unwrap_or((name, ConsistencyLevel::Quorum)),
     };
     let kind = kv::OPERATIONS.names.iter().position(|known| *known == name);
     let command =
@@ -103,19 +104,19 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Clien
 }
 
 /// Splits text such as `put x 1 at one` into a command and a consistency level.
-fn split_level(text: &str) -> Option<(&str, Level)> {
+fn split_level(text: &str) -> Option<(&str, ConsistencyLevel)> {
     let (command, name) = text.rsplit_once(" at ")?;
-    let (_, level) = Level::ALL.into_iter().find(|(known, _)| *known == name.trim())?;
+    let (_, level) = ConsistencyLevel::ALL.into_iter().find(|(known, _)| *known == name.trim())?;
     Some((command, level))
 }
 
-/// Parses an operation in a script. The consistency level defaults to `quorum`.
+/// Parses an operation in a scenario's client script. The consistency level defaults to `quorum`.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     const HELP: &str = "write `put x 1`, `get x` or `delete x`, optionally followed by \
          `at one`, `at quorum` or `at all`; or write `add D` or `remove A`";
     let (order, level) = match text.contains(" at ") {
         true => split_level(text).ok_or(HELP)?,
-        false => (text, Level::Quorum),
+        false => (text, ConsistencyLevel::Quorum),
     };
     match *order.split_whitespace().collect::<Vec<_>>() {
         ["add", name] if order == text => parse_node(name, node).map(ClientOperation::Add),
@@ -127,7 +128,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     }
 }
 
-/// The operations whose replies no property checks, and the reason for each.
+/// The operations whose replies are not checked by any property, each with an explanation.
 const UNJUDGED: &[Point] = &[
     point("get at one", "a single replica may be missing any write"),
     point("get at one seen", "a single replica may be missing any write"),
@@ -157,26 +158,26 @@ const POINTS: &[Point] = &[
     point("returned", "a member that had been removed as unresponsive rejoined the ring"),
 ];
 
-const PROPERTIES: &[Property<ReplicatedRing>] = &[
+const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::of_the_history(
         "up_to_date",
         "a quorum read reflects every earlier quorum write and \
          read, and returns no overwritten value",
-        || Box::new(UpToDate),
+        || Box::new(NoStaleQuorumReads),
     ),
     Property::of_the_history(
         "refused_has_no_effect",
         "the value of a refused write is never read",
-        || Box::new(RefusedHasNoEffect),
+        || Box::new(NoReadsOfRejectedWrites),
     ),
-    Property::invariant::<AcknowledgedWritesAreStored>(),
-    Property::invariant::<NothingIsForgotten>(),
+    Property::invariant::<WriteDurability>(),
+    Property::invariant::<MonotonicReplicaState>(),
     Property::invariant::<NoLostUpdates>(),
-    Property::invariant::<OneVersionPerWrite>(),
-    Property::invariant::<SameRing>(),
+    Property::invariant::<UniqueWriteVersions>(),
+    Property::invariant::<RingAgreement>(),
     Property::invariant::<WeightedPlacement>(),
-    Property::goal::<FullyReplicated>(),
-    Property::goal::<MembersAreUp>(),
+    Property::goal::<FullReplication>(),
+    Property::goal::<NoDeadMembers>(),
     Property::invariant::<StateIsDurable<Dynamo>>(),
     Property::invariant::<RepliesAreFresh<Dynamo>>(),
 ];
@@ -216,7 +217,7 @@ mod tests {
         let scope = Scope { keys: 1, nodes: 3 };
         let id = RequestId { client: ClientId(0), number: 1 };
         let mut chance = sim_core::rng::Key::new(1).draw();
-        let drawn: Vec<String> = (0..ReplicatedRing::OPERATIONS.usual())
+        let drawn: Vec<String> = (0..DynamoSubject::OPERATIONS.usual())
             .map(|kind| format!("{:?}", draw(kind, scope, id, &mut chance)))
             .collect();
         assert_eq!(drawn[..2], ["put x 1000001 at quorum", "get x at quorum"]);

@@ -6,7 +6,8 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::{
-    ClientOperation, Config, Dynamo, Flaw, Level, Membership, Message, Placement, Request,
+    ClientOperation, Config, ConsistencyLevel, Dynamo, Flaw, Membership, Message, ReplicaPlacement,
+    Request,
 };
 
 pub(super) type Node = TestNode<Dynamo>;
@@ -21,10 +22,10 @@ pub(super) fn membership(epoch: u64, members: &[u32], next: Option<&[u32]>) -> M
     Membership { epoch, members, next, ..Membership::default() }
 }
 
-/// Builds a ring announcement from the keeper.
+/// Builds a message that announces a ring with the given members.
 pub(super) fn ring(epoch: u64, members: &[u32], next: Option<&[u32]>) -> Message {
     let membership = Rc::new(membership(epoch, members, next));
-    Message::Ring(Rc::new(Placement::new(super::KEEPER, membership, &Config::default())))
+    Message::Ring(Rc::new(ReplicaPlacement::new(super::KEEPER, membership, &Config::default())))
 }
 
 /// Creates one node of a three-node ring, in which every node replicates every key.
@@ -34,15 +35,15 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
     node
 }
 
-pub(super) fn request_for(command: Command, level: Level, seen: &Dots) -> Request {
+pub(super) fn request_for(command: Command, level: ConsistencyLevel, seen: &Dots) -> Request {
     Request { ask: ClientOperation::Command { command, level }, seen: seen.clone() }
 }
 
 /// Builds a write to key `x` with an empty causal context.
-pub(super) fn put(value: u64, level: Level) -> Request {
+pub(super) fn put(value: u64, level: ConsistencyLevel) -> Request {
     request_for(Command::Put { key: X, value }, level, &Dots::default())
 }
 
-pub(super) fn get(level: Level) -> Request {
+pub(super) fn get(level: ConsistencyLevel) -> Request {
     request_for(Command::Get { key: X }, level, &Dots::default())
 }

@@ -5,10 +5,10 @@ use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
-use super::{Level, Placement, Siblings};
+use super::{ConsistencyLevel, ReplicaPlacement, Siblings};
 
-/// A batch of keys and their copies.
-pub type Copies = BTreeMap<Key, Rc<Siblings>>;
+/// A batch of keys, each with its values and causal context.
+pub type SiblingsByKey = BTreeMap<Key, Rc<Siblings>>;
 
 /// An operation requested by a client or an administrator.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
@@ -16,10 +16,10 @@ pub enum ClientOperation {
     /// A key-value command.
     #[debug("{command:?} at {}", level.name())]
     Command {
-        /// The command.
+        /// The read, write or deletion to execute.
         command: Command,
-        /// The consistency level.
-        level: Level,
+        /// How many replicas must respond.
+        level: ConsistencyLevel,
     },
     /// Adds a node to the ring.
     #[debug("add {_0}")]
@@ -32,7 +32,7 @@ pub enum ClientOperation {
 /// An operation together with the client's causal context.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Request {
-    /// The operation.
+    /// The operation to execute.
     pub ask: ClientOperation,
     /// The writes to this key that the client has seen.
     pub seen: Dots,
@@ -54,7 +54,7 @@ pub enum Reply {
 
 /// The metadata of a client's write.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Write {
+pub struct WriteMetadata {
     /// The request that made the write.
     pub id: RequestId,
     /// The version assigned to the write.
@@ -62,23 +62,23 @@ pub struct Write {
     /// The writes that the client had seen, which this write replaces.
     pub over: Dots,
     /// The requested consistency level.
-    pub level: Level,
+    pub level: ConsistencyLevel,
 }
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// Announces the current ring, either as the keeper's heartbeat or to update an outdated node.
-    Ring(Rc<Placement>),
+    /// Announces the current ring, either as the membership manager's heartbeat or to update an outdated node.
+    Ring(Rc<ReplicaPlacement>),
     /// The reply to a heartbeat.
     #[debug("Alive({epoch}, {})", if *settled { "settled" } else { "not settled" })]
     Alive {
-        /// The sender's epoch.
+        /// The version of the ring that the sender uses.
         epoch: u64,
-        /// Whether the sender has received all of the keys that it gains in this epoch.
+        /// Whether the sender has received all of the keys that it takes over in the current membership change.
         settled: bool,
     },
-    /// Forwards an administrator's request to the keeper.
+    /// Forwards an administrator's request to the node that manages the membership.
     #[debug("Order({id}, {order:?})")]
     Order {
         /// The ID of the client's request.
@@ -86,14 +86,14 @@ pub enum Message {
         /// The requested membership change.
         order: ClientOperation,
     },
-    /// A coordinator asks for the copy of a key.
+    /// A coordinator asks a replica for its copy of a key.
     #[debug("Read({id}, {epoch}, {key:?})")]
     Read {
         /// The ID of the client's request.
         id: RequestId,
-        /// The coordinator's epoch.
+        /// The version of the ring that the coordinator uses.
         epoch: u64,
-        /// The key.
+        /// The key to read.
         key: Key,
     },
     /// A replica's response to `Read`.
@@ -101,21 +101,21 @@ pub enum Message {
     Value {
         /// The ID of the client's request.
         id: RequestId,
-        /// The coordinator's epoch.
+        /// The version of the ring that the coordinator used for the read.
         epoch: u64,
         /// The replica's copy of the key.
         copy: Rc<Siblings>,
     },
-    /// A coordinator sends a copy to merge and store.
+    /// A coordinator sends a replica a copy of a key to merge and store.
     #[debug("Write({id}, {epoch}, {key:?} = {copy:?})")]
     Write {
         /// The ID of the client's request.
         id: RequestId,
-        /// The coordinator's epoch.
+        /// The version of the ring that the coordinator uses.
         epoch: u64,
-        /// The key.
+        /// The key to write.
         key: Key,
-        /// The copy to merge.
+        /// The values to merge, with their causal context.
         copy: Rc<Siblings>,
     },
     /// Acknowledges that the copy sent in `Write` is on disk.
@@ -123,31 +123,31 @@ pub enum Message {
     Written {
         /// The ID of the client's request.
         id: RequestId,
-        /// The sender's epoch.
+        /// The version of the ring that the sender uses.
         epoch: u64,
     },
     /// Asks an old replica for the keys that the sender gains in a membership change.
     #[debug("Fetch({epoch})")]
     Fetch {
-        /// The epoch of the change.
+        /// The version of the ring in which the membership change is taking place.
         epoch: u64,
     },
     /// The response to `Fetch`.
     #[debug("Keys({epoch}, {copies:?})")]
     Keys {
-        /// The epoch of the change.
+        /// The version of the ring in which the membership change is taking place.
         epoch: u64,
         /// The copies of all requested keys.
-        copies: Rc<Copies>,
+        copies: Rc<SiblingsByKey>,
     },
-    /// Copies that the sender believes the receiver is missing.
-    Copies(Rc<Copies>),
+    /// Keys and values that the sender believes the receiver is missing.
+    Copies(Rc<SiblingsByKey>),
     /// Acknowledges `Copies`, and returns the merged copies of the same keys.
-    Have(Rc<Copies>),
+    Have(Rc<SiblingsByKey>),
     /// Hashes of the keys that the sender and the receiver both replicate.
     #[debug("Hashes({epoch}, {:016x})", content(hashes))]
     Hashes {
-        /// The epoch of the sender.
+        /// The version of the ring that the sender uses.
         epoch: u64,
         /// One hash for each part of the key space.
         hashes: Rc<[u64]>,
@@ -166,29 +166,29 @@ pub enum Timer {
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Record {
-    /// The node entered a new epoch.
+    /// The node switched to a new version of the ring.
     Ring {
         /// The members and their ring positions.
-        placement: Rc<Placement>,
-        /// The administrator's request that caused the change. Only the keeper records this.
+        placement: Rc<ReplicaPlacement>,
+        /// The administrator's request that caused the change. Only the node that manages the membership records this.
         order: Option<RequestId>,
     },
-    /// A new copy of a key.
+    /// The node's copy of a key changed.
     Copy {
-        /// The key.
+        /// The key that changed.
         key: Key,
-        /// The new copy.
+        /// The key's new values, with their causal context.
         copy: Rc<Siblings>,
         /// The write that produced this copy, if this node is its coordinator.
-        write: Option<Write>,
+        write: Option<WriteMetadata>,
     },
     /// The node handed off this key and dropped its copy.
     Dropped(Key),
 }
 
 impl MayBeRead for ClientOperation {
-    /// A membership change can be retried at any node, like a read, because the keeper executes it only once no matter
-    /// which nodes forward it.
+    /// Treats membership changes like reads, so that clients may retry them at any node. This is safe because they are
+    /// all forwarded to the membership manager, which executes each only once.
     fn is_read(&self) -> bool {
         match self {
             Self::Command { command, .. } => command.is_read(),
@@ -205,7 +205,7 @@ impl fmt::Debug for Request {
     }
 }
 
-impl fmt::Debug for Write {
+impl fmt::Debug for WriteMetadata {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} as {:?}", self.id, self.dot)?;
         if self.over.is_empty() { Ok(()) } else { write!(f, " over {:?}", self.over) }

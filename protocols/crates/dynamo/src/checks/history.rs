@@ -4,19 +4,19 @@ use sim_core::history::{Operation, Outcome};
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
-use crate::{ClientOperation, Level, OperationResult, Request, Siblings};
+use crate::{ClientOperation, ConsistencyLevel, OperationResult, Request, Siblings};
 
 /// `up_to_date`: a read at `quorum` or `all` reflects every operation at those levels that completed before the read
 /// began. The read returns their values, unless they were overwritten, and none of the values that they replaced. The
 /// set of writes that clients observe therefore only grows over time.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct UpToDate;
+pub struct NoStaleQuorumReads;
 
 /// Returns the key and result of `operation` if it succeeded at level `quorum` or `all`.
 fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &OperationResult)> {
     match (&operation.asked.ask, &operation.outcome) {
         (ClientOperation::Command { command, level }, Outcome::Ok(result))
-            if *level >= Level::Quorum =>
+            if *level >= ConsistencyLevel::Quorum =>
         {
             Some((command.key(), result))
         }
@@ -24,7 +24,7 @@ fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &O
     }
 }
 
-impl Judge<Request, OperationResult> for UpToDate {
+impl Judge<Request, OperationResult> for NoStaleQuorumReads {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         let mut ended: Vec<_> = history
             .operations()
@@ -65,9 +65,9 @@ impl Judge<Request, OperationResult> for UpToDate {
 
 /// `refused_has_no_effect`: the value of a refused write is never read.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct RefusedHasNoEffect;
+pub struct NoReadsOfRejectedWrites;
 
-impl Judge<Request, OperationResult> for RefusedHasNoEffect {
+impl Judge<Request, OperationResult> for NoReadsOfRejectedWrites {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> Judgement {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {

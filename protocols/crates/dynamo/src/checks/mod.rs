@@ -1,15 +1,13 @@
 //! Properties that are checked against the nodes' disk records and the request history.
 
-mod goals;
 mod history;
-mod last_seen;
+mod liveness;
 mod ring;
 mod writes;
 
-pub use self::goals::{FullyReplicated, MembersAreUp, Replicated};
-pub use self::history::{RefusedHasNoEffect, UpToDate};
-pub use self::ring::{PlacesByWeight, SameRing, WeightedPlacement};
+pub use self::history::{NoReadsOfRejectedWrites, NoStaleQuorumReads};
+pub use self::liveness::{FullReplication, NoDeadMembers};
+pub use self::ring::{RingAgreement, WeightedPlacement};
 pub use self::writes::{
-    AcknowledgedIsHeld, AcknowledgedWritesAreStored, NoLostUpdates, NothingIsForgotten,
-    NothingUnseenIsLost, OneVersionPerWrite,
+    MonotonicReplicaState, NoLostUpdates, UniqueWriteVersions, WriteDurability,
 };

@@ -1,32 +1,32 @@
-//! Invariants of the ring, which are checked only when a node enters a new epoch.
+//! Invariants of the hash ring, which are checked only when a node switches to a new version (epoch) of the ring.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::LastSeen;
 
-use super::last_seen::LastSeen;
-use crate::{Dynamo, Placement};
+use crate::{Dynamo, ReplicaPlacement};
 
-/// The incarnation and epoch in which each node was last observed.
+/// Each node's incarnation (restart count) and ring epoch when it was last observed.
 #[derive(Clone, Default, Hash, Debug)]
 struct EpochTracker(LastSeen<(u32, u64)>);
 
 impl EpochTracker {
     /// Returns the node's placement if the node has restarted or changed epoch since its previous step.
-    fn entered<'a>(&mut self, step: &Step<'a, Dynamo>) -> Option<&'a Placement> {
+    fn entered<'a>(&mut self, step: &Step<'a, Dynamo>) -> Option<&'a ReplicaPlacement> {
         let placement = step.state?.placement();
         let now = (step.incarnation, placement.epoch());
-        (self.0.update(step.node, now) && now.1 > 0).then_some(&**placement)
+        (self.0.note(step.node.index(), now) != now && now.1 > 0).then_some(&**placement)
     }
 }
 
 /// `same_ring`: nodes in the same ring epoch agree on the replicas of every key.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SameRing {
+pub struct RingAgreement {
     epochs: EpochTracker,
     /// A hash of the ring of each epoch.
     rings: BTreeMap<u64, u64>,
 }
 
-impl Invariant<Dynamo> for SameRing {
+impl Invariant<Dynamo> for RingAgreement {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let Some(placement) = self.epochs.entered(step) else { return Ok(()) };
         let (epoch, digest) = (placement.epoch(), placement.digest());
@@ -48,9 +48,6 @@ pub struct WeightedPlacement {
     counted: Option<(u64, u64)>,
 }
 
-/// The former name of [`WeightedPlacement`], kept for backward compatibility.
-pub use self::WeightedPlacement as PlacesByWeight;
-
 impl Invariant<Dynamo> for WeightedPlacement {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let Some(placement) = self.epochs.entered(step) else { return Ok(()) };
@@ -66,11 +63,11 @@ impl Invariant<Dynamo> for WeightedPlacement {
             let mut places: SortedMap<NodeId, u32> = SortedMap::new();
             ring.iter().for_each(|(_, node)| *places.entry(node).or_default() += 1);
             for (node, &weight) in members {
-                let has = places.get(node).copied().unwrap_or(0);
-                if has != weight.max(1) {
+                let actual = places.get(node).copied().unwrap_or(0);
+                if actual != weight.max(1) {
                     let weight = weight.max(1);
                     return Err(format!(
-                        "node {node} has {has} virtual nodes on the ring, but should have {weight}"
+                        "node {node} has {actual} virtual nodes on the ring, but should have {weight}"
                     ));
                 }
             }

@@ -2,9 +2,15 @@
 
 use sim_protocol_parts::dots::{Dot, Dots};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::LastSeen;
 
-use super::last_seen::LastSeen;
-use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
+use crate::{ConsistencyLevel, Dynamo, Record, ReplicaPlacement, Reply, Siblings, WriteMetadata};
+
+/// Records the node's incarnation (restart count), and returns whether `step` is its first since it started or
+/// restarted.
+fn has_just_started(incarnations: &mut LastSeen<Option<u32>>, step: &Step<'_, Dynamo>) -> bool {
+    incarnations.note(step.node.index(), Some(step.incarnation)) != Some(step.incarnation)
+}
 
 /// `acknowledged_is_held`: an acknowledged write stays on as many disks as its consistency level requires, until its
 /// key moves to other nodes.
@@ -12,70 +18,75 @@ use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
 /// When a write is acknowledged, enough replicas must have it on disk. A node may drop a key only after the key's
 /// replicas have stored every write in that node's copy.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesAreStored {
-    disks: SortedMap<NodeId, Disk>,
-    incarnations: LastSeen<u32>,
-    /// Each client's latest write that has been assigned a version.
-    given: SortedMap<ClientId, (Key, Write)>,
-    /// The placement of the latest epoch. A node with an older ring may not know a key's current replicas.
-    latest: Option<Rc<Placement>>,
+pub struct WriteDurability {
+    disks: SortedMap<NodeId, DiskModel>,
+    incarnations: LastSeen<Option<u32>>,
+    /// For each client, the latest write to which a coordinator has assigned a version.
+    assigned_versions: SortedMap<ClientId, (Key, WriteMetadata)>,
+    /// The key placement of the latest ring. It is tracked because a node with an older ring may not know a key's
+    /// current replicas.
+    latest: Option<Rc<ReplicaPlacement>>,
 }
-
-/// The former name of [`AcknowledgedWritesAreStored`], kept for backward compatibility.
-pub use self::AcknowledgedWritesAreStored as AcknowledgedIsHeld;
 
 /// A model of a node's disk, reconstructed from the node's effects.
 #[derive(Clone, Default, Hash, Debug)]
-struct Disk {
+struct DiskModel {
     durable: BTreeMap<Key, Rc<Siblings>>,
     /// Copies that have been written but not yet flushed.
     buffered: Vec<(Key, Rc<Siblings>)>,
 }
 
-impl AcknowledgedWritesAreStored {
-    fn has(&self, node: NodeId, key: Key, seen: &Dots) -> bool {
+impl WriteDurability {
+    fn has_stored(&self, node: NodeId, key: Key, seen: &Dots) -> bool {
         let copy = self.disks.get(&node).and_then(|disk| disk.durable.get(&key));
         copy.is_some_and(|copy| copy.seen().covers(seen))
     }
 
     /// Returns whether enough replicas to satisfy `level` have the writes in `seen` on disk. With sloppy quorums, any
     /// node counts.
-    fn is_held(&self, placement: &Placement, level: Level, key: Key, seen: &Dots) -> bool {
+    fn is_sufficiently_stored(
+        &self,
+        placement: &ReplicaPlacement,
+        level: ConsistencyLevel,
+        key: Key,
+        seen: &Dots,
+    ) -> bool {
         if placement.is_sloppy() {
-            let holders = self.disks.keys().filter(|node| self.has(**node, key, seen)).count();
+            let holders =
+                self.disks.keys().filter(|node| self.has_stored(**node, key, seen)).count();
             return placement.lists_of(key).all(|list| holders >= level.of(list.len()));
         }
         let mut lists = placement.lists_of(key).map(|list| {
             let replicas: NodeSet = list.iter().copied().collect();
-            let holders = replicas.iter().filter(|node| self.has(*node, key, seen)).count();
+            let holders = replicas.iter().filter(|node| self.has_stored(*node, key, seen)).count();
             holders >= level.of(list.len())
         });
-        if level == Level::One { lists.any(|held| held) } else { lists.all(|held| held) }
+        if level == ConsistencyLevel::One { lists.any(|held| held) } else { lists.all(|held| held) }
     }
 
-    /// Returns the placement of the node that took `step`, followed by the latest placement.
+    /// Returns the key placement known to the node that took `step`, followed by the latest one known to any node.
     fn placements<'a>(
         &'a self,
         step: &Step<'a, Dynamo>,
-    ) -> impl Iterator<Item = &'a Rc<Placement>> {
+    ) -> impl Iterator<Item = &'a Rc<ReplicaPlacement>> {
         step.state.map(Dynamo::placement).into_iter().chain(&self.latest)
     }
 
     /// Returns whether, on at least one ring, every replica of `key` has the writes in `seen` on disk.
     fn is_handed_over(&self, step: &Step<'_, Dynamo>, key: Key, seen: &Dots) -> bool {
         let mut lists = self.placements(step).flat_map(|placement| placement.lists_of(key));
-        lists.any(|list| list.iter().all(|node| self.has(*node, key, seen)))
+        lists.any(|list| list.iter().all(|node| self.has_stored(*node, key, seen)))
     }
 }
 
-impl Invariant<Dynamo> for AcknowledgedWritesAreStored {
+impl Invariant<Dynamo> for WriteDurability {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let node = step.node;
         if let Some(state) = step.state {
-            if self.incarnations.update(node, step.incarnation) {
+            if has_just_started(&mut self.incarnations, step) {
                 // The node has just started, so its copies are exactly what it recovered from disk.
                 let durable = state.copies().clone();
-                self.disks.insert(node, Disk { durable, buffered: Vec::new() });
+                self.disks.insert(node, DiskModel { durable, buffered: Vec::new() });
             }
             let placement = state.placement();
             if self.latest.as_ref().is_none_or(|latest| latest.epoch() < placement.epoch()) {
@@ -88,7 +99,7 @@ impl Invariant<Dynamo> for AcknowledgedWritesAreStored {
             match effect {
                 Effect::Write { record: Record::Copy { key, copy, write } } => {
                     self.disks.entry(node).or_default().buffered.push((*key, copy.clone()));
-                    self.given
+                    self.assigned_versions
                         .extend(write.iter().map(|write| (write.id.client, (*key, write.clone()))));
                 }
                 Effect::Write { record: Record::Dropped(key) } => {
@@ -106,10 +117,13 @@ impl Invariant<Dynamo> for AcknowledgedWritesAreStored {
                 }
                 Effect::Reply { request, reply: Reply::Written(dot) } => {
                     // Check only the first reply: a retry gets the same reply, even if the ring has changed since.
-                    let Some((key, write)) = self.given.remove(&request.client) else { continue };
+                    let Some((key, write)) = self.assigned_versions.remove(&request.client) else {
+                        continue;
+                    };
                     let seen = [*dot].into_iter().collect();
                     let mut known = self.placements(step);
-                    let is_held = known.any(|ring| self.is_held(ring, write.level, key, &seen));
+                    let is_held = known
+                        .any(|ring| self.is_sufficiently_stored(ring, write.level, key, &seen));
                     if knows_the_ring && write.id == *request && !is_held {
                         let level = write.level.name();
                         return Err(format!(
@@ -128,11 +142,11 @@ impl Invariant<Dynamo> for AcknowledgedWritesAreStored {
 /// `nothing_is_forgotten`: no replica replaces its copy of a key with one that reflects fewer
 /// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NothingIsForgotten {
+pub struct MonotonicReplicaState {
     copies: BTreeMap<(NodeId, Key), (u32, Rc<Siblings>)>,
 }
 
-impl Invariant<Dynamo> for NothingIsForgotten {
+impl Invariant<Dynamo> for MonotonicReplicaState {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         let (node, incarnation) = (step.node, step.incarnation);
         for record in step.records() {
@@ -162,11 +176,8 @@ impl Invariant<Dynamo> for NothingIsForgotten {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,
-    incarnations: LastSeen<u32>,
+    incarnations: LastSeen<Option<u32>>,
 }
-
-/// The former name of [`NoLostUpdates`], kept for backward compatibility.
-pub use self::NoLostUpdates as NothingUnseenIsLost;
 
 /// The write history of one key.
 #[derive(Clone, Default, Hash, Debug)]
@@ -175,17 +186,18 @@ struct KeyHistory {
     replaced: Dots,
     /// The writes whose values have not been overwritten.
     live: SortedSet<Dot>,
-    /// The request that produced each dot. A node that has lost its disk may reuse a dot.
+    /// The request that produced each version. A node that has lost its disk may reuse a version.
     written: BTreeMap<Dot, RequestId>,
 }
 
 impl KeyHistory {
-    fn note(&mut self, write: &Write, copy: &Siblings) {
+    fn note(&mut self, write: &WriteMetadata, copy: &Siblings) {
         self.replaced.join(&write.over);
         self.live.retain(|dot| !self.replaced.contains(*dot));
         let is_value = copy.values().contains_key(&write.dot);
         let before = self.written.insert(write.dot, write.id);
-        // If a dot is reused, a client that overwrote its first value has not seen the second.
+        // A different request with a reused version is a new write: a client that overwrote the first value has not
+        // seen this one.
         let is_second = before.is_some_and(|before| before != write.id);
         let is_first = before.is_none() && !self.replaced.contains(write.dot);
         if is_value && (is_second || is_first) {
@@ -197,9 +209,10 @@ impl KeyHistory {
 impl Invariant<Dynamo> for NoLostUpdates {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         if let Some(state) = step.state
-            && self.incarnations.update(step.node, step.incarnation)
+            && has_just_started(&mut self.incarnations, step)
         {
-            // A write may have reached the disk even though a crash interrupted its step.
+            // After a restart, record the recovered writes. One may have reached the disk even though a crash
+            // interrupted its step.
             for (key, write, copy) in state.open_writes() {
                 self.keys.entry(key).or_default().note(write, copy);
             }
@@ -227,15 +240,16 @@ impl Invariant<Dynamo> for NoLostUpdates {
 /// `one_version_per_write`: no two writes of a key have the same version, and a retried write keeps
 /// its version.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneVersionPerWrite {
+pub struct UniqueWriteVersions {
     writes: BTreeMap<(Key, Dot), RequestId>,
     versions: BTreeMap<RequestId, Dot>,
 }
 
-impl Invariant<Dynamo> for OneVersionPerWrite {
+impl Invariant<Dynamo> for UniqueWriteVersions {
     fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
         for record in step.records() {
-            let Record::Copy { key, write: Some(Write { id, dot, .. }), .. } = record else {
+            let Record::Copy { key, write: Some(WriteMetadata { id, dot, .. }), .. } = record
+            else {
                 continue;
             };
             let first = *self.writes.entry((*key, *dot)).or_insert(*id);

@@ -1,5 +1,5 @@
-//! Metrics for sweeps, such as how evenly keys are spread and how many move when the ring changes, and formulas for
-//! their expected values.
+//! Metrics such as how evenly keys are spread and how many move when the ring changes, and formulas for their expected
+//! values.
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
@@ -10,25 +10,26 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
 
 use super::{
-    ClientOperation, Config, Dynamo, Membership, OperationResult, Placement, ReplicatedRing,
+    ClientOperation, Config, Dynamo, DynamoSubject, Membership, OperationResult, ReplicaPlacement,
     Request,
 };
 
-/// A node's measurements for sweep metrics. They never affect the node's behaviour.
+/// Measurements of how keys move between nodes. They never affect the node's behaviour.
 #[derive(Clone, Default, Debug)]
 pub(super) struct NodeMetrics {
     /// The initial ring.
-    first: Option<Rc<Placement>>,
-    /// The number of copies that this node gained through ring changes.
+    first: Option<Rc<ReplicaPlacement>>,
+    /// The number of keys that moved to this node in membership changes.
     moved: u64,
-    /// The number of copies on this node after a change, summed over all changes.
+    /// The number of keys that this node replicated after each membership change, summed over all changes.
     copies: u64,
-    /// The number of keys with this node as their first replica after a change, summed over all changes.
+    /// The number of keys for which this node was the first replica after each membership change, summed over all
+    /// changes.
     keys: u64,
 }
 
 impl NodeMetrics {
-    pub(super) fn record_ring(&mut self, placement: &Rc<Placement>) {
+    pub(super) fn record_ring(&mut self, placement: &Rc<ReplicaPlacement>) {
         if placement.epoch() == 1 {
             self.first = Some(placement.clone());
         }
@@ -46,26 +47,26 @@ impl Dynamo {
             let mut lists = self.placement.lists_of(*key);
             let (Some(old), Some(new)) = (lists.next(), lists.next()) else { return };
             if new.contains(&self.me) {
-                self.figures.copies += 1;
-                self.figures.moved += u64::from(!old.contains(&self.me));
-                self.figures.keys += u64::from(new.first() == Some(&self.me));
+                self.metrics.copies += 1;
+                self.metrics.moved += u64::from(!old.contains(&self.me));
+                self.metrics.keys += u64::from(new.first() == Some(&self.me));
             }
         }
     }
 }
 
-type Run = RunOf<ReplicatedRing>;
+type Run = RunOf<DynamoSubject>;
 
-fn figures(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
-    run.processes().map(|node| &node.figures)
+fn metrics(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
+    run.processes().map(|node| &node.metrics)
 }
 
-pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
+pub(super) const QUANTITIES: &[Quantity<DynamoSubject>] = &[
     Quantity {
         name: "fullest",
         about: "the largest fraction of the initial ring that any one node owns",
         gauge: Gauge::Share(|run| {
-            let ring = figures(run).find_map(|node| node.first.as_ref()?.rings().first());
+            let ring = metrics(run).find_map(|node| node.first.as_ref()?.rings().first());
             let owned = ring.map(Places::owned).unwrap_or_default();
             (owned.into_values().max().unwrap_or(0) >> 32, 1 << 32)
         }),
@@ -74,7 +75,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "moved",
         about: "the fraction of all copies that a membership change moves to another node",
         gauge: Gauge::Share(|run| {
-            (figures(run).map(|node| node.moved).sum(), figures(run).map(|node| node.copies).sum())
+            (metrics(run).map(|node| node.moved).sum(), metrics(run).map(|node| node.copies).sum())
         }),
     },
     Quantity {
@@ -101,7 +102,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "affected",
         about: "the fraction of keys for which a membership change moves at least one copy",
         gauge: Gauge::Share(|run| {
-            (figures(run).map(|node| node.moved).sum(), figures(run).map(|node| node.keys).sum())
+            (metrics(run).map(|node| node.moved).sum(), metrics(run).map(|node| node.keys).sum())
         }),
     },
 ];
@@ -109,7 +110,8 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
 /// Returns the number of acknowledged writes that would be lost if each key were a counter, and the total number of
 /// acknowledged writes.
 ///
-/// Each write is treated as storing one more than its client last read, and siblings resolve to their maximum.
+/// Each write is treated as an increment of the value that its client last read. Conflicts between concurrent values
+/// are resolved by taking the maximum.
 fn lost_updates(
     history: &History<Request, OperationResult>,
     last: impl Iterator<Item = (Key, u64)>,
@@ -149,7 +151,7 @@ fn lost_updates(
     (all - kept.into_values().sum::<u64>(), all)
 }
 
-pub(super) const LAWS: &[Law<ReplicatedRing>] = &[
+pub(super) const LAWS: &[Law<DynamoSubject>] = &[
     Law {
         of: "fullest",
         source: "the spacings of random points",
@@ -181,8 +183,8 @@ fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
     (first.random_places && first.flaw.is_none()).then_some(configs)
 }
 
-/// Returns the size of the larger ring if all nodes have equal weight and the only possible change is that a single
-/// node joins or leaves.
+/// Returns the number of nodes, including the one that joins or leaves. Returns `None` unless all nodes have equal
+/// weight and only a single node can join or leave.
 fn size_for_single_change(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let are_equal = random(cluster)?.map(Config::places_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
@@ -205,8 +207,10 @@ fn largest_share(places: &[u32]) -> f64 {
     // Trapezoidal rule: the integrand is 1 at zero and negligible at `end`.
     let inner = (1..steps).map(|step| {
         let x = width * f64::from(step);
-        let all_below: f64 =
-            nodes.iter().map(|(&places, &count)| (1.0 - above(places, x)).powi(count)).product();
+        let all_below: f64 = nodes
+            .iter()
+            .map(|(&places, &count)| (1.0 - gamma_tail(places, x)).powi(count))
+            .product();
         1.0 - all_below
     });
     let area = width * (0.5 + inner.sum::<f64>());
@@ -215,7 +219,7 @@ fn largest_share(places: &[u32]) -> f64 {
 
 /// Returns the probability that a gamma variable exceeds `x`. This equals the probability that a Poisson process has
 /// fewer than `shape` events by time `x`.
-fn above(shape: u32, x: f64) -> f64 {
+fn gamma_tail(shape: u32, x: f64) -> f64 {
     let Some(last) = shape.checked_sub(1) else { return 0.0 };
     let last = f64::from(last);
     let mut term = libm::exp(last * libm::log(x) - x - libm::lgamma(last + 1.0));
@@ -234,8 +238,8 @@ mod tests {
     use sim_core::id::{ClientId, RequestId};
     use sim_core::time::Time;
 
-    use super::super::Level;
-    use super::super::placement::place_of;
+    use super::super::ConsistencyLevel;
+    use super::super::placement::position_of;
     use super::super::testing::{X, request_for};
     use super::*;
     use sim_protocol_parts::dots::Dots;
@@ -248,7 +252,11 @@ mod tests {
                 let id = RequestId { client: ClientId(*client), number };
                 let command =
                     sim_protocol_parts::kv::parse_command(command).expect("the command is valid");
-                history.invoke(id, request_for(command, Level::One, &Dots::default()), Time::ZERO);
+                history.invoke(
+                    id,
+                    request_for(command, ConsistencyLevel::One, &Dots::default()),
+                    Time::ZERO,
+                );
                 let result = OperationResult::parse(result).map_or(Outcome::Unknown, Outcome::Ok);
                 history.complete(id.client, result, Time::ZERO);
             }
@@ -274,7 +282,7 @@ mod tests {
             let sum: f64 = (0..rings)
                 .map(|salt| {
                     let of = |node| {
-                        (0..places).map(move |n| (place_of(salt, NodeId(node), n), NodeId(node)))
+                        (0..places).map(move |n| (position_of(salt, NodeId(node), n), NodeId(node)))
                     };
                     let ring: Places = (0..10).flat_map(of).collect();
                     ring.owned().into_values().max().expect("ten nodes") as f64 / 2_f64.powi(64)

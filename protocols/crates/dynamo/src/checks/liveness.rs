@@ -2,26 +2,23 @@
 
 use sim_protocol_parts::prelude::*;
 
-use crate::{Dynamo, Placement, Record, Siblings};
+use crate::{Dynamo, Record, ReplicaPlacement, Siblings};
 
 /// `replicated`: all running replicas of a key have the same copy, and no other node has a copy.
 ///
-/// A step rechecks only the keys that it wrote. All keys are rechecked when the ring changes, or when a node crashes or
-/// restarts.
+/// After most steps, only the keys that were written are checked again. All keys are checked when the ring changes, or
+/// when a node crashes or restarts.
 #[derive(Clone, Default, Debug, Described)]
-pub struct FullyReplicated {
-    placement: Option<Rc<Placement>>,
+pub struct FullReplication {
+    placement: Option<Rc<ReplicaPlacement>>,
     up: SortedMap<NodeId, u32>,
     copies: BTreeMap<Key, SortedMap<NodeId, Rc<Siblings>>>,
     /// The keys whose copies differ, are missing from a replica, or are on a node that is not a replica.
-    wrong: BTreeSet<Key>,
+    misplaced: BTreeSet<Key>,
     since: Option<Time>,
 }
 
-/// The former name of [`FullyReplicated`], kept for backward compatibility.
-pub use self::FullyReplicated as Replicated;
-
-impl FullyReplicated {
+impl FullReplication {
     fn is_replicated(&self, key: Key) -> bool {
         let (Some(placement), Some(copies)) = (&self.placement, self.copies.get(&key)) else {
             return true;
@@ -35,35 +32,35 @@ impl FullyReplicated {
 
     fn check_key(&mut self, key: Key) {
         if self.is_replicated(key) {
-            self.wrong.remove(&key)
+            self.misplaced.remove(&key)
         } else {
-            self.wrong.insert(key)
+            self.misplaced.insert(key)
         };
     }
 
     fn check_all_keys(&mut self) {
-        let wrong = self.copies.keys().copied().filter(|key| !self.is_replicated(*key));
-        self.wrong = wrong.collect();
+        let misplaced = self.copies.keys().copied().filter(|key| !self.is_replicated(*key));
+        self.misplaced = misplaced.collect();
     }
 
     fn update_since(&mut self, time: Time) {
-        let is_met = self.placement.is_some() && self.wrong.is_empty();
+        let is_met = self.placement.is_some() && self.misplaced.is_empty();
         self.since = if is_met { self.since.or(Some(time)) } else { None };
     }
 
-    fn lose(&mut self, node: NodeId) {
+    fn remove_node(&mut self, node: NodeId) {
         self.up.remove(&node);
         self.copies.values_mut().for_each(|copies| drop(copies.remove(&node)));
         self.copies.retain(|_, copies| !copies.is_empty());
     }
 }
 
-impl Goal<Dynamo> for FullyReplicated {
+impl Goal<Dynamo> for FullReplication {
     fn observe(&mut self, step: &Step<'_, Dynamo>) {
         let Some(state) = step.state else { return };
         let mut needs_full_check = false;
         if self.up.get(&step.node) != Some(&step.incarnation) {
-            self.lose(step.node);
+            self.remove_node(step.node);
             self.up.insert(step.node, step.incarnation);
             for (&key, copy) in state.copies() {
                 self.copies.entry(key).or_default().insert(step.node, copy.clone());
@@ -99,7 +96,7 @@ impl Goal<Dynamo> for FullyReplicated {
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.lose(node);
+        self.remove_node(node);
         self.check_all_keys();
         self.update_since(time);
     }
@@ -109,7 +106,7 @@ impl Goal<Dynamo> for FullyReplicated {
     }
 
     fn waiting_for(&self) -> String {
-        let mut keys = self.wrong.iter().take(3).map(|key| {
+        let mut keys = self.misplaced.iter().take(3).map(|key| {
             let replicas = self.placement.as_ref().map(|placement| placement.replicas(*key));
             format!(
                 "{key:?} belongs on {:?}, but its copies are {:?}",
@@ -125,13 +122,13 @@ impl Goal<Dynamo> for FullyReplicated {
 ///
 /// In addition, no membership change may be in progress.
 #[derive(Clone, Default, Debug, Described)]
-pub struct MembersAreUp {
+pub struct NoDeadMembers {
     up: NodeSet,
-    placement: Option<Rc<Placement>>,
+    placement: Option<Rc<ReplicaPlacement>>,
     since: Option<Time>,
 }
 
-impl MembersAreUp {
+impl NoDeadMembers {
     fn down(&self) -> Option<NodeSet> {
         let membership = self.placement.as_ref()?.membership();
         let down = membership.members.keys().copied().filter(|node| !self.up.contains(*node));
@@ -144,7 +141,7 @@ impl MembersAreUp {
     }
 }
 
-impl Goal<Dynamo> for MembersAreUp {
+impl Goal<Dynamo> for NoDeadMembers {
     fn observe(&mut self, step: &Step<'_, Dynamo>) {
         let Some(state) = step.state else { return };
         let epoch = self.placement.as_ref().map_or(0, |latest| latest.epoch());

@@ -1,53 +1,55 @@
-//! The keeper, which manages ring membership and removes unresponsive members.
+//! The membership manager, which adds and removes ring members and detects unresponsive ones.
 
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{ClientOperation, Message, Reply};
-use super::{Config, Dynamo, KEEPER, Membership, Placement};
+use super::{Config, Dynamo, KEEPER, Membership, ReplicaPlacement};
 
-/// The state that only the keeper, the node that manages ring membership, needs.
+/// The additional state of the node that manages ring membership.
 #[derive(Clone, Debug)]
-pub(super) struct Keeper {
+pub(super) struct MembershipManager {
     /// The number of virtual nodes for each node.
     places: Vec<u32>,
     /// The initial members.
     first: NodeSet,
     /// When each node last responded to a heartbeat.
-    heard: SortedMap<NodeId, Time>,
+    last_heartbeat: SortedMap<NodeId, Time>,
     /// The nodes that have received all of their keys for the next ring.
     settled: NodeSet,
     /// The number of each administrator's latest request, and whether it was accepted.
-    orders: BTreeMap<ClientId, (u32, bool)>,
+    admin_requests: BTreeMap<ClientId, (u32, bool)>,
     /// The requests to reply to when the current membership change completes.
     waiting: BTreeSet<RequestId>,
 }
 
-impl Keeper {
+impl MembershipManager {
     pub(super) fn new(cluster: &Cluster<Config>) -> Self {
         let nodes = || (0..cluster.size()).map(NodeId);
         Self {
             places: nodes().map(|node| cluster.config(node).places_by_weight()).collect(),
             first: nodes().filter(|node| cluster.config(*node).member).collect(),
-            heard: SortedMap::new(),
+            last_heartbeat: SortedMap::new(),
             settled: NodeSet::new(),
-            orders: BTreeMap::new(),
+            admin_requests: BTreeMap::new(),
             waiting: BTreeSet::new(),
         }
     }
 
     pub(super) fn restore(&mut self, order: Option<RequestId>) {
-        self.orders.extend(order.map(|id| (id.client, (id.number, true))));
+        self.admin_requests.extend(order.map(|id| (id.client, (id.number, true))));
     }
 }
 
 impl Dynamo {
-    /// On the keeper, starts failure detection and announces the initial ring if there is none yet.
-    pub(super) fn start_keeper(&mut self, cx: &mut Context<Self>) {
-        let Some(keeper) = &mut self.keeper else { return };
+    /// If this node manages the membership, starts failure detection and announces the initial ring if there is none
+    /// yet.
+    pub(super) fn start_manager(&mut self, cx: &mut Context<Self>) {
+        let Some(manager) = &mut self.manager else { return };
         let now = cx.now();
-        keeper.heard = (0..).map(NodeId).zip(&keeper.places).map(|(node, _)| (node, now)).collect();
+        manager.last_heartbeat =
+            (0..).map(NodeId).zip(&manager.places).map(|(node, _)| (node, now)).collect();
         if self.placement.epoch() == 0 {
-            let first = keeper.first.clone();
+            let first = manager.first.clone();
             let salt = if self.config.random_places { cx.choose(u64::MAX) } else { 0 };
             self.announce(cx, first, Membership { salt, ..Membership::default() }, None);
         }
@@ -61,32 +63,32 @@ impl Dynamo {
         now: Membership,
         order: Option<RequestId>,
     ) {
-        let Some(keeper) = &mut self.keeper else { return };
-        keeper.settled.clear();
+        let Some(manager) = &mut self.manager else { return };
+        manager.settled.clear();
         let target: BTreeMap<NodeId, u32> =
-            target.iter().map(|node| (node, keeper.places[node.index()])).collect();
+            target.iter().map(|node| (node, manager.places[node.index()])).collect();
         let membership = if self.takes_effect_immediately(&now) || target == now.members {
             Membership { epoch: now.epoch + 1, members: target, next: None, ..now }
         } else {
             Membership { epoch: now.epoch + 1, next: Some(target), ..now }
         };
-        let placement = Rc::new(Placement::new(self.me, Rc::new(membership), &self.config));
+        let placement = Rc::new(ReplicaPlacement::new(self.me, Rc::new(membership), &self.config));
         self.enter(cx, placement.clone(), order);
         cx.broadcast(Message::Ring(placement));
-        self.reply_to_orders(cx);
+        self.reply_to_admins(cx);
     }
 
     /// Replies to the waiting administrators, unless a membership change is still in progress.
-    fn reply_to_orders(&mut self, cx: &mut Context<Self>) {
+    fn reply_to_admins(&mut self, cx: &mut Context<Self>) {
         let is_done = self.placement.membership().next.is_none();
-        if let Some(keeper) = self.keeper.as_mut().filter(|_| is_done) {
-            let waiting = std::mem::take(&mut keeper.waiting);
+        if let Some(manager) = self.manager.as_mut().filter(|_| is_done) {
+            let waiting = std::mem::take(&mut manager.waiting);
             waiting.into_iter().for_each(|id| cx.reply(id, Reply::Done));
         }
     }
 
     /// Handles an administrator's request to add or remove a member. The request may be a retry.
-    pub(super) fn on_order(
+    pub(super) fn on_admin_request(
         &mut self,
         cx: &mut Context<Self>,
         id: RequestId,
@@ -94,8 +96,9 @@ impl Dynamo {
     ) {
         let now = (**self.placement.membership()).clone();
         let replicas = self.config.replicas.get() as usize;
-        let Some(keeper) = &mut self.keeper else { return };
-        let (latest, accepted) = keeper.orders.get(&id.client).copied().unwrap_or_default();
+        let Some(manager) = &mut self.manager else { return };
+        let (latest, accepted) =
+            manager.admin_requests.get(&id.client).copied().unwrap_or_default();
         if id.number < latest {
             return;
         }
@@ -111,27 +114,27 @@ impl Dynamo {
             ClientOperation::Remove(node) => (target.remove(node), Some(node)),
             ClientOperation::Command { .. } => (false, None),
         };
-        keeper.orders.insert(id.client, (id.number, is_valid));
+        manager.admin_requests.insert(id.client, (id.number, is_valid));
         if !is_valid {
             return cx.redirect(id, None);
         }
-        keeper.waiting.insert(id);
+        manager.waiting.insert(id);
         match node {
             Some(node) => {
                 let mut absent = now.absent.clone();
                 absent.remove(node);
                 self.announce(cx, target, Membership { absent, ..now }, Some(id));
             }
-            None => self.reply_to_orders(cx),
+            None => self.reply_to_admins(cx),
         }
     }
 
     /// Broadcasts a heartbeat, completes the current membership change if possible, and removes unresponsive members.
-    pub(super) fn watch_members(&mut self, cx: &mut Context<Self>) {
-        let is_settled = self.joining.is_settled();
-        let Some(keeper) = &mut self.keeper else { return };
-        if is_settled {
-            keeper.settled.insert(self.me);
+    pub(super) fn monitor_members(&mut self, cx: &mut Context<Self>) {
+        let has_all_keys = self.joining.has_all_keys();
+        let Some(manager) = &mut self.manager else { return };
+        if has_all_keys {
+            manager.settled.insert(self.me);
         }
         cx.broadcast(Message::Ring(self.placement.clone()));
         self.complete(cx);
@@ -141,8 +144,8 @@ impl Dynamo {
     /// Switches to the next ring if all of its members have received their keys.
     fn complete(&mut self, cx: &mut Context<Self>) {
         let now = self.placement.membership();
-        let (Some(next), Some(keeper)) = (&now.next, &self.keeper) else { return };
-        if next.keys().all(|node| keeper.settled.contains(*node)) {
+        let (Some(next), Some(manager)) = (&now.next, &self.manager) else { return };
+        if next.keys().all(|node| manager.settled.contains(*node)) {
             cx.reached("moved");
             let (target, members) = (next.keys().copied().collect(), next.clone());
             let now = Membership { members, next: None, ..(**now).clone() };
@@ -152,22 +155,22 @@ impl Dynamo {
 
     fn fail_over(&mut self, cx: &mut Context<Self>) {
         let patience = self.config.failover_timeout();
-        let (Some(patience), Some(keeper)) = (patience, &self.keeper) else { return };
+        let (Some(patience), Some(manager)) = (patience, &self.manager) else { return };
         let now = self.placement.membership();
         let mut target: NodeSet = now.target().keys().copied().collect();
         let is_silent = |node: &NodeId| {
-            let heard = keeper.heard.get(node).copied().unwrap_or(Time::ZERO);
-            *node != self.me && cx.now().since(heard) > patience
+            let last_heartbeat = manager.last_heartbeat.get(node).copied().unwrap_or(Time::ZERO);
+            *node != self.me && cx.now().since(last_heartbeat) > patience
         };
-        let silent: Vec<NodeId> = target.iter().filter(is_silent).collect();
-        // Enough members must remain to hold every replica. If half or more are unresponsive, the keeper itself is
-        // probably partitioned.
+        let unresponsive: Vec<NodeId> = target.iter().filter(is_silent).collect();
+        // Do not remove so many members that a key could not be fully replicated. Remove none if half or more are
+        // unresponsive, because this node is then probably the one that is cut off.
         let spare = target.len().saturating_sub(self.config.replicas.get() as usize);
-        if silent.is_empty() || spare == 0 || silent.len() * 2 >= target.len() {
+        if unresponsive.is_empty() || spare == 0 || unresponsive.len() * 2 >= target.len() {
             return;
         }
         let mut absent = now.absent.clone();
-        for node in silent.into_iter().take(spare) {
+        for node in unresponsive.into_iter().take(spare) {
             target.remove(node);
             absent.insert(node);
         }
@@ -185,8 +188,8 @@ impl Dynamo {
         settled: bool,
     ) {
         let now = self.placement.membership().clone();
-        let Some(keeper) = &mut self.keeper else { return };
-        keeper.heard.insert(from, cx.now());
+        let Some(manager) = &mut self.manager else { return };
+        manager.last_heartbeat.insert(from, cx.now());
         if now.absent.contains(from) {
             cx.reached("returned");
             let mut target: NodeSet = now.target().keys().copied().collect();
@@ -196,24 +199,24 @@ impl Dynamo {
             return self.announce(cx, target, now, None);
         }
         if epoch == now.epoch && settled {
-            keeper.settled.insert(from);
+            manager.settled.insert(from);
             self.complete(cx);
         }
     }
 
-    /// Handles a ring announcement, either from the keeper or from a node in a later epoch.
+    /// Handles a ring announcement, either from the membership manager or from a node that has a newer ring.
     pub(super) fn on_ring(
         &mut self,
         cx: &mut Context<Self>,
         from: NodeId,
-        placement: &Rc<Placement>,
+        placement: &Rc<ReplicaPlacement>,
     ) {
         if placement.epoch() > self.placement.epoch() {
             self.enter(cx, placement.seen_by(self.me, &self.config), None);
             self.fetch(cx);
         }
         if from == KEEPER {
-            let (epoch, settled) = (self.placement.epoch(), self.joining.is_settled());
+            let (epoch, settled) = (self.placement.epoch(), self.joining.has_all_keys());
             cx.send(KEEPER, Message::Alive { epoch, settled });
         }
     }
@@ -225,11 +228,11 @@ mod tests {
     use super::super::{Request, Timer};
     use super::*;
 
-    /// Returns the keeper of a ring with five members.
-    fn keeper() -> Node {
-        let mut keeper = Node::new(0, 5, Config::default());
-        assert_eq!(keeper.boot()[0], "write Ring(1: {n0, n1, n2, n3, n4})");
-        keeper
+    /// Returns the node that manages the membership of a five-node ring.
+    fn manager() -> Node {
+        let mut manager = Node::new(0, 5, Config::default());
+        assert_eq!(manager.boot()[0], "write Ring(1: {n0, n1, n2, n3, n4})");
+        manager
     }
 
     fn order(ask: ClientOperation) -> Request {
@@ -238,40 +241,40 @@ mod tests {
 
     #[test]
     fn a_change_ends_when_all_members_of_the_next_ring_have_their_keys() {
-        let mut keeper = keeper();
+        let mut manager = manager();
         let remove = || order(ClientOperation::Remove(NodeId(4)));
         assert_eq!(
-            keeper.deliver_request(1, remove())[0],
+            manager.deliver_request(1, remove())[0],
             "write Ring(2: {n0, n1, n2, n3, n4} to {n0, n1, n2, n3})"
         );
-        assert_eq!(keeper.deliver_request(1, remove()), [""; 0], "the change is under way");
+        assert_eq!(manager.deliver_request(1, remove()), [""; 0], "the change is under way");
         for node in 1..5 {
-            keeper.deliver_message(node, Message::Keys { epoch: 2, copies: Rc::default() });
+            manager.deliver_message(node, Message::Keys { epoch: 2, copies: Rc::default() });
         }
-        keeper.fire_timer(Timer::Tick);
+        manager.fire_timer(Timer::Tick);
         for (node, epoch) in [(1, 2), (2, 2), (3, 1)] {
             assert!(
-                keeper.deliver_message(node, Message::Alive { epoch, settled: true }).is_empty()
+                manager.deliver_message(node, Message::Alive { epoch, settled: true }).is_empty()
             );
         }
-        let effects = keeper.deliver_message(3, Message::Alive { epoch: 2, settled: true });
+        let effects = manager.deliver_message(3, Message::Alive { epoch: 2, settled: true });
         assert_eq!(effects[..2], ["reached moved", "write Ring(3: {n0, n1, n2, n3})"]);
-        assert_eq!(effects.last().map(|it| &**it), Some("=> c1#1 done"));
-        assert_eq!(keeper.deliver_request(1, remove()), ["=> c1#1 done"]);
+        assert_eq!(effects.last().map(|effect| &**effect), Some("=> c1#1 done"));
+        assert_eq!(manager.deliver_request(1, remove()), ["=> c1#1 done"]);
         assert_eq!(
-            keeper.deliver_request(2, remove()),
+            manager.deliver_request(2, remove()),
             ["=> c1#2 ask another"],
             "the node is no longer a member"
         );
     }
 
     #[test]
-    fn as_many_members_remain_as_a_key_has_replicas() {
-        let mut keeper = keeper();
+    fn the_ring_cannot_shrink_below_the_replication_factor() {
+        let mut manager = manager();
         for (number, node) in [(1, 2), (2, 3)] {
-            keeper.deliver_request(number, order(ClientOperation::Remove(NodeId(node))));
+            manager.deliver_request(number, order(ClientOperation::Remove(NodeId(node))));
         }
         let refused = ["reached too_few_left", "=> c1#3 ask another"];
-        assert_eq!(keeper.deliver_request(3, order(ClientOperation::Remove(NodeId(4)))), refused);
+        assert_eq!(manager.deliver_request(3, order(ClientOperation::Remove(NodeId(4)))), refused);
     }
 }
