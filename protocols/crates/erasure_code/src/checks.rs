@@ -2,19 +2,17 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Node, Record, Version};
+use super::{Record, StorageNode, Version};
 
 /// `restorable`: the disks hold enough shards to reconstruct the newest version that any client has seen, or a later
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ObjectsAreRestorable {
+pub struct ObjectRecoverability {
     objects: BTreeMap<Key, ObjectState>,
     incarnations: SortedMap<NodeId, u32>,
 }
 
-/// The former name of [`ObjectsAreRestorable`], kept for backward compatibility.
-pub use self::ObjectsAreRestorable as Restorable;
-
+/// The newest version of an object that a client has seen, and the shards that each disk stores.
 #[derive(Clone, Default, Hash, Debug)]
 struct ObjectState {
     acknowledged: Version,
@@ -22,8 +20,8 @@ struct ObjectState {
     disks: SortedMap<NodeId, Vec<Version>>,
 }
 
-impl ObjectsAreRestorable {
-    fn check_object(&mut self, node: NodeId, state: &Node, key: Key) -> Result<(), String> {
+impl ObjectRecoverability {
+    fn check_object(&mut self, node: NodeId, state: &StorageNode, key: Key) -> Result<(), String> {
         let known = self.objects.entry(key).or_default();
         let disk = known.disks.entry(node).or_default();
         disk.clear();
@@ -48,8 +46,8 @@ impl ObjectsAreRestorable {
     }
 }
 
-impl Invariant<Node> for ObjectsAreRestorable {
-    fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
+impl Invariant<StorageNode> for ObjectRecoverability {
+    fn observe(&mut self, step: &Step<'_, StorageNode>) -> Result<(), String> {
         let node = step.node;
         let Some(state) = step.state else {
             // The node crashed during this step, and will recover the shards that were already durable.
@@ -81,7 +79,7 @@ impl Invariant<Node> for ObjectsAreRestorable {
 #[cfg(test)]
 mod tests {
     use super::super::testing::{X, node, version};
-    use super::super::{Message, Shard, Task};
+    use super::super::{Message, OperationId, Shard};
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
@@ -89,22 +87,22 @@ mod tests {
     fn an_acknowledged_version_needs_as_many_shards_as_it_has_data() {
         let has = |number| {
             let mut node = node(None);
-            let task = Task::Request(request(1));
+            let task = OperationId::Request(request(1));
             node.deliver_message(1, Message::Store(task, X, version(number, 1), Shard(1)));
             node
         };
-        let mut check = ObjectsAreRestorable::default();
+        let mut check = ObjectRecoverability::default();
         assert_eq!(check.observe(&step(0, &has(1), &[])), Ok(()));
-        let mut told = has(1);
-        told.acknowledged = Some((X, version(1, 1)));
-        let error = check.clone().observe(&step(0, &told, &[])).expect_err("one shard");
+        let mut acknowledger = has(1);
+        acknowledger.acknowledged = Some((X, version(1, 1)));
+        let error = check.clone().observe(&step(0, &acknowledger, &[])).expect_err("one shard");
         assert_eq!(
             error,
             "cannot reconstruct version 1/n1 of x: too few shards remain (1 \
              left, 2 needed)"
         );
         assert_eq!(check.observe(&step(1, &has(1), &[])), Ok(()));
-        assert_eq!(check.observe(&step(0, &told, &[])), Ok(()));
+        assert_eq!(check.observe(&step(0, &acknowledger, &[])), Ok(()));
         assert!(check.observe(&step(1, &has(2), &[])).is_err(), "one shard of each version");
     }
 }

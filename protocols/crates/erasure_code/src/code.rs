@@ -5,13 +5,13 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// One shard of a value: `8 / k` bytes, rounded up.
+/// One erasure-coded shard of a 64-bit value. With `k` data shards, it holds `8 / k` bytes, rounded up.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_0:x}")]
 pub struct Shard(pub u64);
 
-/// Exponent and logarithm tables for GF(256) with generator 2. The exponent table is doubled so that indexes need no
-/// reduction.
+/// Exponent and logarithm tables for GF(256) with generator 2. The exponent table is stored twice in a row, so that a
+/// sum of two logarithms can index it without being reduced modulo 255.
 const TABLES: ([u8; 510], [u8; 256]) = {
     let (mut powers, mut logarithms) = ([0; 510], [0; 256]);
     let (mut power, mut at) = (1_u16, 0);

@@ -9,12 +9,11 @@ use super::released::Flaw;
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of parity shards per object, which is at most half the number of disks. Defaults to four, subject to
-    /// that limit.
+    /// The number of parity shards per object. Defaults to four, and is capped at half the number of disks.
     pub parity: Option<u32>,
-    /// How often a node sends its inventory to a peer, so that the peer can rebuild missing shards.
+    /// How often a node sends its list of objects to a peer, so that the peer can rebuild missing shards.
     pub heal: Duration,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -26,20 +25,20 @@ impl Default for Config {
 
 /// The number of disks that must respond to an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Quorums {
+pub struct QuorumSizes {
     /// The read quorum, which equals the number of data shards.
     pub read: usize,
-    /// The write quorum, which equals the number of data shards, plus one if there are equally many parity shards.
+    /// The write quorum: the number of data shards, or one more if there are as many parity shards as data shards.
     pub write: usize,
 }
 
 impl Config {
     /// Returns the quorum sizes for an erasure set with the given number of disks.
     #[must_use]
-    pub fn quorums(&self, disks: usize) -> Quorums {
+    pub fn quorums(&self, disks: usize) -> QuorumSizes {
         let parity = self.parity.map_or(4, |parity| parity as usize).min(disks / 2);
         let data = disks - parity;
-        Quorums { read: data, write: data + usize::from(data == parity) }
+        QuorumSizes { read: data, write: data + usize::from(data == parity) }
     }
 }
 
@@ -50,7 +49,7 @@ mod tests {
     #[test]
     fn the_quorums_are_those_of_minio() {
         let quorums = |disks, parity| {
-            let Quorums { read, write } = Config { parity, ..Config::default() }.quorums(disks);
+            let QuorumSizes { read, write } = Config { parity, ..Config::default() }.quorums(disks);
             (read, write)
         };
         assert_eq!(quorums(16, Some(4)), (12, 12));

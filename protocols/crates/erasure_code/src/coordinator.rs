@@ -7,17 +7,17 @@ use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
 use super::code::{join, shard, split};
-use super::{Cx, Message, Node, Object, Record, Shard, Task, Version};
+use super::{Cx, Message, Object, OperationId, Record, Shard, StorageNode, Version};
 
 /// An operation that this node coordinates.
 #[derive(Clone, Debug)]
-pub(super) struct Operation {
-    task: Task,
+pub(super) struct PendingOperation {
+    task: OperationId,
     key: Key,
     /// The value to write; `None` for a read.
     write: Option<u64>,
     /// The shards that each disk has reported.
-    found: SortedMap<NodeId, Object>,
+    responses: SortedMap<NodeId, Object>,
     /// The version and value being stored on the disks.
     sent: Option<(Version, u64)>,
     /// The disks that have acknowledged their shard.
@@ -26,20 +26,20 @@ pub(super) struct Operation {
     output: Option<Output>,
 }
 
-impl Operation {
-    fn new(task: Task, key: Key, write: Option<u64>) -> Self {
-        let (found, stored) = (SortedMap::new(), NodeSet::new());
-        Self { task, key, write, found, sent: None, stored, output: None }
+impl PendingOperation {
+    fn new(task: OperationId, key: Key, write: Option<u64>) -> Self {
+        let (responses, stored) = (SortedMap::new(), NodeSet::new());
+        Self { task, key, write, responses, sent: None, stored, output: None }
     }
 
     /// Recreates a write that was assigned its version before a crash.
     pub(super) fn chosen(id: RequestId, key: Key, version: Version, value: u64) -> Self {
         let sent = Some((version, value));
-        Self { sent, ..Self::new(Task::Request(id), key, Some(value)) }
+        Self { sent, ..Self::new(OperationId::Request(id), key, Some(value)) }
     }
 }
 
-/// The newest version that a reader has to return.
+/// The newest version of an object, as determined from the disks' responses to a read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum NewestVersion {
     Absent,
@@ -48,7 +48,7 @@ enum NewestVersion {
     Unfinished(Version, u64),
 }
 
-impl Node {
+impl StorageNode {
     /// Starts a request, or resumes it if it is a retry.
     pub(super) fn coordinate(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         let (key, write) = match command {
@@ -56,13 +56,13 @@ impl Node {
             Command::Put { key, value } => (key, Some(value)),
             _ => return cx.redirect(id, None),
         };
-        let task = Task::Request(id);
+        let task = OperationId::Request(id);
         let Some(operation) = self.requests.get(&id.client) else {
             return self.begin(cx, task, key, write);
         };
-        let Task::Request(latest) = operation.task else { return };
+        let OperationId::Request(latest) = operation.task else { return };
         match (id.number.cmp(&latest.number), operation.output, operation.sent) {
-            (Ordering::Less, ..) => {} // A delayed duplicate: its client has sent a later request.
+            (Ordering::Less, ..) => {} // Ignore a delayed duplicate of an earlier request.
             (Ordering::Equal, Some(output), _) => cx.reply(id, output),
             (Ordering::Equal, None, Some(_)) => self.send_shards(cx, task),
             _ => self.begin(cx, task, key, write),
@@ -70,53 +70,60 @@ impl Node {
     }
 
     /// Asks all disks for their shards of an object.
-    pub(super) fn begin(&mut self, cx: &mut Cx, task: Task, key: Key, write: Option<u64>) {
-        let operation = Operation::new(task, key, write);
+    pub(super) fn begin(&mut self, cx: &mut Cx, task: OperationId, key: Key, write: Option<u64>) {
+        let operation = PendingOperation::new(task, key, write);
         match task {
-            Task::Request(id) => drop(self.requests.insert(id.client, operation)),
-            Task::Heal(key) => drop(self.heals.insert(key, operation)),
+            OperationId::Request(id) => drop(self.requests.insert(id.client, operation)),
+            OperationId::Heal(key) => drop(self.heals.insert(key, operation)),
         }
         cx.broadcast(Message::Find(task, key));
         let object = self.objects.get(&key).cloned().unwrap_or_default();
         self.on_found(cx, self.me, task, object);
     }
 
-    fn operation(&mut self, task: Task) -> Option<&mut Operation> {
+    fn operation(&mut self, task: OperationId) -> Option<&mut PendingOperation> {
         let operation = match task {
-            Task::Request(id) => self.requests.get_mut(&id.client),
-            Task::Heal(key) => self.heals.get_mut(&key),
+            OperationId::Request(id) => self.requests.get_mut(&id.client),
+            OperationId::Heal(key) => self.heals.get_mut(&key),
         };
         operation.filter(|operation| operation.task == task && operation.output.is_none())
     }
 
     /// Handles a disk's report of its shards.
-    pub(super) fn on_found(&mut self, cx: &mut Cx, from: NodeId, task: Task, object: Object) {
+    pub(super) fn on_found(
+        &mut self,
+        cx: &mut Cx,
+        from: NodeId,
+        task: OperationId,
+        object: Object,
+    ) {
         let Some(operation) = self.operation(task).filter(|open| open.sent.is_none()) else {
             return;
         };
-        operation.found.insert(from, object);
+        operation.responses.insert(from, object);
         let (key, write) = (operation.key, operation.write);
-        let found = std::mem::take(&mut operation.found);
+        let responses = std::mem::take(&mut operation.responses);
         let is_over = match (task, write) {
-            (Task::Request(id), Some(value)) if found.len() >= self.quorums.write => {
-                let version = self.choose(&found);
+            (OperationId::Request(id), Some(value)) if responses.len() >= self.quorums.write => {
+                let version = self.choose(&responses);
                 cx.persist(Record::Chosen(id, key, version, value));
                 self.send(cx, task, version, value);
                 true
             }
             (_, Some(_)) => false,
-            (_, None) => self.newest(cx, &found).is_some_and(|newest| {
+            (_, None) => self.newest(cx, &responses).is_some_and(|newest| {
                 self.on_newest(cx, task, key, newest);
                 true
             }),
         };
         if !is_over && let Some(operation) = self.operation(task) {
-            operation.found = found; // Wait for more disks to respond.
+            operation.responses = responses; // Wait for more disks to respond.
         }
     }
 
-    /// Finishes a read or a repair. If the newest version is unfinished, first stores it on a write quorum.
-    fn on_newest(&mut self, cx: &mut Cx, task: Task, key: Key, newest: NewestVersion) {
+    /// Finishes a read or a repair. If the write of the newest version has not finished, that version is first stored
+    /// on a write quorum.
+    fn on_newest(&mut self, cx: &mut Cx, task: OperationId, key: Key, newest: NewestVersion) {
         match newest {
             NewestVersion::Absent => self.end(cx, task, Output::Absent),
             NewestVersion::Unfinished(version, value) if self.completes_unfinished() => {
@@ -124,7 +131,7 @@ impl Node {
                 self.send(cx, task, version, value);
             }
             NewestVersion::Complete(version, value) | NewestVersion::Unfinished(version, value) => {
-                if let Task::Heal(_) = task {
+                if let OperationId::Heal(_) = task {
                     cx.reached("healed");
                     self.store(cx, key, version, self.shard(value, self.me));
                     self.complete(cx, key, version);
@@ -136,28 +143,28 @@ impl Node {
     }
 
     /// Returns a version higher than any that the disks reported or that this node has assigned before.
-    fn choose(&mut self, found: &SortedMap<NodeId, Object>) -> Version {
-        let versions = found.values().flat_map(|object| object.shards.keys());
+    fn choose(&mut self, responses: &SortedMap<NodeId, Object>) -> Version {
+        let versions = responses.values().flat_map(|object| object.shards.keys());
         let highest = versions.map(|version| version.number).max().unwrap_or_default();
-        self.given = self.given.max(highest) + 1;
-        Version { number: self.given, by: self.me }
+        self.last_version_number = self.last_version_number.max(highest) + 1;
+        Version { number: self.last_version_number, by: self.me }
     }
 
-    /// Returns a version at least as new as any that was complete when the operation began, or `None` if more responses
-    /// are needed.
-    fn newest(&self, cx: &mut Cx, found: &SortedMap<NodeId, Object>) -> Option<NewestVersion> {
-        if found.len() < self.quorums.read {
+    /// Determines which version a read must return: one at least as new as any that a write quorum had stored when the
+    /// read began. Returns `None` if more responses are needed.
+    fn newest(&self, cx: &mut Cx, responses: &SortedMap<NodeId, Object>) -> Option<NewestVersion> {
+        if responses.len() < self.quorums.read {
             return None;
         }
-        let complete = found.values().map(|object| object.complete).max().unwrap_or_default();
+        let complete = responses.values().map(|object| object.complete).max().unwrap_or_default();
         let mut unfinished: SortedSet<Version> = SortedSet::new();
-        for object in found.values() {
+        for object in responses.values() {
             unfinished.extend(object.shards.keys().copied().filter(|version| *version > complete));
         }
         for &version in unfinished.iter().rev() {
             let has_none = |object: &&Object| !object.shards.contains_key(&version);
-            if found.values().filter(has_none).count() <= self.disks - self.quorums.write {
-                let value = self.restore_value(cx, found, version)?;
+            if responses.values().filter(has_none).count() <= self.disks - self.quorums.write {
+                let value = self.restore_value(cx, responses, version)?;
                 return Some(NewestVersion::Unfinished(version, value));
             }
             cx.reached("passed_over"); // Too few disks have this version for it to have been acknowledged.
@@ -165,21 +172,21 @@ impl Node {
         if complete == Version::default() {
             return Some(NewestVersion::Absent);
         }
-        Some(NewestVersion::Complete(complete, self.restore_value(cx, found, complete)?))
+        Some(NewestVersion::Complete(complete, self.restore_value(cx, responses, complete)?))
     }
 
     /// Reconstructs the value of `version`, or returns `None` if there are too few shards.
     fn restore_value(
         &self,
         cx: &mut Cx,
-        found: &SortedMap<NodeId, Object>,
+        responses: &SortedMap<NodeId, Object>,
         version: Version,
     ) -> Option<u64> {
         let shard = |(disk, object): (&NodeId, &Object)| {
             Some((number(*disk), *self.shard_of(object, version)?))
         };
         let shards: Vec<(u8, Shard)> =
-            found.iter().filter_map(shard).take(self.quorums.read).collect();
+            responses.iter().filter_map(shard).take(self.quorums.read).collect();
         if shards.len() < self.quorums.read {
             return None;
         }
@@ -194,7 +201,7 @@ impl Node {
     }
 
     /// Starts storing a version on the disks.
-    fn send(&mut self, cx: &mut Cx, task: Task, version: Version, value: u64) {
+    fn send(&mut self, cx: &mut Cx, task: OperationId, version: Version, value: u64) {
         if let Some(operation) = self.operation(task) {
             operation.sent = Some((version, value));
             self.send_shards(cx, task);
@@ -202,7 +209,7 @@ impl Node {
     }
 
     /// Sends each disk its shard, unless the disk has acknowledged it.
-    fn send_shards(&mut self, cx: &mut Cx, task: Task) {
+    fn send_shards(&mut self, cx: &mut Cx, task: OperationId) {
         let Some(operation) = self.operation(task) else { return };
         let (key, stored) = (operation.key, operation.stored.clone());
         let Some((version, value)) = operation.sent else { return };
@@ -215,7 +222,13 @@ impl Node {
     }
 
     /// Handles a disk's acknowledgement. The version is complete once a write quorum has stored its shards.
-    pub(super) fn on_stored(&mut self, cx: &mut Cx, from: NodeId, task: Task, version: Version) {
+    pub(super) fn on_stored(
+        &mut self,
+        cx: &mut Cx,
+        from: NodeId,
+        task: OperationId,
+        version: Version,
+    ) {
         let quorum = self.quorums.write;
         let Some(operation) = self.operation(task) else { return };
         let Some((_, value)) = operation.sent.filter(|(sent, _)| *sent == version) else { return };
@@ -231,15 +244,15 @@ impl Node {
     }
 
     /// Finishes an operation, and replies to the client if there is one.
-    fn end(&mut self, cx: &mut Cx, task: Task, output: Output) {
+    fn end(&mut self, cx: &mut Cx, task: OperationId, output: Output) {
         match task {
-            Task::Request(id) => {
+            OperationId::Request(id) => {
                 if let Some(operation) = self.operation(task) {
                     operation.output = Some(output);
                 }
                 cx.reply(id, output);
             }
-            Task::Heal(key) => drop(self.heals.remove(&key)),
+            OperationId::Heal(key) => drop(self.heals.remove(&key)),
         }
     }
 }
@@ -256,7 +269,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{TestNode, request};
 
-    const TASK: Task = Task::Request(request(1));
+    const TASK: OperationId = OperationId::Request(request(1));
 
     /// Builds the state of an object on `disk`, given its complete version and a list of `(version, value)` pairs.
     fn object(disk: u32, complete: u64, versions: &[(u64, u64)]) -> Object {
@@ -267,7 +280,7 @@ mod tests {
     }
 
     fn found(
-        node: &mut TestNode<Node>,
+        node: &mut TestNode<StorageNode>,
         disk: u32,
         complete: u64,
         versions: &[(u64, u64)],

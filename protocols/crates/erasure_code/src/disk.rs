@@ -1,23 +1,24 @@
-//! Shard storage. A disk keeps its shard of a version until a later version is complete.
+//! Shard storage. A disk keeps its shard of a version until a later version is *complete*, which means stored on a
+//! write quorum.
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Cx, Message, Node, Record, Shard, Task, Timer, Version};
+use super::{Cx, Message, OperationId, Record, Shard, StorageNode, Timer, Version};
 
-impl Node {
-    /// Stores a shard durably, unless a later version is complete.
+impl StorageNode {
+    /// Stores a shard durably, unless a write quorum has already stored a later version.
     pub(super) fn store(&mut self, cx: &mut Cx, key: Key, version: Version, shard: Shard) {
         self.touched = Some(key);
         if version < self.objects.entry(key).or_default().complete {
             return cx.reached("late_shard");
         }
-        if self.keep(key, version, shard) {
+        if self.insert_shard(key, version, shard) {
             self.persist(cx, Record::Shard(key, version, shard));
         }
     }
 
-    /// Records that `version` is complete. A disk that is missing that version's shard keeps its older shards until it
-    /// is healed.
+    /// Records that a write quorum has stored `version`. If this disk is missing that version's shard, it keeps its
+    /// older shards until the shard has been rebuilt.
     pub(super) fn complete(&mut self, cx: &mut Cx, key: Key, version: Version) {
         if self.finish(key, version) {
             self.touched = Some(key);
@@ -46,10 +47,10 @@ impl Node {
     }
 
     /// Starts rebuilding the local shard of `key` if a peer has reported a newer complete version.
-    pub(super) fn compare(&mut self, cx: &mut Cx, key: Key, version: Version) {
+    pub(super) fn heal_if_behind(&mut self, cx: &mut Cx, key: Key, version: Version) {
         let is_behind = self.objects.get(&key).is_none_or(|object| object.complete < version);
         if version.number > 0 && is_behind && self.heals() {
-            self.begin(cx, Task::Heal(key), key, None);
+            self.begin(cx, OperationId::Heal(key), key, None);
         }
     }
 }
@@ -62,7 +63,7 @@ mod tests {
     use sim_core::id::NodeId;
     use sim_protocol_parts::testing::request;
 
-    const TASK: Task = Task::Request(request(1));
+    const TASK: OperationId = OperationId::Request(request(1));
 
     fn store(number: u64) -> Message {
         Message::Store(TASK, X, version(number, 1), Shard(number))
@@ -107,7 +108,7 @@ mod tests {
         for (disk, shard) in [1, 2].map(|disk| (disk, super::super::code::shard(&shards, disk))) {
             let shards = [(version(2, 1), shard)].into();
             let object = super::super::Object { complete: version(2, 1), shards };
-            node.deliver_message(u32::from(disk), Message::Found(Task::Heal(X), object));
+            node.deliver_message(u32::from(disk), Message::Found(OperationId::Heal(X), object));
         }
         assert_eq!(node.objects[&X].shards, [(version(2, 1), Shard(7))].into());
         assert_eq!(node.me, NodeId(0));

@@ -1,4 +1,15 @@
-//! Items kept for compatibility with code written against version 0.1.0.
+//! Names kept for compatibility with earlier releases.
+
+/// The former name of [`ErasureCodedStore`](crate::ErasureCodedStore), kept for backward compatibility.
+pub use crate::ErasureCodedStore as ErasureCode;
+/// The former name of [`ObjectRecoverability`](crate::ObjectRecoverability), kept for backward compatibility.
+pub use crate::ObjectRecoverability as Restorable;
+/// The former name of [`OperationId`](crate::OperationId), kept for backward compatibility.
+pub use crate::OperationId as Task;
+/// The former name of [`QuorumSizes`](crate::QuorumSizes), kept for backward compatibility.
+pub use crate::QuorumSizes as Quorums;
+/// The former name of [`StorageNode`](crate::StorageNode), kept for backward compatibility.
+pub use crate::StorageNode as Node;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

@@ -1,28 +1,30 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
-use super::config::{Config, Quorums};
+use super::config::{Config, QuorumSizes};
 use super::flaw::Flaw;
-use super::{Cx, Node, Object, Record, Shard, Version};
+use super::{Cx, Object, Record, Shard, StorageNode, Version};
 
 /// Returns the quorum sizes. A write quorum is at least the number of data shards and more than half of the disks, so
 /// any two overlap.
-pub(super) fn quorums(config: &Config, disks: usize, flaw: Option<Flaw>) -> Quorums {
+pub(super) fn quorums(config: &Config, disks: usize, flaw: Option<Flaw>) -> QuorumSizes {
     let quorums = config.quorums(disks);
     match flaw {
-        // Two halves have no disk in common.
-        Some(Flaw::HalfQuorumOfEven) => Quorums { write: quorums.read, ..quorums },
-        // One dead disk prevents all writes.
-        Some(Flaw::WaitsForAll) => Quorums { write: disks, ..quorums },
+        // Bug: with a quorum of exactly half the disks, two quorums may have no disk in common.
+        Some(Flaw::HalfQuorumOfEven) => QuorumSizes { write: quorums.read, ..quorums },
+        // Bug: waiting for every disk lets a single failed disk block all writes.
+        Some(Flaw::WaitsForAll) => QuorumSizes { write: disks, ..quorums },
         _ => quorums,
     }
 }
 
-impl Node {
-    /// Returns whether a read completes an unfinished version before returning it. It must, or the next read might not
-    /// find that version.
+impl StorageNode {
+    /// Returns whether a read finishes an interrupted write before returning its value. This is required, because the
+    /// next read might otherwise return an older value.
     pub(super) fn completes_unfinished(&self) -> bool {
         self.flaw != Some(Flaw::ReturnsUnfinished)
     }
@@ -44,7 +46,7 @@ impl Node {
 
     /// Adds a shard, and returns whether it is new. Older shards are kept until the new version is complete, so that
     /// the previous value can still be read if the write is interrupted.
-    pub(super) fn keep(&mut self, key: Key, version: Version, shard: Shard) -> bool {
+    pub(super) fn insert_shard(&mut self, key: Key, version: Version, shard: Shard) -> bool {
         let object = self.objects.entry(key).or_default();
         let is_new = object.shards.insert(version, shard).is_none();
         if self.flaw == Some(Flaw::OverwritesInPlace) {

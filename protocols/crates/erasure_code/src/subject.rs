@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `erasure_code` scenarios can use.
 
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::SameCopies;
@@ -9,14 +9,14 @@ use sim_protocol_parts::prelude::*;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, Node, ObjectsAreRestorable};
+use super::{Config, ObjectRecoverability, StorageNode};
 
-/// An object store on erasure-coded disks.
+/// Registers the erasure-coded object store with the simulator, as `protocol: erasure_code`.
 #[derive(Clone, Copy, Debug)]
-pub struct ErasureCode;
+pub struct ErasureCodedStore;
 
-impl Subject for ErasureCode {
-    type Protocol = Node;
+impl Subject for ErasureCodedStore {
+    type Protocol = StorageNode;
     type Client = StickyClient<Command>;
 
     const NAME: &'static str = "erasure_code";
@@ -54,12 +54,12 @@ const POINTS: &[Point] = &[
     point("late_shard", "a disk received a shard of a version that had already been replaced"),
 ];
 
-const PROPERTIES: &[Property<ErasureCode>] = &[
-    Property::invariant::<ObjectsAreRestorable>(),
+const PROPERTIES: &[Property<ErasureCodedStore>] = &[
+    Property::invariant::<ObjectRecoverability>(),
     kv::linearizability(Kv::linearizable),
     Property::eventually::<SameCopies<_>>(
         "healed",
         "every running disk has its shard of the newest version of each object",
     ),
-    Property::invariant::<StateIsDurable<Node>>(),
+    Property::invariant::<StateIsDurable<StorageNode>>(),
 ];

@@ -5,14 +5,14 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
-use super::{Config, Node, Version};
+use super::{Config, StorageNode, Version};
 
 pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };
 pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 
 /// Creates the first node of a four-disk set with two data shards and two parity shards.
-pub(super) fn node(flaw: Option<Flaw>) -> TestNode<Node> {
+pub(super) fn node(flaw: Option<Flaw>) -> TestNode<StorageNode> {
     TestNode::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 

@@ -8,8 +8,8 @@ use super::Shard;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by:?}")]
 pub struct Version {
-    /// A number higher than that of every version that was complete when the write began, or 0 if the object does not
-    /// exist.
+    /// The version number, which is higher than that of every write that finished before this one began. Zero means
+    /// that the object does not exist.
     pub number: u64,
     /// The node that coordinated the write.
     pub by: NodeId,
@@ -22,7 +22,7 @@ impl Default for Version {
     }
 }
 
-/// The part of an object on one disk.
+/// The shards of an object that one disk stores.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Object {
     /// The latest version that is known to be complete: a write quorum has its shards.
@@ -33,7 +33,7 @@ pub struct Object {
 
 /// Identifies the operation to which a message belongs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Task {
+pub enum OperationId {
     /// A client's request.
     Request(RequestId),
     /// A repair of the coordinator's missing shard of this object.
@@ -44,23 +44,23 @@ pub enum Task {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
     /// A coordinator asks for the shards of an object.
-    Find(Task, Key),
+    Find(OperationId, Key),
     /// A disk's response to `Find`.
-    Found(Task, Object),
+    Found(OperationId, Object),
     /// A coordinator sends a disk its shard of a version.
-    Store(Task, Key, Version, Shard),
+    Store(OperationId, Key, Version, Shard),
     /// Acknowledges that the disk has stored the shard, or already has a later complete version.
-    Stored(Task, Version),
-    /// A version is complete, so its predecessors can be dropped.
+    Stored(OperationId, Version),
+    /// Announces that a write quorum has stored this version, so older versions can be dropped.
     Complete(Key, Version),
-    /// The objects of the sender, with their latest complete versions.
+    /// Lists the sender's objects, each with the latest version that a write quorum is known to have stored.
     Inventory(Rc<BTreeMap<Key, Version>>),
 }
 
 /// A node's timers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
-    /// Triggers sending this node's inventory to a peer.
+    /// Triggers sending this node's list of objects to a peer, which then rebuilds any shards that it is missing.
     Heal,
 }
 
@@ -69,7 +69,7 @@ pub enum Timer {
 pub enum Record {
     /// A shard of an object.
     Shard(Key, Version, Shard),
-    /// A version is complete.
+    /// A write quorum has stored this version of the object.
     Complete(Key, Version),
     /// This node assigned a version to a write.
     Chosen(RequestId, Key, Version, u64),
