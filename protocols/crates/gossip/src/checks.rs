@@ -5,19 +5,19 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 use sim_protocol_parts::waiting::Waiting;
 
-use super::Gossip;
-use super::wire::{Item, Message, Version, VersionedValue};
+use super::GossipNode;
+use super::wire::{ItemKey, Message, Version, VersionedValue};
 
 /// `versions_never_regress`: no node replaces a value with an older version or resurrects a deleted
 /// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct VersionsNeverRegress {
+pub struct MonotonicVersions {
     /// The latest write of each item, indexed by node.
-    latest: Vec<BTreeMap<Item, VersionedValue>>,
+    latest: Vec<BTreeMap<ItemKey, VersionedValue>>,
 }
 
-impl Invariant<Gossip> for VersionsNeverRegress {
-    fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
+impl Invariant<GossipNode> for MonotonicVersions {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for record in step.records() {
             let (node, item, stored) = (step.node, record.item, record.stored);
             let latest = grow_to(&mut self.latest, node.index()).entry(item).or_insert(stored);
@@ -36,11 +36,11 @@ impl Invariant<Gossip> for VersionsNeverRegress {
 /// `one_value_per_version`: a version has the same value on every node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerVersion {
-    values: BTreeMap<Item, SortedMap<Version, Option<u64>>>,
+    values: BTreeMap<ItemKey, SortedMap<Version, Option<u64>>>,
 }
 
-impl Invariant<Gossip> for OneValuePerVersion {
-    fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
+impl Invariant<GossipNode> for OneValuePerVersion {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for record in step.records() {
             let (item, stored) = (record.item, record.stored);
             let first =
@@ -58,12 +58,12 @@ impl Invariant<Gossip> for OneValuePerVersion {
 
 /// `written_once`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WrittenOnce {
+pub struct AtMostOnceWrites {
     written: BTreeSet<RequestId>,
 }
 
-impl Invariant<Gossip> for WrittenOnce {
-    fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
+impl Invariant<GossipNode> for AtMostOnceWrites {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for id in step.records().filter_map(|record| record.written_for) {
             if !self.written.insert(id) {
                 return Err(format!("write {id} was executed a second time"));
@@ -76,24 +76,22 @@ impl Invariant<Gossip> for WrittenOnce {
 /// `answered_is_kept`: a restarted node still has every write that it has acknowledged, or a newer
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AcknowledgedWritesSurvive {
-    /// For each node, the last incarnation that was checked and the writes that it has acknowledged.
-    nodes: Vec<(u32, BTreeMap<Item, Version>)>,
+pub struct WriteDurability {
+    /// For each node, its incarnation (restart count) at the last check, and the writes that it has acknowledged.
+    nodes: Vec<(u32, BTreeMap<ItemKey, Version>)>,
 }
 
-/// The former name of [`AcknowledgedWritesSurvive`], kept for backward compatibility.
-pub use self::AcknowledgedWritesSurvive as AnsweredIsKept;
-
-impl Invariant<Gossip> for AcknowledgedWritesSurvive {
-    fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
+impl Invariant<GossipNode> for WriteDurability {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         let (incarnation, acknowledged) = grow_to(&mut self.nodes, step.node.index());
         if let Some(state) = step.state
             && *incarnation != step.incarnation
         {
             *incarnation = step.incarnation;
-            let has = |item| state.copies().get(item).map(|copy| copy.stored.version);
-            if let Some((item, version)) =
-                acknowledged.iter().find(|(item, acknowledged)| has(item) < Some(**acknowledged))
+            let stored_version = |item| state.copies().get(item).map(|copy| copy.stored.version);
+            if let Some((item, version)) = acknowledged
+                .iter()
+                .find(|(item, acknowledged)| stored_version(item) < Some(**acknowledged))
             {
                 let node = step.node;
                 return Err(format!(
@@ -113,10 +111,10 @@ impl Invariant<Gossip> for AcknowledgedWritesSurvive {
 
 /// `gossips_with_others`: no node gossips with itself.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct GossipsWithOthers;
+pub struct NoSelfGossip;
 
-impl Invariant<Gossip> for GossipsWithOthers {
-    fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
+impl Invariant<GossipNode> for NoSelfGossip {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for effect in step.effects {
             let Effect::Send { to: Destination::Many(others), message } = effect else { continue };
             let begins = matches!(message, Message::Digest { .. } | Message::Rumours(_));
@@ -132,7 +130,7 @@ impl Invariant<Gossip> for GossipsWithOthers {
 ///
 /// The cost of checking a step does not depend on the number of nodes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SameCopies {
+pub struct ReplicaConvergence {
     /// The checksum of each node that is up.
     nodes: Vec<Option<u64>>,
     /// How many nodes have each checksum.
@@ -140,9 +138,9 @@ pub struct SameCopies {
     since: Option<Time>,
 }
 
-impl SameCopies {
+impl ReplicaConvergence {
     /// Records a node's current checksum, or `None` if it has crashed.
-    fn has(&mut self, time: Time, node: NodeId, checksum: Option<u64>) {
+    fn set_checksum(&mut self, time: Time, node: NodeId, checksum: Option<u64>) {
         let before = std::mem::replace(grow_to(&mut self.nodes, node.index()), checksum);
         if before == checksum {
             return;
@@ -162,15 +160,15 @@ impl SameCopies {
     }
 }
 
-impl Goal<Gossip> for SameCopies {
-    fn observe(&mut self, step: &Step<'_, Gossip>) {
+impl Goal<GossipNode> for ReplicaConvergence {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) {
         if let Some(state) = step.state {
-            self.has(step.time, step.node, Some(state.checksum()));
+            self.set_checksum(step.time, step.node, Some(state.checksum()));
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.has(time, node, None);
+        self.set_checksum(time, node, None);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -192,12 +190,12 @@ impl Goal<Gossip> for SameCopies {
 
 /// `rumours_end`: every node has stopped spreading rumours.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RumoursEnd {
+pub struct RumourTermination {
     spreading: Waiting<()>,
 }
 
-impl Goal<Gossip> for RumoursEnd {
-    fn observe(&mut self, step: &Step<'_, Gossip>) {
+impl Goal<GossipNode> for RumourTermination {
+    fn observe(&mut self, step: &Step<'_, GossipNode>) {
         let Some(state) = step.state else { return };
         self.spreading.see(step.time, step.node, state.has_rumours().then_some(()));
     }
@@ -224,16 +222,16 @@ mod tests {
     use sim_protocol_parts::kv::Output;
     use sim_protocol_parts::testing::{request, step};
 
-    fn writes(counter: u64, by: u32, value: Option<u64>) -> [Effect<Gossip>; 1] {
+    fn writes(counter: u64, by: u32, value: Option<u64>) -> [Effect<GossipNode>; 1] {
         let (stored, written_for) = (stored(counter, by, value), Some(request(1)));
         [Effect::Write { record: Record { item: X, stored, written_for } }]
     }
 
     #[test]
-    fn versions_rise_and_each_is_one_write_with_one_value() {
+    fn regressed_versions_reused_versions_and_repeated_writes_are_detected() {
         let node = node(0, None);
-        let (mut rise, mut one) = (VersionsNeverRegress::default(), OneValuePerVersion::default());
-        let mut once = WrittenOnce::default();
+        let (mut rise, mut one) = (MonotonicVersions::default(), OneValuePerVersion::default());
+        let mut once = AtMostOnceWrites::default();
         let newer = writes(2, 1, Some(7));
         assert_eq!(rise.observe(&step(0, &node, &newer)), Ok(()));
         assert_eq!(one.observe(&step(0, &node, &newer)), Ok(()));
@@ -250,14 +248,14 @@ mod tests {
     }
 
     #[test]
-    fn a_restarted_node_has_what_it_answered() {
+    fn acknowledged_writes_must_survive_a_restart() {
         let (fresh, mut kept) = (node(0, None), node(0, None));
         kept.restart_from([Record { item: X, stored: stored(1, 0, Some(7)), written_for: None }]);
-        let mut check = AcknowledgedWritesSurvive::default();
+        let mut check = WriteDurability::default();
         let [write] = writes(1, 0, Some(7));
         let answers = [write, Effect::Reply { request: request(1), reply: Output::Done }];
         assert_eq!(check.observe(&step(0, &fresh, &answers)), Ok(()));
-        fn restarted(node: &Gossip) -> Step<'_, Gossip> {
+        fn restarted(node: &GossipNode) -> Step<'_, GossipNode> {
             Step { incarnation: 1, ..step(0, node, &[]) }
         }
         assert_eq!(check.clone().observe(&restarted(&kept)), Ok(()));
@@ -272,15 +270,15 @@ mod tests {
             let to = Destination::Many(with.iter().map(|node| NodeId(*node)).collect());
             [Effect::Send { to, message: Message::Rumours([].into()) }]
         };
-        assert_eq!(GossipsWithOthers.observe(&step(2, &node, &gossips(&[0, 1]))), Ok(()));
-        let error = GossipsWithOthers.observe(&step(2, &node, &gossips(&[1, 2])));
+        assert_eq!(NoSelfGossip.observe(&step(2, &node, &gossips(&[0, 1]))), Ok(()));
+        let error = NoSelfGossip.observe(&step(2, &node, &gossips(&[1, 2])));
         assert_eq!(error, Err("n2 gossiped with itself".into()));
     }
 
     #[test]
     fn running_nodes_must_converge() {
         let mut nodes = [0, 1, 2].map(|me| node(me, None));
-        let mut goal = SameCopies::default();
+        let mut goal = ReplicaConvergence::default();
         for (me, node) in (0..).zip(&nodes) {
             goal.observe(&step(me, node, &[]));
         }

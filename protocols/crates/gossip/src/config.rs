@@ -13,16 +13,17 @@ use super::Flaw;
 pub struct Config {
     /// Whether this node is an initial member, which peers gossip with from the start.
     pub member: bool,
-    /// How updates spread.
-    pub spread: Spread,
+    /// The strategy by which updates spread between nodes.
+    pub spread: GossipStrategy,
     /// The number of peers that a node contacts in each round.
     pub fanout: NonZeroU32,
-    /// The interval between a node's rounds. With a fixed interval, nodes that start together gossip in lockstep, as in
-    /// the papers' synchronous model. An exponential distribution gives the asynchronous model.
+    /// The interval between a node's gossip rounds. With a fixed interval, nodes that start together gossip in lockstep
+    /// (the synchronous model). An exponential distribution gives the asynchronous model.
     pub round: Delay,
-    /// When a node stops spreading a rumour.
-    pub stop: Stop,
-    /// The exact or mean number of unnecessary contacts after which a node stops spreading a rumour: `k` in the paper.
+    /// The rule that decides when a node stops spreading a rumour.
+    pub stop: StoppingRule,
+    /// The parameter `k` of the stopping rule: a node stops spreading a rumour after this many unnecessary contacts,
+    /// exactly or on average.
     pub contacts: NonZeroU32,
     /// How often nodes that spread rumours also run anti-entropy.
     pub anti_entropy: Delay,
@@ -36,10 +37,10 @@ impl Default for Config {
     fn default() -> Self {
         Self {
             member: true,
-            spread: Spread::PushPull,
+            spread: GossipStrategy::PushPull,
             fanout: NonZeroU32::new(3).expect("3 is not zero"),
             round: Duration::from_millis(100).into(),
-            stop: Stop::Counter,
+            stop: StoppingRule::Counter,
             contacts: NonZeroU32::new(2).expect("2 is not zero"),
             anti_entropy: Duration::from_secs(1).into(),
             grace: Duration::from_secs(3_600),
@@ -48,11 +49,11 @@ impl Default for Config {
     }
 }
 
-/// How updates spread (Demers et al. 1987, §1.3 and §1.4).
+/// A strategy for spreading updates between nodes (Demers et al. 1987, §1.3 and §1.4).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Spread {
+pub enum GossipStrategy {
     /// A node sends its peers the updates that they lack.
     Push,
     /// A node fetches the updates that it lacks from its peers.
@@ -63,11 +64,12 @@ pub enum Spread {
     Rumours,
 }
 
-/// When a node stops spreading a rumour (Demers et al. 1987, §1.4: blind or feedback, counter or coin).
+/// A rule that decides when a node stops spreading a rumour (Demers et al. 1987, §1.4). Below, `k` is
+/// [`Config::contacts`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-pub enum Stop {
+pub enum StoppingRule {
     /// Stop after contacting `k` peers that already knew the rumour.
     Counter,
     /// Stop with probability `1 / k` after each peer that already knew the rumour.
@@ -78,8 +80,9 @@ pub enum Stop {
     BlindCoin,
 }
 
-impl Spread {
-    /// Returns the `[push, pull]` flags for digests, or `None` for rumour mongering.
+impl GossipStrategy {
+    /// Returns whether an exchange pushes updates and whether it pulls them, or `None` for rumour mongering, which
+    /// exchanges no digests.
     pub(super) const fn directions(self) -> Option<[bool; 2]> {
         match self {
             Self::Push => Some([true, false]),
@@ -90,7 +93,7 @@ impl Spread {
     }
 }
 
-impl Stop {
+impl StoppingRule {
     /// Returns whether this rule works without feedback on whether a peer already knew the rumour.
     #[must_use]
     pub const fn is_blind(self) -> bool {

@@ -2,11 +2,11 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Gossip;
-use super::wire::{Copies, Digest, Item, Record, Version, VersionedValue};
+use super::GossipNode;
+use super::wire::{Digest, ItemKey, Record, Version, VersionedItems, VersionedValue};
 
 /// A node's copy of an item, and when the node obtained it.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct LocalCopy {
     /// The value, with its version.
     pub stored: VersionedValue,
@@ -14,59 +14,57 @@ pub struct LocalCopy {
     pub since: Time,
 }
 
-/// Keeps the name that appears in the traces of earlier releases.
-impl fmt::Debug for LocalCopy {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Copy").field("stored", &self.stored).field("since", &self.since).finish()
-    }
-}
-
-/// A node's copies, and the digest that it sends to peers.
+/// A node's replica of the map, and the digest that summarises it for peers.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Map {
-    pub(super) copies: BTreeMap<Item, LocalCopy>,
+pub(super) struct LocalReplica {
+    pub(super) copies: BTreeMap<ItemKey, LocalCopy>,
     pub(super) digest: Rc<Digest>,
     /// The tombstones, in order of arrival.
-    tombstones: VecDeque<(Time, Item, Version)>,
+    tombstones: VecDeque<(Time, ItemKey, Version)>,
 }
 
-impl Map {
-    fn set(&mut self, item: Item, copy: LocalCopy) {
+impl LocalReplica {
+    fn set(&mut self, item: ItemKey, copy: LocalCopy) {
         let before = self.copies.insert(item, copy);
         let VersionedValue { version, value } = copy.stored;
         let digest = Rc::make_mut(&mut self.digest);
         digest.versions.insert(item, (version, value.is_none()));
-        digest.checksum ^=
-            weight(item, before.map(|copy| copy.stored)) ^ weight(item, Some(copy.stored));
+        digest.checksum ^= checksum_term(item, before.map(|copy| copy.stored))
+            ^ checksum_term(item, Some(copy.stored));
         if value.is_none() {
             self.tombstones.push_back((copy.since, item, version));
         }
     }
 
-    /// Resets the age of every copy, because a restarted process does not know how long it was down.
+    /// Treats every entry as received at `now`, which restarts the tombstones' grace periods. This is needed after a
+    /// restart, because the process does not know how long it was down.
     pub(super) fn reset_ages(&mut self, now: Time) {
         self.copies.values_mut().for_each(|copy| copy.since = now);
         self.tombstones.iter_mut().for_each(|(since, ..)| *since = now);
     }
 
-    fn remove(&mut self, item: Item) {
+    fn remove(&mut self, item: ItemKey) {
         let before = self.copies.remove(&item);
         let digest = Rc::make_mut(&mut self.digest);
         digest.versions.remove(&item);
-        digest.checksum ^= weight(item, before.map(|copy| copy.stored));
+        digest.checksum ^= checksum_term(item, before.map(|copy| copy.stored));
     }
 }
 
-/// Returns an item's contribution to the checksum. A tombstone contributes nothing, because a node without the key has
-/// nothing to delete.
-fn weight(item: Item, stored: Option<VersionedValue>) -> u64 {
+/// Returns an item's contribution to the checksum. A tombstone contributes zero, so that a deleted key and a missing
+/// key compare as equal.
+fn checksum_term(item: ItemKey, stored: Option<VersionedValue>) -> u64 {
     stored.filter(|stored| stored.value.is_some()).map_or(0, |stored| content(&(item, stored)))
 }
 
-impl Gossip {
+impl GossipNode {
     /// Stores and persists the copies that are newer than this node's, and returns the updated items.
-    pub(super) fn merge(&mut self, cx: &mut Context<Self>, copies: &Copies) -> Vec<Item> {
-        let mut news = Vec::new();
+    pub(super) fn merge(
+        &mut self,
+        cx: &mut Context<Self>,
+        copies: &VersionedItems,
+    ) -> Vec<ItemKey> {
+        let mut updated = Vec::new();
         for &(item, stored) in copies.iter() {
             let own = self.map.copies.get(&item).map(|copy| copy.stored);
             let is_outdated = |own: VersionedValue| {
@@ -82,17 +80,17 @@ impl Gossip {
                 cx.reached("buried");
             }
             cx.write(Record { item, stored, written_for: None });
-            self.keep(item, stored, cx.now());
-            news.push(item);
+            self.apply(item, stored, cx.now());
+            updated.push(item);
         }
-        if !news.is_empty() {
+        if !updated.is_empty() {
             cx.flush();
         }
-        news
+        updated
     }
 
     /// Applies a write to the in-memory state.
-    pub(super) fn keep(&mut self, item: Item, stored: VersionedValue, since: Time) {
+    pub(super) fn apply(&mut self, item: ItemKey, stored: VersionedValue, since: Time) {
         self.clock = self.clock.max(stored.version.counter);
         self.note_member(item, stored.value);
         if stored.value.is_none() && !self.keeps_tombstones() {
@@ -107,7 +105,12 @@ impl Gossip {
             && cx.now().since(since) >= self.config.grace
         {
             self.map.tombstones.pop_front();
-            if self.map.copies.get(&item).is_some_and(|copy| self.is_over(version, copy.stored)) {
+            if self
+                .map
+                .copies
+                .get(&item)
+                .is_some_and(|copy| self.should_drop_tombstone(version, copy.stored))
+            {
                 cx.reached("tombstone_dropped");
                 self.map.remove(item);
             }

@@ -1,14 +1,15 @@
-//! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
 use sim_protocol_parts::early::{Durable, DurableState};
 
-use super::Gossip;
+use super::GossipNode;
 
-impl Durable for Gossip {
+impl Durable for GossipNode {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("clock", &self.clock);
         state.part("client sessions", &self.written);
-        // Tombstones are left out: they are dropped from memory only.
+        // Tombstones are not compared, because an expired one is dropped only from memory and so reappears after a
+        // restart.
         for (item, copy) in self.map.copies.iter().filter(|(_, copy)| copy.stored.value.is_some()) {
             state.part("copies", &(item, copy.stored));
         }

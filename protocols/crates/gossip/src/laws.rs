@@ -1,19 +1,20 @@
 //! Theoretical results on gossip: how long an update takes to reach all nodes, and how many nodes rumour mongering
 //! misses.
 
-#![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
+#![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
 use sim_core::world::World;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, GossipMap, Spread, Stop};
+use super::{Config, GossipMap, GossipStrategy, StoppingRule};
 
 /// Returns the expected number of rounds for an update to reach all `n` nodes, if each node contacts `fanout` peers at
 /// random times, once per round on average.
 ///
-/// The number of informed nodes is a Markov chain. With a fan-out of 1, the result is `2 (n − 1) H(n − 1) / n` for push
-/// or pull, and half of that for push–pull, where `H` denotes the harmonic numbers (Janson 1999; Acan et al. 2017).
+/// The calculation treats the number of nodes that have the update as a Markov chain. With a fan-out of 1, the result
+/// is `2 (n − 1) H(n − 1) / n` for push or pull, and half of that for push–pull, where `H` denotes the harmonic numbers
+/// (Janson 1999; Acan et al. 2017).
 #[must_use]
 pub fn rounds_at_random_times(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     let fanout = fanout.min(n - 1);
@@ -22,13 +23,13 @@ pub fn rounds_at_random_times(n: u32, fanout: u32, push: bool, pull: bool) -> f6
         let (knows, lacks) = (f64::from(informed), f64::from(n - informed));
         let (mut rate, mut sum) = (0.0, 1.0);
         if push {
-            for (new, chance) in (0..).zip(hits(n - 1, n - informed, fanout)).skip(1) {
+            for (new, chance) in (0..).zip(hypergeometric(n - 1, n - informed, fanout)).skip(1) {
                 rate += knows * chance;
                 sum += knows * chance * left[informed as usize + new];
             }
         }
         if pull {
-            let finds = lacks * (1.0 - hits(n - 1, informed, fanout)[0]);
+            let finds = lacks * (1.0 - hypergeometric(n - 1, informed, fanout)[0]);
             rate += finds;
             sum += finds * left[informed as usize + 1];
         }
@@ -37,14 +38,14 @@ pub fn rounds_at_random_times(n: u32, fanout: u32, push: bool, pull: bool) -> f6
     left[1]
 }
 
-/// Returns the hypergeometric distribution: the probabilities of 0, 1, 2, … hits in a sample of `drawn` out of `all`
-/// nodes, of which `some` count as hits.
-fn hits(all: u32, some: u32, drawn: u32) -> Vec<f64> {
+/// Returns the hypergeometric distribution: the probabilities of 0, 1, 2, … successes in `drawn` draws without
+/// replacement, from a `population` that contains `successes` of them.
+fn hypergeometric(population: u32, successes: u32, drawn: u32) -> Vec<f64> {
     let mut chances = vec![1.0];
     for before in 0..drawn {
         let mut next = vec![0.0; chances.len() + 1];
         for (hit, chance) in (0..).zip(&chances) {
-            let special = f64::from(some.saturating_sub(hit)) / f64::from(all - before);
+            let special = f64::from(successes.saturating_sub(hit)) / f64::from(population - before);
             next[hit as usize] += chance * (1.0 - special);
             next[hit as usize + 1] += chance * special;
         }
@@ -57,9 +58,9 @@ fn hits(all: u32, some: u32, drawn: u32) -> Vec<f64> {
 /// lockstep. With a fan-out of 1, this is about `log2 n + ln n` for push (Pittel 1987), and `log3 n` for push–pull
 /// (Karp et al. 2000).
 ///
-/// The number of informed nodes is a Markov chain. In each round, the informed nodes first push to some uninformed
-/// nodes, and each remaining node then pulls successfully with the same probability. When many nodes push, the
-/// recipients are approximated as independent.
+/// The calculation treats the number of *informed* nodes, which have the update, as a Markov chain. In each round, the
+/// informed nodes first push to some uninformed nodes, and each remaining node then pulls successfully with the same
+/// probability. When many nodes push, the recipients are approximated as independent.
 #[must_use]
 pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     const FEW: u32 = 64;
@@ -67,10 +68,10 @@ pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
     let mut left = vec![0.0; n as usize + 1];
     for informed in (1..n).rev() {
         let lack = n - informed;
-        let mut misses = if pull { hits(n - 1, informed, fanout)[0] } else { 1.0 };
+        let mut misses = if pull { hypergeometric(n - 1, informed, fanout)[0] } else { 1.0 };
         let mut marked = vec![1.0];
         if push && informed <= FEW {
-            (0..informed).for_each(|_| marked = mark(&marked, n, lack, fanout));
+            (0..informed).for_each(|_| marked = after_one_push(&marked, n, lack, fanout));
         } else if push {
             let missed = 1.0 - f64::from(fanout) / f64::from(n - 1);
             misses *= libm::pow(missed, f64::from(informed));
@@ -92,18 +93,18 @@ pub fn rounds_together(n: u32, fanout: u32, push: bool, pull: bool) -> f64 {
 
 /// Given the distribution of the number of uninformed nodes reached so far, returns the distribution after one more
 /// node has pushed.
-fn mark(marked: &[f64], n: u32, lack: u32, fanout: u32) -> Vec<f64> {
+fn after_one_push(marked: &[f64], n: u32, lack: u32, fanout: u32) -> Vec<f64> {
     let mut next = vec![0.0; marked.len() + fanout as usize];
     for (before, chance) in (0..=lack).zip(marked).filter(|(_, chance)| **chance > 1e-15) {
-        for (more, share) in hits(n - 1, lack - before, fanout).into_iter().enumerate() {
+        for (more, share) in hypergeometric(n - 1, lack - before, fanout).into_iter().enumerate() {
             next[before as usize + more] += chance * share;
         }
     }
     next
 }
 
-/// Returns a binomial distribution without its negligible tails: the lowest number of successes, and the probabilities
-/// from there on.
+/// Computes a binomial distribution without its negligible tails. Returns the lowest number of successes that is
+/// included, and the probabilities of that number and the following ones.
 fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
     let all = f64::from(trials);
     let (mean, spread) = (all * chance, libm::sqrt(all * chance * (1.0 - chance)));
@@ -137,7 +138,7 @@ fn binomial(trials: u32, chance: f64) -> (u32, Vec<f64>) {
 #[must_use]
 pub fn residue(k: u32, blind: bool) -> f64 {
     let exponent = f64::from(k) + f64::from(u8::from(!blind));
-    // Iterate from below, because 1 is also a fixed point.
+    // Solve the equation by fixed-point iteration. Start at 0, to avoid the trivial solution `s = 1`.
     (0..10_000).fold(0.0, |share, _| libm::exp(-exponent * (1.0 - share)))
 }
 
@@ -146,7 +147,7 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         of: "time_to_all",
         source: "Janson 1999",
         says: |world, cluster| {
-            let config = plain(world, cluster)?;
+            let config = ideal_config(world, cluster)?;
             let Delay::Exponential { mean, max } = config.round else { return None };
             let [push, pull] = config.spread.directions()?;
             let is_cut = seconds(max) < 20.0 * seconds(mean);
@@ -158,41 +159,45 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         of: "rounds_to_all",
         source: "Karp et al. 2000",
         says: |world, cluster| {
-            let config = plain(world, cluster)?;
+            let config = ideal_config(world, cluster)?;
             let Delay::Fixed(_) = config.round else { return None };
             let [push, pull] = config.spread.directions()?;
             Some(rounds_together(cluster.size(), config.fanout.get(), push, pull))
         },
     },
-    Law { of: "residue", source: "Demers et al. 1987", says: missed },
+    Law { of: "residue", source: "Demers et al. 1987", says: predicted_residue },
     Law {
         of: "traffic",
         source: "Demers et al. 1987",
-        // Each of the `m n` messages misses a given node with probability `1 − 1/n`.
-        says: |world, cluster| missed(world, cluster).map(|residue| -libm::log(residue)),
+        // If `n` nodes send `m` messages each, and every message misses a given node with probability `1 − 1/n`, the
+        // fraction of nodes missed (the residue) is about `e^(−m)`. Solve this for `m`.
+        says: |world, cluster| predicted_residue(world, cluster).map(|residue| -libm::log(residue)),
     },
 ];
 
-/// Predicts the residue, provided that updates spread only by rumours.
-fn missed(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
-    let config = plain(world, cluster)?;
-    let is_law = match config.stop {
-        Stop::Coin | Stop::BlindCoin | Stop::BlindCounter => config.spread == Spread::Rumours,
-        // The paper has only simulation results for this rule.
-        Stop::Counter => false,
+/// Predicts the fraction of nodes that never receive an update, provided that updates spread only as rumours.
+fn predicted_residue(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+    let config = ideal_config(world, cluster)?;
+    let has_formula = match config.stop {
+        StoppingRule::Coin | StoppingRule::BlindCoin | StoppingRule::BlindCounter => {
+            config.spread == GossipStrategy::Rumours
+        }
+        // There is no formula for this rule: Demers et al. (1987) give only simulation results.
+        StoppingRule::Counter => false,
     };
     let is_alone = config.anti_entropy.shortest().as_nanos() > world.end.as_nanos();
-    // The formula is asymptotic, with an error of less than `1 / n`.
+    // Require a large cluster, because the formula is asymptotic: its error is up to `1 / n` for `n` nodes.
     let are_many = cluster.size() >= 300;
-    (is_law && is_alone && are_many && config.fanout.get() == 1)
+    (has_formula && is_alone && are_many && config.fanout.get() == 1)
         .then(|| residue(config.contacts.get(), config.stop.is_blind()))
-        // If each node contacts only one peer, the rumour dies at the first node that already knows it.
+        // Exclude the degenerate case in which each node contacts only one peer, and the rumour dies at the first node
+        // that already knows it.
         .filter(|residue| *residue < 0.9)
 }
 
 /// Returns the configuration that all nodes share, provided that there are no faults and that latency is negligible
 /// compared with a round.
-fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
+fn ideal_config<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let round = match config.round {
         Delay::Exponential { mean, .. } => mean,
@@ -200,7 +205,7 @@ fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> 
     };
     let link = &world.network.link;
     let slowest = seconds(link.latency.longest()) + seconds(world.disk.fsync.longest());
-    let is_plain = world.faults.is_empty()
+    let is_ideal = world.faults.is_empty()
         && world.traps.is_empty()
         && world.late.is_empty()
         && world.network.overrides.is_empty()
@@ -211,7 +216,7 @@ fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> 
         && slowest * 500.0 <= seconds(round)
         && cluster.size() > 1
         && (1..cluster.size()).all(|node| cluster.config(NodeId(node)) == config);
-    is_plain.then_some(config)
+    is_ideal.then_some(config)
 }
 
 #[cfg(test)]
@@ -223,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn one_contact_at_a_time_takes_as_long_as_the_harmonic_numbers_say() {
+    fn a_fanout_of_one_matches_the_harmonic_formula() {
         for n in [2, 10, 1_000] {
             let harmonic: f64 = (1..n).map(|i| 1.0 / f64::from(i)).sum();
             let one_way = 2.0 * f64::from(n - 1) * harmonic / f64::from(n);
@@ -231,12 +236,12 @@ mod tests {
             assert_close(rounds_at_random_times(n, 1, false, true), one_way, 1e-9);
             assert_close(rounds_at_random_times(n, 1, true, true), one_way / 2.0, 1e-9);
         }
-        // The informed node pushes to all other nodes in its first round.
+        // With a fan-out larger than the cluster, the first push reaches every node.
         assert_close(rounds_at_random_times(10, 20, true, false), 1.0, 1e-9);
     }
 
     #[test]
-    fn nodes_that_gossip_together_take_as_many_rounds_as_was_published() {
+    fn synchronous_rounds_match_published_values() {
         // Exact values, obtained by summing over all outcomes.
         for (n, rounds) in [(5, 3.9331), (10, 6.0471), (100, 12.3045)] {
             assert_close(rounds_together(n, 1, true, false), rounds, 0.02);
@@ -251,8 +256,9 @@ mod tests {
     }
 
     #[test]
-    fn a_rumour_misses_as_many_as_was_published() {
-        // Demers et al. 1987, §1.4 gives 20% for k = 1 and 6% for k = 2. The blind cases are from table 2.
+    fn the_residue_matches_published_values() {
+        // The expected values are from Demers et al. (1987): §1.4 for the rule with feedback, and table 2 for the rule
+        // without it (`blind`).
         for (k, blind, share) in
             [(1, false, 0.2), (2, false, 0.06), (2, true, 0.205), (3, true, 0.06)]
         {

@@ -1,4 +1,4 @@
-//! A replicated map that spreads by gossip (Demers et al. 1987).
+//! A replicated key-value map whose updates spread by gossip (Demers et al. 1987).
 //!
 //! # Guarantees
 //!
@@ -12,13 +12,13 @@
 //! Each write has a version, which consists of a Lamport counter and the ID of the writing node. The node persists the
 //! write before it replies or gossips, so it never reuses a version, even after a crash.
 //!
-//! In each round, a node sends a *digest* of its versions to `fanout` randomly chosen members. [`Spread`] sets the
-//! direction of the data: with *push*, the peers request what they lack; with *pull*, they send what the digest lacks;
-//! and with *push-pull*, they do both. Only the *delta* is transferred, so nodes with the same data exchange nothing
-//! further.
+//! In each round, a node sends a *digest* of its versions to `fanout` randomly chosen members. [`GossipStrategy`] sets
+//! the direction of the data: with *push*, the peers request what they lack; with *pull*, they send what the digest
+//! lacks; and with *push-pull*, they do both. Only the *delta* is transferred, so nodes with the same data exchange
+//! nothing further.
 //!
-//! *Rumour mongering* avoids the digests: a node forwards new updates, and [stops](Stop) once too many peers already
-//! knew them. This misses a few nodes, the *residue*, which occasional anti-entropy repairs.
+//! *Rumour mongering* avoids the digests: a node forwards new updates, and [stops](StoppingRule) once too many peers
+//! already knew them. This misses a few nodes, the *residue*, which occasional anti-entropy repairs.
 //!
 //! A deletion leaves a *tombstone*, which is a version without a value. Without it, any node that missed the deletion
 //! would bring the value back. Tombstones are dropped after a grace period, which must be longer than any node is
@@ -48,8 +48,8 @@
 //! *Randomized Rumor Spreading* (FOCS 2000). For digests and deltas as they are used today: Robbert van Renesse et al.,
 //! *Efficient Reconciliation and Flow Control for Anti-Entropy Protocols* (LADIS 2008).
 
+mod anti_entropy;
 mod checks;
-mod compare;
 mod config;
 mod copies;
 mod early;
@@ -69,44 +69,48 @@ mod wire;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 
-use self::copies::Map;
+use self::copies::LocalReplica;
 
 pub use self::checks::{
-    AcknowledgedWritesSurvive, AnsweredIsKept, GossipsWithOthers, OneValuePerVersion, RumoursEnd,
-    SameCopies, VersionsNeverRegress, WrittenOnce,
+    AtMostOnceWrites, MonotonicVersions, NoSelfGossip, OneValuePerVersion, ReplicaConvergence,
+    RumourTermination, WriteDurability,
 };
-pub use self::config::{Config, Spread, Stop};
+pub use self::config::{Config, GossipStrategy, StoppingRule};
 pub use self::copies::LocalCopy;
 pub use self::flaw::Flaw;
-pub use self::released::{Copy, Stored};
+pub use self::released::{
+    AnsweredIsKept, Copies, Copy, Gossip, GossipsWithOthers, Item, RumoursEnd, SameCopies, Spread,
+    Stop, Stored, VersionsNeverRegress, WrittenOnce,
+};
 pub use self::subject::GossipMap;
 pub use self::wire::{
-    Copies, Digest, Item, Message, Record, Request, Timer, Version, VersionedValue,
+    Digest, ItemKey, Message, Record, Request, Timer, Version, VersionedItems, VersionedValue,
 };
 
 sim_protocol_parts::engine!(GossipMap);
 
 /// A gossip node, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Gossip {
+pub struct GossipNode {
     me: NodeId,
     config: Config,
     /// The local replica, which is also stored on disk.
-    map: Map,
+    map: LocalReplica,
     /// The highest version counter that this node has seen.
     clock: u64,
     /// The peers that this node believes are not members.
-    outside: NodeSet,
-    /// The number of each client's latest write at this node.
+    non_members: NodeSet,
+    /// For each client, the request number of the last write that this node executed.
     written: BTreeMap<ClientId, u32>,
-    /// The active rumours, each with the number of contacts counted towards stopping it.
-    rumours: BTreeMap<Item, u32>,
+    /// The items that this node is spreading as rumours, each with the number of contacts that have counted towards the
+    /// stopping rule.
+    rumours: BTreeMap<ItemKey, u32>,
 }
 
-impl Gossip {
+impl GossipNode {
     /// Returns the node's copy of each known item.
     #[must_use]
-    pub const fn copies(&self) -> &BTreeMap<Item, LocalCopy> {
+    pub const fn copies(&self) -> &BTreeMap<ItemKey, LocalCopy> {
         &self.map.copies
     }
 
@@ -130,7 +134,7 @@ impl Gossip {
     }
 }
 
-impl Protocol for Gossip {
+impl Protocol for GossipNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -139,13 +143,13 @@ impl Protocol for Gossip {
     type Record = Record;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
-        let is_outside = |node: &NodeId| *node != me && !cluster.config(*node).member;
+        let is_non_member = |node: &NodeId| *node != me && !cluster.config(*node).member;
         Self {
             me,
             config: *cluster.config(me),
-            map: Map::default(),
+            map: LocalReplica::default(),
             clock: 0,
-            outside: (0..cluster.size()).map(NodeId).filter(is_outside).collect(),
+            non_members: (0..cluster.size()).map(NodeId).filter(is_non_member).collect(),
             written: BTreeMap::new(),
             rumours: BTreeMap::new(),
         }
@@ -153,7 +157,7 @@ impl Protocol for Gossip {
 
     fn restore(&mut self, found: Recovered<Record>) {
         for Record { item, stored, written_for } in found.records() {
-            self.keep(item, stored, Time::ZERO);
+            self.apply(item, stored, Time::ZERO);
             self.written.extend(written_for.map(|id| (id.client, id.number)));
         }
         self.clock = self.restored_clock();
@@ -162,7 +166,7 @@ impl Protocol for Gossip {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         self.map.reset_ages(cx.now());
         cx.set_timer(Timer::Round, self.config.round);
-        if self.config.spread == Spread::Rumours {
+        if self.config.spread == GossipStrategy::Rumours {
             cx.set_timer(Timer::AntiEntropy, self.config.anti_entropy);
         }
     }
@@ -178,11 +182,11 @@ impl Protocol for Gossip {
             }
             Message::Wanted(items) => self.on_wanted(cx, from, &items),
             Message::Delta(copies) => {
-                let news = self.merge(cx, &copies);
-                if self.config.spread == Spread::Rumours && !news.is_empty() {
+                let updated = self.merge(cx, &copies);
+                if self.config.spread == GossipStrategy::Rumours && !updated.is_empty() {
                     cx.reached("missed");
                 }
-                self.spread_rumours(news);
+                self.spread_rumours(updated);
                 self.on_answer(cx);
             }
             Message::Rumours(copies) => self.on_rumours(cx, from, &copies),

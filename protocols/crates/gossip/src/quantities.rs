@@ -1,10 +1,9 @@
-//! The quantities of gossip that a sweep can measure: how long a write takes to reach all nodes, how many it misses, and
-//! what that costs.
+//! Gossip metrics: how long a write takes to reach all nodes, how many nodes it misses, and how many messages it costs.
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Item, Message, Version};
-use super::{Gossip, GossipMap};
+use super::wire::{ItemKey, Message, Version};
+use super::{GossipMap, GossipNode};
 
 pub(super) const QUANTITIES: &[Quantity<GossipMap>] = &[
     Quantity {
@@ -46,35 +45,36 @@ struct WriteCoverage {
     last: Time,
 }
 
-fn reaches(run: &Run) -> BTreeMap<Item, WriteCoverage> {
-    let mut reaches: BTreeMap<Item, WriteCoverage> = BTreeMap::new();
-    for (&item, copy) in run.processes().flat_map(Gossip::copies) {
+fn coverages(run: &Run) -> BTreeMap<ItemKey, WriteCoverage> {
+    let mut coverages: BTreeMap<ItemKey, WriteCoverage> = BTreeMap::new();
+    for (&item, copy) in run.processes().flat_map(GossipNode::copies) {
         let (version, since) = (copy.stored.version, copy.since);
         let one = || WriteCoverage { version, nodes: 0, first: since, last: since };
-        let reach = reaches.entry(item).or_insert_with(one);
-        if version > reach.version {
-            *reach = one();
+        let coverage = coverages.entry(item).or_insert_with(one);
+        if version > coverage.version {
+            *coverage = one();
         }
-        if version == reach.version {
-            reach.nodes += 1;
-            (reach.first, reach.last) = (reach.first.min(since), reach.last.max(since));
+        if version == coverage.version {
+            coverage.nodes += 1;
+            (coverage.first, coverage.last) = (coverage.first.min(since), coverage.last.max(since));
         }
     }
-    reaches
+    coverages
 }
 
 /// For each write that reached all nodes, returns when the first and the last node obtained it.
 fn complete(run: &Run) -> impl Iterator<Item = (Time, Time)> {
     let all = run.processes().count() as u64;
-    let reaches = reaches(run).into_values().filter(move |reach| reach.nodes == all);
-    reaches.map(|reach| (reach.first, reach.last))
+    let coverages = coverages(run).into_values().filter(move |coverage| coverage.nodes == all);
+    coverages.map(|coverage| (coverage.first, coverage.last))
 }
 
 fn time_to_all(run: &Run) -> Vec<Duration> {
     complete(run).map(|(first, last)| last.since(first)).collect()
 }
 
-/// Assumes that all nodes started together, so that dividing a time by the round length gives the round number.
+/// Returns the number of rounds that each write took to reach all nodes. This assumes that the nodes started together,
+/// so that dividing a time by the round length gives the round number.
 fn rounds_to_all(run: &Run) -> Vec<Duration> {
     let config = run.processes().next().map(|node| node.config);
     let Some(Delay::Fixed(round)) = config.map(|config| config.round) else { return Vec::new() };
@@ -85,9 +85,9 @@ fn rounds_to_all(run: &Run) -> Vec<Duration> {
 }
 
 fn residue(run: &Run) -> (u64, u64) {
-    let (all, reaches) = (run.processes().count() as u64, reaches(run));
-    let whole = all * reaches.len() as u64;
-    (whole - reaches.values().map(|reach| reach.nodes).sum::<u64>(), whole)
+    let (all, coverages) = (run.processes().count() as u64, coverages(run));
+    let whole = all * coverages.len() as u64;
+    (whole - coverages.values().map(|coverage| coverage.nodes).sum::<u64>(), whole)
 }
 
 fn sent(run: &Run, like: &Message) -> u64 {
@@ -97,10 +97,11 @@ fn sent(run: &Run, like: &Message) -> u64 {
 fn traffic(run: &Run) -> (u64, u64) {
     let values = [Message::Delta([].into()), Message::Rumours([].into())];
     let sent = values.iter().map(|like| sent(run, like)).sum();
-    (sent, run.processes().count() as u64 * reaches(run).len() as u64)
+    (sent, run.processes().count() as u64 * coverages(run).len() as u64)
 }
 
-/// Digests are sent at a constant rate, so they are counted in proportion to the time that a write took to spread.
+/// Returns the number of messages per node and write, as a numerator and a denominator. Digests are sent at a constant
+/// rate, so they are counted in proportion to the time that each write took to spread.
 fn messages_to_all(run: &Run) -> (u64, u64) {
     let digest = Message::Digest { pull: true, push: true, digest: Rc::default() };
     let digests = sent(run, &digest);

@@ -2,14 +2,14 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Copies, Item, Message, Version};
-use super::{Gossip, Spread};
+use super::wire::{ItemKey, Message, Version, VersionedItems};
+use super::{GossipNode, GossipStrategy};
 
-impl Gossip {
+impl GossipNode {
     /// Starts spreading rumours about the given items, if rumour mongering is enabled.
-    pub(super) fn spread_rumours(&mut self, news: impl IntoIterator<Item = Item>) {
-        if self.config.spread == Spread::Rumours {
-            self.rumours.extend(news.into_iter().map(|item| (item, 0)));
+    pub(super) fn spread_rumours(&mut self, updated: impl IntoIterator<Item = ItemKey>) {
+        if self.config.spread == GossipStrategy::Rumours {
+            self.rumours.extend(updated.into_iter().map(|item| (item, 0)));
         }
     }
 
@@ -17,12 +17,12 @@ impl Gossip {
     pub(super) fn send_rumours(&mut self, cx: &mut Context<Self>) {
         self.drop_tombstones(cx);
         let items = self.rumours.keys();
-        let copies: Copies =
+        let copies: VersionedItems =
             items.filter_map(|&item| Some((item, self.map.copies.get(&item)?.stored))).collect();
         if copies.is_empty() {
             return;
         }
-        let others = self.pick(cx, self.config.fanout.get());
+        let others = self.pick_peers(cx, self.config.fanout.get());
         if others.is_empty() {
             // There are no other members. Any node added later will catch up through anti-entropy.
             return self.rumours.clear();
@@ -35,7 +35,12 @@ impl Gossip {
         cx.multicast(others, Message::Rumours(copies));
     }
 
-    pub(super) fn on_rumours(&mut self, cx: &mut Context<Self>, from: NodeId, copies: &Copies) {
+    pub(super) fn on_rumours(
+        &mut self,
+        cx: &mut Context<Self>,
+        from: NodeId,
+        copies: &VersionedItems,
+    ) {
         let known = copies.iter().filter(|(item, stored)| {
             let own = self.map.copies.get(item).map(|copy| copy.stored.version);
             own.is_some_and(|own| !self.is_newer(stored.version, own))
@@ -44,12 +49,12 @@ impl Gossip {
         if !known.is_empty() && !self.config.stop.is_blind() {
             cx.send(from, Message::Known(known));
         }
-        let news = self.merge(cx, copies);
-        self.spread_rumours(news);
+        let updated = self.merge(cx, copies);
+        self.spread_rumours(updated);
     }
 
     /// Handles a peer's feedback that it already knew these rumours.
-    pub(super) fn on_known(&mut self, cx: &mut Context<Self>, known: &[(Item, Version)]) {
+    pub(super) fn on_known(&mut self, cx: &mut Context<Self>, known: &[(ItemKey, Version)]) {
         for (item, version) in known {
             // Ignore the feedback if this node is now spreading a newer version.
             if self.map.copies.get(item).is_some_and(|copy| copy.stored.version == *version) {
@@ -58,12 +63,13 @@ impl Gossip {
         }
     }
 
-    /// Counts a contact towards stopping the rumour about `item`.
-    fn count_contact(&mut self, cx: &mut Context<Self>, item: Item) {
+    /// Counts one more contact for the rumour about `item`, and stops spreading the rumour if the stopping rule says
+    /// so.
+    fn count_contact(&mut self, cx: &mut Context<Self>, item: ItemKey) {
         let Some(contacts) = self.rumours.get_mut(&item) else { return };
         *contacts += 1;
         let contacts = *contacts;
-        if self.loses_interest(cx, contacts) {
+        if self.should_stop_spreading(cx, contacts) {
             cx.reached("lost_interest");
             self.rumours.remove(&item);
         }
@@ -73,19 +79,19 @@ impl Gossip {
 #[cfg(test)]
 mod tests {
     use super::super::testing::{X, copies, put, stored, with};
-    use super::super::{Config, Stop, Timer};
+    use super::super::{Config, StoppingRule, Timer};
     use super::*;
 
-    fn config(stop: Stop) -> Config {
-        Config { spread: Spread::Rumours, stop, ..Config::default() }
+    fn config(stop: StoppingRule) -> Config {
+        Config { spread: GossipStrategy::Rumours, stop, ..Config::default() }
     }
 
     #[test]
     fn a_rumour_is_spread_until_two_peers_already_know_it() {
-        let mut node = with(0, config(Stop::Counter));
+        let mut node = with(0, config(StoppingRule::Counter));
         node.deliver_request(1, put(7));
-        let tells = node.fire_timer(Timer::Round);
-        assert!(tells[0].ends_with("Rumours(x = 7 (1/n0))"), "{tells:?}");
+        let effects = node.fire_timer(Timer::Round);
+        assert!(effects[0].ends_with("Rumours(x = 7 (1/n0))"), "{effects:?}");
         let known = || Message::Known([(X, stored(1, 0, None).version)].into());
         assert!(node.deliver_message(1, known()).is_empty());
         assert_eq!(node.deliver_message(2, known()), ["reached lost_interest"]);
@@ -94,12 +100,12 @@ mod tests {
 
     #[test]
     fn new_rumours_are_forwarded_and_known_ones_are_reported() {
-        let mut node = with(0, config(Stop::Counter));
+        let mut node = with(0, config(StoppingRule::Counter));
         let rumour = || Message::Rumours(copies(stored(1, 1, Some(7))));
         assert_eq!(node.deliver_message(1, rumour()), ["write Copy(x = 7 (1/n1))", "flush"]);
         assert!(node.has_rumours());
         assert_eq!(node.deliver_message(1, rumour()), ["-> n1 Known(x 1/n1)"]);
-        let mut blind = with(0, config(Stop::BlindCounter));
+        let mut blind = with(0, config(StoppingRule::BlindCounter));
         blind.deliver_message(1, rumour());
         assert!(blind.deliver_message(1, rumour()).is_empty());
         blind.fire_timer(Timer::Round);

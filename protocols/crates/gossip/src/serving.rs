@@ -4,15 +4,16 @@ use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyOracle;
 
-use super::Gossip;
-use super::wire::{Item, Record, Request, Version, VersionedValue};
+use super::GossipNode;
+use super::wire::{ItemKey, Record, Request, Version, VersionedValue};
 
-impl Gossip {
+impl GossipNode {
     /// Handles a client request, which may be a retry.
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         match request {
             Request::Command(Command::Get { key }) => {
-                let copy = self.map.copies.get(&key.into()).filter(|copy| self.shows(copy.stored));
+                let copy =
+                    self.map.copies.get(&key.into()).filter(|copy| self.is_readable(copy.stored));
                 let value = copy.and_then(|copy| copy.stored.value);
                 cx.reply(id, value.map_or(Output::Absent, Output::Value));
             }
@@ -22,13 +23,13 @@ impl Gossip {
             Request::Command(Command::Delete { key }) => self.write(cx, id, key.into(), None),
             // Compare-and-set is not supported, because no node knows the globally latest value.
             Request::Command(Command::CompareAndSet { .. }) => cx.redirect(id, None),
-            Request::Add(node) => self.write(cx, id, Item::Member(node), Some(1)),
-            Request::Remove(node) => self.write(cx, id, Item::Member(node), Some(0)),
+            Request::Add(node) => self.write(cx, id, ItemKey::Member(node), Some(1)),
+            Request::Remove(node) => self.write(cx, id, ItemKey::Member(node), Some(0)),
         }
     }
 
-    fn write(&mut self, cx: &mut Context<Self>, id: RequestId, item: Item, value: Option<u64>) {
-        if self.is_done(cx, id) {
+    fn write(&mut self, cx: &mut Context<Self>, id: RequestId, item: ItemKey, value: Option<u64>) {
+        if self.is_duplicate(cx, id) {
             return cx.reply(id, Output::Done);
         }
         let version = Version { counter: self.clock + 1, by: self.me };
@@ -36,13 +37,13 @@ impl Gossip {
         self.written.insert(id.client, id.number);
         cx.write(Record { item, stored, written_for: Some(id) });
         self.make_durable(cx);
-        self.keep(item, stored, cx.now());
+        self.apply(item, stored, cx.now());
         self.spread_rumours([item]);
         cx.reply(id, Output::Done);
     }
 }
 
-impl ReplyOracle for Gossip {
+impl ReplyOracle for GossipNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Output) -> Result<(), String> {
         if let Request::Command(Command::Get { key }) = request {
             let copy = self.map.copies.get(&(*key).into());
@@ -68,13 +69,13 @@ mod tests {
     #[test]
     fn a_write_is_on_disk_before_it_is_answered_and_done_once() {
         let mut node = node(0, None);
-        let does = ["write Written(c1#1, x = 7 (1/n0))", "flush", "=> c1#1 done"];
-        assert_eq!(node.deliver_request(1, put(7)), does);
+        let expected = ["write Written(c1#1, x = 7 (1/n0))", "flush", "=> c1#1 done"];
+        assert_eq!(node.deliver_request(1, put(7)), expected);
         assert_eq!(node.deliver_request(1, put(7)), ["reached asked_again", "=> c1#1 done"]);
     }
 
     #[test]
-    fn a_version_is_higher_than_all_that_its_node_knew_before_a_crash_too() {
+    fn versions_keep_increasing_after_a_restart() {
         let (mut correct, mut flawed) = (node(0, None), node(0, Some(Flaw::CounterNotDurable)));
         correct.deliver_message(1, Message::Delta(copies(stored(4, 1, Some(7)))));
         assert_eq!(correct.deliver_request(1, put(8))[0], "write Written(c1#1, x = 8 (5/n0))");

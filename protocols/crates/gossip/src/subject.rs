@@ -1,4 +1,4 @@
-//! Makes this protocol available to scenarios as `gossip`.
+//! Declares the operations, properties and fault model that `gossip` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
@@ -13,16 +13,16 @@ use super::laws::LAWS;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedWritesSurvive, Config, Gossip, GossipsWithOthers, OneValuePerVersion, Request,
-    RumoursEnd, SameCopies, VersionsNeverRegress, WrittenOnce,
+    AtMostOnceWrites, Config, GossipNode, MonotonicVersions, NoSelfGossip, OneValuePerVersion,
+    ReplicaConvergence, Request, RumourTermination, WriteDurability,
 };
 
-/// A replicated map that spreads by gossip.
+/// Registers the gossip-replicated map with the simulator, as `protocol: gossip`.
 #[derive(Clone, Copy, Debug)]
 pub struct GossipMap;
 
 impl Subject for GossipMap {
-    type Protocol = Gossip;
+    type Protocol = GossipNode;
     type Client = StickyClient<Request>;
 
     const NAME: &'static str = "gossip";
@@ -57,7 +57,7 @@ impl Subject for GossipMap {
         .may_not_answer(&["add", "remove"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn highlight(node: &Gossip, highlights: &mut dyn subject::Highlights) {
+    fn highlight(node: &GossipNode, highlights: &mut dyn subject::Highlights) {
         highlights.field("versions", &node.map.digest);
     }
 
@@ -101,18 +101,18 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<GossipMap>] = &[
-    Property::invariant::<VersionsNeverRegress>(),
+    Property::invariant::<MonotonicVersions>(),
     Property::invariant::<OneValuePerVersion>(),
-    Property::invariant::<WrittenOnce>(),
-    Property::invariant::<AcknowledgedWritesSurvive>(),
+    Property::invariant::<AtMostOnceWrites>(),
+    Property::invariant::<WriteDurability>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the node's copy of the key",
     ),
-    Property::invariant::<GossipsWithOthers>(),
-    Property::goal::<SameCopies>(),
-    Property::goal::<RumoursEnd>(),
-    Property::invariant::<StateIsDurable<Gossip>>(),
+    Property::invariant::<NoSelfGossip>(),
+    Property::goal::<ReplicaConvergence>(),
+    Property::goal::<RumourTermination>(),
+    Property::invariant::<StateIsDurable<GossipNode>>(),
 ];
 
 #[cfg(test)]

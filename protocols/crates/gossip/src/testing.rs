@@ -4,12 +4,12 @@ use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
-use super::wire::{Copies, Item, Request, Version, VersionedValue};
-use super::{Config, Flaw, Gossip};
+use super::wire::{ItemKey, Request, Version, VersionedItems, VersionedValue};
+use super::{Config, Flaw, GossipNode};
 
-pub(super) type Node = TestNode<Gossip>;
+pub(super) type Node = TestNode<GossipNode>;
 
-pub(super) const X: Item = Item::Key(Key(0));
+pub(super) const X: ItemKey = ItemKey::Key(Key(0));
 
 /// Returns node `me` of a six-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
@@ -31,6 +31,6 @@ pub(super) const fn stored(counter: u64, by: u32, value: Option<u64>) -> Version
 }
 
 /// Returns a payload that contains one copy of the key `x`.
-pub(super) fn copies(stored: VersionedValue) -> Copies {
+pub(super) fn copies(stored: VersionedValue) -> VersionedItems {
     [(X, stored)].into()
 }

@@ -26,11 +26,11 @@ impl MayBeRead for Request {
 
 /// Identifies an entry in the map. Membership entries spread in the same way as ordinary keys.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
-pub enum Item {
-    /// The value of a key.
+pub enum ItemKey {
+    /// An ordinary key, which clients read and write.
     #[debug("{_0:?}")]
     Key(Key),
-    /// Whether a node is a member: 1 or 0.
+    /// A node's membership entry, whose value is 1 if the node is a member and 0 otherwise.
     #[debug("member {_0}")]
     Member(NodeId),
 }
@@ -54,13 +54,13 @@ pub struct VersionedValue {
     pub value: Option<u64>,
 }
 
-/// A summary of a node's copies.
+/// A summary of a node's replica, from which a peer can work out which entries differ.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Digest {
     /// A checksum of all values. Nodes with equal checksums have nothing to exchange (Demers et al. 1987, §1.3).
     pub checksum: u64,
     /// The version of each item, and whether it is a tombstone.
-    pub versions: BTreeMap<Item, (Version, bool)>,
+    pub versions: BTreeMap<ItemKey, (Version, bool)>,
 }
 
 /// Hashes the checksum instead of every version, which would be expensive to do for each message.
@@ -72,7 +72,7 @@ impl Hash for Digest {
 }
 
 /// A list of items with their versioned values.
-pub type Copies = Rc<[(Item, VersionedValue)]>;
+pub type VersionedItems = Rc<[(ItemKey, VersionedValue)]>;
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
@@ -80,25 +80,25 @@ pub enum Message {
     /// Starts an anti-entropy exchange.
     #[debug("Digest({digest:?})")]
     Digest {
-        /// Whether the receiver should reply with the copies that the sender lacks.
+        /// Whether the receiver should reply with the entries that the sender is missing.
         pull: bool,
-        /// Whether the receiver should request the copies that it lacks.
+        /// Whether the receiver should request the entries that it is missing.
         push: bool,
-        /// The digest of the sender's copies.
+        /// A summary of the sender's replica.
         digest: Rc<Digest>,
     },
-    /// Requests the copies of these items.
+    /// Requests the values of these items.
     #[debug("Wanted({:?})", _0.iter().format(", "))]
-    Wanted(Rc<[Item]>),
-    /// Copies that the receiver lacks.
+    Wanted(Rc<[ItemKey]>),
+    /// The entries that are missing or outdated on the receiver.
     #[debug("Delta({})", list(_0.iter().copied(), " = "))]
-    Delta(Copies),
+    Delta(VersionedItems),
     /// The updates that the sender is currently spreading.
     #[debug("Rumours({})", list(_0.iter().copied(), " = "))]
-    Rumours(Copies),
+    Rumours(VersionedItems),
     /// Reports that the sender already knew these rumours.
     #[debug("Known({})", list(_0.iter().copied(), " "))]
-    Known(Rc<[(Item, Version)]>),
+    Known(Rc<[(ItemKey, Version)]>),
 }
 
 /// The timers of a node.
@@ -110,18 +110,18 @@ pub enum Timer {
     AntiEntropy,
 }
 
-/// A record on disk: the node has a new copy of an item.
+/// A disk record that stores a new version of an item.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Record {
-    /// The item.
-    pub item: Item,
+    /// The key or membership entry that changed.
+    pub item: ItemKey,
     /// The item's new value and version.
     pub stored: VersionedValue,
     /// The client's request, if the write originated at this node.
     pub written_for: Option<RequestId>,
 }
 
-impl From<Key> for Item {
+impl From<Key> for ItemKey {
     fn from(key: Key) -> Self {
         Self::Key(key)
     }
@@ -146,7 +146,7 @@ impl fmt::Debug for Digest {
 }
 
 /// Formats a comma-separated list, with `sign` between each item and its value.
-fn list(items: impl Iterator<Item = (Item, impl fmt::Debug)>, sign: &str) -> String {
+fn list(items: impl Iterator<Item = (ItemKey, impl fmt::Debug)>, sign: &str) -> String {
     items.map(|(item, what)| format!("{item:?}{sign}{what:?}")).join(", ")
 }
 

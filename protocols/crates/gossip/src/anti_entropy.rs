@@ -2,15 +2,15 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Gossip;
-use super::wire::{Copies, Digest, Item, Message};
+use super::GossipNode;
+use super::wire::{Digest, ItemKey, Message, VersionedItems};
 
-impl Gossip {
+impl GossipNode {
     /// Sends this node's digest to `count` random peers.
     pub(super) fn compare(&mut self, cx: &mut Context<Self>, count: u32, [push, pull]: [bool; 2]) {
         self.drop_tombstones(cx);
         let digest = Rc::clone(&self.map.digest);
-        let others = self.pick(cx, count);
+        let others = self.pick_peers(cx, count);
         cx.multicast(others, Message::Digest { pull, push, digest });
     }
 
@@ -23,9 +23,10 @@ impl Gossip {
         theirs: &Digest,
     ) {
         let differs = theirs.checksum != self.map.digest.checksum;
-        // This node never initiates gossip with a non-member, so use this exchange to synchronise in both directions.
-        let is_outside = self.outside.contains(from);
-        let (push, pull) = (push || is_outside, pull || is_outside);
+        // If the sender is not a member, synchronise in both directions, because this node will never start an exchange
+        // with it.
+        let is_non_member = self.non_members.contains(from);
+        let (push, pull) = (push || is_non_member, pull || is_non_member);
         if pull && differs || self.awaits_answers() {
             let lacks = self.newer_than(theirs);
             if !lacks.is_empty() || self.awaits_answers() {
@@ -40,7 +41,7 @@ impl Gossip {
         }
     }
 
-    pub(super) fn on_wanted(&self, cx: &mut Context<Self>, from: NodeId, items: &[Item]) {
+    pub(super) fn on_wanted(&self, cx: &mut Context<Self>, from: NodeId, items: &[ItemKey]) {
         let copies = items.iter().filter_map(|item| {
             let copy = self.map.copies.get(item)?;
             Some((*item, copy.stored))
@@ -48,9 +49,9 @@ impl Gossip {
         cx.send(from, Message::Delta(copies.collect()));
     }
 
-    /// Returns the copies that a peer lacks. A tombstone is sent only if the peer has an older version. Otherwise,
-    /// nodes that have dropped it would keep getting it back from those that have not.
-    fn newer_than(&self, theirs: &Digest) -> Copies {
+    /// Returns the entries that a peer is missing. A tombstone is included only if the peer has an older version of the
+    /// key. Otherwise, nodes that have dropped the tombstone would keep getting it back from those that have not.
+    fn newer_than(&self, theirs: &Digest) -> VersionedItems {
         let own = self.map.copies.iter().map(|(&item, copy)| (item, copy.stored));
         let lacks = own.filter(|(item, stored)| match theirs.versions.get(item) {
             Some(&(version, _)) => self.is_newer(stored.version, version),
@@ -59,8 +60,8 @@ impl Gossip {
         lacks.collect()
     }
 
-    /// The items that this node lacks, or of which it has an older copy.
-    fn older_than(&self, theirs: &Digest) -> Rc<[Item]> {
+    /// Returns the items in a peer's digest that are missing or outdated on this node.
+    fn older_than(&self, theirs: &Digest) -> Rc<[ItemKey]> {
         let lacks = theirs.versions.iter().filter(|&(item, &(version, is_deleted))| {
             match self.map.copies.get(item) {
                 Some(copy) => self.is_newer(version, copy.stored.version),
@@ -113,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tombstone_is_for_those_that_have_something_to_delete() {
+    fn a_tombstone_is_sent_only_to_peers_that_have_the_key() {
         let [mut one, mut other] = [0, 1].map(|me| node(me, None));
         one.deliver_request(1, put(7));
         one.deliver_request(2, DELETE);
