@@ -4,13 +4,13 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::wire::Record;
-use super::{HashRing, KEEPER, RingView};
+use super::{HashRingNode, KEEPER, RingView};
 
-/// Returns a server's view of the ring, or `None` for the keeper.
-fn place(state: &HashRing) -> Option<&RingView> {
+/// Returns a server's view of the ring, or `None` if the node is the membership manager.
+fn place(state: &HashRingNode) -> Option<&RingView> {
     match state {
-        HashRing::Server(server) => Some(server.place()),
-        HashRing::Keeper(_) => None,
+        HashRingNode::Server(server) => Some(server.place()),
+        HashRingNode::Keeper(_) => None,
     }
 }
 
@@ -19,20 +19,18 @@ fn place(state: &HashRing) -> Option<&RingView> {
 pub struct OneOwnerPerKey {
     /// The keys that were written.
     keys: BTreeSet<Key>,
-    /// Each server's incarnation and view of the ring. For a crashed server, this is the view that it will recover.
+    /// Each server's incarnation (restart count) and view of the ring. For a crashed server, this is the view that it
+    /// will recover.
     nodes: SortedMap<NodeId, (u32, RingView)>,
 }
 
-/// The former name of [`OneOwnerPerKey`], kept for backward compatibility.
-pub use self::OneOwnerPerKey as OneAtATime;
-
-impl Invariant<HashRing> for OneOwnerPerKey {
-    fn observe(&mut self, step: &Step<'_, HashRing>) -> Result<(), String> {
+impl Invariant<HashRingNode> for OneOwnerPerKey {
+    fn observe(&mut self, step: &Step<'_, HashRingNode>) -> Result<(), String> {
         let mut new = BTreeSet::new();
         for record in step.records() {
             match record {
                 Record::Entry { key, .. } if self.keys.insert(*key) => drop(new.insert(*key)),
-                // A node that has failed permanently never serves a key again.
+                // Stop tracking nodes that have failed permanently, because they will never serve a key again.
                 Record::Ring(change) if step.node == KEEPER => {
                     let lost = change.lost().unwrap_or_default();
                     lost.iter().for_each(|node| drop(self.nodes.remove(&node)));
@@ -41,7 +39,7 @@ impl Invariant<HashRing> for OneOwnerPerKey {
             }
         }
         let Some(state) = step.state else {
-            // The step was interrupted by a crash: the node restarts from these records.
+            // A crash interrupted the step, so replay its records to get the view that the node will recover.
             let known = self.nodes.entry(step.node);
             known.and_modify(|(_, place)| step.records().for_each(|record| place.restore(record)));
             return Ok(());
@@ -78,18 +76,15 @@ impl Invariant<HashRing> for OneOwnerPerKey {
 
 /// `moves_little`: a key moves only to a joining node or from a leaving node.
 ///
-/// This is *monotonicity* (Karger et al. 1997).
+/// Karger et al. (1997) call this property of consistent hashing *monotonicity*.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct MinimalKeyMovement;
-
-/// The former name of [`MinimalKeyMovement`], kept for backward compatibility.
-pub use self::MinimalKeyMovement as MovesLittle;
 
 /// The number of sample keys to check, whether or not they have been written.
 const KEYS: u32 = 50;
 
-impl Invariant<HashRing> for MinimalKeyMovement {
-    fn observe(&mut self, step: &Step<'_, HashRing>) -> Result<(), String> {
+impl Invariant<HashRingNode> for MinimalKeyMovement {
+    fn observe(&mut self, step: &Step<'_, HashRingNode>) -> Result<(), String> {
         let Some(place) = step.state.and_then(place) else { return Ok(()) };
         let changes = step.records().filter_map(|record| match record {
             Record::Ring(change) => Some(change),
@@ -118,13 +113,10 @@ impl Invariant<HashRing> for MinimalKeyMovement {
 
 /// `settled`: each node stores exactly the keys that it owns.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct KeysAreRebalanced(Waiting<NodeSet>);
+pub struct RebalanceCompletion(Waiting<NodeSet>);
 
-/// The former name of [`KeysAreRebalanced`], kept for backward compatibility.
-pub use self::KeysAreRebalanced as Settled;
-
-impl Goal<HashRing> for KeysAreRebalanced {
-    fn observe(&mut self, step: &Step<'_, HashRing>) {
+impl Goal<HashRingNode> for RebalanceCompletion {
+    fn observe(&mut self, step: &Step<'_, HashRingNode>) {
         if let Some(state) = step.state {
             let awaited = state.awaited();
             self.0.see(step.time, step.node, (!awaited.is_empty()).then_some(awaited));

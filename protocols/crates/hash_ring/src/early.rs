@@ -1,17 +1,17 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
 use sim_protocol_parts::early::{Durable, DurableState};
 
-use super::HashRing;
+use super::HashRingNode;
 
-impl Durable for HashRing {
+impl Durable for HashRingNode {
     fn must_survive(&self, state: &mut DurableState) {
         match self {
             Self::Keeper(keeper) => state.part("ring", &keeper.change),
             Self::Server(server) => {
                 state.part("ring", &server.place.change);
                 state.part("awaited transfers", &server.place.awaited);
-                state.part("owed transfers", &server.owed);
+                state.part("owed transfers", &server.unacknowledged);
                 state.part("entries", &server.entries);
             }
         }

@@ -1,4 +1,4 @@
-//! The flaws that a ring can be configured with.
+//! Known bugs (*flaws*) that a scenario can deliberately enable in this protocol.
 
 use sim_protocol_parts::prelude::*;
 

@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
 
-/// The members of the ring, and their positions.
+/// One version of the consistent hash ring.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Ring {
     /// The ring's version number, starting at 1.
@@ -14,18 +14,20 @@ pub struct Ring {
     pub places: u32,
 }
 
-/// A transition between two rings. If both have the same number, this is instead a notice that the members missing from
+/// A membership change from one version of the ring to the next.
+///
+/// If both rings have the same version number, this is instead a *failure notice*: the members that are missing from
 /// `now` have failed permanently.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{}: {:?}", self.now.number, self.now.members)]
-pub struct Change {
+pub struct RingChange {
     /// The old ring.
     pub before: Ring,
     /// The new ring.
     pub now: Ring,
 }
 
-impl Change {
+impl RingChange {
     /// Builds a notice that the nodes in `lost` have failed permanently during this change.
     pub(super) fn without(&self, lost: &NodeSet) -> Self {
         let mut before = self.now.clone();
@@ -43,7 +45,7 @@ impl Change {
 }
 
 impl Ring {
-    /// The owner of a key: the node at the next position clockwise. `None` if the ring is empty.
+    /// Returns the owner of `key`, which is the node at the next position clockwise, or `None` if the ring is empty.
     #[must_use]
     pub fn owner(&self, key: Key) -> Option<NodeId> {
         // For a single lookup, a scan is cheaper than sorting the positions.

@@ -1,15 +1,17 @@
-//! The decisions on which the protocol's correctness depends. Each rule gives its rationale and the correct behaviour
-//! first, followed by the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
 
 use super::flaw::Flaw;
-use super::place::RingView;
-use super::wire::{Entry, Record};
-use super::{HashRing, Keeper, Ring, Server};
+use super::view::RingView;
+use super::wire::{KeyEntry, Record};
+use super::{HashRingNode, MembershipManager, Ring, Server};
 
-impl Keeper {
+impl MembershipManager {
     /// Returns whether a new change may start. Changes must not overlap, or the second would look for keys on nodes
     /// that have not received them yet.
     pub(super) fn may_change(&self) -> bool {
@@ -45,7 +47,7 @@ pub(super) fn owner_by_remainder(ring: &Ring, key: Key) -> Option<NodeId> {
 impl Server {
     /// Makes a record durable before it is acknowledged, because clients and other nodes rely on the acknowledgement.
     #[track_caller]
-    pub(super) fn persist(&self, cx: &mut Context<HashRing>, record: Record) {
+    pub(super) fn persist(&self, cx: &mut Context<HashRingNode>, record: Record) {
         let forgets = match record {
             Record::Ring(_) => self.flaw == Some(Flaw::RingUnwritten),
             Record::Parcel { .. } => self.flaw == Some(Flaw::ParcelUnwritten),
@@ -60,7 +62,7 @@ impl Server {
 
     /// Copies an entry for transfer, including its client sessions. Without them, the new owner would execute retries a
     /// second time.
-    pub(super) fn packed(&self, entry: &Entry) -> Entry {
+    pub(super) fn entry_for_transfer(&self, entry: &KeyEntry) -> KeyEntry {
         let mut entry = entry.clone();
         if self.flaw == Some(Flaw::LeavesSessionsBehind) {
             entry.sessions = Default::default();

@@ -4,11 +4,16 @@ use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Entry, Record};
-use super::{HashRing, Reply, Server};
+use super::wire::{KeyEntry, Record};
+use super::{HashRingNode, Reply, Server};
 
 impl Server {
-    pub(super) fn serve(&mut self, cx: &mut Context<HashRing>, id: RequestId, command: &Command) {
+    pub(super) fn serve(
+        &mut self,
+        cx: &mut Context<HashRingNode>,
+        id: RequestId,
+        command: &Command,
+    ) {
         let key = command.key();
         if !self.place.answers_for(key) {
             let owner = self.place.owner(key).filter(|owner| *owner != cx.me());
@@ -17,7 +22,7 @@ impl Server {
             }
             return cx.redirect(id, owner);
         }
-        let empty = Entry::default();
+        let empty = KeyEntry::default();
         if let Some(output) = self.entries.get(&key).unwrap_or(&empty).kv.read(command) {
             return cx.reply(id, Reply::Applied(output));
         }
@@ -33,7 +38,7 @@ impl Server {
     }
 
     /// Sends the reply cached in the client's session, unless the client has since sent a later request.
-    fn answer(&self, cx: &mut Context<HashRing>, id: RequestId, entry: &Entry) {
+    fn answer(&self, cx: &mut Context<HashRingNode>, id: RequestId, entry: &KeyEntry) {
         if let Some(output) = entry.sessions.output(id) {
             cx.reply(id, Reply::<Output>::Applied(*output));
         }
@@ -42,7 +47,7 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{node, of, put};
+    use super::super::testing::{node, owns, put};
     use sim_protocol_parts::kv::Key;
 
     #[test]
@@ -50,12 +55,12 @@ mod tests {
         let mut server = node(1, None);
         let mine = (0..100)
             .map(Key)
-            .find(|key| of(1, &[1, 2, 3], *key))
-            .expect("at least one candidate matches");
+            .find(|key| owns(1, &[1, 2, 3], *key))
+            .expect("the node owns one of the first 100 keys");
         let others = (0..100)
             .map(Key)
-            .find(|key| of(2, &[1, 2, 3], *key))
-            .expect("at least one candidate matches");
+            .find(|key| owns(2, &[1, 2, 3], *key))
+            .expect("the node owns one of the first 100 keys");
         let effects = server.deliver_request(1, put(mine));
         assert_eq!(effects, [&format!("write Entry({mine:?} = 7)"), "flush", "=> c1#1 done"]);
         assert_eq!(server.deliver_request(1, put(mine)), ["reached asked_again", "=> c1#1 done"]);

@@ -1,4 +1,4 @@
-//! Declares the protocol's operations, properties and fault model for use in scenarios.
+//! Declares the operations, properties and fault model that `hash_ring` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::StateIsDurable;
@@ -11,16 +11,17 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Config, HashRing, KEEPER, KeysAreRebalanced, MinimalKeyMovement, OneOwnerPerKey, Order, Request,
+    Config, HashRingNode, KEEPER, MinimalKeyMovement, OneOwnerPerKey, Order, RebalanceCompletion,
+    Request,
 };
 
-/// A sharded key-value store: each key is on one node.
+/// Registers the sharded key-value store with the simulator, as `protocol: hash_ring`.
 #[derive(Clone, Copy, Debug)]
 pub struct ShardedKv;
 
 impl Subject for ShardedKv {
-    type Protocol = HashRing;
-    type Client = OneReply<HashRing>;
+    type Protocol = HashRingNode;
+    type Client = OneReply<HashRingNode>;
 
     const NAME: &'static str = "hash_ring";
     const PROMISE: &'static str =
@@ -61,7 +62,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     }
 }
 
-/// Parses a request in a script.
+/// Parses a request in a scenario's client script.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
     let verb = text.split_whitespace().next().unwrap_or_default();
     if ShardedKv::OPERATIONS.names.contains(&verb) || verb == "members" {
@@ -83,8 +84,8 @@ const PROPERTIES: &[Property<ShardedKv>] = &[
     Property::invariant::<OneOwnerPerKey>(),
     Property::invariant::<MinimalKeyMovement>(),
     kv::linearizability(Store::linearizable),
-    Property::goal::<KeysAreRebalanced>(),
-    Property::invariant::<StateIsDurable<HashRing>>(),
+    Property::goal::<RebalanceCompletion>(),
+    Property::invariant::<StateIsDurable<HashRingNode>>(),
 ];
 
 #[cfg(test)]
@@ -103,6 +104,10 @@ mod tests {
             format!("{:?}", parse("members D", &node).expect("the request is valid")),
             "members {n4}"
         );
-        assert!(parse("transfer D", &node).expect_err("no order").ends_with("or `members B,C`"));
+        assert!(
+            parse("transfer D", &node)
+                .expect_err("`transfer` is not supported")
+                .ends_with("or `members B,C`")
+        );
     }
 }

@@ -5,10 +5,10 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
-use super::{Change, Config, HashRing, Request, Ring};
+use super::{Config, HashRingNode, Request, Ring, RingChange};
 
-/// The keeper (node 0), or one of three servers.
-pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<HashRing> {
+/// Creates node `me` of a four-node cluster. Node 0 manages the membership, and the others are servers.
+pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<HashRingNode> {
     TestNode::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
 }
 
@@ -18,12 +18,12 @@ fn of_members(number: u64, members: &[u32]) -> Ring {
 }
 
 /// Builds a change from a ring of n1 and n2 to a ring of `members`.
-pub(super) fn ring<const N: usize>(number: u64, members: [u32; N]) -> Change {
-    Change { before: of_members(number - 1, &[1, 2]), now: of_members(number, &members) }
+pub(super) fn ring<const N: usize>(number: u64, members: [u32; N]) -> RingChange {
+    RingChange { before: of_members(number - 1, &[1, 2]), now: of_members(number, &members) }
 }
 
-/// Whether a node owns a key on a ring of these members.
-pub(super) fn of(node: u32, members: &[u32], key: Key) -> bool {
+/// Returns whether `node` owns `key` on a ring with the given members.
+pub(super) fn owns(node: u32, members: &[u32], key: Key) -> bool {
     of_members(1, members).owner(key) == Some(NodeId(node))
 }
 

@@ -4,11 +4,11 @@ use sim_protocol_parts::kv::{Kv, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::Change;
+use super::RingChange;
 
 /// A key's value and client sessions, which are transferred between nodes together.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Entry {
+pub struct KeyEntry {
     /// The value of the key.
     pub(super) kv: Kv,
     /// The sessions of the clients that wrote the key.
@@ -18,15 +18,15 @@ pub struct Entry {
 /// A message between nodes. Each message identifies the version of the ring that it belongs to.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// The keeper announces a change of the ring.
-    Ring(Change),
+    /// The membership manager announces a change to the ring.
+    Ring(RingChange),
     /// Transfers keys to their new owner.
     #[debug("Parcel({ring}, {entries:?})")]
     Parcel {
         /// The ring's version number.
         ring: u64,
         /// The transferred keys and their entries.
-        entries: Rc<BTreeMap<Key, Entry>>,
+        entries: Rc<BTreeMap<Key, KeyEntry>>,
     },
     /// Acknowledges that a `Parcel` has been stored on disk.
     #[debug("Received({ring})")]
@@ -34,7 +34,7 @@ pub enum Message {
         /// The ring's version number.
         ring: u64,
     },
-    /// Tells the keeper that the sender has finished all of its transfers.
+    /// Tells the membership manager that the sender has finished all of its key transfers.
     #[debug("Settled({ring})")]
     Settled {
         /// The ring's version number.
@@ -52,30 +52,30 @@ pub enum Timer {
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
-    /// A change of the ring.
-    Ring(Change),
+    /// The ring's membership changed.
+    Ring(RingChange),
     /// A key was written.
     #[debug("Entry({key:?} = {entry:?})")]
     Entry {
-        /// The key.
+        /// The key that was written.
         key: Key,
         /// The key's new entry.
-        entry: Entry,
+        entry: KeyEntry,
     },
     /// Keys were received from their previous owner.
     #[debug("Parcel({from}, {entries:?})")]
     Parcel {
-        /// The sender.
+        /// The previous owner of the keys.
         from: NodeId,
         /// The transferred keys and their entries.
-        entries: Rc<BTreeMap<Key, Entry>>,
+        entries: Rc<BTreeMap<Key, KeyEntry>>,
     },
     /// The given node acknowledged its transfer, so the keys that it now owns are deleted locally.
     #[debug("Received({_0})")]
     Received(NodeId),
 }
 
-impl fmt::Debug for Entry {
+impl fmt::Debug for KeyEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.kv.iter().next() {
             Some((_, value)) => write!(f, "{value}"),

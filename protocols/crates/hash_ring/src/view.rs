@@ -4,14 +4,14 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
 
 use super::flaw::Flaw;
-use super::{Change, Record, Ring};
+use super::{Record, Ring, RingChange};
 
 /// A node's view of the ring: the owner of each key, and the transfers that are not complete.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RingView {
     me: NodeId,
-    pub(super) change: Change,
-    /// The positions on the old ring and on the new one.
+    pub(super) change: RingChange,
+    /// The virtual node positions of the old ring and of the new ring.
     tables: [Rc<Places>; 2],
     /// The nodes whose key transfers have not arrived yet.
     pub(super) awaited: NodeSet,
@@ -20,13 +20,11 @@ pub struct RingView {
     pub(super) flaw: Option<Flaw>,
 }
 
-/// The former name of [`RingView`], kept for backward compatibility.
-pub use self::RingView as Place;
-
 impl RingView {
     pub(super) fn new(me: NodeId, ring: Ring, flaw: Option<Flaw>) -> Self {
         let table = Rc::new(ring.table());
-        let (tables, change) = ([table.clone(), table], Change { before: ring.clone(), now: ring });
+        let (tables, change) =
+            ([table.clone(), table], RingChange { before: ring.clone(), now: ring });
         Self { me, change, tables, awaited: NodeSet::new(), lost: NodeSet::new(), flaw }
     }
 
@@ -52,7 +50,7 @@ impl RingView {
     pub(super) fn restore(&mut self, record: &Record) {
         match record {
             Record::Ring(change) => match change.lost() {
-                Some(lost) => drop(self.lose(&lost)),
+                Some(lost) => drop(self.mark_failed(&lost)),
                 None => drop(self.enter(change.clone())),
             },
             Record::Parcel { from, .. } => drop(self.receive(*from)),
@@ -60,18 +58,19 @@ impl RingView {
         }
     }
 
-    /// Enters a new ring, and returns the nodes to which this node must transfer keys.
-    pub(super) fn enter(&mut self, change: Change) -> NodeSet {
+    /// Switches to a new ring, and returns the nodes to which this node must transfer keys.
+    pub(super) fn enter(&mut self, change: RingChange) -> NodeSet {
         let others = |ring: &Ring| -> NodeSet {
             ring.members.iter().filter(|node| *node != self.me).collect()
         };
         let is_in = |ring: &Ring| ring.members.contains(self.me);
         self.awaited = if is_in(&change.now) { others(&change.before) } else { NodeSet::new() };
-        let owed = if is_in(&change.before) { others(&change.now) } else { NodeSet::new() };
+        let unacknowledged =
+            if is_in(&change.before) { others(&change.now) } else { NodeSet::new() };
         self.tables = [&change.before, &change.now].map(|ring| self.table_of(ring));
         self.lost.clear();
         self.change = change;
-        owed
+        unacknowledged
     }
 
     /// Returns the sorted positions of `ring`, reusing one of this node's two tables if possible.
@@ -84,7 +83,7 @@ impl RingView {
     }
 
     /// Marks nodes as permanently failed. Returns whether any of them was not already marked.
-    pub(super) fn lose(&mut self, lost: &NodeSet) -> bool {
+    pub(super) fn mark_failed(&mut self, lost: &NodeSet) -> bool {
         let has_changed = lost.overlap(&self.lost) < lost.len();
         self.lost.extend(lost);
         for node in lost.iter() {
@@ -98,7 +97,7 @@ impl RingView {
         self.awaited.remove(from)
     }
 
-    /// The owner of a key.
+    /// Returns the node that owns `key` on the latest ring.
     #[must_use]
     pub fn owner(&self, key: Key) -> Option<NodeId> {
         self.owner_on(&self.change.now, &self.tables[1], key)

@@ -2,15 +2,15 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Entry, Message, Record, Timer};
-use super::{Change, HashRing, KEEPER, Server};
+use super::wire::{KeyEntry, Message, Record, Timer};
+use super::{HashRingNode, KEEPER, RingChange, Server};
 
 impl Server {
     pub(super) fn restore(&mut self, record: Record) {
         match record {
             Record::Ring(change) => match change.lost() {
-                Some(lost) => drop(self.lose(&lost)),
-                None => self.owed = self.place.enter(change),
+                Some(lost) => drop(self.mark_failed(&lost)),
+                None => self.unacknowledged = self.place.enter(change),
             },
             Record::Entry { key, entry } => drop(self.entries.insert(key, entry)),
             Record::Parcel { from, entries } => {
@@ -21,61 +21,63 @@ impl Server {
         }
     }
 
-    /// Handles a ring announcement by entering the new ring and starting its transfers.
-    pub(super) fn on_ring(&mut self, cx: &mut Context<HashRing>, change: Change) {
+    /// Handles a ring announcement by switching to the new ring and starting the key transfers that it requires.
+    pub(super) fn on_ring(&mut self, cx: &mut Context<HashRingNode>, change: RingChange) {
         if let Some(lost) = change.lost() {
-            // A failure notice for a later ring can be ignored, because the keeper will resend it.
-            if change.now.number == self.place.ring() && self.lose(&lost) {
+            // A failure notice for a ring that this node has not seen yet can be ignored, because the membership
+            // manager will resend it.
+            if change.now.number == self.place.ring() && self.mark_failed(&lost) {
                 cx.persist(Record::Ring(change));
             }
         } else if change.now.number > self.place.ring() {
             self.persist(cx, Record::Ring(change.clone()));
-            self.owed = self.place.enter(change);
+            self.unacknowledged = self.place.enter(change);
             self.hand_over(cx);
         }
         self.report_if_settled(cx);
     }
 
-    /// Cancels transfers to and from permanently failed nodes. Returns whether any of them was not already known to
-    /// have failed.
-    fn lose(&mut self, lost: &NodeSet) -> bool {
+    /// Cancels transfers to and from the permanently failed nodes in `lost`. Returns whether any of these failures is
+    /// new to this node.
+    fn mark_failed(&mut self, lost: &NodeSet) -> bool {
         for node in lost.iter() {
-            self.owed.remove(node);
+            self.unacknowledged.remove(node);
         }
-        self.place.lose(lost)
+        self.place.mark_failed(lost)
     }
 
     /// Sends each new owner its keys, and keeps retrying until they are acknowledged.
-    pub(super) fn hand_over(&self, cx: &mut Context<HashRing>) {
-        for to in self.owed.iter() {
+    pub(super) fn hand_over(&self, cx: &mut Context<HashRingNode>) {
+        for to in self.unacknowledged.iter() {
             let is_theirs = |key: Key| self.place.owner(key) == Some(to);
             let entries = self.entries.iter().filter(|(key, _)| is_theirs(**key));
-            let entries = entries.map(|(&key, entry)| (key, self.packed(entry)));
+            let entries = entries.map(|(&key, entry)| (key, self.entry_for_transfer(entry)));
             let entries = Rc::new(entries.collect());
             cx.send(to, Message::Parcel { ring: self.place.ring(), entries });
         }
-        if !self.owed.is_empty() {
+        if !self.unacknowledged.is_empty() {
             cx.set_timer(Timer::Retry, self.config.retry);
         }
     }
 
     /// Stores and acknowledges the keys that another node has handed over.
-    pub(super) fn on_parcel(
+    pub(super) fn on_transfer(
         &mut self,
-        cx: &mut Context<HashRing>,
+        cx: &mut Context<HashRingNode>,
         from: NodeId,
         ring: u64,
-        entries: &Rc<BTreeMap<Key, Entry>>,
+        entries: &Rc<BTreeMap<Key, KeyEntry>>,
     ) {
         if ring != self.place.ring() {
-            // A parcel for a later ring will be resent, and one for an earlier ring is a delayed duplicate.
+            // Ignore the transfer. If it is for a later ring, it will be resent; if it is for an earlier one, it is a
+            // delayed duplicate.
             return;
         }
         let is_new = self.place.receive(from);
         if !is_new && !entries.is_empty() {
             cx.reached("sent_again");
         }
-        // A duplicate must not overwrite what clients have written since.
+        // Apply a transfer only once, because a duplicate would overwrite what clients have written since.
         if is_new {
             self.insert_entries(entries);
             self.persist(cx, Record::Parcel { from, entries: entries.clone() });
@@ -84,15 +86,15 @@ impl Server {
         self.report_if_settled(cx);
     }
 
-    fn insert_entries(&mut self, entries: &BTreeMap<Key, Entry>) {
+    fn insert_entries(&mut self, entries: &BTreeMap<Key, KeyEntry>) {
         self.entries.extend(entries.iter().map(|(&key, entry)| (key, entry.clone())));
     }
 
     /// Deletes the transferred keys once their new owner has acknowledged them.
-    pub(super) fn on_received(&mut self, cx: &mut Context<HashRing>, by: NodeId, ring: u64) {
-        if ring == self.place.ring() && self.owed.contains(by) {
-            // The deletion must be durable before this node reports that it has settled. Otherwise
-            // a crash would bring back keys that their owner has changed since.
+    pub(super) fn on_received(&mut self, cx: &mut Context<HashRingNode>, by: NodeId, ring: u64) {
+        if ring == self.place.ring() && self.unacknowledged.contains(by) {
+            // The deletion must be durable before this node reports that its transfers are complete. Otherwise a crash
+            // would bring back stale copies of keys that their new owner has since changed.
             cx.persist(Record::Received(by));
             self.delete_keys_of(by);
             self.report_if_settled(cx);
@@ -100,13 +102,13 @@ impl Server {
     }
 
     fn delete_keys_of(&mut self, to: NodeId) {
-        self.owed.remove(to);
+        self.unacknowledged.remove(to);
         let place = &self.place;
         self.entries.retain(|key, _| place.owner(*key) != Some(to));
     }
 
-    fn report_if_settled(&self, cx: &mut Context<HashRing>) {
-        if self.owed.is_empty() && self.place.awaited().is_empty() {
+    fn report_if_settled(&self, cx: &mut Context<HashRingNode>) {
+        if self.unacknowledged.is_empty() && self.place.awaited().is_empty() {
             cx.cancel_timer(Timer::Retry);
             cx.send(KEEPER, Message::Settled { ring: self.place.ring() });
         }
@@ -116,18 +118,18 @@ impl Server {
 #[cfg(test)]
 mod tests {
     use super::super::flaw::Flaw;
-    use super::super::testing::{node, of, put, ring};
+    use super::super::testing::{node, owns, put, ring};
     use super::*;
     use sim_protocol_parts::testing::TestNode;
 
     /// Creates a server with a key that moves to n3 when n3 rejoins. Returns the server and the effects of that ring
     /// change.
-    fn hands_over(flaw: Option<Flaw>) -> (TestNode<HashRing>, Vec<String>) {
+    fn hands_over(flaw: Option<Flaw>) -> (TestNode<HashRingNode>, Vec<String>) {
         let mut server = node(1, flaw);
         server.deliver_message(0, Message::Ring(ring(2, [1, 2])));
-        let key = (0..100).map(Key).find(|key| of(1, &[1, 2], *key) && of(3, &[1, 2, 3], *key));
-        let effects = server.deliver_request(1, put(key.expect("at least one candidate matches")));
-        assert!(effects.last().is_some_and(|it| it == "=> c1#1 done"), "{effects:?}");
+        let key = (0..100).map(Key).find(|key| owns(1, &[1, 2], *key) && owns(3, &[1, 2, 3], *key));
+        let effects = server.deliver_request(1, put(key.expect("some key moves from n1 to n3")));
+        assert!(effects.last().is_some_and(|effect| effect == "=> c1#1 done"), "{effects:?}");
         let effects = server.deliver_message(0, Message::Ring(ring(3, [1, 2, 3])));
         (server, effects)
     }
@@ -156,7 +158,7 @@ mod tests {
 
     #[test]
     fn a_duplicated_parcel_is_acknowledged_but_not_applied() {
-        let entries: Rc<BTreeMap<Key, Entry>> = Rc::new([(Key(0), Entry::default())].into());
+        let entries: Rc<BTreeMap<Key, KeyEntry>> = Rc::new([(Key(0), KeyEntry::default())].into());
         let parcel = || Message::Parcel { ring: 2, entries: entries.clone() };
         let mut server = node(3, None);
         assert!(

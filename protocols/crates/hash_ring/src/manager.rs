@@ -1,18 +1,18 @@
-//! The keeper, which manages ring membership.
+//! The membership manager, which adds and removes ring members one change at a time.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Record, Timer};
-use super::{Change, Config, HashRing, KEEPER, Order, Reply, Ring};
+use super::{Config, HashRingNode, KEEPER, Order, Reply, Ring, RingChange};
 
 /// The node that manages ring membership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Keeper {
+pub struct MembershipManager {
     config: Config,
-    /// The flaw enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     pub(super) flaw: Option<Flaw>,
-    pub(super) change: Change,
+    pub(super) change: RingChange,
     /// The nodes that have not reported that their transfers are complete.
     unsettled: NodeSet,
     /// The nodes involved in the current change that have been declared permanently failed.
@@ -21,9 +21,9 @@ pub struct Keeper {
     waiting: BTreeSet<RequestId>,
 }
 
-impl Keeper {
+impl MembershipManager {
     pub(super) fn new(config: Config, flaw: Option<Flaw>, ring: Ring) -> Self {
-        let change = Change { before: ring.clone(), now: ring };
+        let change = RingChange { before: ring.clone(), now: ring };
         let (unsettled, lost, waiting) = (NodeSet::new(), NodeSet::new(), BTreeSet::new());
         Self { config, flaw, change, unsettled, lost, waiting }
     }
@@ -34,7 +34,7 @@ impl Keeper {
         &self.change.now
     }
 
-    /// The nodes that have not reported that their transfers are complete.
+    /// Returns the nodes that have not yet reported that their key transfers are complete.
     #[must_use]
     pub const fn unsettled(&self) -> &NodeSet {
         &self.unsettled
@@ -46,7 +46,7 @@ impl Keeper {
         }
     }
 
-    fn enter(&mut self, change: Change) {
+    fn enter(&mut self, change: RingChange) {
         if let Some(lost) = change.lost() {
             for node in lost.iter() {
                 self.unsettled.remove(node);
@@ -59,32 +59,37 @@ impl Keeper {
     }
 
     /// Handles an administrator's request to change the membership. The request may be a retry.
-    pub(super) fn on_order(&mut self, cx: &mut Context<HashRing>, id: RequestId, order: &Order) {
+    pub(super) fn on_admin_request(
+        &mut self,
+        cx: &mut Context<HashRingNode>,
+        id: RequestId,
+        order: &Order,
+    ) {
         let Some(members) = self.members_after(order) else { return cx.redirect(id, None) };
-        self.give_up(cx, order);
+        self.declare_failed(cx, order);
         let is_unchanged = members == self.ring().members;
         if is_unchanged && self.unsettled.is_empty() {
             return cx.reply(id, Reply::Done);
         }
         if !is_unchanged {
             if !self.may_change() {
-                // The administrator has to retry.
+                // Another change is in progress, so drop the request. The administrator will retry it.
                 return cx.reached("busy");
             }
             let before = self.ring().clone();
             let now = Ring { number: before.number + 1, members, places: before.places };
-            let change = Change { before, now };
+            let change = RingChange { before, now };
             cx.persist(Record::Ring(change.clone()));
             self.enter(change);
-            self.give_up(cx, order);
+            self.declare_failed(cx, order);
             self.announce(cx);
         }
         self.waiting.insert(id);
     }
 
-    /// Stops waiting for the nodes that a `members` request omits, which the administrator has declared permanently
-    /// failed.
-    fn give_up(&mut self, cx: &mut Context<HashRing>, order: &Order) {
+    /// Stops waiting for the nodes that a `members` request leaves out. By omitting them, the administrator declares
+    /// that they have failed permanently.
+    fn declare_failed(&mut self, cx: &mut Context<HashRingNode>, order: &Order) {
         let Order::Members(members) = order else { return };
         let lost: NodeSet = self.unsettled.iter().filter(|node| !members.contains(*node)).collect();
         if !lost.is_empty() {
@@ -103,7 +108,7 @@ impl Keeper {
         match order {
             Order::Add(node) if *node != KEEPER => drop(members.insert(*node)),
             Order::Remove(node) => drop(members.remove(*node)),
-            // The request may list the keeper, but the keeper is never a member of the ring.
+            // The request may list the membership manager, but that node is never on the ring.
             Order::Members(all) => members = all.iter().filter(|node| *node != KEEPER).collect(),
             _ => return None,
         }
@@ -111,7 +116,7 @@ impl Keeper {
     }
 
     /// Sends the change to the nodes that have not completed it.
-    pub(super) fn announce(&self, cx: &mut Context<HashRing>) {
+    pub(super) fn announce(&self, cx: &mut Context<HashRingNode>) {
         if !self.unsettled.is_empty() {
             cx.multicast(self.unsettled.clone(), Message::Ring(self.change.clone()));
             if !self.lost.is_empty() {
@@ -123,7 +128,7 @@ impl Keeper {
     }
 
     /// Records that a node has finished its transfers, and completes the change if it was the last to do so.
-    pub(super) fn on_settled(&mut self, cx: &mut Context<HashRing>, from: NodeId, ring: u64) {
+    pub(super) fn on_settled(&mut self, cx: &mut Context<HashRingNode>, from: NodeId, ring: u64) {
         if ring != self.ring().number {
             return;
         }
@@ -133,7 +138,7 @@ impl Keeper {
     }
 
     /// Replies to the administrator if all transfers are complete.
-    fn finish(&mut self, cx: &mut Context<HashRing>) {
+    fn finish(&mut self, cx: &mut Context<HashRingNode>) {
         if self.unsettled.is_empty() {
             cx.reached("moved");
             cx.cancel_timer(Timer::Retry);
@@ -174,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_is_gone_for_good_is_not_waited_for() {
+    fn a_change_does_not_wait_for_a_permanently_failed_member() {
         let mut keeper = node(0, None);
         keeper.deliver_request(1, order(Order::Remove(NodeId(2))));
         let settles = |node| (node, Message::Settled { ring: 2 });
@@ -183,8 +188,8 @@ mod tests {
         }
         let rest: NodeSet = [1, 3].map(NodeId).into_iter().collect();
         let effects = keeper.deliver_request(2, order(Order::Members(rest)));
-        let does = ["write Ring(2: {n1, n3})", "flush", "reached moved", "cancel Retry"];
-        assert_eq!(effects[..4], does);
+        let expected = ["write Ring(2: {n1, n3})", "flush", "reached moved", "cancel Retry"];
+        assert_eq!(effects[..4], expected);
         assert_eq!(effects[4..], ["=> c1#1 done", "=> c1#2 done"]);
     }
 
