@@ -6,16 +6,16 @@ use sim_protocol_parts::rows::grow_to;
 
 use super::flaw::Flaw;
 use super::{
-    Bucket, BucketEntry, Candidate, Contact, Document, Id, Kademlia, Lookup, Message, OperationId,
-    Purpose, QueryState, Reply, Request, Timer,
+    Bucket, BucketEntry, Contact, Document, Id, Kademlia, Lookup, LookupCandidate, LookupPurpose,
+    Message, OperationId, QueryState, Reply, Request, Timer,
 };
 
 /// `buckets_in_order`: a bucket holds at most k contacts, least recently seen first, and never the
 /// node itself.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct BucketsInOrder;
+pub struct WellFormedBuckets;
 
-impl Invariant<Kademlia> for BucketsInOrder {
+impl Invariant<Kademlia> for WellFormedBuckets {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         let is_wrong = |bucket: &&Bucket| {
@@ -46,12 +46,9 @@ impl Invariant<Kademlia> for BucketsInOrder {
 
 /// `live_are_kept`: a contact is evicted from its bucket only if it has failed to answer a request.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct LiveContactsAreKept;
+pub struct NoLiveContactEviction;
 
-/// The former name of [`LiveContactsAreKept`], kept for backward compatibility.
-pub use self::LiveContactsAreKept as LiveAreKept;
-
-impl Invariant<Kademlia> for LiveContactsAreKept {
+impl Invariant<Kademlia> for NoLiveContactEviction {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         match step.state.and_then(|node| node.table.removed).filter(|removed| !removed.silent) {
             Some(removed) => {
@@ -63,27 +60,28 @@ impl Invariant<Kademlia> for LiveContactsAreKept {
     }
 }
 
-/// The bucket for a contact.
+/// Returns the entries of the routing table bucket to which `contact` belongs.
 fn bucket(node: &Kademlia, contact: Contact) -> &[BucketEntry] {
-    let place = node.table.place(contact.id);
-    place.map_or(&[], |place| &node.table.buckets()[usize::from(place)].contacts)
+    let index = node.table.bucket_index(contact.id);
+    index.map_or(&[], |index| &node.table.buckets()[usize::from(index)].contacts)
 }
 
 /// `silent_are_replaced`: a contact that does not answer is replaced by a newly seen node.
 ///
 /// A contact that failed to answer a lookup may be replaced. A contact that failed to answer a ping must be replaced by
-/// the newcomer that triggered the ping (§2.2).
+/// the new contact that triggered the ping (Maymounkov and Mazières 2002, §2.2).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct SilentAreReplaced {
-    /// The newcomer and the pinged contact, by node, incarnation and bucket.
+pub(super) struct DeadContactReplacement {
+    /// The outstanding pings, keyed by node, incarnation (restart count) and bucket. Each holds the new contact that is
+    /// waiting for a slot, and the contact that was pinged.
     pings: SortedMap<(NodeId, u32, u8), (Contact, BucketEntry)>,
 }
 
-impl Invariant<Kademlia> for SilentAreReplaced {
+impl Invariant<Kademlia> for DeadContactReplacement {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let (Some(node), me) = (step.state, step.node) else { return Ok(()) };
         for lookup in &node.ended {
-            for Candidate { contact, .. } in
+            for LookupCandidate { contact, .. } in
                 lookup.heard().filter(|peer| peer.progress == QueryState::Silent)
             {
                 let is_trusted = |entry: &BucketEntry| {
@@ -98,8 +96,8 @@ impl Invariant<Kademlia> for SilentAreReplaced {
             }
         }
         let (key, of) = (
-            |place| (me, step.incarnation, place),
-            |place| &node.table.buckets()[usize::from(place)],
+            |index| (me, step.incarnation, index),
+            |index| &node.table.buckets()[usize::from(index)],
         );
         let over =
             self.pings.range(key(0)..=key(u8::MAX)).find(|(key, _)| of(key.2).waiting.is_none());
@@ -124,19 +122,19 @@ impl Invariant<Kademlia> for SilentAreReplaced {
             }
         }
         let timer = step.effects.iter().find_map(|effect| match effect {
-            Effect::SetTimer { timer: Timer::Ping(place), .. } => Some(*place),
+            Effect::SetTimer { timer: Timer::Ping(index), .. } => Some(*index),
             _ => None,
         });
         let pings = step.messages().any(|message| *message == Message::Ping);
-        match timer.and_then(|place| Some((place, of(place).waiting?.0, of(place).contacts[0]))) {
+        match timer.and_then(|index| Some((index, of(index).waiting?.0, of(index).contacts[0]))) {
             // A node with the `JoinsHalfway` flaw also pings its bootstrap node.
             None if !pings || node.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
-            Some((place, newcomer, first))
+            Some((index, newcomer, first))
                 if pings
                     && newcomer.at.since(first.at) >= node.config.refresh
-                    && !self.pings.contains_key(&key(place)) =>
+                    && !self.pings.contains_key(&key(index)) =>
             {
-                self.pings.insert(key(place), (newcomer.contact, first));
+                self.pings.insert(key(index), (newcomer.contact, first));
                 Ok(())
             }
             _ => {
@@ -149,15 +147,16 @@ impl Invariant<Kademlia> for SilentAreReplaced {
 /// `lookups_are_served`: a node answers a lookup with its k closest live contacts, and adds the
 /// sender to its bucket if there is room.
 ///
-/// The reply excludes the sender (§2.3). The sender then becomes the most recently seen contact in its bucket, unless
-/// that bucket is full of live contacts and `k` others are closer (§2.2, §2.4).
+/// The reply excludes the sender. The sender then becomes the most recently seen contact in its bucket, unless that
+/// bucket is full of live contacts and the node knows `k` closer ones (Maymounkov and Mazières 2002, §2.2 to §2.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct LookupsAreServed {
-    /// The targets of each node's lookups, or `None` if a node with a stopped clock has reused the lookup number.
+pub(super) struct CorrectLookupReplies {
+    /// For each node, the target of each of its lookups. The target is `None` if it is ambiguous, because a node whose
+    /// clock had stopped reused the lookup's ID.
     targets: Vec<SortedMap<OperationId, Option<Id>>>,
 }
 
-impl Invariant<Kademlia> for LookupsAreServed {
+impl Invariant<Kademlia> for CorrectLookupReplies {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let me = step.node;
         for effect in step.effects {
@@ -181,12 +180,13 @@ impl Invariant<Kademlia> for LookupsAreServed {
                              contacts were {due:?}"
                         ));
                     }
-                    let (asker, k) = (Contact::from(*to), node.config.k());
-                    let contacts = bucket(node, asker);
+                    let (sender, k) = (Contact::from(*to), node.config.k());
+                    let contacts = bucket(node, sender);
                     let is_closer = |entry: &&BucketEntry| {
-                        node.table.place(entry.contact.id) < node.table.place(asker.id)
+                        node.table.bucket_index(entry.contact.id)
+                            < node.table.bucket_index(sender.id)
                     };
-                    let is_noted = match contacts.iter().find(|entry| entry.contact == asker) {
+                    let is_noted = match contacts.iter().find(|entry| entry.contact == sender) {
                         Some(seen) => {
                             !seen.silent && contacts.iter().all(|entry| entry.at <= seen.at)
                         }
@@ -213,24 +213,21 @@ impl Invariant<Kademlia> for LookupsAreServed {
     }
 }
 
-/// Returns a lookup's contacts that have not timed out, closest first. The distances are recomputed, because the node's
-/// own may be wrong.
-fn by_distance(lookup: &Lookup) -> Vec<&Candidate> {
-    let mut heard: Vec<&Candidate> =
-        lookup.heard().filter(|heard| heard.progress != QueryState::Silent).collect();
-    heard.sort_by_key(|heard| heard.contact.id.distance(lookup.target));
-    heard
+/// Returns a lookup's contacts that have not timed out, closest first. The distances are recomputed here, because the
+/// node being checked may have got them wrong.
+fn by_distance(lookup: &Lookup) -> Vec<&LookupCandidate> {
+    let mut candidate: Vec<&LookupCandidate> =
+        lookup.heard().filter(|candidate| candidate.progress != QueryState::Silent).collect();
+    candidate.sort_by_key(|candidate| candidate.contact.id.distance(lookup.target));
+    candidate
 }
 
 /// `closest_are_asked`: a lookup ends only when the k closest known nodes have answered
 /// or timed out.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct LookupsReachClosestNodes;
+pub struct LookupCompleteness;
 
-/// The former name of [`LookupsReachClosestNodes`], kept for backward compatibility.
-pub use self::LookupsReachClosestNodes as ClosestAreAsked;
-
-impl Invariant<Kademlia> for LookupsReachClosestNodes {
+impl Invariant<Kademlia> for LookupCompleteness {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
@@ -248,17 +245,17 @@ impl Invariant<Kademlia> for LookupsReachClosestNodes {
 
 /// `stored_at_closest`: a document is stored on the k closest nodes that have answered.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
-pub struct StoredAtClosest;
+pub struct ClosestNodePlacement;
 
-impl Invariant<Kademlia> for StoredAtClosest {
+impl Invariant<Kademlia> for ClosestNodePlacement {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
-            let Purpose::Store(_, document) = lookup.purpose else { continue };
+            let LookupPurpose::Store(_, document) = lookup.purpose else { continue };
             let answered = by_distance(lookup)
                 .into_iter()
                 .filter(|peer| peer.progress == QueryState::Answered);
-            let closest = answered.take(node.config.k()).map(|heard| heard.contact.node);
+            let closest = answered.take(node.config.k()).map(|candidate| candidate.contact.node);
             let others: NodeSet = closest.filter(|holder| *holder != step.node).collect();
             let asked = step.effects.iter().find_map(|effect| match effect {
                 Effect::Send { to: Destination::Many(to), message: Message::Store(_, sent) } => {
@@ -279,9 +276,9 @@ impl Invariant<Kademlia> for StoredAtClosest {
 }
 
 /// `returned_was_stored`: a lookup returns only the requested document, and only if a client has stored it.
-pub(super) struct ReturnedWasStored;
+pub(super) struct LookupValidity;
 
-impl Judge<Request, Reply> for ReturnedWasStored {
+impl Judge<Request, Reply> for LookupValidity {
     fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
         let mut stored = BTreeMap::new();
         for operation in history.operations() {
@@ -311,13 +308,13 @@ impl Judge<Request, Reply> for ReturnedWasStored {
 
 /// The running nodes and the replicas that they hold.
 #[derive(Clone, Default, Debug)]
-struct Network {
+struct ReplicaTracker {
     /// The identifier of each node, or `None` if the node is down.
     up: Vec<Option<Id>>,
     replicas: BTreeMap<Document, NodeSet>,
 }
 
-impl Network {
+impl ReplicaTracker {
     /// Records a step, and returns whether its node has just started.
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> bool {
         let Some(node) = step.state else { return false };
@@ -334,7 +331,7 @@ impl Network {
         });
     }
 
-    /// Whether some node has a replica.
+    /// Returns whether any running node has a replica of `document`.
     fn exists(&self, document: Document) -> bool {
         self.replicas.get(&document).is_some_and(|nodes| !nodes.is_empty())
     }
@@ -357,18 +354,15 @@ impl Network {
 
 /// `replicated`: every surviving document is stored on the k nodes closest to it.
 #[derive(Clone, Default, Debug, Described)]
-pub struct FullyReplicated {
-    network: Network,
+pub struct FullReplication {
+    network: ReplicaTracker,
     k: usize,
     /// The under-replicated documents, each with a node that is missing it.
     lacking: BTreeMap<Document, NodeId>,
     since: Option<Time>,
 }
 
-/// The former name of [`FullyReplicated`], kept for backward compatibility.
-pub use self::FullyReplicated as Replicated;
-
-impl FullyReplicated {
+impl FullReplication {
     fn update(&mut self, time: Time, documents: impl IntoIterator<Item = Document>) {
         for document in documents {
             let lacking = self.network.lacking(document, self.k);
@@ -386,7 +380,7 @@ impl FullyReplicated {
     }
 }
 
-impl Goal<Kademlia> for FullyReplicated {
+impl Goal<Kademlia> for FullReplication {
     fn observe(&mut self, step: &Step<'_, Kademlia>) {
         let Some(node) = step.state else { return };
         self.k = node.config.k();
@@ -417,18 +411,15 @@ impl Goal<Kademlia> for FullyReplicated {
 
 /// `found`: a lookup finds every document that was stored earlier and that some node still has.
 #[derive(Clone, Default, Debug, Described)]
-pub struct DocumentsAreFound {
-    network: Network,
+pub struct DocumentAvailability {
+    network: ReplicaTracker,
     /// When each document was first acknowledged as stored. The entry is removed if the document is lost.
     stored: BTreeMap<Document, Time>,
     /// The time and document of the latest failed lookup.
     missed: Option<(Time, Document)>,
 }
 
-/// The former name of [`DocumentsAreFound`], kept for backward compatibility.
-pub use self::DocumentsAreFound as Found;
-
-impl Goal<Kademlia> for DocumentsAreFound {
+impl Goal<Kademlia> for DocumentAvailability {
     fn observe(&mut self, step: &Step<'_, Kademlia>) {
         self.network.observe(step);
         let Some(node) = step.state else { return };
@@ -439,7 +430,9 @@ impl Goal<Kademlia> for DocumentsAreFound {
                 self.stored.entry(document).or_insert(step.time);
             }
             let lookup = node.ended.iter().find_map(|lookup| match lookup.purpose {
-                Purpose::Find(id, document) if id == request => Some((lookup.began, document)),
+                LookupPurpose::Find(id, document) if id == request => {
+                    Some((lookup.began, document))
+                }
                 _ => None,
             });
             if let (Reply::Nothing, Some((began, document))) = (reply, lookup)
@@ -477,8 +470,8 @@ impl Goal<Kademlia> for DocumentsAreFound {
 mod tests {
     use sim_core::id::{ClientId, RequestId};
 
-    use super::super::testing::{asking, names, near, node};
-    use super::super::{OperationId, Table};
+    use super::super::testing::{near, node, nodes_reply, start_lookup};
+    use super::super::{OperationId, RoutingTable};
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
@@ -491,7 +484,7 @@ mod tests {
                 history.invoke(id, *request, Time::ZERO);
                 history.complete(id.client, Outcome::Ok(*reply), Time::ZERO);
             }
-            ReturnedWasStored.judge(&history)
+            LookupValidity.judge(&history)
         };
         let [seven, eight] = [7, 8].map(Document);
         let store = (Request::Store(seven), Reply::Stored(seven));
@@ -512,7 +505,7 @@ mod tests {
 
     #[test]
     fn a_document_is_replicated_when_the_closest_live_nodes_have_it() {
-        let goal: &mut dyn Goal<Kademlia> = &mut FullyReplicated::default();
+        let goal: &mut dyn Goal<Kademlia> = &mut FullReplication::default();
         let (mut first, other) = (node(None), node(None));
         goal.observe(&step(1, &other, &[]));
         assert!(goal.met_since().is_some(), "there is no document");
@@ -525,7 +518,7 @@ mod tests {
 
     #[test]
     fn a_lost_document_is_not_expected_until_it_is_stored_again() {
-        let goal = &mut DocumentsAreFound::default();
+        let goal = &mut DocumentAvailability::default();
         let document = Document(7);
         let stored = [Effect::Reply { request: request(1), reply: Reply::Stored(document) }];
         let mut holder = node(None);
@@ -541,9 +534,9 @@ mod tests {
     #[test]
     fn a_lookup_that_ends_too_early_is_a_violation() {
         let ends = |flaw| {
-            let (mut node, _) = asking(flaw, &[1, 2]);
-            node.deliver_message(1, names(&[]));
-            LookupsReachClosestNodes.observe(&step(0, &*node, &[]))
+            let (mut node, _) = start_lookup(flaw, &[1, 2]);
+            node.deliver_message(1, nodes_reply(&[]));
+            LookupCompleteness.observe(&step(0, &*node, &[]))
         };
         assert_eq!(ends(None), Ok(()));
         assert!(
@@ -557,7 +550,7 @@ mod tests {
             let mut node = node(flaw);
             let replaces_by = |other: &u32| {
                 node.deliver_message(*other, Message::Pong);
-                LiveContactsAreKept.observe(&step(0, &*node, &[])).is_err()
+                NoLiveContactEviction.observe(&step(0, &*node, &[])).is_err()
             };
             (1..8).filter(replaces_by).count()
         };
@@ -571,14 +564,14 @@ mod tests {
 
     #[test]
     fn a_contact_that_leaves_a_ping_unanswered_is_replaced() {
-        let (mut check, mut node) = (SilentAreReplaced::default(), node(None));
+        let (mut check, mut node) = (DeadContactReplacement::default(), node(None));
         let config = node.config;
-        node.table = Table::new(Id(0), config, None);
+        node.table = RoutingTable::new(Id(0), config, None);
         for other in [1, 2, 4, 5] {
-            node.table.see(near(other), Time::ZERO);
+            node.table.record_contact(near(other), Time::ZERO);
         }
         let unchanged = node.clone();
-        node.table.see(near(6), Time::ZERO + config.refresh);
+        node.table.record_contact(near(6), Time::ZERO + config.refresh);
         let waits = Effect::SetTimer { timer: Timer::Ping(2), delay: config.patience.into() };
         assert_eq!(check.observe(&step(0, &node, &[sends(4, Message::Ping), waits])), Ok(()));
         let error = check.clone().observe(&step(0, &unchanged, &[]));
@@ -592,9 +585,9 @@ mod tests {
 
     #[test]
     fn a_queried_node_returns_the_closest_contacts_and_records_the_sender() {
-        let (mut check, mut node) = (LookupsAreServed::default(), node(None));
-        let question = Message::FindNode(OperationId(1), Id(0));
-        assert_eq!(check.observe(&step(1, &node, &[sends(0, question.clone())])), Ok(()));
+        let (mut check, mut node) = (CorrectLookupReplies::default(), node(None));
+        let query = Message::FindNode(OperationId(1), Id(0));
+        assert_eq!(check.observe(&step(1, &node, &[sends(0, query.clone())])), Ok(()));
         node.deliver_message(2, Message::Pong);
         let answer = [sends(1, Message::Nodes(OperationId(1), [NodeId(2).into()].into()))];
         let error = check.observe(&step(0, &node, &answer));
@@ -602,9 +595,9 @@ mod tests {
             error,
             Err("n0 received a message from n1, but did not update its bucket".into())
         );
-        node.deliver_message(1, question);
+        node.deliver_message(1, query);
         assert_eq!(check.observe(&step(0, &node, &answer)), Ok(()));
-        let error = check.observe(&step(0, &node, &[sends(1, names(&[]))]));
+        let error = check.observe(&step(0, &node, &[sends(1, nodes_reply(&[]))]));
         assert_eq!(
             error,
             Err("n0 returned the contacts [] to n1, but its closest contacts were [n2]".into())

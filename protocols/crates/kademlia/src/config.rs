@@ -11,17 +11,17 @@ use super::released::Flaw;
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The size of a bucket, and the number of replicas of each document.
+    /// The capacity of a routing table bucket, which is also the number of replicas of each document.
     pub k: NonZeroU32,
-    /// The number of requests that a lookup has in flight.
+    /// The maximum number of concurrent requests in a lookup.
     pub alpha: NonZeroU32,
-    /// The delay between starting and joining the network.
+    /// How long a node waits after starting before it joins the network.
     pub join: Delay,
     /// Whether the routing tables start out populated, as in a long-running network.
     pub settled: bool,
     /// How long to wait for a reply before treating a node as down.
     pub patience: Duration,
-    /// The time after which a bucket without lookups is refreshed.
+    /// How long a bucket may go without a lookup before it is refreshed.
     pub refresh: Duration,
     /// The interval at which replicas are republished.
     pub republish: Duration,

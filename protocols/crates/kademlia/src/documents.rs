@@ -2,9 +2,11 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Contact, Cx, Document, Id, Kademlia, Message, OperationId, Purpose, Reply, Timer};
+use super::{
+    Contact, Cx, Document, Id, Kademlia, LookupPurpose, Message, OperationId, Reply, Timer,
+};
 
-/// A copy of a document.
+/// A node's copy of a document, which is either a replica or a cache entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DocumentCopy {
     /// A replica, and when it was last stored.
@@ -14,7 +16,7 @@ pub enum DocumentCopy {
 }
 
 /// A store operation that is waiting for acknowledgements.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(super) struct PendingStore {
     request: Option<RequestId>,
     document: Document,
@@ -24,27 +26,15 @@ pub(super) struct PendingStore {
     is_stored: bool,
 }
 
-/// Keeps the name that appears in the traces of earlier releases.
-impl fmt::Debug for PendingStore {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Storing")
-            .field("request", &self.request)
-            .field("document", &self.document)
-            .field("waiting", &self.waiting)
-            .field("is_stored", &self.is_stored)
-            .finish()
-    }
-}
-
 impl Kademlia {
-    fn keep(&mut self, document: Document, now: Time) {
+    fn store_replica(&mut self, document: Document, now: Time) {
         let before = self.copies.insert(document, DocumentCopy::Replica(now));
         if !matches!(before, Some(DocumentCopy::Replica(_))) {
             self.new_replica = Some(document);
         }
     }
 
-    /// Stores a document on these nodes.
+    /// Stores `document` on each of the given nodes.
     pub(super) fn store(
         &mut self,
         cx: &mut Cx,
@@ -54,19 +44,19 @@ impl Kademlia {
     ) {
         let is_holder = holders.contains(&self.me);
         if is_holder {
-            self.keep(document, cx.now());
+            self.store_replica(document, cx.now());
         }
         let number = self.number();
         let others = holders.into_iter().filter(|holder| *holder != self.me);
         let waiting: NodeSet = others.map(|holder| holder.node).collect();
-        let storing =
+        let pending_store =
             PendingStore { request, document, waiting: waiting.clone(), is_stored: is_holder };
         if waiting.is_empty() {
-            return self.confirm(cx, &storing);
+            return self.confirm(cx, &pending_store);
         }
         cx.multicast(waiting, Message::Store(number, document));
         cx.set_timer(Timer::Store(number), self.config.patience);
-        self.storing.insert(number, storing);
+        self.pending_stores.insert(number, pending_store);
     }
 
     /// Handles a peer's request to store a replica.
@@ -77,36 +67,36 @@ impl Kademlia {
         number: OperationId,
         document: Document,
     ) {
-        self.keep(document, cx.now());
+        self.store_replica(document, cx.now());
         cx.send(from, Message::Stored(number, document));
     }
 
     pub(super) fn on_stored(&mut self, cx: &mut Cx, from: NodeId, number: OperationId) {
-        let Some(storing) = self.storing.get_mut(&number) else { return };
-        storing.waiting.remove(from);
-        storing.is_stored = true;
-        if storing.waiting.is_empty() {
+        let Some(pending_store) = self.pending_stores.get_mut(&number) else { return };
+        pending_store.waiting.remove(from);
+        pending_store.is_stored = true;
+        if pending_store.waiting.is_empty() {
             cx.cancel_timer(Timer::Store(number));
-            self.on_store_over(cx, number);
+            self.finish_store(cx, number);
         }
     }
 
     /// Finishes a store operation once every node has acknowledged it or timed out.
-    pub(super) fn on_store_over(&mut self, cx: &mut Cx, number: OperationId) {
-        let Some(storing) = self.storing.remove(&number) else { return };
-        storing.waiting.iter().for_each(|node| self.table.mark_silent(node.into()));
-        self.confirm(cx, &storing);
+    pub(super) fn finish_store(&mut self, cx: &mut Cx, number: OperationId) {
+        let Some(pending_store) = self.pending_stores.remove(&number) else { return };
+        pending_store.waiting.iter().for_each(|node| self.table.mark_unresponsive(node.into()));
+        self.confirm(cx, &pending_store);
     }
 
     /// Replies to the client if at least one replica was stored. Otherwise, the client will retry.
-    fn confirm(&self, cx: &mut Cx, storing: &PendingStore) {
-        if let Some(request) = storing.request.filter(|_| storing.is_stored) {
-            cx.reply(request, Reply::Stored(storing.document));
+    fn confirm(&self, cx: &mut Cx, pending_store: &PendingStore) {
+        if let Some(request) = pending_store.request.filter(|_| pending_store.is_stored) {
+            cx.reply(request, Reply::Stored(pending_store.document));
         }
     }
 
-    /// Sends a newcomer each document for which it is among the `k` closest nodes. Only the node that was previously
-    /// closest does so.
+    /// Sends a newly discovered node every document for which it is among the `k` closest nodes. To avoid duplicates,
+    /// only the node that was previously closest to a document sends it.
     pub(super) fn hand_over(&mut self, cx: &mut Cx, newcomer: Contact) {
         for (&document, copy) in &self.copies {
             let key = Id::from(document);
@@ -122,7 +112,7 @@ impl Kademlia {
         }
     }
 
-    /// Caches a document after a peer's lookup, in which this was the closest node without a copy.
+    /// Caches a document at a peer's request. The peer's lookup found this to be the closest node that had no copy.
     pub(super) fn on_cache(&mut self, cx: &mut Cx, document: Document) {
         let key = Id::from(document);
         let is_closer = |peer: &&Contact| key.distance(peer.id) < key.distance(self.me.id);
@@ -144,17 +134,17 @@ impl Kademlia {
         self.copies.retain(|_, copy| !matches!(copy, DocumentCopy::Cached(until) if *until <= now));
         for document in self.copies.keys().copied().collect::<Vec<_>>() {
             let Some(&DocumentCopy::Replica(at)) = self.copies.get(&document) else { continue };
-            if self.is_due(at, now) {
+            if self.needs_republishing(at, now) {
                 self.copies.insert(document, DocumentCopy::Replica(now));
                 cx.reached("republished");
-                self.look_up(cx, document.into(), Purpose::Store(None, document));
+                self.look_up(cx, document.into(), LookupPurpose::Store(None, document));
             }
         }
     }
 }
 
 /// The replicas and cached copies that a node holds.
-pub(super) type Copies = BTreeMap<Document, DocumentCopy>;
+pub(super) type DocumentCopies = BTreeMap<Document, DocumentCopy>;
 
 #[cfg(test)]
 mod tests {
@@ -177,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_document_is_stored_when_all_have_confirmed_it_or_had_the_time() {
+    fn a_store_ends_when_all_nodes_acknowledge_or_time_out() {
         let request = sim_protocol_parts::testing::request(1);
         let holders = || vec![Contact::from(NodeId(1)), Contact::from(NodeId(2))];
         let mut node = joined(None);
@@ -205,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cached_copy_ends_and_a_replica_does_not() {
+    fn a_cached_copy_expires_but_a_replica_does_not() {
         let second = |count: u64| Time::from_nanos(count * 1_000_000_000);
         let mut node = joined(None);
         node.config.cache = Duration::from_secs(8);

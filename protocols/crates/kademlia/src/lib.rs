@@ -42,15 +42,16 @@
 //!
 //! # Read first
 //!
-//! Petar Maymounkov and David Mazières, *Kademlia: A Peer-to-peer Information System Based on the XOR Metric* (IPTPS 2002),
-//! §2. Xing Shi Cai and Luc Devroye, *A Probabilistic Analysis of Kademlia Networks* (ISAAC 2013), for the number of hops.
+//! Petar Maymounkov and David Mazières, *Kademlia: A Peer-to-peer Information System Based on the XOR Metric* (IPTPS
+//! 2002), §2. Xing Shi Cai and Luc Devroye, *A Probabilistic Analysis of Kademlia Networks* (ISAAC 2013), for the
+//! number of hops.
 
 mod checks;
 mod config;
 mod documents;
-mod figures;
 pub mod flaw;
 mod lookup;
+mod quantities;
 mod released;
 mod rules;
 mod subject;
@@ -61,61 +62,64 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::documents::{Copies, PendingStore};
+use self::documents::{DocumentCopies, PendingStore};
 use self::table::TableUpdate;
 
 pub use self::checks::{
-    BucketsInOrder, ClosestAreAsked, DocumentsAreFound, Found, FullyReplicated, LiveAreKept,
-    LiveContactsAreKept, LookupsReachClosestNodes, Replicated, StoredAtClosest,
+    ClosestNodePlacement, DocumentAvailability, FullReplication, LookupCompleteness,
+    NoLiveContactEviction, WellFormedBuckets,
 };
 pub use self::config::Config;
 pub use self::documents::DocumentCopy;
-pub use self::lookup::{Candidate, Lookup, Purpose, QueryState};
-pub use self::released::{Copy, Flaw, Heard, Number, Progress, Seen};
+pub use self::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
+pub use self::released::{
+    BucketsInOrder, ClosestAreAsked, Copy, Flaw, Found, Heard, LiveAreKept, Number, Progress,
+    Purpose, Replicated, Seen, StoredAtClosest, Table,
+};
 pub use self::subject::DistributedHashTable;
-pub use self::table::{Bucket, BucketEntry, Table};
+pub use self::table::{Bucket, BucketEntry, RoutingTable};
 pub use self::wire::{Contact, Document, Id, Message, OperationId, Reply, Request, Timer};
 
 sim_protocol_parts::engine!(DistributedHashTable);
 
 type Cx = Context<Kademlia>;
 
-/// A node of the hash table.
+/// A node of the Kademlia distributed hash table.
 #[derive(Clone, Debug)]
 pub struct Kademlia {
     me: Contact,
     config: Config,
-    /// The flaw that is enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    table: Table,
-    copies: Copies,
+    table: RoutingTable,
+    copies: DocumentCopies,
     /// Whether the node has joined the network.
     is_joined: bool,
     /// The number of attempts to join so far.
     attempts: u32,
     /// The lookups in progress.
     lookups: SortedMap<OperationId, Lookup>,
-    storing: SortedMap<OperationId, PendingStore>,
+    pending_stores: SortedMap<OperationId, PendingStore>,
     /// The most recently assigned operation number.
     last: OperationId,
-    /// The lookups that ended in the latest step.
+    /// The lookups that ended in the latest step, recorded for the checkers.
     ended: Vec<Lookup>,
-    /// The replica that the node gained in the latest step.
+    /// The document that the node began to replicate in the latest step, recorded for the checkers.
     new_replica: Option<Document>,
     /// The hop count of each lookup made for a client.
     hops: Vec<u32>,
 }
 
 impl Kademlia {
-    /// The routing table.
+    /// Returns the node's routing table.
     #[must_use]
-    pub const fn table(&self) -> &Table {
+    pub const fn table(&self) -> &RoutingTable {
         &self.table
     }
 
     /// Returns the replicas and cached copies that the node holds.
     #[must_use]
-    pub const fn copies(&self) -> &Copies {
+    pub const fn copies(&self) -> &DocumentCopies {
         &self.copies
     }
 
@@ -133,13 +137,13 @@ impl Kademlia {
 
     /// Updates the routing table after a message from `node`.
     fn note_sender(&mut self, cx: &mut Cx, node: NodeId) {
-        match self.table.see(node.into(), cx.now()) {
+        match self.table.record_contact(node.into(), cx.now()) {
             TableUpdate::Unchanged => {}
-            TableUpdate::New => self.welcome(cx, node.into()),
-            TableUpdate::Ping(first, place) => {
+            TableUpdate::New => self.on_new_contact(cx, node.into()),
+            TableUpdate::Ping(first, index) => {
                 cx.reached("pinged");
                 cx.send(first, Message::Ping);
-                cx.set_timer(Timer::Ping(place), self.config.patience);
+                cx.set_timer(Timer::Ping(index), self.config.patience);
             }
         }
         if self.table.removed.is_some() {
@@ -157,15 +161,15 @@ impl Kademlia {
 
     fn join(&mut self, cx: &mut Cx) {
         cx.set_timer(Timer::Join, self.config.refresh);
-        self.introduce_itself(cx);
+        self.look_up_self(cx);
     }
 
     /// Refreshes the buckets after the node has looked up its own identifier. `others` is the number of nodes that
     /// replied.
     fn on_joined(&mut self, cx: &mut Cx, others: usize) {
         if others < self.config.k().min(cx.peers().len()) {
-            // There may be further nodes that none of these knows about. Try the next bootstrap node, with increasing
-            // backoff.
+            // Too few nodes replied, so they may be cut off from the rest of the network. Try the next bootstrap node
+            // after an increasing back-off.
             let pause = self.config.patience.as_nanos().saturating_mul(self.attempts.into());
             cx.set_timer(Timer::Join, Duration::from_nanos(pause).min(self.config.refresh));
         }
@@ -173,9 +177,9 @@ impl Kademlia {
             return;
         }
         self.is_joined = true;
-        for place in self.table.outdated(cx.now()) {
-            let somewhere = 1 << place | cx.choose(1 << place);
-            self.look_up(cx, Id(self.me.id.0 ^ somewhere), Purpose::Refresh);
+        for index in self.table.outdated(cx.now()) {
+            let somewhere = 1 << index | cx.choose(1 << index);
+            self.look_up(cx, Id(self.me.id.0 ^ somewhere), LookupPurpose::Refresh);
         }
     }
 }
@@ -196,12 +200,12 @@ impl Protocol for Kademlia {
             me,
             config,
             flaw,
-            table: Table::new(me.id, config, flaw),
+            table: RoutingTable::new(me.id, config, flaw),
             copies: BTreeMap::new(),
             is_joined: false,
             attempts: 0,
             lookups: SortedMap::new(),
-            storing: SortedMap::new(),
+            pending_stores: SortedMap::new(),
             last: OperationId(0),
             ended: Vec::new(),
             new_replica: None,
@@ -210,12 +214,12 @@ impl Protocol for Kademlia {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        // Start above any number that was used before a crash.
+        // Derive operation IDs from the clock, so that they exceed any that were used before a crash.
         self.last = OperationId(cx.now().as_nanos());
         if self.config.settled {
             let others = cx.peers().into_iter().map(Contact::from).collect();
             let order = cx.choose(u64::MAX);
-            self.table.settle(others, order, cx.now());
+            self.table.populate(others, order, cx.now());
             self.is_joined = true;
             cx.set_timer(Timer::Join, self.config.refresh);
         } else {
@@ -231,11 +235,11 @@ impl Protocol for Kademlia {
         }
         match request {
             Request::Store(document) => {
-                self.look_up(cx, document.into(), Purpose::Store(Some(id), document));
+                self.look_up(cx, document.into(), LookupPurpose::Store(Some(id), document));
             }
             Request::Find(document) => match self.local_copy(document, cx.now()) {
                 Some(document) => cx.reply(id, Reply::Found(document)),
-                None => self.look_up(cx, document.into(), Purpose::Find(id, document)),
+                None => self.look_up(cx, document.into(), LookupPurpose::Find(id, document)),
             },
         }
     }
@@ -243,7 +247,8 @@ impl Protocol for Kademlia {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         self.begin_step();
         self.note_sender(cx, from);
-        // Leave out the sender, which would displace a contact that it may not know yet.
+        // Leave the sender out of the reply, where it would take the place of a contact that the sender may not know
+        // yet.
         let closest = |to| self.table.closest_except(from, to, self.config.k()).into();
         match message {
             Message::FindNode(number, to) => cx.send(from, Message::Nodes(number, closest(to))),
@@ -269,9 +274,9 @@ impl Protocol for Kademlia {
         match timer {
             Timer::Join => self.join(cx),
             Timer::Lookup(number) => self.on_lookup_timeout(cx, number),
-            Timer::Store(number) => self.on_store_over(cx, number),
-            Timer::Ping(place) => {
-                if let Some(newcomer) = self.table.pinged(place) {
+            Timer::Store(number) => self.finish_store(cx, number),
+            Timer::Ping(index) => {
+                if let Some(newcomer) = self.table.on_ping_timeout(index) {
                     cx.reached("replaced");
                     self.hand_over(cx, newcomer);
                 }

@@ -11,19 +11,19 @@ use super::{Contact, Cx, Document, Id, Kademlia, Message, OperationId, Reply, Ti
 pub struct Lookup {
     /// The identifier being looked up.
     pub target: Id,
-    /// The purpose of the lookup.
-    pub purpose: Purpose,
+    /// Why the lookup was started, which determines what happens when it ends.
+    pub purpose: LookupPurpose,
     /// When the lookup started, according to the local clock.
     pub began: Time,
     /// The contacts discovered so far, keyed by their distance to the target.
-    heard: SortedMap<u64, Candidate>,
+    candidates: SortedMap<u64, LookupCandidate>,
     /// The number of consecutive replies that contained no closer node.
     pub(super) stalled: u32,
 }
 
-/// The purpose of a lookup.
+/// The reason for which a node starts a lookup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Purpose {
+pub enum LookupPurpose {
     /// The node is joining the network, or announcing itself again.
     Join,
     /// The node is refreshing a bucket.
@@ -35,25 +35,14 @@ pub enum Purpose {
 }
 
 /// A contact that a lookup has discovered.
-#[derive(Clone, Copy)]
-pub struct Candidate {
-    /// The contact.
+#[derive(Clone, Copy, Debug)]
+pub struct LookupCandidate {
+    /// The discovered node's address and identifier.
     pub contact: Contact,
     /// The number of hops needed to reach this contact.
     pub hops: u32,
     /// The state of the query to this contact.
     pub progress: QueryState,
-}
-
-/// Keeps the name that appears in the traces of earlier releases.
-impl fmt::Debug for Candidate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Heard")
-            .field("contact", &self.contact)
-            .field("hops", &self.hops)
-            .field("progress", &self.progress)
-            .finish()
-    }
 }
 
 /// The state of a lookup's query to one contact.
@@ -71,33 +60,33 @@ pub enum QueryState {
 
 impl Lookup {
     /// Iterates over the contacts that the lookup has discovered, closest first.
-    pub fn heard(&self) -> impl Iterator<Item = &Candidate> {
-        self.heard.values()
+    pub fn heard(&self) -> impl Iterator<Item = &LookupCandidate> {
+        self.candidates.values()
     }
 
     /// Iterates over the contacts that have replied, closest first.
-    pub(super) fn answered(&self) -> impl Iterator<Item = &Candidate> {
-        self.heard().filter(|heard| heard.progress == QueryState::Answered)
+    pub(super) fn answered(&self) -> impl Iterator<Item = &LookupCandidate> {
+        self.heard().filter(|candidate| candidate.progress == QueryState::Answered)
     }
 
     fn add(&mut self, contact: Contact, hops: u32, progress: QueryState, flaw: Option<Flaw>) {
         let distance = distance(self.target, contact.id, flaw);
-        self.heard.entry(distance).or_insert(Candidate { contact, hops, progress });
+        self.candidates.entry(distance).or_insert(LookupCandidate { contact, hops, progress });
     }
 
-    fn find(&mut self, node: NodeId) -> Option<&mut Candidate> {
-        self.heard.values_mut().find(|heard| heard.contact.node == node)
+    fn find(&mut self, node: NodeId) -> Option<&mut LookupCandidate> {
+        self.candidates.values_mut().find(|candidate| candidate.contact.node == node)
     }
 }
 
 impl Kademlia {
     /// Starts a lookup from the closest known contacts.
-    pub(super) fn look_up(&mut self, cx: &mut Cx, target: Id, purpose: Purpose) {
+    pub(super) fn look_up(&mut self, cx: &mut Cx, target: Id, purpose: LookupPurpose) {
         let (now, flaw) = (cx.now(), self.flaw);
         let mut lookup =
-            Lookup { target, purpose, began: now, heard: SortedMap::new(), stalled: 0 };
+            Lookup { target, purpose, began: now, candidates: SortedMap::new(), stalled: 0 };
         // This node counts as a candidate, except when it looks up its own identifier.
-        let is_join = purpose == Purpose::Join;
+        let is_join = purpose == LookupPurpose::Join;
         let own = if is_join { QueryState::Silent } else { QueryState::Answered };
         lookup.add(self.me, 0, own, flaw);
         // A join starts with only the bootstrap node. After a partition, that node may be in a separate network, which
@@ -114,33 +103,33 @@ impl Kademlia {
         self.advance(cx, number, lookup);
     }
 
-    /// Asks the next nodes, or ends the lookup if the closest ones have answered.
+    /// Queries the next candidates, or ends the lookup if the closest ones have all replied.
     fn advance(&mut self, cx: &mut Cx, number: OperationId, mut lookup: Lookup) {
         let (k, alpha) = (self.config.k(), self.config.alpha.get());
         let (mut in_flight, mut unasked) = (0, 0);
-        for heard in lookup.heard().filter(|heard| self.counts(heard)).take(k) {
-            match heard.progress {
+        for candidate in lookup.heard().filter(|candidate| self.counts_towards_k(candidate)).take(k)
+        {
+            match candidate.progress {
                 QueryState::Unasked => unasked += 1,
                 QueryState::Asked(_) => in_flight += 1,
                 QueryState::Answered | QueryState::Silent => {}
             }
         }
         let most = if lookup.stalled < alpha { alpha as usize } else { k };
-        let next = lookup
-            .heard
-            .values_mut()
-            .filter(|heard| heard.progress == QueryState::Unasked && self.counts(heard));
+        let next = lookup.candidates.values_mut().filter(|candidate| {
+            candidate.progress == QueryState::Unasked && self.counts_towards_k(candidate)
+        });
         let mut have_answered = in_flight == 0;
-        for heard in next.take(most.saturating_sub(in_flight).min(unasked)) {
-            heard.progress = QueryState::Asked(cx.now());
+        for candidate in next.take(most.saturating_sub(in_flight).min(unasked)) {
+            candidate.progress = QueryState::Asked(cx.now());
             have_answered = false;
-            let question = match lookup.purpose {
-                Purpose::Find(_, document) => Message::FindValue(number, document),
+            let query = match lookup.purpose {
+                LookupPurpose::Find(_, document) => Message::FindValue(number, document),
                 _ => Message::FindNode(number, lookup.target),
             };
-            cx.send(heard.contact.node, question);
+            cx.send(candidate.contact.node, query);
         }
-        if self.is_over(&lookup, have_answered) {
+        if self.is_finished(&lookup, have_answered) {
             cx.cancel_timer(Timer::Lookup(number));
             self.end(cx, lookup);
         } else {
@@ -157,16 +146,16 @@ impl Kademlia {
         contacts: &[Contact],
     ) {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
-        let closest = lookup.heard.keys().next().copied();
-        if let Some(heard) = lookup.find(from) {
+        let closest = lookup.candidates.keys().next().copied();
+        if let Some(candidate) = lookup.find(from) {
             // A reply counts even after its query has timed out.
-            heard.progress = QueryState::Answered;
-            let hops = heard.hops + 1;
+            candidate.progress = QueryState::Answered;
+            let hops = candidate.hops + 1;
             for contact in contacts {
                 lookup.add(*contact, hops, QueryState::Unasked, self.flaw);
             }
         }
-        let is_closer = lookup.heard.keys().next().copied() < closest;
+        let is_closer = lookup.candidates.keys().next().copied() < closest;
         lookup.stalled = if is_closer { 0 } else { lookup.stalled + 1 };
         if lookup.stalled == self.config.alpha.get() {
             cx.reached("stalled");
@@ -177,12 +166,12 @@ impl Kademlia {
     /// Marks overdue queries as timed out, and continues the lookup without those nodes.
     pub(super) fn on_lookup_timeout(&mut self, cx: &mut Cx, number: OperationId) {
         let Some(mut lookup) = self.lookups.remove(&number) else { return };
-        for heard in lookup.heard.values_mut() {
-            if let QueryState::Asked(at) = heard.progress
-                && self.gives_up(at, cx.now())
+        for candidate in lookup.candidates.values_mut() {
+            if let QueryState::Asked(at) = candidate.progress
+                && self.has_timed_out(at, cx.now())
             {
-                heard.progress = QueryState::Silent;
-                self.table.mark_silent(heard.contact);
+                candidate.progress = QueryState::Silent;
+                self.table.mark_unresponsive(candidate.contact);
                 cx.reached("silent");
             }
         }
@@ -196,22 +185,22 @@ impl Kademlia {
 
     /// Finishes a lookup once the closest nodes have replied.
     fn end(&mut self, cx: &mut Cx, lookup: Lookup) {
-        let others = lookup.answered().filter(|heard| heard.contact != self.me).count();
-        if matches!(lookup.purpose, Purpose::Store(Some(_), _) | Purpose::Find(..)) {
+        let others = lookup.answered().filter(|candidate| candidate.contact != self.me).count();
+        if matches!(lookup.purpose, LookupPurpose::Store(Some(_), _) | LookupPurpose::Find(..)) {
             self.hops.extend(lookup.answered().next().map(|closest| closest.hops));
         }
-        let is_cut_off = lookup.heard().any(|heard| heard.progress == QueryState::Silent);
+        let is_cut_off = lookup.heard().any(|candidate| candidate.progress == QueryState::Silent);
         match lookup.purpose {
-            Purpose::Join => self.on_joined(cx, others),
-            Purpose::Refresh => {}
-            Purpose::Store(request, document) => {
+            LookupPurpose::Join => self.on_joined(cx, others),
+            LookupPurpose::Refresh => {}
+            LookupPurpose::Store(request, document) => {
                 self.store(cx, request, document, self.holders(&lookup));
             }
             // Without a single reply, the node cannot claim that the document does not exist.
-            Purpose::Find(request, _) if others == 0 && is_cut_off => {
+            LookupPurpose::Find(request, _) if others == 0 && is_cut_off => {
                 cx.redirect(request, None);
             }
-            Purpose::Find(request, _) => {
+            LookupPurpose::Find(request, _) => {
                 cx.reached("not_found");
                 cx.reply(request, Reply::Nothing);
             }
@@ -229,11 +218,11 @@ impl Kademlia {
     ) {
         let Some(lookup) = self.lookups.remove(&number) else { return };
         cx.cancel_timer(Timer::Lookup(number));
-        if let Purpose::Find(request, _) = lookup.purpose {
+        if let LookupPurpose::Find(request, _) = lookup.purpose {
             cx.reply(request, Reply::Found(document));
         }
         // Cache the document on the closest node that lacked it, to shorten later lookups along the same path.
-        let mut without = lookup.answered().filter(|heard| heard.contact.node != from);
+        let mut without = lookup.answered().filter(|candidate| candidate.contact.node != from);
         if !self.config.cache.is_zero()
             && let Some(closest) = without.next().filter(|closest| closest.contact != self.me)
         {
@@ -246,8 +235,8 @@ impl Kademlia {
 mod tests {
     use std::num::NonZeroU32;
 
-    use super::super::Table;
-    use super::super::testing::{asking, joined, names, near, node};
+    use super::super::RoutingTable;
+    use super::super::testing::{joined, near, node, nodes_reply, start_lookup};
     use super::*;
     use sim_protocol_parts::testing::request;
 
@@ -259,13 +248,13 @@ mod tests {
 
     #[test]
     fn a_lookup_asks_ever_closer_nodes_until_the_closest_have_answered() {
-        let (mut node, effects) = asking(None, &[7]);
+        let (mut node, effects) = start_lookup(None, &[7]);
         assert_eq!(asked(&effects), [7]);
-        assert_eq!(asked(&node.deliver_message(7, names(&[2, 3]))), [2, 3]);
-        assert_eq!(asked(&node.deliver_message(3, names(&[1, 7]))), [1]);
-        assert!(asked(&node.deliver_message(1, names(&[2]))).is_empty());
+        assert_eq!(asked(&node.deliver_message(7, nodes_reply(&[2, 3]))), [2, 3]);
+        assert_eq!(asked(&node.deliver_message(3, nodes_reply(&[1, 7]))), [1]);
+        assert!(asked(&node.deliver_message(1, nodes_reply(&[2]))).is_empty());
         assert_eq!((node.lookups.len(), node.ended.len()), (1, 0), "2 may know a closer one");
-        node.deliver_message(2, names(&[]));
+        node.deliver_message(2, nodes_reply(&[]));
         let ended = &node.ended[0];
         assert_eq!(
             ended.answered().next().map(|peer| (peer.contact.node.0, peer.hops)),
@@ -274,23 +263,23 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_is_the_closest_asks_others_and_joins_through_the_known_one() {
+    fn the_closest_node_still_queries_peers_and_joins_through_a_bootstrap_node() {
         let mut node = node(None);
         (node.config.k, node.me.id) = (NonZeroU32::MIN, Id(1));
-        node.table = Table::new(node.me.id, node.config, node.flaw);
-        node.table.see(near(2), Time::ZERO);
-        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
+        node.table = RoutingTable::new(node.me.id, node.config, node.flaw);
+        node.table.record_contact(near(2), Time::ZERO);
+        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), LookupPurpose::Refresh));
         assert_eq!(asked(&effects), [2]);
-        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(1), Purpose::Join));
+        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(1), LookupPurpose::Join));
         assert_eq!(asked(&effects), [1], "2 is closer");
     }
 
     #[test]
     fn a_lookup_goes_on_without_silent_nodes() {
         let goes_on = |flaw| {
-            let (mut node, effects) = asking(flaw, &[1, 2]);
+            let (mut node, effects) = start_lookup(flaw, &[1, 2]);
             assert_eq!(asked(&effects), [1, 2]);
-            node.table.see(Contact { node: NodeId(4), id: Id(3 << 62) }, Time::ZERO);
+            node.table.record_contact(Contact { node: NodeId(4), id: Id(3 << 62) }, Time::ZERO);
             let effects = node.call_handler(|node, cx| {
                 cx.set_clocks(Time::from_nanos(1_000_000_000), Time::ZERO);
                 node.on_lookup_timeout(cx, OperationId(1));

@@ -1,16 +1,18 @@
-//! The rules that the correctness of Kademlia depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::lookup::{Candidate, Lookup, Purpose, QueryState};
+use super::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
 use super::table::BucketEntry;
 use super::{Contact, Cx, Document, DocumentCopy, Id, Kademlia, Message};
 
-/// The distance between two identifiers is their XOR, so a longer common prefix means a smaller distance, and there is
-/// one bucket per prefix length. Numbers with a small difference may have no common prefix at all.
+/// Returns the distance between two identifiers, which is their XOR. A longer common prefix then means a smaller
+/// distance, which matches the routing table's one bucket per prefix length. Subtraction would be wrong, because
+/// numerically close identifiers may have no common prefix.
 pub(super) fn distance(one: Id, other: Id, flaw: Option<Flaw>) -> u64 {
     let distance = one.distance(other);
     if flaw == Some(Flaw::SubtractsIds) { one.0.abs_diff(other.0) } else { distance }
@@ -39,14 +41,14 @@ pub(super) fn replaceable(contacts: &[BucketEntry], flaw: Option<Flaw>) -> Optio
     if flaw == Some(Flaw::ReplacesTheOldest) { Some(0) } else { silent }
 }
 
-/// Lookups.
+/// Rules for lookups.
 impl Kademlia {
     /// Looks up this node's own identifier. That announces it to the closest nodes, which is where others will search
     /// for it.
     #[track_caller]
-    pub(super) fn introduce_itself(&mut self, cx: &mut Cx) {
+    pub(super) fn look_up_self(&mut self, cx: &mut Cx) {
         if self.flaw != Some(Flaw::JoinsHalfway) {
-            return self.look_up(cx, self.me.id, Purpose::Join);
+            return self.look_up(cx, self.me.id, LookupPurpose::Join);
         }
         self.is_joined = true;
         if let Some(known) = self.bootstrap_node(cx) {
@@ -55,34 +57,34 @@ impl Kademlia {
     }
 
     /// Returns whether a contact counts towards the `k` closest nodes that a lookup waits for. Unresponsive nodes do
-    /// not. Neither does this node, because others may know a closer node that it does not.
-    pub(super) fn counts(&self, heard: &Candidate) -> bool {
+    /// not count. Neither does the local node, because it must still ask peers whether they know of closer nodes.
+    pub(super) fn counts_towards_k(&self, candidate: &LookupCandidate) -> bool {
         let is_up =
-            heard.progress != QueryState::Silent || self.flaw == Some(Flaw::CountsTheSilent);
-        is_up && heard.contact != self.me
+            candidate.progress != QueryState::Silent || self.flaw == Some(Flaw::CountsTheSilent);
+        is_up && candidate.contact != self.me
     }
 
     /// A lookup ends only when all the closest nodes have replied, because any of them may know a closer one.
-    pub(super) fn is_over(&self, lookup: &Lookup, have_answered: bool) -> bool {
+    pub(super) fn is_finished(&self, lookup: &Lookup, have_answered: bool) -> bool {
         have_answered || self.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0
     }
 
-    /// A lookup stops waiting for a node that has not replied in time.
-    pub(super) fn gives_up(&self, asked: Time, now: Time) -> bool {
+    /// Returns whether a query has timed out. The lookup must then continue without that node, which may have crashed.
+    pub(super) fn has_timed_out(&self, asked: Time, now: Time) -> bool {
         let is_late = now.since(asked) >= self.config.patience;
         is_late && self.flaw != Some(Flaw::WaitsForTheSilent)
     }
 }
 
-/// Documents.
+/// Rules for storing and serving documents.
 impl Kademlia {
     /// Returns the nodes that should store a document: those closest to its key, because lookups end there.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
-        let mut closest: Vec<&Candidate> = lookup.answered().collect();
+        let mut closest: Vec<&LookupCandidate> = lookup.answered().collect();
         if self.flaw == Some(Flaw::StoresAtTheFirst) {
-            closest.sort_by_key(|heard| heard.hops);
+            closest.sort_by_key(|candidate| candidate.hops);
         }
-        closest.into_iter().take(self.config.k()).map(|heard| heard.contact).collect()
+        closest.into_iter().take(self.config.k()).map(|candidate| candidate.contact).collect()
     }
 
     /// Returns the document if this node has a copy that has not expired. The key must match exactly.
@@ -98,9 +100,10 @@ impl Kademlia {
         self.copies.keys().min_by_key(distance).copied()
     }
 
-    /// Hands a newcomer the documents for which it is among the closest nodes, because lookups will now end there.
+    /// Sends a newly discovered node the documents for which it is among the closest nodes, because lookups for them
+    /// will now end there.
     #[track_caller]
-    pub(super) fn welcome(&mut self, cx: &mut Cx, newcomer: Contact) {
+    pub(super) fn on_new_contact(&mut self, cx: &mut Cx, newcomer: Contact) {
         if self.flaw != Some(Flaw::IgnoresNewcomers) {
             self.hand_over(cx, newcomer);
         }
@@ -108,7 +111,7 @@ impl Kademlia {
 
     /// Returns whether a replica is due for republishing. Without that, a document would be lost once its original
     /// holders had failed.
-    pub(super) fn is_due(&self, stored: Time, now: Time) -> bool {
+    pub(super) fn needs_republishing(&self, stored: Time, now: Time) -> bool {
         let is_due = now.since(stored) >= self.config.republish;
         is_due && self.flaw != Some(Flaw::NeverRepublishes)
     }

@@ -1,19 +1,19 @@
-//! Makes this protocol available to scenarios as `kademlia`.
+//! Declares the operations, properties and fault model that `kademlia` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::prelude::*;
 
-use super::checks::{LookupsAreServed, ReturnedWasStored, SilentAreReplaced};
-use super::figures::{LAWS, NUMBERS, QUANTITIES};
+use super::checks::{CorrectLookupReplies, DeadContactReplacement, LookupValidity};
 use super::flaw::Flaw;
+use super::quantities::{LAWS, NUMBERS, QUANTITIES};
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    BucketsInOrder, Document, DocumentsAreFound, FullyReplicated, Kademlia, LiveContactsAreKept,
-    LookupsReachClosestNodes, Reply, Request, StoredAtClosest,
+    ClosestNodePlacement, Document, DocumentAvailability, FullReplication, Kademlia,
+    LookupCompleteness, NoLiveContactEviction, Reply, Request, WellFormedBuckets,
 };
 
-/// A distributed hash table.
+/// Registers the Kademlia distributed hash table with the simulator, as `protocol: kademlia`.
 #[derive(Clone, Copy, Debug)]
 pub struct DistributedHashTable;
 
@@ -75,7 +75,7 @@ fn document(text: &str) -> Option<Document> {
     text.trim().parse().ok().map(Document)
 }
 
-/// The operations whose replies no property checks, each with the reason.
+/// The operations whose replies are not checked by any property, each with an explanation.
 const UNJUDGED: &[Point] = &[point(
     "store",
     "the reply only echoes the document, and no property compares it with the request",
@@ -97,19 +97,19 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<DistributedHashTable>] = &[
-    Property::invariant::<BucketsInOrder>(),
-    Property::invariant::<LiveContactsAreKept>(),
-    Property::invariant::<LookupsReachClosestNodes>(),
-    Property::invariant::<StoredAtClosest>(),
-    Property::invariant::<SilentAreReplaced>(),
-    Property::invariant::<LookupsAreServed>(),
+    Property::invariant::<WellFormedBuckets>(),
+    Property::invariant::<NoLiveContactEviction>(),
+    Property::invariant::<LookupCompleteness>(),
+    Property::invariant::<ClosestNodePlacement>(),
+    Property::invariant::<DeadContactReplacement>(),
+    Property::invariant::<CorrectLookupReplies>(),
     Property::of_the_history(
         "returned_was_stored",
         "a lookup returns only the requested document, and only if a client has stored it",
-        || Box::new(ReturnedWasStored),
+        || Box::new(LookupValidity),
     ),
-    Property::goal::<FullyReplicated>(),
-    Property::goal::<DocumentsAreFound>(),
+    Property::goal::<FullReplication>(),
+    Property::goal::<DocumentAvailability>(),
 ];
 
 #[cfg(test)]

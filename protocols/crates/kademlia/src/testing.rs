@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
-use super::{Config, Contact, Id, Kademlia, Message, OperationId, Purpose, Table};
+use super::{Config, Contact, Id, Kademlia, LookupPurpose, Message, OperationId, RoutingTable};
 
 pub(super) type Node = TestNode<Kademlia>;
 
@@ -30,18 +30,18 @@ pub(super) const fn near(node: u32) -> Contact {
 }
 
 /// Starts a lookup of identifier zero on a distant node with the contacts in `known`. Returns the node and its effects.
-pub(super) fn asking(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
+pub(super) fn start_lookup(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     let mut node = node(flaw);
     node.me.id = Id(1 << 63);
-    node.table = Table::new(node.me.id, node.config, flaw);
+    node.table = RoutingTable::new(node.me.id, node.config, flaw);
     for other in known {
-        node.table.see(near(*other), Time::ZERO);
+        node.table.record_contact(near(*other), Time::ZERO);
     }
-    let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), Purpose::Refresh));
+    let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), LookupPurpose::Refresh));
     (node, effects)
 }
 
 /// Returns a `Nodes` reply that lists the given nodes.
-pub(super) fn names(nodes: &[u32]) -> Message {
+pub(super) fn nodes_reply(nodes: &[u32]) -> Message {
     Message::Nodes(OperationId(1), nodes.iter().map(|node| near(*node)).collect())
 }

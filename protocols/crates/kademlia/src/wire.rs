@@ -13,7 +13,7 @@ pub struct Document(pub u64);
 pub struct Id(pub u64);
 
 impl Id {
-    /// The identifier of a node: random, but the same in all runs.
+    /// Returns the identifier of `node`, which is pseudorandom but the same in every run.
     #[must_use]
     pub fn of(node: NodeId) -> Self {
         Self(content(&node))
@@ -32,13 +32,13 @@ impl From<Document> for Id {
     }
 }
 
-/// A node with its identifier.
+/// A routing table contact: a node's address and its Kademlia identifier.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{node}")]
 pub struct Contact {
-    /// The node.
+    /// The address to which messages for the node are sent.
     pub node: NodeId,
-    /// The node's identifier.
+    /// The node's position in the identifier space.
     pub id: Id,
 }
 

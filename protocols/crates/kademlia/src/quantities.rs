@@ -1,6 +1,6 @@
-//! The quantities that a sweep can measure, and the theoretical number of hops in a lookup.
+//! Lookup and replication metrics, and a formula for the expected number of hops in a lookup.
 
-#![expect(clippy::float_arithmetic, reason = "a law is an expected value")]
+#![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::world::World;
 use sim_protocol_parts::prelude::*;
@@ -38,40 +38,42 @@ fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
 }
 
 pub(super) const LAWS: &[Law<DistributedHashTable>] =
-    &[Law { of: "hops", source: "Cai and Devroye 2013", says: law }];
+    &[Law { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
 
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
-fn law(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+fn predicted_hops(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
-    let is_calm = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
-    let is_plain = config.alpha.get() == 1 && config.settled && config.flaw.is_none();
-    (is_calm && is_plain).then(|| expected_hops(cluster.size(), config.k(), 2_000))
+    let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
+    let matches_model = config.alpha.get() == 1 && config.settled && config.flaw.is_none();
+    (is_fault_free && matches_model).then(|| expected_hops(cluster.size(), config.k(), 2_000))
 }
 
 /// Returns the mean number of hops from a random node to the node closest to a key, averaged over `keys` keys. Each
 /// bucket is assumed to hold `k` random nodes from its range.
 ///
-/// A node's next hop is the best of the `k` contacts in the first non-empty bucket towards the key. These are a sample
-/// of the `m` nodes closest to the key, for some `m`. The expected values can therefore be computed in order of
-/// increasing distance from the key.
+/// A node's next hop is the closest of the `k` contacts in its first non-empty bucket towards the key. Those contacts
+/// are a random sample of the `m` nodes closest to the key, for some `m`. Each node's expected hop count therefore
+/// depends only on those of closer nodes, and can be computed in order of increasing distance from the key.
 pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
     let ids: Vec<Id> = (0..nodes).map(|node| Id::of(NodeId(node))).collect();
     let mean = |key: Id| {
         let mut distances: Vec<u64> = ids.iter().map(|id| id.distance(key)).collect();
         distances.sort_unstable();
         let mut hops = vec![0.0; distances.len()];
-        // Caches `best_of` by the number of nodes in the bucket's range.
+        // Memoises `expected_first_of_sample`, keyed by the number of nodes in the bucket's range.
         let mut known: BTreeMap<usize, f64> = BTreeMap::new();
         for at in 1..distances.len() {
             let bit = (distances[at] ^ distances[0]).ilog2();
             let end = distances[at] >> bit << bit;
             let fit = distances[..at].partition_point(|distance| *distance < end);
-            // A node knows every node in that bucket's range if fewer than `k` others are closer to it.
+            // A node with fewer than `k` closer contacts lets that bucket overflow. It then knows every node in the
+            // bucket's range, and needs only one hop.
             let subtree =
                 distances[fit..].partition_point(|distance| distance >> bit == end >> bit);
             hops[at] = 1.0;
             if subtree > k {
-                hops[at] += *known.entry(fit).or_insert_with(|| best_of(&hops[..fit], k));
+                hops[at] +=
+                    *known.entry(fit).or_insert_with(|| expected_first_of_sample(&hops[..fit], k));
             }
         }
         hops.iter().sum::<f64>() / f64::from(nodes)
@@ -81,7 +83,7 @@ pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
 }
 
 /// Returns the expected value of the earliest element in a sample of `k` drawn from `values` without replacement.
-fn best_of(values: &[f64], k: usize) -> f64 {
+fn expected_first_of_sample(values: &[f64], k: usize) -> f64 {
     let (mut left, mut mean) = (1.0, 0.0);
     for (at, value) in values.iter().enumerate() {
         // The probability that this element is drawn, given that no earlier one was.
