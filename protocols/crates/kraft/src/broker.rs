@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Replica;
 use sim_replicated_log::{CONTROLLER, DiskRecord, LeaderAndIsr, ReplicatedLog};
 
-use super::metadata::Partition;
+use super::metadata::PartitionState;
 use super::wire::{Message, Record, Reply, Timer};
 use super::{Config, Kraft};
 
@@ -18,12 +18,12 @@ pub struct Broker {
     /// The controller that sent the latest metadata.
     controller: Option<NodeId>,
     /// The latest metadata received.
-    pub(super) partition: Partition,
+    pub(super) partition: PartitionState,
     pub(super) log: ReplicatedLog,
 }
 
 /// Translates the embedded log's effects into the broker's, given the broker's current metadata.
-struct LogAdapter<'a>(&'a Partition);
+struct LogAdapter<'a>(&'a PartitionState);
 
 impl Lift<ReplicatedLog> for LogAdapter<'_> {
     type Outer = Kraft;
@@ -58,7 +58,7 @@ impl Broker {
             ..sim_replicated_log::Config::default()
         };
         let log = ReplicatedLog::new(me, &Cluster::new(vec![config; nodes]));
-        Self { me, controllers, controller: None, partition: Partition::default(), log }
+        Self { me, controllers, controller: None, partition: PartitionState::default(), log }
     }
 
     /// Returns whether this broker considers itself the partition leader.
@@ -89,7 +89,12 @@ impl Broker {
     }
 
     /// Applies a metadata update, unless it is outdated.
-    pub(super) fn on_partition(&mut self, cx: &mut Context<Kraft>, from: NodeId, next: Partition) {
+    pub(super) fn on_partition(
+        &mut self,
+        cx: &mut Context<Kraft>,
+        from: NodeId,
+        next: PartitionState,
+    ) {
         if next.state.version <= self.partition.state.version {
             return;
         }
@@ -99,7 +104,8 @@ impl Broker {
         self.run(cx, |log, cx| log.on_message(cx, CONTROLLER, message));
         match (was_replica, self.is_replica()) {
             (true, false) => cx.reached("replica_deleted"),
-            // The embedded log starts fetching on its own only when the epoch changes.
+            // This broker has just become a replica, so start fetching explicitly. The embedded log would start by
+            // itself only if the leader epoch had changed.
             (false, true) if epoch == self.partition.state.epoch => {
                 self.run(cx, |log, cx| log.on_timer(cx, sim_replicated_log::Timer::Fetch));
             }
@@ -109,7 +115,7 @@ impl Broker {
 
     /// Stores the metadata and returns the part that the embedded log needs. A broker that is not a replica deletes its
     /// records and stops following the leader.
-    fn adopt(&mut self, partition: Partition) -> LeaderAndIsr {
+    fn adopt(&mut self, partition: PartitionState) -> LeaderAndIsr {
         self.partition = partition;
         let state = self.partition.state.clone();
         if self.is_replica() {
@@ -146,16 +152,16 @@ mod tests {
     use sim_core::check::Invariant;
     use sim_replicated_log::Epoch;
 
-    use super::super::checks::OnlyReplicasStore;
+    use super::super::checks::NoLeftoverLogs;
     use super::*;
     use sim_protocol_parts::testing::{TestNode, step};
 
     /// Returns metadata with n3 as the leader and the given replicas.
-    fn partition(version: u64, epoch: u64, replicas: &[u32]) -> Partition {
+    fn partition(version: u64, epoch: u64, replicas: &[u32]) -> PartitionState {
         let (leader, isr) = (Some(NodeId(3)), [NodeId(3)].into_iter().collect());
         let state = LeaderAndIsr { version, epoch: Epoch(epoch), leader, isr };
         let replicas = replicas.iter().copied().map(NodeId).collect();
-        Partition { state, replicas, eligible: NodeSet::new() }
+        PartitionState { state, replicas, eligible: NodeSet::new() }
     }
 
     #[test]
@@ -188,13 +194,16 @@ mod tests {
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
         let appended = Record::Broker(DiskRecord::Appended(record));
         let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
-        let mut finds = |record| {
+        let mut check_after = |record| {
             node.restart_from([record]);
-            OnlyReplicasStore.observe(&step(4, &node, &[]))
+            NoLeftoverLogs.observe(&step(4, &node, &[]))
         };
-        assert_eq!(finds(Record::Partition(partition(1, 1, &[3, 4]))), Ok(()));
-        assert_eq!(finds(appended.clone()), Ok(()));
-        assert_eq!(finds(Record::Partition(partition(2, 2, &[3]))), Ok(()));
-        assert_eq!(finds(appended), Err("n4 is not a replica, but has not deleted its log".into()));
+        assert_eq!(check_after(Record::Partition(partition(1, 1, &[3, 4]))), Ok(()));
+        assert_eq!(check_after(appended.clone()), Ok(()));
+        assert_eq!(check_after(Record::Partition(partition(2, 2, &[3]))), Ok(()));
+        assert_eq!(
+            check_after(appended),
+            Err("n4 is not a replica, but has not deleted its log".into())
+        );
     }
 }

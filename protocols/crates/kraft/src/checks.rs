@@ -6,19 +6,19 @@ use sim_protocol_parts::replies::ReplyOracle;
 use sim_replicated_log::{Epoch, ReplicatedLog};
 
 use super::Kraft;
-use super::metadata::Partition;
+use super::metadata::PartitionState;
 use super::wire::{Reply, Request};
 
 /// Checks a `replicated_log` invariant against the brokers' embedded logs and replies.
 #[derive(Clone, Default, Hash, Debug)]
-pub struct OfBrokers<I>(I);
+pub struct BrokerInvariant<I>(I);
 
-impl<I: Described> Described for OfBrokers<I> {
+impl<I: Described> Described for BrokerInvariant<I> {
     const NAME: &'static str = I::NAME;
     const ABOUT: &'static str = I::ABOUT;
 }
 
-impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
+impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for BrokerInvariant<I> {
     fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
         let Some(Kraft::Broker(broker)) = step.state else { return Ok(()) };
 
@@ -45,9 +45,9 @@ fn log_replies(step: &Step<'_, Kraft>) -> Vec<Effect<ReplicatedLog>> {
 ///
 /// The check applies once the broker has learned that it is not a replica.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct OnlyReplicasStore;
+pub(super) struct NoLeftoverLogs;
 
-impl Invariant<Kraft> for OnlyReplicasStore {
+impl Invariant<Kraft> for NoLeftoverLogs {
     fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
         match step.state {
             Some(Kraft::Broker(broker)) if !broker.is_replica() && broker.log.held().last > 0 => {
@@ -68,8 +68,10 @@ impl ReplyOracle for Kraft {
             (Self::Controller(controller), Request::Reassign(target), _) => {
                 let ended = controller.metadata().ended.output(id).copied();
                 match if controller.is_valid(target) { ended } else { Some(Reply::Invalid) } {
-                    Some(due) if due == *reply => Ok(()),
-                    Some(due) => Err(format!("the result of the reassignment is {due:?}")),
+                    Some(expected) if expected == *reply => Ok(()),
+                    Some(expected) => {
+                        Err(format!("the result of the reassignment is {expected:?}"))
+                    }
                     None => Err("the reassignment has not finished".into()),
                 }
             }
@@ -107,7 +109,7 @@ impl Replica for Kraft {
 }
 
 impl Kraft {
-    fn partition(&self) -> &Partition {
+    fn partition(&self) -> &PartitionState {
         match self {
             Self::Controller(controller) => &controller.metadata().partition,
             Self::Broker(broker) => &broker.partition,
@@ -117,16 +119,16 @@ impl Kraft {
 
 /// `in_sync`: no reassignment is in progress, and all replicas are in sync.
 ///
-/// Once reached, this state must persist.
+/// It is not enough to reach this state once: it must last until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InSync {
+pub struct AllReplicasInSync {
     /// The latest committed metadata.
-    partition: Partition,
+    partition: PartitionState,
     target: Option<NodeSet>,
     since: Option<Time>,
 }
 
-impl Goal<Kraft> for InSync {
+impl Goal<Kraft> for AllReplicasInSync {
     fn observe(&mut self, step: &Step<'_, Kraft>) {
         let Some(Kraft::Controller(controller)) = step.state else { return };
         let metadata = controller.metadata();
@@ -148,7 +150,7 @@ impl Goal<Kraft> for InSync {
     }
 
     fn waiting_for(&self) -> String {
-        let Partition { state, replicas, .. } = &self.partition;
+        let PartitionState { state, replicas, .. } = &self.partition;
         match &self.target {
             _ if state.version == 0 => {
                 "the controllers have not assigned the partition to any brokers".into()

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Standing};
 use sim_replicated_log::{Epoch, LeaderAndIsr};
 
-use super::metadata::{Change, Metadata, Partition};
+use super::metadata::{Metadata, MetadataChange, PartitionState};
 use super::wire::{Message, Record, Reply, Timer};
 use super::{Config, Kraft};
 
@@ -24,9 +24,9 @@ pub struct Controller {
     /// The metadata version at which the partition leader resigned after a restart.
     resigned: Option<u64>,
     /// The leader's latest `AlterIsr` request: its metadata version and the requested in-sync replicas.
-    wished: Option<(u64, NodeSet)>,
+    requested_isr: Option<(u64, NodeSet)>,
     /// Each client's latest reassignment request that still awaits a reply.
-    awaited: SortedMap<ClientId, (RequestId, NodeSet)>,
+    pending_reassignments: SortedMap<ClientId, (RequestId, NodeSet)>,
 }
 
 /// Event handlers.
@@ -36,7 +36,7 @@ impl Controller {
         let raft = |node| sim_raft::Config {
             heartbeat: config.heartbeat,
             election_timeout: config.election_timeout,
-            // This also makes an isolated active controller step down.
+            // Enabling pre-vote also makes an active controller step down when it loses contact with a majority.
             pre_vote: true,
             snapshot_after: config.snapshot_after,
             standing: if brokers.contains(node) { Standing::Outsider } else { Standing::Voter },
@@ -50,8 +50,8 @@ impl Controller {
             brokers,
             announced: 0,
             resigned: None,
-            wished: None,
-            awaited: SortedMap::new(),
+            requested_isr: None,
+            pending_reassignments: SortedMap::new(),
         }
     }
 
@@ -114,16 +114,16 @@ impl Controller {
                 }
             }
             sim_replicated_log::Message::AlterIsr { version, isr } if version == latest => {
-                self.wished = Some((version, isr));
+                self.requested_isr = Some((version, isr));
             }
             _ => {}
         }
-        self.govern(cx);
+        self.drive_metadata(cx);
     }
 
-    pub(super) fn on_silence(&mut self, cx: &mut Context<Kraft>, broker: NodeId) {
+    pub(super) fn on_session_timeout(&mut self, cx: &mut Context<Kraft>, broker: NodeId) {
         self.alive.remove(broker);
-        self.govern(cx);
+        self.drive_metadata(cx);
     }
 
     /// Handles a request to move the partition to the brokers in `target`.
@@ -134,10 +134,14 @@ impl Controller {
         if !self.is_active() {
             return cx.redirect(id, self.active);
         }
-        if self.awaited.get(&id.client).is_none_or(|(known, _)| known.number < id.number) {
-            self.awaited.insert(id.client, (id, target));
+        if self
+            .pending_reassignments
+            .get(&id.client)
+            .is_none_or(|(known, _)| known.number < id.number)
+        {
+            self.pending_reassignments.insert(id.client, (id, target));
         }
-        self.govern(cx);
+        self.drive_metadata(cx);
     }
 
     /// Returns whether `target` contains only brokers, and enough of them to commit a record.
@@ -153,23 +157,24 @@ impl Controller {
         run: impl FnOnce(&mut Raft<Metadata>, &mut Context<Raft<Metadata>>),
     ) {
         embed::run(cx, 0, |inner| run(&mut self.raft, inner));
-        self.govern(cx);
+        self.drive_metadata(cx);
     }
 }
 
 /// Decisions made by the active controller.
 impl Controller {
-    /// Announces the committed metadata, and proposes the next change.
-    fn govern(&mut self, cx: &mut Context<Kraft>) {
+    /// On the active controller, announces the committed metadata, replies to finished reassignments, and proposes the
+    /// next change.
+    fn drive_metadata(&mut self, cx: &mut Context<Kraft>) {
         if !self.is_active() {
-            return self.awaited.clear();
+            return self.pending_reassignments.clear();
         }
         let metadata = self.raft.machine();
         let version = metadata.partition.state.version;
         if std::mem::replace(&mut self.announced, version) != version {
             cx.multicast(self.brokers.clone(), Message::Partition(metadata.partition.clone()));
         }
-        self.awaited.retain(|_, (id, _)| {
+        self.pending_reassignments.retain(|_, (id, _)| {
             let reply = metadata.ended.output(*id);
             reply.into_iter().for_each(|reply| cx.reply(*id, *reply));
             reply.is_none()
@@ -186,10 +191,13 @@ impl Controller {
         }
     }
 
-    /// The most urgent change, if one is due.
-    fn next_change(&self, cx: &mut Context<Kraft>) -> Option<Change> {
-        let keeps_target =
-            |partition| Change { partition, target: self.metadata().target.clone(), ends: None };
+    /// Returns the most urgent metadata change, or `None` if no change is needed.
+    fn next_change(&self, cx: &mut Context<Kraft>) -> Option<MetadataChange> {
+        let keeps_target = |partition| MetadataChange {
+            partition,
+            target: self.metadata().target.clone(),
+            ends: None,
+        };
         if let Some(partition) = self.create() {
             return Some(keeps_target(partition));
         }
@@ -206,18 +214,19 @@ impl Controller {
     }
 
     /// Places the partition on the first brokers. All logs are empty, so all replicas are in sync.
-    fn create(&self) -> Option<Partition> {
+    fn create(&self) -> Option<PartitionState> {
         if self.metadata().partition.state.version > 0 {
             return None;
         }
         let replicas: NodeSet = self.brokers.iter().take(self.config.replicas.get()).collect();
         let leader = replicas.iter().next()?;
-        Some(Partition { replicas: replicas.clone(), ..self.led_by(leader, replicas) })
+        Some(PartitionState { replicas: replicas.clone(), ..self.led_by(leader, replicas) })
     }
 
-    /// Replaces a crashed or restarted leader with an in-sync replica or, failing that, an eligible replica.
-    fn elect(&self, cx: &mut Context<Kraft>) -> Option<Partition> {
-        let Partition { state, eligible, .. } = &self.metadata().partition;
+    /// Replaces a crashed or restarted leader with an in-sync replica. If none is up, falls back to an *eligible*
+    /// replica, which is out of sync but has every committed record.
+    fn elect(&self, cx: &mut Context<Kraft>) -> Option<PartitionState> {
+        let PartitionState { state, eligible, .. } = &self.metadata().partition;
         if self.alive.contains(state.leader?) && self.resigned != Some(state.version) {
             return None;
         }
@@ -232,31 +241,34 @@ impl Controller {
 
     /// Starts a reassignment by adding the new replicas. Replicas added by a superseded reassignment stay until this
     /// one ends.
-    fn begin_reassignment(&self) -> Option<Change> {
+    fn begin_reassignment(&self) -> Option<MetadataChange> {
         let metadata = self.metadata();
-        let (id, target) = self.awaited.values().find(|(id, _)| !metadata.has_begun(*id))?;
+        let (id, target) =
+            self.pending_reassignments.values().find(|(id, _)| !metadata.has_begun(*id))?;
         let mut partition = self.with_isr(metadata.partition.state.isr.clone());
         partition.replicas.extend(target);
         let ends = metadata.target.as_ref().map(|(earlier, _)| (*earlier, Reply::Superseded));
-        Some(Change { partition, target: Some((*id, target.clone())), ends })
+        Some(MetadataChange { partition, target: Some((*id, target.clone())), ends })
     }
 
     /// Completes a reassignment by removing the old replicas. The epoch increases even if the leader stays, so that old
     /// fetches from a removed replica do not count if it is later added back with an empty log.
-    fn finish_reassignment(&self, cx: &mut Context<Kraft>) -> Option<Change> {
+    fn finish_reassignment(&self, cx: &mut Context<Kraft>) -> Option<MetadataChange> {
         let Metadata { partition, target, .. } = self.metadata();
         let (id, target) = target.as_ref().filter(|(_, target)| self.may_finish(target))?;
         let stays = partition.state.leader.filter(|leader| target.contains(*leader));
         let leader = stays.or_else(|| self.alive_among(target).next())?;
         cx.reached("reassigned");
         let state = self.led_by(leader, target.clone()).state;
-        let partition = Partition { state, replicas: target.clone(), eligible: NodeSet::new() };
-        Some(Change { partition, target: None, ends: Some((*id, Reply::Moved)) })
+        let partition =
+            PartitionState { state, replicas: target.clone(), eligible: NodeSet::new() };
+        Some(MetadataChange { partition, target: None, ends: Some((*id, Reply::Moved)) })
     }
 
-    /// Applies the leader's `AlterIsr` request, unless the metadata has changed since it was sent.
-    fn alter_isr(&self) -> Option<Partition> {
-        let (version, isr) = self.wished.as_ref()?;
+    /// Applies the leader's request to change the in-sync replicas (`AlterIsr`), unless the metadata has changed since
+    /// it was sent.
+    fn alter_isr(&self) -> Option<PartitionState> {
+        let (version, isr) = self.requested_isr.as_ref()?;
         (*version == self.metadata().partition.state.version).then(|| self.with_isr(isr.clone()))
     }
 
@@ -265,7 +277,7 @@ impl Controller {
     }
 
     /// Returns the next metadata version, with a new epoch led by `leader`.
-    fn led_by(&self, leader: NodeId, isr: NodeSet) -> Partition {
+    fn led_by(&self, leader: NodeId, isr: NodeSet) -> PartitionState {
         let mut next = self.with_isr(isr);
         next.state.epoch = Epoch(next.state.epoch.0 + 1);
         next.state.leader = Some(leader);
@@ -273,10 +285,10 @@ impl Controller {
     }
 
     /// Returns the next metadata version, with `isr` as the in-sync replicas.
-    fn with_isr(&self, isr: NodeSet) -> Partition {
-        let Partition { state, replicas, .. } = &self.metadata().partition;
-        let eligible = self.eligible_beside(&isr);
+    fn with_isr(&self, isr: NodeSet) -> PartitionState {
+        let PartitionState { state, replicas, .. } = &self.metadata().partition;
+        let eligible = self.eligible_replicas(&isr);
         let state = LeaderAndIsr { version: state.version + 1, isr, ..*state };
-        Partition { state, replicas: replicas.clone(), eligible }
+        PartitionState { state, replicas: replicas.clone(), eligible }
     }
 }

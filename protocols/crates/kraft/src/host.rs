@@ -34,7 +34,7 @@ impl Host<Raft<Metadata>> for Kraft {
         Record::Quorum(record)
     }
 
-    /// A controller's disk holds only Raft's records.
+    /// Lets a Raft checkpoint replace the whole disk, because a controller stores nothing else there.
     fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Metadata>>) -> Effect<Self> {
         embed::whole_disk(guest, records)
     }

@@ -1,5 +1,5 @@
-//! A partition of Apache Kafka with its control plane: a quorum of controllers (KRaft), reassignment, and eligible leader
-//! replicas.
+//! A partition of Apache Kafka with its control plane: a quorum of controllers (KRaft), reassignment, and eligible
+//! leader replicas.
 //!
 //! # Guarantees
 //!
@@ -13,8 +13,8 @@
 //! the partition's replicas, leader and in-sync replicas. The Raft leader is the *active* controller. It proposes one
 //! change at a time, and announces each once it is committed (`controller`).
 //!
-//! A *reassignment* first adds the new replicas, which fetch the log like any follower. When all of them are in sync, the old
-//! ones are removed in a new leader epoch, and delete their logs (`broker`).
+//! A *reassignment* first adds the new replicas, which fetch the log like any follower. When all of them are in sync,
+//! the old ones are removed in a new leader epoch, and delete their logs (`broker`).
 //!
 //! No record is committed while fewer than `min_insync_replicas` replicas are in sync. A replica that drops out during
 //! that time still has every committed record, so it remains *eligible* to become leader if no in-sync replica is up
@@ -22,7 +22,8 @@
 //!
 //! # Assumptions
 //!
-//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered. No node is Byzantine.
+//! Nodes crash and restart with their disks; messages are lost, delayed, duplicated and reordered. No node is
+//! Byzantine.
 //!
 //! # Differences from Kafka
 //!
@@ -43,6 +44,7 @@ mod early;
 mod flaw;
 mod host;
 mod metadata;
+mod released;
 mod rules;
 mod subject;
 mod wire;
@@ -53,14 +55,15 @@ use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::broker::Broker;
-pub use self::checks::{InSync, OfBrokers};
+pub use self::checks::{AllReplicasInSync, BrokerInvariant};
 pub use self::controller::Controller;
 pub use self::flaw::Flaw;
-pub use self::metadata::{Change, Metadata, Partition};
-pub use self::subject::ControlledPartition;
+pub use self::metadata::{Metadata, MetadataChange, PartitionState};
+pub use self::released::{Change, ControlledPartition, InSync, OfBrokers, Partition};
+pub use self::subject::KraftSubject;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
 
-sim_protocol_parts::engine!(ControlledPartition);
+sim_protocol_parts::engine!(KraftSubject);
 
 /// A node's settings. `controllers`, `replicas` and `min_insync_replicas` are taken from the first node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -75,7 +78,7 @@ pub struct Config {
     pub min_insync_replicas: NonZeroUsize,
     /// The heartbeat interval of the brokers and the active controller.
     pub heartbeat: Duration,
-    /// The time after which a controller considers a silent broker down.
+    /// How long a broker may go without a heartbeat before a controller considers it down.
     pub session_timeout: Duration,
     /// The time within which an in-sync replica must catch up with the leader.
     pub replica_lag: Duration,
@@ -83,7 +86,7 @@ pub struct Config {
     pub election_timeout: Delay,
     /// The number of metadata changes between snapshots. If unset, the controllers' logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
@@ -178,7 +181,7 @@ impl Protocol for Kraft {
                 controller.run(cx, |raft, cx| raft.on_timer(cx, timer));
             }
             (Self::Controller(controller), Timer::Silence(broker)) => {
-                controller.on_silence(cx, broker);
+                controller.on_session_timeout(cx, broker);
             }
             (Self::Broker(broker), Timer::Broker(timer)) => {
                 broker.run(cx, |log, cx| log.on_timer(cx, timer));

@@ -10,7 +10,7 @@ use super::wire::Reply;
 /// The partition's replicas and their roles.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub struct Partition {
+pub struct PartitionState {
     /// The leader and the in-sync replicas. The version increases with every metadata change.
     pub state: LeaderAndIsr,
     /// The brokers that hold a replica. During a reassignment, this includes both the old and the new ones.
@@ -22,7 +22,7 @@ pub struct Partition {
 /// The state that the controllers replicate.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Metadata {
-    pub(super) partition: Partition,
+    pub(super) partition: PartitionState,
     /// The request ID and target brokers of the reassignment in progress.
     pub(super) target: Option<(RequestId, NodeSet)>,
     /// The result of each client's last finished reassignment.
@@ -31,8 +31,8 @@ pub struct Metadata {
 
 /// A metadata update in the controllers' log.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Change {
-    pub(super) partition: Partition,
+pub struct MetadataChange {
+    pub(super) partition: PartitionState,
     pub(super) target: Option<(RequestId, NodeSet)>,
     /// The reassignment that ends with this change.
     pub(super) ends: Option<(RequestId, Reply)>,
@@ -47,10 +47,10 @@ impl Metadata {
 }
 
 impl Machine for Metadata {
-    type Command = Change;
+    type Command = MetadataChange;
     type Output = ();
 
-    fn apply(&mut self, change: &Change) {
+    fn apply(&mut self, change: &MetadataChange) {
         self.partition.clone_from(&change.partition);
         self.target.clone_from(&change.target);
         if let Some((id, reply)) = change.ends {
@@ -58,19 +58,19 @@ impl Machine for Metadata {
         }
     }
 
-    fn read(&self, _: &Change) -> Option<()> {
+    fn read(&self, _: &MetadataChange) -> Option<()> {
         None
     }
 }
 
-impl fmt::Debug for Partition {
+impl fmt::Debug for PartitionState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} of {:?}", self.state, self.replicas)?;
         if self.eligible.is_empty() { Ok(()) } else { write!(f, ", eligible {:?}", self.eligible) }
     }
 }
 
-impl fmt::Debug for Change {
+impl fmt::Debug for MetadataChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.partition.fmt(f)?;
         self.target.as_ref().map_or(Ok(()), |(_, target)| write!(f, ", moving to {target:?}"))

@@ -1,4 +1,4 @@
-//! Makes `kraft` available to scenarios.
+//! Declares the operations, properties and fault model that `kraft` scenarios can use.
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
@@ -10,16 +10,16 @@ use sim_replicated_log::{
     PartitionLog, SameBelowHighWatermark,
 };
 
-use super::checks::OnlyReplicasStore;
+use super::checks::NoLeftoverLogs;
 use super::wire::{Message, Reply, Request, Timer};
-use super::{Config, Flaw, InSync, Kraft, OfBrokers};
+use super::{AllReplicasInSync, BrokerInvariant, Config, Flaw, Kraft};
 
-/// A Kafka partition managed by a quorum of controllers.
+/// Registers the Kafka partition and its controller quorum with the simulator, as `protocol: kraft`.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct ControlledPartition;
+pub struct KraftSubject;
 
-impl Subject for ControlledPartition {
+impl Subject for KraftSubject {
     type Protocol = Kraft;
     type Client = OneReply<Kraft>;
 
@@ -41,7 +41,8 @@ impl Subject for ControlledPartition {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        // Clients must keep sending requests after the faults end, because the convergence check does not accept logs
+        // that are all empty.
         .without(&[Hazard::SilentClients])
         .cluster_sizes(&[6, 7, 8])
         .varies(&[
@@ -121,14 +122,14 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
     point("too_few_in_sync", "a request was refused because too few replicas were in sync"),
 ];
 
-const PROPERTIES: &[Property<ControlledPartition>] = sim_raft::with_raft_invariants![
+const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
     super::Metadata;
-    Property::invariant::<OfBrokers<OneLeaderPerEpoch>>(),
-    Property::invariant::<OfBrokers<AcknowledgedRecordsSurvive>>(),
-    Property::invariant::<OfBrokers<ConsumedRecordsSurvive>>(),
-    Property::invariant::<OfBrokers<SameBelowHighWatermark>>(),
-    Property::invariant::<OfBrokers<AppendedOnce>>(),
-    Property::invariant::<OnlyReplicasStore>(),
+    Property::invariant::<BrokerInvariant<OneLeaderPerEpoch>>(),
+    Property::invariant::<BrokerInvariant<AcknowledgedRecordsSurvive>>(),
+    Property::invariant::<BrokerInvariant<ConsumedRecordsSurvive>>(),
+    Property::invariant::<BrokerInvariant<SameBelowHighWatermark>>(),
+    Property::invariant::<BrokerInvariant<AppendedOnce>>(),
+    Property::invariant::<NoLeftoverLogs>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the leader's log or the metadata",
@@ -141,7 +142,7 @@ const PROPERTIES: &[Property<ControlledPartition>] = sim_raft::with_raft_invaria
         "same_log",
         "all running replicas have the same log and the same high watermark",
     ),
-    Property::goal::<InSync>(),
+    Property::goal::<AllReplicasInSync>(),
     Property::invariant::<StateIsDurable<Kraft>>(),
     Property::invariant::<RepliesAreFresh<Kraft>>(),
     Property::invariant::<TimersAreSet<Kraft>>(),

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::metadata::{Metadata, Partition};
+use super::metadata::{Metadata, PartitionState};
 
 /// A request from a client or an administrator.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
@@ -43,7 +43,7 @@ pub enum Message {
     /// A message from a broker to another broker or to the controllers.
     Broker(sim_replicated_log::Message),
     /// The active controller announces the committed metadata.
-    Partition(Partition),
+    Partition(PartitionState),
 }
 
 /// The timers of a node.
@@ -66,6 +66,7 @@ pub enum Record {
     Quorum(sim_raft::Record<Metadata>),
     /// A change to a broker's log.
     Broker(sim_replicated_log::DiskRecord),
-    /// A broker's latest metadata. If it does not list the broker as a replica, it also deletes the broker's log.
-    Partition(Partition),
+    /// A broker's latest metadata. If the metadata does not list the broker as a replica, this record also deletes the
+    /// broker's log.
+    Partition(PartitionState),
 }
