@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::InOrder;
 use sim_protocol_parts::waiting::Waiting;
 
-use super::wire::{Owner, Record, Token};
+use super::wire::{FencingToken, LockOwner, Record};
 use super::{LockManager, Manager};
 
 /// Returns the state after `step` if the node is the manager.
@@ -18,7 +18,7 @@ fn manager<'a>(step: &Step<'a, LockManager>) -> Option<&'a Manager> {
 /// Returns the lock grants that a step logged.
 fn granted_locks<'a>(
     step: &Step<'a, LockManager>,
-) -> impl Iterator<Item = (Key, Owner, Token)> + use<'a> {
+) -> impl Iterator<Item = (Key, LockOwner, FencingToken)> + use<'a> {
     step.records().filter_map(|record| match *record {
         Record::Granted { key, owner, token } => Some((key, owner, token)),
         _ => None,
@@ -27,11 +27,11 @@ fn granted_locks<'a>(
 
 /// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TokensGrow {
-    latest: Token,
+pub struct MonotonicFencingTokens {
+    latest: FencingToken,
 }
 
-impl Invariant<LockManager> for TokensGrow {
+impl Invariant<LockManager> for MonotonicFencingTokens {
     fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
         for (key, owner, token) in granted_locks(step) {
             if token <= self.latest {
@@ -47,8 +47,8 @@ impl Invariant<LockManager> for TokensGrow {
     }
 }
 
-/// The lengths of the manager's queues, used to skip steps that change nothing. Most steps are like that, because every
-/// waiting owner repeats its request once per `retry` interval.
+/// The lengths of the manager's wait queues, used to skip checking steps that change nothing. Such steps are common,
+/// because every waiting worker repeats its request periodically.
 #[derive(Clone, Default, Hash, Debug)]
 struct QueueLengths(Vec<(Key, usize)>);
 
@@ -69,7 +69,7 @@ impl QueueLengths {
 /// `first_come_first_served`: each lock is granted in the order in which it was requested.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
-    waiting: InOrder<Key, Owner>,
+    waiting: InOrder<Key, LockOwner>,
     queues: QueueLengths,
 }
 
@@ -84,7 +84,7 @@ impl Invariant<LockManager> for FirstComeFirstServed {
             queues.flat_map(|(key, queue)| queue.iter().map(move |owner| (key, *owner)))
         };
         for (key, owner, _) in granted_locks(step) {
-            let still = in_queues().filter(|(wanted, _)| *wanted == key).collect();
+            let still = in_queues().filter(|(waiting_for, _)| *waiting_for == key).collect();
             if let Some(other) = self.waiting.passed_over(key, owner, &still) {
                 return Err(format!(
                     "{owner:?} was granted lock {key:?} before {other:?}, which had waited longer"
@@ -99,9 +99,6 @@ impl Invariant<LockManager> for FirstComeFirstServed {
 /// `no_circle`: the wait-for graph of the workers has no cycle.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoDeadlock;
-
-/// The former name of [`NoDeadlock`], kept for backward compatibility.
-pub use self::NoDeadlock as NoCircle;
 
 impl Invariant<LockManager> for NoDeadlock {
     fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
@@ -119,14 +116,11 @@ impl Invariant<LockManager> for NoDeadlock {
 
 /// `unlocked`: eventually there is a moment when no lock is held.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LocksAreReleased {
-    waiting: Waiting<(Key, Owner)>,
+pub struct EventualLockRelease {
+    waiting: Waiting<(Key, LockOwner)>,
 }
 
-/// The former name of [`LocksAreReleased`], kept for backward compatibility.
-pub use self::LocksAreReleased as Unlocked;
-
-impl Goal<LockManager> for LocksAreReleased {
+impl Goal<LockManager> for EventualLockRelease {
     fn observe(&mut self, step: &Step<'_, LockManager>) {
         if let Some(manager) = manager(step) {
             self.waiting.see(step.time, step.node, manager.first_held());
@@ -169,7 +163,7 @@ mod tests {
     }
 
     fn grants(worker: u32, token: u64) -> [Effect<LockManager>; 1] {
-        let record = Record::Granted { key: X, owner: owner(worker), token: Token(token) };
+        let record = Record::Granted { key: X, owner: owner(worker), token: FencingToken(token) };
         [Effect::Write { record }]
     }
 
@@ -195,7 +189,7 @@ mod tests {
     #[test]
     fn tokens_must_grow_and_a_deadlock_is_found() {
         let mut manager = node(MANAGER, Some(Flaw::NoCircleCheck));
-        let mut check = TokensGrow::default();
+        let mut check = MonotonicFencingTokens::default();
         assert!(passes(&mut check, &manager, &grants(2, 1)));
         assert!(!passes(&mut check, &manager, &grants(3, 1)));
         let mut acquires = |worker, locks, key| {
@@ -203,7 +197,7 @@ mod tests {
             passes(&mut NoDeadlock, &manager, &[])
         };
         assert!(acquires(2, vec![], X) && acquires(3, vec![], Y) && acquires(4, vec![], X));
-        assert!(acquires(2, vec![(X, Token(1))], Y));
-        assert!(!acquires(3, vec![(Y, Token(2))], X));
+        assert!(acquires(2, vec![(X, FencingToken(1))], Y));
+        assert!(!acquires(3, vec![(Y, FencingToken(2))], X));
     }
 }

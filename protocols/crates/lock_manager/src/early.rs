@@ -1,4 +1,5 @@
-//! Describes this protocol to the generic [early-warning checks](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and which timers
+//! must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Timers};
 
@@ -32,7 +33,9 @@ impl Timers for LockManager {
             Self::Manager(manager) => {
                 manager.holders.values().for_each(|(owner, _)| needs(Timer::Lease(*owner)));
             }
-            Self::Worker(worker) => worker.jobs.keys().for_each(|id| needs(Timer::Retry(*id))),
+            Self::Worker(worker) => {
+                worker.transactions.keys().for_each(|id| needs(Timer::Retry(*id)))
+            }
             Self::Store(_) => {}
         }
     }

@@ -1,37 +1,39 @@
-//! The rules that the protocol's correctness depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::wire::{Locks, Owner, Record, Timer};
+use super::wire::{HeldLocks, LockOwner, Record, Timer};
 use super::{LockManager, Manager, Store};
 
 impl Manager {
     /// Leaves the lease unchanged when a holder repeats its request. A worker that cannot receive messages would
     /// otherwise renew it forever.
     #[track_caller]
-    pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManager>, owner: Owner) {
+    pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManager>, owner: LockOwner) {
         if self.flaw == Some(Flaw::WaitsForTheDeaf) {
             cx.set_timer(Timer::Lease(owner), self.config.lease);
         }
     }
 
-    /// Returns whether to deny a request. One that would close a cycle must be denied, or the owners would deadlock.
+    /// Returns whether to deny a lock request. A request that would create a cycle in the wait-for graph must be
+    /// denied, or the workers would deadlock.
     pub(super) fn must_deny(&self, is_cycle: bool) -> bool {
         is_cycle && self.flaw != Some(Flaw::NoCircleCheck)
     }
 
     /// Queues an owner in FIFO order, so that no request starves.
-    pub(super) fn enqueue(queue: &mut VecDeque<Owner>, owner: Owner, flaw: Option<Flaw>) {
+    pub(super) fn enqueue(queue: &mut VecDeque<LockOwner>, owner: LockOwner, flaw: Option<Flaw>) {
         queue.push_back(owner);
         if flaw == Some(Flaw::NewcomersFirst) {
             queue.rotate_right(1);
         }
     }
 
-    /// Syncs a grant before it is sent, so that no token is reused after a crash.
+    /// Flushes a grant to disk before it is sent, so that no fencing token is reused after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<LockManager>, granted: Record) {
         cx.write(granted);
@@ -42,7 +44,7 @@ impl Manager {
 
     /// Frees the locks of a worker whose lease has expired, since it may never come back.
     #[track_caller]
-    pub(super) fn reclaim(&mut self, cx: &mut Context<LockManager>, owner: Owner) {
+    pub(super) fn reclaim(&mut self, cx: &mut Context<LockManager>, owner: LockOwner) {
         if self.flaw != Some(Flaw::WaitsForTheDead) {
             self.release_all(cx, owner);
         }
@@ -50,10 +52,10 @@ impl Manager {
 }
 
 impl Store {
-    /// Records the tokens of a read, just like those of a write, because the worker's write will depend on what it
-    /// read.
+    /// Records the fencing tokens of a read, just like those of a write. Otherwise, a former lock holder could write
+    /// between the new holder's read and the write that depends on it.
     #[track_caller]
-    pub(super) fn fence_read(&mut self, cx: &mut Context<LockManager>, locks: &Locks) {
+    pub(super) fn fence_read(&mut self, cx: &mut Context<LockManager>, locks: &HeldLocks) {
         let is_new = locks.iter().any(|(key, token)| self.fences.get(key) != Some(token));
         if is_new && self.flaw != Some(Flaw::ReadsDoNotFence) {
             self.fence(cx, locks);
@@ -63,7 +65,7 @@ impl Store {
 
     /// Records tokens in memory and on disk, so that older ones are rejected even after a crash.
     #[track_caller]
-    pub(super) fn fence(&mut self, cx: &mut Context<LockManager>, locks: &Locks) {
+    pub(super) fn fence(&mut self, cx: &mut Context<LockManager>, locks: &HeldLocks) {
         if self.flaw != Some(Flaw::FencesInMemory) {
             cx.write(Record::Fenced(locks.clone()));
         }

@@ -8,13 +8,16 @@ use sim_protocol_parts::transactions::{self, consistent};
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, FirstComeFirstServed, LockManager, LocksAreReleased, NoDeadlock, TokensGrow};
+use super::{
+    Config, EventualLockRelease, FirstComeFirstServed, LockManager, MonotonicFencingTokens,
+    NoDeadlock,
+};
 
-/// A store of lists that transactions lock before reading or appending.
+/// Registers the lock manager and its transactional store with the simulator, as `protocol: lock_manager`.
 #[derive(Clone, Copy, Debug)]
-pub struct LockedStore;
+pub struct LockManagerSubject;
 
-impl Subject for LockedStore {
+impl Subject for LockManagerSubject {
     type Protocol = LockManager;
     type Client = OneReply<LockManager>;
 
@@ -64,8 +67,8 @@ const POINTS: &[Point] = &[
     point("store_back", "the store restarted after a crash"),
 ];
 
-const PROPERTIES: &[Property<LockedStore>] = &[
-    Property::invariant::<TokensGrow>(),
+const PROPERTIES: &[Property<LockManagerSubject>] = &[
+    Property::invariant::<MonotonicFencingTokens>(),
     Property::invariant::<FirstComeFirstServed>(),
     Property::invariant::<NoDeadlock>(),
     Property::of_the_history(
@@ -73,7 +76,7 @@ const PROPERTIES: &[Property<LockedStore>] = &[
         "transactions appear to execute one at a time, each between its request and its reply",
         || consistent(Level::Serializable, RequiredOrder::Time),
     ),
-    Property::goal::<LocksAreReleased>(),
+    Property::goal::<EventualLockRelease>(),
     Property::invariant::<StateIsDurable<LockManager>>(),
     Property::invariant::<TimersAreSet<LockManager>>(),
 ];

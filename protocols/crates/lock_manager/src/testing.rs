@@ -1,10 +1,10 @@
-//! Nodes and owners for the tests.
+//! Helpers for the unit tests.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
-use super::wire::Owner;
+use super::wire::LockOwner;
 use super::{Config, LockManager};
 
 pub(super) type Node = TestNode<LockManager>;
@@ -18,6 +18,6 @@ pub(super) fn node(me: NodeId, flaw: Option<Flaw>) -> Node {
 }
 
 /// Returns an owner whose node ID and request number are both `worker`.
-pub(super) const fn owner(worker: u32) -> Owner {
-    Owner { worker: NodeId(worker), id: request(worker) }
+pub(super) const fn owner(worker: u32) -> LockOwner {
+    LockOwner { worker: NodeId(worker), id: request(worker) }
 }

@@ -1,96 +1,96 @@
 //! Messages, timers and disk records.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::Found;
+use sim_protocol_parts::transactions::ReadResults;
 
 /// A fencing token: the sequence number of a lock grant.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("#{_0}")]
-pub struct Token(pub u64);
+pub struct FencingToken(pub u64);
 
 /// Identifies who holds or requests a lock: a worker acting for a particular transaction.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{id} on {worker}")]
-pub struct Owner {
-    /// The worker.
+pub struct LockOwner {
+    /// The worker node that executes the transaction.
     pub worker: NodeId,
     /// The transaction's request ID.
     pub id: RequestId,
 }
 
 /// The keys that a worker has locked, with their tokens.
-pub type Locks = Vec<(Key, Token)>;
+pub type HeldLocks = Vec<(Key, FencingToken)>;
 
 /// A message between nodes about a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Named)]
 pub enum Message {
     /// A worker requests another lock. Until the lock is granted, each retry also renews the worker's lease.
     Acquire {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
         /// The locks that the worker already holds, which distinguish a new request from a delayed duplicate.
-        locks: Locks,
+        locks: HeldLocks,
         /// The key to lock.
         key: Key,
     },
     /// The manager grants a lock.
     Granted {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
-        /// The key.
+        /// The key that is now locked.
         key: Key,
         /// The fencing token, which is higher than those of all earlier holders.
-        token: Token,
+        token: FencingToken,
     },
     /// The manager denies a request, because the lease has expired or waiting would deadlock. The worker now holds no
     /// locks.
     Denied {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
     },
     /// A worker releases all its locks.
     Release {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
     },
     /// A worker reads its locked keys.
     Read {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
         /// The keys to read, with their fencing tokens.
-        locks: Locks,
+        locks: HeldLocks,
     },
     /// The store's reply to a read.
     Values {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
         /// The last token in the read request, which identifies the attempt in case the worker has since restarted the
         /// transaction.
-        token: Token,
+        token: FencingToken,
         /// The value of each locked key.
-        found: Found,
+        found: ReadResults,
     },
     /// A worker writes a transaction's results to the store.
     Write {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
         /// The locked keys, with their fencing tokens.
-        locks: Locks,
-        /// The new lists.
-        values: Found,
+        locks: HeldLocks,
+        /// The new list for each key that the transaction appends to.
+        values: ReadResults,
         /// The lists that the transaction read, which form the reply to the client.
-        found: Found,
+        found: ReadResults,
     },
     /// The store has executed the transaction, in this or an earlier attempt.
     Done {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
         /// The lists that the transaction read, which form the reply to the client.
-        found: Found,
+        found: ReadResults,
     },
     /// The store rejected a stale token, because another worker has since acquired the lock.
     Fenced {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
     },
 }
@@ -99,7 +99,7 @@ pub enum Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// The lease of an owner that holds or awaits locks has expired.
-    Lease(Owner),
+    Lease(LockOwner),
     /// A worker's request has timed out, or its back-off has elapsed.
     Retry(RequestId),
 }
@@ -110,27 +110,27 @@ pub enum Record {
     /// The manager granted a lock.
     #[debug("Granted({key:?} {token:?}, {owner:?})")]
     Granted {
-        /// The key.
+        /// The key that was locked.
         key: Key,
-        /// The owner.
-        owner: Owner,
-        /// The fencing token.
-        token: Token,
+        /// The new holder of the lock.
+        owner: LockOwner,
+        /// The fencing token issued with the grant.
+        token: FencingToken,
     },
     /// The manager released all of an owner's locks.
-    Freed(Owner),
-    /// The store has seen these tokens.
-    #[debug("Fenced({})", listed(_0))]
-    Fenced(Locks),
+    Freed(LockOwner),
+    /// The store has seen these fencing tokens, and must reject older ones.
+    #[debug("Fenced({})", format_locks(_0))]
+    Fenced(HeldLocks),
     /// The store executed a transaction.
     #[debug("Written({id}, {values:?})")]
     Written {
-        /// The transaction.
+        /// The ID of the client request that started the transaction.
         id: RequestId,
-        /// The new lists.
-        values: Found,
+        /// The new list for each key that the transaction appended to.
+        values: ReadResults,
         /// The lists that the transaction read, which form the reply to the client.
-        found: Found,
+        found: ReadResults,
     },
 }
 
@@ -142,23 +142,23 @@ impl fmt::Debug for Message {
                 write!(f, "{name}({id}, {key:?})")
             }
             Self::Acquire { id, locks, key } => {
-                write!(f, "{name}({id}, {key:?} with {})", listed(locks))
+                write!(f, "{name}({id}, {key:?} with {})", format_locks(locks))
             }
             Self::Granted { id, key, token } => write!(f, "{name}({id}, {key:?} {token:?})"),
             Self::Denied { id } | Self::Release { id } | Self::Fenced { id } => {
                 write!(f, "{name}({id})")
             }
-            Self::Read { id, locks } => write!(f, "{name}({id}, {})", listed(locks)),
+            Self::Read { id, locks } => write!(f, "{name}({id}, {})", format_locks(locks)),
             Self::Values { id, token, found } => write!(f, "{name}({id}, {token:?}: {found:?})"),
             Self::Done { id, found } => write!(f, "{name}({id}, {found:?})"),
             Self::Write { id, locks, values, .. } => {
-                write!(f, "{name}({id}, {}: {values:?})", listed(locks))
+                write!(f, "{name}({id}, {}: {values:?})", format_locks(locks))
             }
         }
     }
 }
 
 /// Formats locks as `x #3, y #4`.
-fn listed(locks: &Locks) -> String {
+fn format_locks(locks: &HeldLocks) -> String {
     locks.iter().map(|(key, token)| format!("{key:?} {token:?}")).join(", ")
 }
