@@ -4,7 +4,7 @@ use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LastSeen;
 
-use super::wire::{Record, Reply, Request, Token};
+use super::wire::{FencingToken, Record, Reply, Request};
 use super::{LockService, Manager, Operation};
 
 /// Returns the manager that took this step, if any, and the number of entries it has applied.
@@ -17,16 +17,13 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 
 /// `one_table`: managers that have applied the same number of log entries have the same lock table.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LockTablesAgree {
+pub struct LockTableAgreement {
     /// The digest of the log up to each entry.
     digests: SortedMap<u64, u64>,
     seen: LastSeen<(u32, u64)>,
 }
 
-/// The former name of [`LockTablesAgree`], kept for backward compatibility.
-pub use self::LockTablesAgree as OneTable;
-
-impl Invariant<LockService> for LockTablesAgree {
+impl Invariant<LockService> for LockTableAgreement {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         let Some((manager, applied)) = manager(step) else { return Ok(()) };
         let now = (step.incarnation, applied);
@@ -50,11 +47,11 @@ impl Invariant<LockService> for LockTablesAgree {
 ///
 /// Each token must go to a single client, so that two clients never hold a lock at once.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneHolder {
-    holders: SortedMap<Token, RequestId>,
+pub struct OneHolderPerToken {
+    holders: SortedMap<FencingToken, RequestId>,
 }
 
-impl Invariant<LockService> for OneHolder {
+impl Invariant<LockService> for OneHolderPerToken {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         for (id, reply) in step.replies() {
             let Reply::Held { token, .. } = reply else { continue };
@@ -71,12 +68,12 @@ impl Invariant<LockService> for OneHolder {
 
 /// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TokensGrow {
+pub struct MonotonicFencingTokens {
     /// The highest applied index seen, and the token counter at that index.
-    latest: (u64, Token),
+    latest: (u64, FencingToken),
 }
 
-impl Invariant<LockService> for TokensGrow {
+impl Invariant<LockService> for MonotonicFencingTokens {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         let Some((manager, applied)) = manager(step) else { return Ok(()) };
         let (before, latest) = self.latest;
@@ -97,13 +94,13 @@ impl Invariant<LockService> for TokensGrow {
 /// `newest_token`: the store accepts no write whose token is older than one it has seen for that
 /// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NewestToken {
-    latest: SortedMap<Key, Token>,
+pub struct NoStaleTokenWrites {
+    latest: SortedMap<Key, FencingToken>,
     /// The most recently received write request.
-    asked: Option<(Key, Token, RequestId)>,
+    asked: Option<(Key, FencingToken, RequestId)>,
 }
 
-impl Invariant<LockService> for NewestToken {
+impl Invariant<LockService> for NoStaleTokenWrites {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &Request) {
         if let Request::Write { key, token } = *request {
             self.asked = Some((key, token, id));
@@ -138,12 +135,9 @@ impl Invariant<LockService> for NewestToken {
 
 /// `wanted`: a lock is passed only to a client that is still waiting for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct GrantsGoToWaiters;
+pub struct NoAbandonedGrants;
 
-/// The former name of [`GrantsGoToWaiters`], kept for backward compatibility.
-pub use self::GrantsGoToWaiters as Wanted;
-
-impl Invariant<LockService> for GrantsGoToWaiters {
+impl Invariant<LockService> for NoAbandonedGrants {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         match manager(step).and_then(|(manager, _)| manager.raft().machine().passed()) {
             Some((id, false)) => {
@@ -156,22 +150,19 @@ impl Invariant<LockService> for GrantsGoToWaiters {
 
 /// `counted`: a lock's hold count equals its holder's acquisitions minus its releases.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct HoldCountIsCorrect;
-
-/// The former name of [`HoldCountIsCorrect`], kept for backward compatibility.
-pub use self::HoldCountIsCorrect as Counted;
+pub struct HoldCountChecker;
 
 /// A client's hold count for one lock, as inferred from the history.
 #[derive(Clone, Copy, Default)]
 struct HoldCount {
-    token: Token,
+    token: FencingToken,
     times: u32,
     /// The number of acquisitions with an unknown outcome since `times` was observed. Each may have increased the
     /// count.
     unknown: u32,
 }
 
-impl Judge<Operation, Reply> for HoldCountIsCorrect {
+impl Judge<Operation, Reply> for HoldCountChecker {
     fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
@@ -205,20 +196,17 @@ impl Judge<Operation, Reply> for HoldCountIsCorrect {
 
 /// `unlocked`: eventually no lock is held, because all leases have expired.
 ///
-/// Once reached, this state must persist.
+/// It is not enough to reach this state once: it must last until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LocksAreReleased {
+pub struct EventualLockRelease {
     /// The highest applied index seen on any manager.
     applied: u64,
-    /// A lock that was held at that index, and its holder.
+    /// One of the locks that were held at index `applied`, and its holder.
     held: Option<(Key, ClientId)>,
     since: Option<Time>,
 }
 
-/// The former name of [`LocksAreReleased`], kept for backward compatibility.
-pub use self::LocksAreReleased as Unlocked;
-
-impl Goal<LockService> for LocksAreReleased {
+impl Goal<LockService> for EventualLockRelease {
     fn observe(&mut self, step: &Step<'_, LockService>) {
         let Some((manager, applied)) = manager(step) else { return };
         if applied >= self.applied {

@@ -7,10 +7,10 @@ use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
-use super::wire::{Reply, Request, Token};
+use super::wire::{FencingToken, Reply, Request};
 use super::{LockService, STORE};
 
-/// A client operation, printed in script syntax.
+/// A client operation. Its `Debug` output uses the syntax of scenario files.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Operation {
@@ -20,7 +20,7 @@ pub enum Operation {
     /// Acquires a lock, with an optional timeout.
     #[debug("acquire {_0:?}{}", _1.map_or_else(String::new, |limit| format!(" within {limit}")))]
     Acquire(Key, Option<Duration>),
-    /// Undoes one acquisition of a lock.
+    /// Releases a lock once. Locks are re-entrant, so each acquisition needs its own release.
     #[debug("release {_0:?}")]
     Release(Key),
     /// Writes a key, using the fencing token of the key's lock.
@@ -39,30 +39,31 @@ pub(super) const OPERATIONS: Operations<Operation, Operation, Reply> = Operation
 
 /// A client of the lock service.
 #[derive(Clone, Hash, Debug)]
-pub struct Holder {
+pub struct LockClient {
     /// The manager that gets the next request.
     target: NodeId,
     requests: u32,
     /// The most recent token received for each lock.
-    tokens: SortedMap<Key, Token>,
+    tokens: SortedMap<Key, FencingToken>,
     running: Option<PendingOperation>,
 }
 
+/// An operation in progress, and the request that the client is currently sending for it.
 #[derive(Clone, Hash, Debug)]
 struct PendingOperation {
     id: RequestId,
     operation: Operation,
     request: Request,
-    gives_up: Time,
+    deadline: Time,
     /// The number of unanswered attempts, any of which may still take effect.
     unanswered: u32,
     /// Whether the client is backing off before a retry, rather than waiting for a reply.
-    pausing: bool,
+    backing_off: bool,
     /// The result of an update's write, kept while the update releases its lock.
-    wrote: Option<Reply>,
+    write_result: Option<Reply>,
 }
 
-impl Client<LockService> for Holder {
+impl Client<LockService> for LockClient {
     type Task = Operation;
     type Asked = Operation;
     type Told = Reply;
@@ -75,7 +76,7 @@ impl Client<LockService> for Holder {
     }
 
     fn next(&mut self, cx: &mut ClientContext<LockService, Self>, operation: Operation) {
-        let gives_up = cx.now().saturating_add(cx.setup().timeout);
+        let deadline = cx.now().saturating_add(cx.setup().timeout);
         if let Some(beside) = cx.setup().beside {
             self.select_manager(cx.setup().nodes, beside.0);
         }
@@ -87,10 +88,17 @@ impl Client<LockService> for Holder {
         };
         let id = self.next_id(cx);
         cx.invoke(id, operation);
-        let (unanswered, pausing, wrote) = (0, false, None);
-        self.running =
-            Some(PendingOperation { id, operation, request, gives_up, unanswered, pausing, wrote });
-        self.ask(cx);
+        let (unanswered, backing_off, write_result) = (0, false, None);
+        self.running = Some(PendingOperation {
+            id,
+            operation,
+            request,
+            deadline,
+            unanswered,
+            backing_off,
+            write_result,
+        });
+        self.send_request(cx);
     }
 
     fn on_answer(
@@ -107,15 +115,15 @@ impl Client<LockService> for Holder {
             Answer::Reply(reply) => self.on_reply(cx, reply),
             Answer::Redirect(to) => {
                 running.unanswered = running.unanswered.saturating_sub(1);
-                if from != self.target || running.pausing {
+                if from != self.target || running.backing_off {
                     return;
                 }
                 match to.filter(|to| *to != from) {
                     Some(leader) => {
                         self.target = leader;
-                        self.ask(cx);
+                        self.send_request(cx);
                     }
-                    None => self.pause(cx),
+                    None => self.back_off(cx),
                 }
             }
         }
@@ -123,19 +131,19 @@ impl Client<LockService> for Holder {
 
     fn on_timer(&mut self, cx: &mut ClientContext<LockService, Self>) {
         let Some(running) = &mut self.running else { return };
-        if cx.now() >= running.gives_up {
-            let is_refused = running.unanswered == 0 && running.wrote.is_none();
+        if cx.now() >= running.deadline {
+            let is_refused = running.unanswered == 0 && running.write_result.is_none();
             self.running = None;
             return cx.complete(if is_refused { Outcome::Refused } else { Outcome::Unknown });
         }
-        if !std::mem::take(&mut running.pausing) {
+        if !std::mem::take(&mut running.backing_off) {
             self.select_manager(cx.setup().nodes, self.target.0 + 1);
         }
-        self.ask(cx);
+        self.send_request(cx);
     }
 }
 
-impl Holder {
+impl LockClient {
     /// Selects node `to` as the target, wrapping around and skipping the store.
     fn select_manager(&mut self, nodes: u32, to: u32) {
         let managers = nodes.max(2) - 1;
@@ -154,13 +162,14 @@ impl Holder {
 
     fn on_reply(&mut self, cx: &mut ClientContext<LockService, Self>, reply: Reply) {
         let Some(running) = &self.running else { return };
-        let (operation, request, wrote) = (running.operation, running.request, running.wrote);
+        let (operation, request, write_result) =
+            (running.operation, running.request, running.write_result);
         if let (Request::Acquire { key, .. }, Reply::Held { token, .. }) = (request, reply) {
             self.tokens.insert(key, token);
         }
-        // An update proceeds from acquiring to writing to releasing.
+        // An update takes three requests: acquire the lock, write the key, and release the lock. Choose the next one.
         let next = match (operation, reply) {
-            (Operation::Update(key), Reply::Held { .. }) if wrote.is_none() => {
+            (Operation::Update(key), Reply::Held { .. }) if write_result.is_none() => {
                 Some((self.write(key), None))
             }
             (Operation::Update(key), Reply::Written | Reply::Fenced) => {
@@ -168,32 +177,32 @@ impl Holder {
             }
             _ => None,
         };
-        let Some((request, wrote)) = next else {
+        let Some((request, write_result)) = next else {
             self.running = None;
             cx.cancel_timer();
-            return cx.complete(Outcome::Ok(wrote.unwrap_or(reply)));
+            return cx.complete(Outcome::Ok(write_result.unwrap_or(reply)));
         };
         let id = self.next_id(cx);
         if let Some(running) = &mut self.running {
-            (running.id, running.request, running.wrote) = (id, request, wrote);
+            (running.id, running.request, running.write_result) = (id, request, write_result);
         }
-        self.ask(cx);
+        self.send_request(cx);
     }
 
-    fn ask(&mut self, cx: &mut ClientContext<LockService, Self>) {
+    fn send_request(&mut self, cx: &mut ClientContext<LockService, Self>) {
         let Some(running) = &mut self.running else { return };
         running.unanswered += 1;
         let to = if let Request::Write { .. } = running.request { STORE } else { self.target };
         cx.send(to, running.id, running.request);
-        cx.set_timer(running.gives_up.since(cx.now()).min(cx.setup().retry));
+        cx.set_timer(running.deadline.since(cx.now()).min(cx.setup().retry));
     }
 
     /// Tries another manager after a short back-off. Used when no leader is known.
-    fn pause(&mut self, cx: &mut ClientContext<LockService, Self>) {
+    fn back_off(&mut self, cx: &mut ClientContext<LockService, Self>) {
         self.select_manager(cx.setup().nodes, self.target.0 + 1);
         let Some(running) = &mut self.running else { return };
-        running.pausing = true;
-        cx.set_timer(running.gives_up.since(cx.now()).min(Duration::from_millis(20)));
+        running.backing_off = true;
+        cx.set_timer(running.deadline.since(cx.now()).min(Duration::from_millis(20)));
     }
 }
 
@@ -229,7 +238,7 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
-/// The replies without a token.
+/// The replies that carry no data, which scenario files write as fixed words.
 const WORDS: &[Reply] = &[
     Reply::Released,
     Reply::NotHeld,
@@ -244,7 +253,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
                         `timed out`, `deadlock`, `written` or `fenced`";
     let held = || {
         let (token, times) = text.strip_prefix('#')?.split_once(" held ")?;
-        Some(Reply::Held { token: Token(token.parse().ok()?), times: times.parse().ok()? })
+        Some(Reply::Held { token: FencingToken(token.parse().ok()?), times: times.parse().ok()? })
     };
     parse_word(text, WORDS).ok().or_else(held).ok_or_else(|| HELP.into())
 }

@@ -15,7 +15,7 @@ pub struct Config {
     pub heartbeat: Duration,
     /// The managers' randomised Raft election timeout.
     pub election_timeout: Delay,
-    /// The flaw to enable, if any.
+    /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 

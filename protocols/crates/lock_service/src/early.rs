@@ -1,4 +1,5 @@
-//! Implements the traits behind the [early warnings](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash, how replies are
+//! counted towards a quorum and which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::embed::Host;

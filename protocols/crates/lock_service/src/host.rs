@@ -4,10 +4,10 @@ use sim_protocol_parts::embed::{self, GuestRecords, Host};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
-use super::{LockService, Record, Table, Timer};
+use super::{LockService, LockTable, Record, Timer};
 
-impl Host<Raft<Table>> for LockService {
-    fn guests(&self) -> impl Iterator<Item = &Raft<Table>> {
+impl Host<Raft<LockTable>> for LockService {
+    fn guests(&self) -> impl Iterator<Item = &Raft<LockTable>> {
         match self {
             Self::Manager(manager) => Some(&manager.raft),
             Self::Store(_) => None,
@@ -15,11 +15,11 @@ impl Host<Raft<Table>> for LockService {
         .into_iter()
     }
 
-    fn wrap_message(_: usize, message: sim_raft::Message<Table>) -> Self::Message {
+    fn wrap_message(_: usize, message: sim_raft::Message<LockTable>) -> Self::Message {
         message
     }
 
-    fn unwrap_message(message: &Self::Message) -> Option<(usize, &sim_raft::Message<Table>)> {
+    fn unwrap_message(message: &Self::Message) -> Option<(usize, &sim_raft::Message<LockTable>)> {
         Some((0, message))
     }
 
@@ -27,18 +27,18 @@ impl Host<Raft<Table>> for LockService {
         Timer::Raft(timer)
     }
 
-    fn wrap_record(_: usize, record: sim_raft::Record<Table>) -> Record {
+    fn wrap_record(_: usize, record: sim_raft::Record<LockTable>) -> Record {
         Record::Raft(record)
     }
 
-    /// A manager's disk holds only Raft's records.
-    fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Table>>) -> Effect<Self> {
+    /// Lets a Raft checkpoint replace the whole disk, because a manager stores nothing else there.
+    fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<LockTable>>) -> Effect<Self> {
         embed::whole_disk(guest, records)
     }
 
     fn unwrap_record(
         record: &Record,
-    ) -> Option<(usize, GuestRecords<'_, sim_raft::Record<Table>>)> {
+    ) -> Option<(usize, GuestRecords<'_, sim_raft::Record<LockTable>>)> {
         match record {
             Record::Raft(record) => Some((0, GuestRecords::Record(record))),
             Record::Written { .. } => None,

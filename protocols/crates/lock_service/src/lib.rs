@@ -43,6 +43,7 @@ mod early;
 mod flaw;
 mod host;
 mod manager;
+mod released;
 mod rules;
 mod spec;
 mod store;
@@ -56,20 +57,24 @@ use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    Counted, GrantsGoToWaiters, HoldCountIsCorrect, LockTablesAgree, LocksAreReleased, NewestToken,
-    OneHolder, OneTable, TokensGrow, Unlocked, Wanted,
+    EventualLockRelease, HoldCountChecker, LockTableAgreement, MonotonicFencingTokens,
+    NoAbandonedGrants, NoStaleTokenWrites, OneHolderPerToken,
 };
-pub use self::client::{Holder, Operation};
+pub use self::client::{LockClient, Operation};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::manager::Manager;
-pub use self::spec::{ByTheRules, FirstComeFirstServed, WaitsItsTime};
+pub use self::released::{
+    ByTheRules, Change, Counted, Holder, NewestToken, OneHolder, OneTable, ReplicatedLocks, Table,
+    Token, TokensGrow, Unlocked, WaitsItsTime, Wanted,
+};
+pub use self::spec::{FirstComeFirstServed, LockSpecConformance, NoEarlyTimeouts};
 pub use self::store::Store;
-pub use self::subject::ReplicatedLocks;
-pub use self::table::{Change, Command, Table};
-pub use self::wire::{Record, Reply, Request, Timer, Token};
+pub use self::subject::LockServiceSubject;
+pub use self::table::{Command, LockTable, LockTableChange};
+pub use self::wire::{FencingToken, Record, Reply, Request, Timer};
 
-sim_protocol_parts::engine!(ReplicatedLocks);
+sim_protocol_parts::engine!(LockServiceSubject);
 
 /// The ID of the store, which is the first node. All other nodes are managers.
 pub const STORE: NodeId = NodeId(0);
@@ -85,7 +90,7 @@ pub enum LockService {
 
 impl Protocol for LockService {
     type Config = Config;
-    type Message = sim_raft::Message<Table>;
+    type Message = sim_raft::Message<LockTable>;
     type Timer = Timer;
     type Request = Request;
     type Reply = Reply;
@@ -125,7 +130,7 @@ impl Protocol for LockService {
         match timer {
             Timer::Raft(timer) => manager.run(cx, |raft, cx| raft.on_timer(cx, timer)),
             Timer::Lease(client) => manager.on_lease_timer(cx, client),
-            Timer::Limit(id) => manager.on_limit_timer(cx, id),
+            Timer::Limit(id) => manager.on_wait_timeout(cx, id),
         }
     }
 
@@ -135,10 +140,10 @@ impl Protocol for LockService {
                 store.on_write(cx, id, key, token)
             }
             (Self::Manager(manager), Request::Acquire { key, within }) => {
-                manager.on_request(cx, id, Change::Acquire { key, within });
+                manager.on_request(cx, id, LockTableChange::Acquire { key, within });
             }
             (Self::Manager(manager), Request::Release { key }) => {
-                manager.on_request(cx, id, Change::Release(key));
+                manager.on_request(cx, id, LockTableChange::Release(key));
             }
             (Self::Manager(_), Request::Write { .. }) => cx.redirect(id, Some(STORE)),
             (Self::Store(_), _) => cx.redirect(id, None),

@@ -1,10 +1,11 @@
-//! Managers replicate the lock table with Raft. The leader also times leases and waits.
+//! Lock managers, which replicate the lock table with Raft. The leader also runs the timers for leases and for waiting
+//! requests.
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Action, Index, Raft};
 
-use super::table::{Change, Command, Table};
+use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{Reply, Timer};
 use super::{Config, LockService, STORE};
 
@@ -12,11 +13,11 @@ use super::{Config, LockService, STORE};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Manager {
     pub(super) config: Config,
-    pub(super) raft: Raft<Table>,
+    pub(super) raft: Raft<LockTable>,
     /// Whether this node was the leader after its previous step.
-    led: bool,
+    was_leader: bool,
     /// The applied index after the previous step.
-    seen: Index,
+    last_applied: Index,
     /// Each client's latest request that still awaits a reply (leader only).
     awaited: SortedMap<ClientId, RequestId>,
 }
@@ -28,7 +29,7 @@ impl Manager {
             sim_raft::Config {
                 heartbeat: config.heartbeat,
                 election_timeout: config.election_timeout,
-                // This also makes an isolated leader step down.
+                // Enabling pre-vote also makes a leader step down when it loses contact with a majority.
                 pre_vote: true,
                 standing: match node {
                     STORE => sim_raft::Standing::Outsider,
@@ -40,15 +41,15 @@ impl Manager {
         Self {
             config: cluster.config(me).clone(),
             raft: Raft::new(me, &embed::cluster(me, cluster, raft)),
-            led: false,
-            seen: Index(0),
+            was_leader: false,
+            last_applied: Index(0),
             awaited: SortedMap::new(),
         }
     }
 
     /// Returns the embedded Raft node.
     #[must_use]
-    pub const fn raft(&self) -> &Raft<Table> {
+    pub const fn raft(&self) -> &Raft<LockTable> {
         &self.raft
     }
 
@@ -56,10 +57,10 @@ impl Manager {
     pub(super) fn run(
         &mut self,
         cx: &mut Context<LockService>,
-        run: impl FnOnce(&mut Raft<Table>, &mut Context<Raft<Table>>),
+        run: impl FnOnce(&mut Raft<LockTable>, &mut Context<Raft<LockTable>>),
     ) {
         embed::run(cx, 0, |inner| run(&mut self.raft, inner));
-        self.follow(cx);
+        self.after_raft_step(cx);
     }
 
     /// Handles a request to acquire or release a lock.
@@ -67,13 +68,13 @@ impl Manager {
         &mut self,
         cx: &mut Context<LockService>,
         id: RequestId,
-        change: Change,
+        change: LockTableChange,
     ) {
         if self.raft.is_leader() {
             // Each request renews the lease.
             cx.set_timer(Timer::Lease(id.client), self.config.lease);
             self.awaited.insert(id.client, id);
-            if let Some(limit) = self.limit_from_now(id, change) {
+            if let Some(limit) = self.wait_timeout(id, change) {
                 cx.set_timer(Timer::Limit(id), limit);
             }
             if self.is_repeated(id) {
@@ -83,13 +84,18 @@ impl Manager {
         self.serve(cx, id, change);
     }
 
-    /// Appends a command to the log, or redirects its client.
-    pub(super) fn propose(&mut self, cx: &mut Context<LockService>, id: RequestId, change: Change) {
+    /// Appends a command to the Raft log, or redirects the client if this node is not the leader.
+    pub(super) fn propose(
+        &mut self,
+        cx: &mut Context<LockService>,
+        id: RequestId,
+        change: LockTableChange,
+    ) {
         let command = Command { id, change, flaw: self.config.flaw };
         if embed::run(cx, 0, |inner| self.raft.propose(inner, command)).is_none() {
             cx.redirect(id, self.raft.leader());
         }
-        self.follow(cx);
+        self.after_raft_step(cx);
     }
 
     /// Handles an expired lease. The expiry goes through the log, so that all managers release the same locks.
@@ -105,29 +111,29 @@ impl Manager {
         cx.set_timer(Timer::Lease(client), self.config.lease);
         if let Some(id) = owner {
             cx.reached("lease_over");
-            self.propose(cx, id, Change::Expire);
+            self.propose(cx, id, LockTableChange::Expire);
         }
     }
 
     /// Handles the timeout of a request that is waiting for a lock.
-    pub(super) fn on_limit_timer(&mut self, cx: &mut Context<LockService>, id: RequestId) {
+    pub(super) fn on_wait_timeout(&mut self, cx: &mut Context<LockService>, id: RequestId) {
         if self.raft.is_leader() && self.raft.machine().is_open(id) {
             cx.reached("waited_in_vain");
-            self.propose(cx, id, Change::GiveUp);
+            self.propose(cx, id, LockTableChange::GiveUp);
         }
     }
 
     /// Reacts to leadership changes and newly applied entries. Called after every Raft step.
-    fn follow(&mut self, cx: &mut Context<LockService>) {
+    fn after_raft_step(&mut self, cx: &mut Context<LockService>) {
         let leads = self.raft.is_leader();
-        if std::mem::replace(&mut self.led, leads) != leads {
+        if std::mem::replace(&mut self.was_leader, leads) != leads {
             self.awaited.clear();
             if leads {
                 self.take_over(cx);
             }
         }
         let applied = self.raft.commit();
-        if std::mem::replace(&mut self.seen, applied) != applied && leads {
+        if std::mem::replace(&mut self.last_applied, applied) != applied && leads {
             self.answer(cx);
         }
     }
@@ -136,10 +142,13 @@ impl Manager {
     fn take_over(&mut self, cx: &mut Context<LockService>) {
         let mut owners: SortedMap<RequestId, Option<Duration>> =
             self.raft.machine().owners().collect();
-        for entry in self.raft.log().entries_after(self.taken_over_from()) {
+        for entry in self.raft.log().entries_after(self.takeover_scan_start()) {
             if let Action::Command { command: Command { id, change, .. }, .. } = &entry.action {
-                let within =
-                    if let Change::Acquire { within, .. } = change { *within } else { None };
+                let within = if let LockTableChange::Acquire { within, .. } = change {
+                    *within
+                } else {
+                    None
+                };
                 owners.insert(*id, within);
             }
         }
@@ -155,7 +164,7 @@ impl Manager {
         self.take_over_tokens(cx);
     }
 
-    /// Answers the clients whose requests are decided.
+    /// Replies to each waiting client whose request now has a result in the lock table.
     fn answer(&mut self, cx: &mut Context<LockService>) {
         let table = self.raft.machine();
         self.awaited.retain(|_, id| {

@@ -1,5 +1,7 @@
-//! The rules that make the lock service correct. Each function explains why its rule is needed, and gives the correct
-//! behaviour before the flaws that break it.
+//! The decisions on which the protocol's correctness depends.
+//!
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -7,22 +9,23 @@ use sim_raft::Index;
 
 use super::manager::Manager;
 use super::store::Store;
-use super::table::{Change, Command, Table};
-use super::wire::Token;
+use super::table::{Command, LockTable, LockTableChange};
+use super::wire::FencingToken;
 use super::{Flaw, LockService};
 
 impl Manager {
-    fn has(&self, flaw: Flaw) -> bool {
+    fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
 
     /// Returns the timeout to start for a request, if any. It starts when the request first arrives, and retries do not
     /// reset it.
-    pub(super) fn limit_from_now(&self, id: RequestId, change: Change) -> Option<Duration> {
-        let Change::Acquire { within, .. } = change else { return None };
-        let within =
-            within.filter(|_| !self.raft.machine().knows(id) || self.has(Flaw::ProlongsWaiting));
-        let takes_micros = self.has(Flaw::TimesOutEarly);
+    pub(super) fn wait_timeout(&self, id: RequestId, change: LockTableChange) -> Option<Duration> {
+        let LockTableChange::Acquire { within, .. } = change else { return None };
+        let within = within.filter(|_| {
+            !self.raft.machine().has_applied(id) || self.has_flaw(Flaw::ProlongsWaiting)
+        });
+        let takes_micros = self.has_flaw(Flaw::TimesOutEarly);
         within.map(|limit| {
             Duration::from_nanos(limit.as_nanos() / if !takes_micros { 1 } else { 1_000 })
         })
@@ -30,21 +33,26 @@ impl Manager {
 
     /// Returns the index after which a new leader scans its log for pending requests. Uncommitted entries may still
     /// grant locks, which would never expire unless their lease timers are started now.
-    pub(super) fn taken_over_from(&self) -> Index {
-        let forgets = self.has(Flaw::ForgetsTheLatest);
+    pub(super) fn takeover_scan_start(&self) -> Index {
+        let forgets = self.has_flaw(Flaw::ForgetsTheLatest);
         if !forgets { self.raft.commit() } else { self.raft.log().last().index }
     }
 
     /// Returns whether the table has already seen this request. A retry must not take effect twice.
     pub(super) fn is_repeated(&self, id: RequestId) -> bool {
-        self.raft.machine().knows(id) && !self.has(Flaw::CountsRetries)
+        self.raft.machine().has_applied(id) && !self.has_flaw(Flaw::CountsRetries)
     }
 
     /// Proposes a client's change without replying. Until it is committed, the next leader may not know about it and
     /// could grant the lock to someone else.
     #[track_caller]
-    pub(super) fn serve(&mut self, cx: &mut Context<LockService>, id: RequestId, change: Change) {
-        if !self.has(Flaw::GrantsBeforeCommit) {
+    pub(super) fn serve(
+        &mut self,
+        cx: &mut Context<LockService>,
+        id: RequestId,
+        change: LockTableChange,
+    ) {
+        if !self.has_flaw(Flaw::GrantsBeforeCommit) {
             return self.propose(cx, id, change);
         }
         if self.raft.is_leader() {
@@ -57,29 +65,37 @@ impl Manager {
         self.propose(cx, id, change);
     }
 
-    /// A new leader keeps the table's token counter, because the store rejects tokens lower than those it has seen.
+    /// Called on a new leader. A correct leader leaves the fencing token counter unchanged, because the store rejects
+    /// tokens lower than those it has seen.
     #[track_caller]
     pub(super) fn take_over_tokens(&mut self, cx: &mut Context<LockService>) {
-        if self.has(Flaw::TokensRestart) {
-            self.propose(cx, RequestId { client: ClientId(0), number: 0 }, Change::Restart);
+        if self.has_flaw(Flaw::TokensRestart) {
+            self.propose(
+                cx,
+                RequestId { client: ClientId(0), number: 0 },
+                LockTableChange::Restart,
+            );
         }
     }
 }
 
 /// A released lock goes to the request that has waited longest, which prevents starvation.
-pub(super) fn next_in(queue: &mut VecDeque<RequestId>, flaw: Option<Flaw>) -> Option<RequestId> {
+pub(super) fn next_waiter(
+    queue: &mut VecDeque<RequestId>,
+    flaw: Option<Flaw>,
+) -> Option<RequestId> {
     if flaw != Some(Flaw::ServesTheLast) { queue.pop_front() } else { queue.pop_back() }
 }
 
 impl Store {
     /// The store rejects a write with an outdated token, because its sender's lease has expired and another client may
     /// hold the lock.
-    pub(super) fn is_fenced(&self, token: Token, latest: Token) -> bool {
+    pub(super) fn is_fenced(&self, token: FencingToken, latest: FencingToken) -> bool {
         token < latest && self.config.flaw != Some(Flaw::NoFencing)
     }
 }
 
-impl Table {
+impl LockTable {
     /// Returns whether making `client` wait for `holder` would create a cycle of any length in the wait-for graph. A
     /// holder that is merely waiting for another lock is not a deadlock.
     pub(super) fn would_deadlock(

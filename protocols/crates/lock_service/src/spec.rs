@@ -8,23 +8,23 @@ use sim_protocol_parts::queues::InOrder;
 use sim_protocol_parts::replies::ReplyOracle;
 use sim_raft::{Action, Index};
 
-use super::table::{Change, Command, Table};
-use super::wire::{Reply, Request, Token};
+use super::table::{Command, LockTable, LockTableChange};
+use super::wire::{FencingToken, Reply, Request};
 use super::{LockService, Operation};
 
 /// A lock table that replays committed entries one at a time, because a single step may commit several.
 #[derive(Clone, Default, Hash, Debug)]
 struct TableReplay {
-    table: Table,
+    table: LockTable,
     applied: u64,
 }
 
 impl TableReplay {
     /// Calls `apply` for each newly committed command. The callback must apply the command to the table.
-    fn follow(
+    fn replay_new_entries(
         &mut self,
         step: &Step<'_, LockService>,
-        mut apply: impl FnMut(&mut Table, &Command) -> Result<(), String>,
+        mut apply: impl FnMut(&mut LockTable, &Command) -> Result<(), String>,
     ) -> Result<(), String> {
         let Some(LockService::Manager(manager)) = step.state else { return Ok(()) };
         let (raft, applied) = (manager.raft(), self.applied);
@@ -43,27 +43,27 @@ impl TableReplay {
 }
 
 /// Returns the reply that the specification requires in this state, or `None` if the request must wait.
-fn expected(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
+fn expected(table: &LockTable, id: RequestId, change: LockTableChange) -> Option<Reply> {
     match change {
-        Change::Acquire { key, .. } => match table.holder(key) {
-            None => Some(Reply::Held { token: Token(table.token().0 + 1), times: 1 }),
+        LockTableChange::Acquire { key, .. } => match table.holder(key) {
+            None => Some(Reply::Held { token: FencingToken(table.token().0 + 1), times: 1 }),
             Some((client, token, times)) if client == id.client => {
                 Some(Reply::Held { token, times: times + 1 })
             }
-            // The client would wait for itself.
+            // The holder is waiting for this client, directly or indirectly, so queueing the request would deadlock.
             Some((client, ..)) if table.waits_for(client).any(|other| other == id.client) => {
                 Some(Reply::Deadlock)
             }
             Some(_) => None,
         },
-        Change::Release(key) => match table.holder(key) {
+        LockTableChange::Release(key) => match table.holder(key) {
             Some((client, token, times)) if client == id.client && times > 1 => {
                 Some(Reply::Held { token, times: times - 1 })
             }
             Some((client, ..)) if client == id.client => Some(Reply::Released),
             _ => Some(Reply::NotHeld),
         },
-        Change::GiveUp | Change::Expire | Change::Restart => None,
+        LockTableChange::GiveUp | LockTableChange::Expire | LockTableChange::Restart => None,
     }
 }
 
@@ -72,14 +72,15 @@ fn expected(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
 ///
 /// Each committed acquisition or release is compared with the reply that the specification requires.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ByTheRules(TableReplay);
+pub struct LockSpecConformance(TableReplay);
 
-impl Invariant<LockService> for ByTheRules {
+impl Invariant<LockService> for LockSpecConformance {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
-        self.0.follow(step, |table, command| {
+        self.0.replay_new_entries(step, |table, command| {
             let Command { id, change, .. } = *command;
             let is_new = table.latest(id.client).is_none_or(|latest| latest.number < id.number);
-            let is_request = matches!(change, Change::Acquire { .. } | Change::Release(_));
+            let is_request =
+                matches!(change, LockTableChange::Acquire { .. } | LockTableChange::Release(_));
             if !is_new || !is_request {
                 table.apply(command);
                 return Ok(());
@@ -113,8 +114,8 @@ pub struct FirstComeFirstServed {
 impl Invariant<LockService> for FirstComeFirstServed {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         let Self { committed, waiting } = self;
-        committed.follow(step, |table, command| {
-            let holder = |table: &Table, key| table.holder(key).map(|(client, ..)| client);
+        committed.replay_new_entries(step, |table, command| {
+            let holder = |table: &LockTable, key| table.holder(key).map(|(client, ..)| client);
             let before: SortedMap<Key, Option<ClientId>> =
                 waiting.iter().map(|(key, _)| (key, holder(table, key))).collect();
             table.apply(command);
@@ -141,9 +142,9 @@ impl Invariant<LockService> for FirstComeFirstServed {
 
 /// `waits_its_time`: no request times out before its time limit has passed.
 #[derive(Clone, Copy, Default, Debug)]
-pub struct WaitsItsTime;
+pub struct NoEarlyTimeouts;
 
-impl Judge<Operation, Reply> for WaitsItsTime {
+impl Judge<Operation, Reply> for NoEarlyTimeouts {
     fn judge(&mut self, history: &History<Operation, Reply>) -> Judgement {
         for operation in history.operations() {
             let (Outcome::Ok(Reply::TimedOut), Some(ended)) = (&operation.outcome, operation.ended)
@@ -183,7 +184,7 @@ impl ReplyOracle for LockService {
                 }
             }
             (Self::Store(store), Request::Write { key, token }) => {
-                let (latest, expected) = (store.latest(*key), store.accepts(*key, *token));
+                let (latest, expected) = (store.latest(*key), store.expected_reply(*key, *token));
                 if expected == *reply {
                     Ok(())
                 } else {

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Record, Reply, Token};
+use super::wire::{FencingToken, Record, Reply};
 use super::{Config, LockService};
 
 /// The node that stores the data protected by the locks.
@@ -10,7 +10,7 @@ use super::{Config, LockService};
 pub struct Store {
     pub(super) config: Config,
     /// The token and request ID of the last write to each key.
-    pub(super) written: SortedMap<Key, (Token, RequestId)>,
+    pub(super) written: SortedMap<Key, (FencingToken, RequestId)>,
 }
 
 impl Store {
@@ -23,12 +23,12 @@ impl Store {
         cx: &mut Context<LockService>,
         id: RequestId,
         key: Key,
-        token: Token,
+        token: FencingToken,
     ) {
-        if token == Token(0) {
+        if token == FencingToken(0) {
             return cx.reply(id, Reply::NotHeld);
         }
-        let (latest, last) = self.written.get(&key).copied().unwrap_or((Token(1), id));
+        let (latest, last) = self.written.get(&key).copied().unwrap_or((FencingToken(1), id));
         if token < latest {
             cx.reached("fenced");
         }
@@ -44,14 +44,14 @@ impl Store {
     }
 
     /// Returns the token of the last write to `key`.
-    pub(super) fn latest(&self, key: Key) -> Token {
-        self.written.get(&key).map_or(Token(0), |(token, _)| *token)
+    pub(super) fn latest(&self, key: Key) -> FencingToken {
+        self.written.get(&key).map_or(FencingToken(0), |(token, _)| *token)
     }
 
     /// Returns the correct reply to a write with this token.
-    pub(super) fn accepts(&self, key: Key, token: Token) -> Reply {
+    pub(super) fn expected_reply(&self, key: Key, token: FencingToken) -> Reply {
         match token {
-            Token(0) => Reply::NotHeld,
+            FencingToken(0) => Reply::NotHeld,
             _ if token < self.latest(key) => Reply::Fenced,
             _ => Reply::Written,
         }

@@ -1,25 +1,26 @@
-//! Makes `lock_service` available to scenarios.
+//! Declares the operations, properties and fault model that `lock_service` scenarios can use.
 
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyIsConsistent;
 use sim_raft::RaftKv;
 
-use super::client::{Holder, OPERATIONS};
+use super::client::{LockClient, OPERATIONS};
 use super::flaw::Flaw;
 use super::wire::TIMERS;
 use super::{
-    ByTheRules, Config, FirstComeFirstServed, GrantsGoToWaiters, HoldCountIsCorrect, LockService,
-    LockTablesAgree, LocksAreReleased, NewestToken, OneHolder, Request, TokensGrow, WaitsItsTime,
+    Config, EventualLockRelease, FirstComeFirstServed, HoldCountChecker, LockService,
+    LockSpecConformance, LockTableAgreement, MonotonicFencingTokens, NoAbandonedGrants,
+    NoEarlyTimeouts, NoStaleTokenWrites, OneHolderPerToken, Request,
 };
 
-/// A lock service replicated with Raft.
+/// Registers the Raft-replicated lock service with the simulator, as `protocol: lock_service`.
 #[derive(Clone, Copy, Debug)]
-pub struct ReplicatedLocks;
+pub struct LockServiceSubject;
 
-impl Subject for ReplicatedLocks {
+impl Subject for LockServiceSubject {
     type Protocol = LockService;
-    type Client = Holder;
+    type Client = LockClient;
 
     const NAME: &'static str = "lock_service";
     const PROMISE: &'static str = "fault-tolerant locks that are re-entrant, leased, granted in \
@@ -54,15 +55,15 @@ const POINTS: &[Point] = sim_raft::with_raft_points![
     point("fenced", "the store rejected a write because of a stale fencing token"),
 ];
 
-const PROPERTIES: &[Property<ReplicatedLocks>] = sim_raft::with_raft_invariants![
-    super::Table;
-    Property::invariant::<LockTablesAgree>(),
-    Property::invariant::<OneHolder>(),
-    Property::invariant::<TokensGrow>(),
-    Property::invariant::<NewestToken>(),
-    Property::invariant::<GrantsGoToWaiters>(),
+const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invariants![
+    super::LockTable;
+    Property::invariant::<LockTableAgreement>(),
+    Property::invariant::<OneHolderPerToken>(),
+    Property::invariant::<MonotonicFencingTokens>(),
+    Property::invariant::<NoStaleTokenWrites>(),
+    Property::invariant::<NoAbandonedGrants>(),
     Property::invariant::<FirstComeFirstServed>(),
-    Property::invariant::<ByTheRules>(),
+    Property::invariant::<LockSpecConformance>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the lock table or the state of the store",
@@ -70,14 +71,14 @@ const PROPERTIES: &[Property<ReplicatedLocks>] = sim_raft::with_raft_invariants!
     Property::of_the_history(
         "waits_its_time",
         "no request times out before its time limit has passed",
-        || Box::new(WaitsItsTime),
+        || Box::new(NoEarlyTimeouts),
     ),
     Property::of_the_history(
         "counted",
         "a lock's hold count equals its holder's acquisitions minus its releases",
-        || Box::new(HoldCountIsCorrect),
+        || Box::new(HoldCountChecker),
     ),
-    Property::goal::<LocksAreReleased>(),
+    Property::goal::<EventualLockRelease>(),
     Property::invariant::<StateIsDurable<LockService>>(),
     Property::invariant::<RepliesAreFresh<LockService>>(),
     Property::invariant::<TimersAreSet<LockService>>(),

@@ -3,7 +3,7 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Reply, Token};
+use super::wire::{FencingToken, Reply};
 use super::{Flaw, rules};
 
 /// A command in the managers' log.
@@ -13,63 +13,66 @@ pub struct Command {
     /// The affected client's latest request.
     pub id: RequestId,
     /// The change to apply.
-    pub change: Change,
-    /// The proposing leader's flaw, if any. It travels in the command because state machines have no config.
+    pub change: LockTableChange,
+    /// The known bug that is enabled on the proposing leader, if any. It is part of the command because the state
+    /// machine has no access to the configuration.
     pub flaw: Option<Flaw>,
 }
 
 /// A change to the lock table.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Change {
+pub enum LockTableChange {
     /// The client requests a lock, which it may already hold.
     Acquire {
-        /// The key.
+        /// The key to lock.
         key: Key,
         /// The maximum time to wait.
         within: Option<Duration>,
     },
-    /// The client undoes one acquisition of a lock.
+    /// The client releases a lock once, which decrements its hold count.
     Release(Key),
     /// A waiting request has timed out.
     GiveUp,
     /// The client's lease has expired.
     Expire,
-    /// Resets the token counter. Only a flawed leader proposes this.
+    /// Resets the fencing token counter. Only a leader with the `tokens_restart` bug proposes this.
     Restart,
 }
 
-/// The locks, and the last request of each client.
+/// The replicated lock table: each lock's holder and wait queue, and each client's latest request.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Table {
+pub struct LockTable {
     /// The most recently issued fencing token.
-    token: Token,
+    token: FencingToken,
     locks: SortedMap<Key, Lock>,
-    sessions: SortedMap<ClientId, Session>,
+    sessions: SortedMap<ClientId, ClientSession>,
     /// The last queued request that was granted a lock, and whether its client was still waiting.
     passed: Option<(RequestId, bool)>,
 }
 
+/// A lock that is currently held, and the requests that are waiting for it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Lock {
     holder: ClientId,
-    token: Token,
+    token: FencingToken,
     /// The holder's acquisitions minus its releases.
     times: u32,
     /// The waiting requests, oldest first.
     queue: VecDeque<RequestId>,
 }
 
+/// A client's latest request, kept so that retries can be recognised and answered.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Session {
+struct ClientSession {
     /// The number of the client's latest request.
     number: u32,
     /// The reply to that request, or `None` while it is waiting for a lock.
     answer: Option<Reply>,
     /// The lock that the client is waiting for, and its timeout.
-    wants: Option<(Key, Option<Duration>)>,
+    waiting_for: Option<(Key, Option<Duration>)>,
 }
 
-impl Machine for Table {
+impl Machine for LockTable {
     type Command = Command;
     type Output = ();
 
@@ -77,24 +80,27 @@ impl Machine for Table {
         let Command { id, change, flaw } = *command;
         let last = self.sessions.get(&id.client).map_or(0, |session| session.number);
         match change {
-            Change::Acquire { .. } | Change::Release(_) if Self::is_applied(command, last) => {}
-            Change::Acquire { key, within } => {
+            LockTableChange::Acquire { .. } | LockTableChange::Release(_)
+                if Self::is_applied(command, last) => {}
+            LockTableChange::Acquire { key, within } => {
                 self.begin(id, flaw);
                 self.acquire(id, key, within, flaw);
             }
-            Change::Release(key) => {
+            LockTableChange::Release(key) => {
                 self.begin(id, flaw);
                 let reply = self.release(id.client, key, flaw);
                 self.answer(id.client, reply);
             }
-            Change::GiveUp if id.number == last && self.wants(id.client).is_some() => {
+            LockTableChange::GiveUp
+                if id.number == last && self.waiting_for(id.client).is_some() =>
+            {
                 self.stop_waiting(id.client);
                 self.answer(id.client, Reply::TimedOut);
             }
             // An expiry is ignored if a later request has renewed the lease.
-            Change::Expire if id.number == last => self.expire(id.client, flaw),
-            Change::Restart => self.token = Token(0),
-            Change::GiveUp | Change::Expire => {}
+            LockTableChange::Expire if id.number == last => self.expire(id.client, flaw),
+            LockTableChange::Restart => self.token = FencingToken(0),
+            LockTableChange::GiveUp | LockTableChange::Expire => {}
         }
     }
 
@@ -103,10 +109,10 @@ impl Machine for Table {
     }
 }
 
-impl Table {
+impl LockTable {
     /// Returns the most recently issued fencing token.
     #[must_use]
-    pub const fn token(&self) -> Token {
+    pub const fn token(&self) -> FencingToken {
         self.token
     }
 
@@ -117,11 +123,11 @@ impl Table {
     }
 
     /// Returns a lock's holder, fencing token and hold count.
-    pub(super) fn holder(&self, key: Key) -> Option<(ClientId, Token, u32)> {
+    pub(super) fn holder(&self, key: Key) -> Option<(ClientId, FencingToken, u32)> {
         self.locks.get(&key).map(|lock| (lock.holder, lock.token, lock.times))
     }
 
-    /// The locks that are held, each with its holder.
+    /// Returns the locks that are held, each with its holder.
     pub(super) fn held(&self) -> impl Iterator<Item = (Key, ClientId)> + '_ {
         self.locks.iter().map(|(key, lock)| (*key, lock.holder))
     }
@@ -134,19 +140,19 @@ impl Table {
     /// Follows the wait-for graph from `client`. The path is unique, because a client waits for at most one lock and a
     /// lock has one holder.
     pub(super) fn waits_for(&self, client: ClientId) -> impl Iterator<Item = ClientId> + '_ {
-        let next = |client: &ClientId| Some(self.locks.get(&self.wants(*client)?.0)?.holder);
-        // A flawed table may have a cycle.
+        let next = |client: &ClientId| Some(self.locks.get(&self.waiting_for(*client)?.0)?.holder);
+        // Limit the length of the path, because the graph can contain a cycle if deadlock detection is broken.
         std::iter::successors(next(&client), move |client| next(client)).take(self.sessions.len())
     }
 
-    /// Whether any lock is held.
+    /// Returns whether any lock is held.
     #[must_use]
     pub fn is_held(&self) -> bool {
         !self.locks.is_empty()
     }
 
     /// Returns whether this request, or a later one from the same client, has been applied.
-    pub(super) fn knows(&self, id: RequestId) -> bool {
+    pub(super) fn has_applied(&self, id: RequestId) -> bool {
         self.sessions.get(&id.client).is_some_and(|session| session.number >= id.number)
     }
 
@@ -158,10 +164,11 @@ impl Table {
 
     /// Returns whether a request is waiting for a lock or has not been applied yet.
     pub(super) fn is_open(&self, id: RequestId) -> bool {
-        !self.knows(id) || (self.latest(id.client) == Some(id) && self.answer_to(id).is_none())
+        !self.has_applied(id)
+            || (self.latest(id.client) == Some(id) && self.answer_to(id).is_none())
     }
 
-    /// The latest request of a client.
+    /// Returns the latest request of a client.
     pub(super) fn latest(&self, client: ClientId) -> Option<RequestId> {
         self.sessions.get(&client).map(|session| RequestId { client, number: session.number })
     }
@@ -170,22 +177,27 @@ impl Table {
     pub(super) fn owners(&self) -> impl Iterator<Item = (RequestId, Option<Duration>)> {
         let held = self.locks.values().filter_map(|lock| Some((self.latest(lock.holder)?, None)));
         let waiting = self.locks.values().flat_map(|lock| &lock.queue);
-        held.chain(waiting.map(|id| (*id, self.wants(id.client).and_then(|(_, within)| within))))
+        held.chain(
+            waiting.map(|id| (*id, self.waiting_for(id.client).and_then(|(_, within)| within))),
+        )
     }
 
-    fn wants(&self, client: ClientId) -> Option<(Key, Option<Duration>)> {
-        self.sessions.get(&client)?.wants
+    fn waiting_for(&self, client: ClientId) -> Option<(Key, Option<Duration>)> {
+        self.sessions.get(&client)?.waiting_for
     }
 
     /// Makes `id` its client's current request.
     fn begin(&mut self, id: RequestId, flaw: Option<Flaw>) {
         self.cancel_earlier_wait(id.client, flaw);
-        self.sessions.insert(id.client, Session { number: id.number, answer: None, wants: None });
+        self.sessions.insert(
+            id.client,
+            ClientSession { number: id.number, answer: None, waiting_for: None },
+        );
     }
 
     fn answer(&mut self, client: ClientId, reply: Reply) {
         if let Some(session) = self.sessions.get_mut(&client) {
-            (session.answer, session.wants) = (Some(reply), None);
+            (session.answer, session.waiting_for) = (Some(reply), None);
         }
     }
 
@@ -204,7 +216,7 @@ impl Table {
             lock.queue.push_back(id);
         }
         if let Some(session) = self.sessions.get_mut(&id.client) {
-            session.wants = Some((key, within));
+            session.waiting_for = Some((key, within));
         }
     }
 
@@ -219,7 +231,7 @@ impl Table {
         }
     }
 
-    /// Undoes one acquisition, and frees the lock if it was the last.
+    /// Decrements the lock's hold count, and frees the lock when the count reaches zero.
     fn release(&mut self, client: ClientId, key: Key, flaw: Option<Flaw>) -> Reply {
         let Some(lock) = self.locks.get_mut(&key).filter(|lock| lock.holder == client) else {
             return Reply::NotHeld;
@@ -228,13 +240,13 @@ impl Table {
         if lock.times > 0 {
             return Reply::Held { token: lock.token, times: lock.times };
         }
-        self.pass_on(key, flaw);
+        self.grant_to_next(key, flaw);
         Reply::Released
     }
 
     /// Grants a released lock to the next waiting client, if any.
-    fn pass_on(&mut self, key: Key, flaw: Option<Flaw>) {
-        let next = |lock: &mut Lock| rules::next_in(&mut lock.queue, flaw);
+    fn grant_to_next(&mut self, key: Key, flaw: Option<Flaw>) {
+        let next = |lock: &mut Lock| rules::next_waiter(&mut lock.queue, flaw);
         let Some(id) = self.locks.get_mut(&key).and_then(next) else {
             self.locks.remove(&key);
             return;
@@ -248,14 +260,15 @@ impl Table {
         self.stop_waiting(client);
         let held = self.locks.iter().filter(|(_, lock)| lock.holder == client);
         for key in held.map(|(key, _)| *key).collect::<Vec<_>>() {
-            self.pass_on(key, flaw);
+            self.grant_to_next(key, flaw);
         }
         self.answer(client, Reply::NotHeld);
     }
 
-    /// Removes a client from the queue it is waiting in. The caller must then clear the session's `wants`.
+    /// Removes a client from the wait queue that it is in. The caller must then clear `waiting_for` in the client's
+    /// session.
     pub(super) fn stop_waiting(&mut self, client: ClientId) {
-        let Some((key, _)) = self.wants(client) else { return };
+        let Some((key, _)) = self.waiting_for(client) else { return };
         if let Some(lock) = self.locks.get_mut(&key) {
             lock.queue.retain(|id| id.client != client);
         }

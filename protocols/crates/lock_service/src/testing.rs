@@ -4,80 +4,80 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
-use super::table::{Change, Command, Table};
-use super::wire::{Record, Reply, Request, Token};
+use super::table::{Command, LockTable, LockTableChange};
+use super::wire::{FencingToken, Record, Reply, Request};
 use super::{Config, Flaw, LockService};
 
 const X: Key = Key(0);
 const Y: Key = Key(1);
 
 const fn held(token: u64, times: u32) -> Option<Reply> {
-    Some(Reply::Held { token: Token(token), times })
+    Some(Reply::Held { token: FencingToken(token), times })
 }
 
 /// Applies a change and returns the resulting reply to the given request.
 fn after(
-    table: &mut Table,
+    table: &mut LockTable,
     flaw: Option<Flaw>,
     (client, number): (u32, u32),
-    change: Change,
+    change: LockTableChange,
 ) -> Option<Reply> {
     let id = RequestId { client: ClientId(client), number };
     table.apply(&Command { id, change, flaw });
     table.answer_to(id)
 }
 
-const fn acquire(key: Key) -> Change {
-    Change::Acquire { key, within: None }
+const fn acquire(key: Key) -> LockTableChange {
+    LockTableChange::Acquire { key, within: None }
 }
 
 #[test]
 fn a_lock_is_released_as_often_as_it_was_acquired() {
-    let mut table = Table::default();
+    let mut table = LockTable::default();
     let mut apply = |id, change| after(&mut table, None, id, change);
     assert_eq!(apply((1, 1), acquire(X)), held(1, 1));
     assert_eq!(apply((1, 1), acquire(X)), held(1, 1), "a retry");
     assert_eq!(apply((1, 2), acquire(X)), held(1, 2));
     assert_eq!(apply((2, 1), acquire(X)), None);
-    assert_eq!(apply((2, 2), Change::Release(X)), Some(Reply::NotHeld));
+    assert_eq!(apply((2, 2), LockTableChange::Release(X)), Some(Reply::NotHeld));
     assert_eq!(apply((3, 1), acquire(X)), None);
-    assert_eq!(apply((1, 3), Change::Release(X)), held(1, 1));
-    assert_eq!(apply((1, 4), Change::Release(X)), Some(Reply::Released));
+    assert_eq!(apply((1, 3), LockTableChange::Release(X)), held(1, 1));
+    assert_eq!(apply((1, 4), LockTableChange::Release(X)), Some(Reply::Released));
     assert_eq!(apply((3, 1), acquire(X)), held(2, 1), "the second client stopped waiting");
-    let mut flawed = Table::default();
+    let mut flawed = LockTable::default();
     let flaw = Some(Flaw::CountsRetries);
     after(&mut flawed, flaw, (1, 1), acquire(X));
     assert_eq!(after(&mut flawed, flaw, (1, 1), acquire(X)), held(1, 2));
 }
 
 #[test]
-fn a_client_does_not_wait_in_a_cycle_nor_longer_than_it_wants() {
-    let mut table = Table::default();
+fn deadlocks_are_refused_and_waits_time_out() {
+    let mut table = LockTable::default();
     let mut apply = |id, change| after(&mut table, None, id, change);
     apply((1, 1), acquire(X));
     apply((2, 1), acquire(Y));
     assert_eq!(apply((1, 2), acquire(Y)), None);
     assert_eq!(apply((2, 2), acquire(X)), Some(Reply::Deadlock));
-    assert_eq!(apply((1, 2), Change::GiveUp), Some(Reply::TimedOut));
+    assert_eq!(apply((1, 2), LockTableChange::GiveUp), Some(Reply::TimedOut));
     assert_eq!(apply((2, 3), acquire(X)), None, "the first one does not wait any more");
 }
 
 #[test]
-fn a_silent_client_loses_its_locks_unless_a_later_request_came_before() {
-    let mut table = Table::default();
+fn an_expiry_frees_locks_unless_the_lease_was_renewed() {
+    let mut table = LockTable::default();
     let mut apply = |id, change| after(&mut table, None, id, change);
     apply((1, 1), acquire(X));
     apply((1, 2), acquire(X));
     apply((2, 1), acquire(X));
-    apply((1, 1), Change::Expire);
+    apply((1, 1), LockTableChange::Expire);
     assert_eq!(apply((2, 1), acquire(X)), None);
-    assert_eq!(apply((1, 2), Change::Expire), Some(Reply::NotHeld));
+    assert_eq!(apply((1, 2), LockTableChange::Expire), Some(Reply::NotHeld));
     assert_eq!(apply((2, 1), acquire(X)), held(2, 1));
 }
 
 #[test]
 fn the_store_rejects_a_token_older_than_one_it_has_seen() {
-    let write = |token| Request::Write { key: X, token: Token(token) };
+    let write = |token| Request::Write { key: X, token: FencingToken(token) };
     let mut store = TestNode::<LockService>::new(0, 4, Config::default());
     assert_eq!(store.deliver_request(1, write(0)), ["=> c1#1 not held"]);
     let written = ["write Written(x by c1#2, #2)", "flush", "=> c1#2 written"];
@@ -85,12 +85,12 @@ fn the_store_rejects_a_token_older_than_one_it_has_seen() {
     assert_eq!(store.deliver_request(2, write(2)), ["=> c1#2 written"], "a retry");
     assert_eq!(store.deliver_request(3, write(1)), ["reached fenced", "=> c1#3 fenced"]);
     let mut restarted = TestNode::<LockService>::new(0, 4, Config::default());
-    restarted.restart_from([Record::Written { key: X, token: Token(2), id: request(2) }]);
+    restarted.restart_from([Record::Written { key: X, token: FencingToken(2), id: request(2) }]);
     assert_eq!(restarted.deliver_request(3, write(1)), ["reached fenced", "=> c1#3 fenced"]);
 }
 
 #[test]
-fn a_single_manager_grants_a_lock_when_that_is_on_its_disk() {
+fn a_single_manager_grants_a_lock_once_it_is_the_leader() {
     let mut node = TestNode::<LockService>::new(1, 2, Config::default());
     let redirected = node.deliver_request(1, Request::Release { key: X });
     assert_eq!(redirected, ["=> c1#1 ask another"]);

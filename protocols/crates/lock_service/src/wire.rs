@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::table::Table;
+use super::table::LockTable;
 
 /// A fencing token: a sequence number that increases with every grant of any lock.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("#{_0}")]
-pub struct Token(pub u64);
+pub struct FencingToken(pub u64);
 
 /// A client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
@@ -16,28 +16,28 @@ pub enum Request {
     /// Asks a manager for a lock.
     #[debug("acquire {key:?}{}", within.map_or_else(String::new, |limit| format!(" within {limit}")))]
     Acquire {
-        /// The key.
+        /// The key to lock.
         key: Key,
         /// The maximum time to wait, or `None` to wait forever.
         within: Option<Duration>,
     },
-    /// Undoes one acquisition of a lock.
+    /// Releases a lock once. Locks are re-entrant, so each acquisition needs its own release.
     #[debug("release {key:?}")]
     Release {
-        /// The key.
+        /// The key to unlock.
         key: Key,
     },
     /// Asks the store to write a key.
     #[debug("write {key:?} with {token:?}")]
     Write {
-        /// The key.
+        /// The key to write.
         key: Key,
         /// The client's latest fencing token for the key.
-        token: Token,
+        token: FencingToken,
     },
 }
 
-/// The reply to a request, printed in script syntax.
+/// The reply to a request. Its `Debug` output uses the syntax of scenario files.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
@@ -45,8 +45,8 @@ pub enum Reply {
     #[debug("{token:?} held {times}")]
     Held {
         /// The fencing token for this grant.
-        token: Token,
-        /// The client's acquisitions minus its releases.
+        token: FencingToken,
+        /// The hold count: how many more times the client has acquired the lock than released it.
         times: u32,
     },
     /// The client does not hold the lock any more.
@@ -92,14 +92,14 @@ pub(super) const TIMERS: &[&str] = &["Election", "Heartbeat", "Quorum", "Lease",
 pub enum Record {
     /// A manager's Raft record.
     #[debug("{_0:?}")]
-    Raft(sim_raft::Record<Table>),
+    Raft(sim_raft::Record<LockTable>),
     /// The store wrote a key.
     #[debug("Written({key:?} by {id}, {token:?})")]
     Written {
-        /// The key.
+        /// The key that was written.
         key: Key,
         /// The token that the client presented.
-        token: Token,
+        token: FencingToken,
         /// The request ID, which also serves as the stored value.
         id: RequestId,
     },
