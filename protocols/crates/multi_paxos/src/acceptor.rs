@@ -8,8 +8,8 @@ use super::wire::{Entry, Message, Proposal, Record, Slot, Timer};
 use super::{MultiPaxos, Role};
 
 impl<M: Machine> MultiPaxos<M> {
-    /// Promises a ballot, if it is higher than the last promise. A leader or candidate of a lower
-    /// ballot becomes a follower.
+    /// Promises not to accept anything below `ballot`, unless this node has already promised at least that. A leader or
+    /// candidate with a lower ballot becomes a follower.
     pub(super) fn promise(&mut self, cx: &mut Context<Self>, ballot: Ballot) {
         if self.promised >= Some(ballot) {
             return;
@@ -19,11 +19,11 @@ impl<M: Machine> MultiPaxos<M> {
         if let Role::Leader(_) = self.role {
             cx.reached("leader_deposed");
         }
-        self.follow(cx);
+        self.become_follower(cx);
     }
 
     /// Becomes a follower with no known leader.
-    pub(super) fn follow(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn become_follower(&mut self, cx: &mut Context<Self>) {
         self.leader = None;
         if let Role::Leader(_) = std::mem::replace(&mut self.role, Role::Follower) {
             cx.cancel_timer(Timer::Heartbeat);
@@ -72,7 +72,7 @@ impl<M: Machine> MultiPaxos<M> {
         self.learn_upto(cx, leader, ballot, chosen);
     }
 
-    /// Accepts entries in the promised ballot.
+    /// Accepts `entries` in `ballot` for consecutive slots starting at `from`, and makes them durable.
     pub(super) fn accept(
         &mut self,
         cx: &mut Context<Self>,
@@ -80,9 +80,9 @@ impl<M: Machine> MultiPaxos<M> {
         from: Slot,
         entries: &[Entry<M::Command>],
     ) {
-        for (place, entry) in entries.iter().enumerate() {
-            let slot = from.plus(place);
-            // A retransmission: the reply was lost or is late.
+        for (offset, entry) in entries.iter().enumerate() {
+            let slot = from.plus(offset);
+            // Skip an entry that was already accepted. The leader resent it because the reply was lost or delayed.
             if self.proposal(slot).is_some_and(|accepted| accepted.ballot == ballot) {
                 continue;
             }

@@ -4,13 +4,13 @@
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::Seen;
+use sim_protocol_parts::replica::LastSeen;
 use sim_protocol_parts::rows::grow_to;
 
 use super::wire::{Message, Proposal, Record, Slot};
 use super::{Config, MultiPaxos, Role};
 
-/// The proposals that a step writes to disk as accepted.
+/// Returns the proposals that the node accepted and wrote to disk in `step`.
 fn accepted<'a, M: Machine>(
     step: &Step<'a, MultiPaxos<M>>,
 ) -> impl Iterator<Item = (Slot, &'a Proposal<M::Command>)> + use<'a, M> {
@@ -20,22 +20,26 @@ fn accepted<'a, M: Machine>(
     })
 }
 
-/// All acceptances of the run, including those that their acceptors have lost: for each slot, the
-/// proposals with the nodes that accepted them.
+/// For each slot, every proposal that was accepted during the run, with the nodes that accepted it. This includes
+/// acceptances that a node later lost.
 #[derive(Clone, Hash, Debug)]
-struct Acceptances<C> {
+struct AcceptanceTracker<C> {
     majority: usize,
     slots: Vec<Vec<(Proposal<C>, NodeSet)>>,
-    /// The last observed incarnation of each process.
-    incarnations: Seen<u32>,
+    /// Each process's incarnation (restart count) when it was last observed.
+    incarnations: LastSeen<u32>,
 }
 
-impl<C: Clone + Eq> Acceptances<C> {
-    fn among(cluster: &Cluster<Config>) -> Self {
-        Self { majority: cluster.len() / 2 + 1, slots: Vec::new(), incarnations: Seen::default() }
+impl<C: Clone + Eq> AcceptanceTracker<C> {
+    fn new(cluster: &Cluster<Config>) -> Self {
+        Self {
+            majority: cluster.len() / 2 + 1,
+            slots: Vec::new(),
+            incarnations: LastSeen::default(),
+        }
     }
 
-    /// Returns whether a step may contain an acceptance, which takes either a write or a restart.
+    /// Returns whether `step` may reveal a new acceptance. Only a disk write or a restart can do so.
     #[inline]
     fn is_relevant<M: Machine>(&self, step: &Step<'_, MultiPaxos<M>>) -> bool {
         let accepts = |effect: &Effect<MultiPaxos<M>>| {
@@ -56,8 +60,8 @@ impl<C: Clone + Eq> Acceptances<C> {
     where
         C: 'a,
     {
-        // An unflushed write may have survived a crash. The restarted process then finds the acceptance on its disk and
-        // is bound by it.
+        // After a restart, also count the recovered acceptances. An unflushed one may have survived the crash, and the
+        // node will then act on it.
         let restarted =
             self.incarnations.note(step.seat.index(), step.incarnation) != step.incarnation;
         let found = step.state.filter(|_| restarted).map_or(&[][..], |state| &state.accepted);
@@ -65,12 +69,12 @@ impl<C: Clone + Eq> Acceptances<C> {
         let found = found.filter_map(|(slot, proposal)| Some((slot, proposal.as_ref()?)));
         found.chain(accepted(step)).filter(move |(slot, proposal)| {
             let slot = grow_to(&mut self.slots, slot.row());
-            let place = slot.iter().position(|(known, _)| known == *proposal);
-            let place = place.unwrap_or_else(|| {
+            let offset = slot.iter().position(|(known, _)| known == *proposal);
+            let offset = offset.unwrap_or_else(|| {
                 slot.push(((*proposal).clone(), NodeSet::new()));
                 slot.len() - 1
             });
-            let by = &mut slot[place].1;
+            let by = &mut slot[offset].1;
             by.insert(step.node) && by.len() == self.majority
         })
     }
@@ -79,13 +83,13 @@ impl<C: Clone + Eq> Acceptances<C> {
 /// `agreement`: at most one entry is ever chosen in each slot.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Agreement<C> {
-    acceptances: Acceptances<C>,
+    acceptances: AcceptanceTracker<C>,
     chosen: Vec<Option<Proposal<C>>>,
 }
 
 impl<C: Clone + Eq> Agreement<C> {
-    pub(super) fn among(cluster: &Cluster<Config>) -> Self {
-        Self { acceptances: Acceptances::among(cluster), chosen: Vec::new() }
+    pub(super) fn new(cluster: &Cluster<Config>) -> Self {
+        Self { acceptances: AcceptanceTracker::new(cluster), chosen: Vec::new() }
     }
 }
 
@@ -108,13 +112,13 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
 
 /// `one_log`: no two nodes apply different entries in the same slot.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneLog {
+pub struct LogAgreement {
     /// The digest of the log up to each slot, from the first node that applied it.
     digests: Vec<u64>,
-    seen: Seen<(u32, Slot)>,
+    seen: LastSeen<(u32, Slot)>,
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for OneLog {
+impl<M: Machine> Invariant<MultiPaxos<M>> for LogAgreement {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (step.incarnation, state.chosen);
@@ -122,7 +126,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for OneLog {
             return Ok(());
         }
         self.seen.note(step.seat.index(), now);
-        // Each digest covers all entries up to its slot.
+        // Comparing the last common digest is enough, because each digest covers all entries up to its slot.
         let known = self.digests.len().min(state.digests.len());
         if self.digests[..known].last() != state.digests[..known].last() {
             let (node, slot) = (step.node, state.chosen);
@@ -137,18 +141,18 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for OneLog {
 
 /// `acknowledged_is_chosen`: a client gets a reply only after its command is chosen.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct AcknowledgedIsChosen<C> {
-    acceptances: Acceptances<C>,
+pub struct NoPrematureReplies<C> {
+    acceptances: AcceptanceTracker<C>,
     chosen: BTreeSet<RequestId>,
 }
 
-impl<C: Clone + Eq> AcknowledgedIsChosen<C> {
-    pub(super) fn among(cluster: &Cluster<Config>) -> Self {
-        Self { acceptances: Acceptances::among(cluster), chosen: BTreeSet::new() }
+impl<C: Clone + Eq> NoPrematureReplies<C> {
+    pub(super) fn new(cluster: &Cluster<Config>) -> Self {
+        Self { acceptances: AcceptanceTracker::new(cluster), chosen: BTreeSet::new() }
     }
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
+impl<M: Machine> Invariant<MultiPaxos<M>> for NoPrematureReplies<M::Command> {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         if self.acceptances.is_relevant(step) {
             let new = self.acceptances.newly_chosen(step);
@@ -170,9 +174,6 @@ pub struct NoStaleBallotReplies {
     /// The highest slot that each acceptor has acknowledged, for each ballot in which it replied.
     answers: Vec<SortedMap<Ballot, Slot>>,
 }
-
-/// The former name of [`NoStaleBallotReplies`], kept for backward compatibility.
-pub use self::NoStaleBallotReplies as CountsItsOwnBallot;
 
 impl<M: Machine> Invariant<MultiPaxos<M>> for NoStaleBallotReplies {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
@@ -217,12 +218,12 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for NoStaleBallotReplies {
 /// `promises_are_kept`: a node honours every ballot that it has promised or started, even after a
 /// restart.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PromisesAreKept {
+pub struct PromiseDurability {
     /// The highest ballot that each node has promised or started.
     sent: Vec<Option<Ballot>>,
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for PromisesAreKept {
+impl<M: Machine> Invariant<MultiPaxos<M>> for PromiseDurability {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         let node = step.node;
         let highest = grow_to(&mut self.sent, node.index());

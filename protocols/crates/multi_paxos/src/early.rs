@@ -1,4 +1,5 @@
-//! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
+//! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash, how replies are
+//! counted towards a quorum and which timers must be running.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
@@ -20,13 +21,13 @@ impl<M: Machine> Durable for MultiPaxos<M> {
             .part("last chosen proposal", &(self.chosen.0 > 0).then(|| self.proposal(self.chosen)));
     }
 
-    /// Chosen entries can be learned again from the leader.
+    /// Records of chosen entries need not be durable, because the node can learn them from the leader again.
     fn may_lose(&self, record: &Self::Record) -> bool {
         matches!(record, Record::Fetched(..) | Record::Chosen(_))
     }
 
-    /// Merely seeing a ballot does not bind this node. The promise must be durable only before a `Prepare`, `Promise`
-    /// or `Accepted` message is sent.
+    /// Returns whether `effect` may happen before `record` is durable. A promise must be durable only before a
+    /// `Prepare`, `Promise` or `Accepted` message is sent, because no other node relies on it until then.
     fn may_overtake(effect: &Effect<Self>, record: &Self::Record) -> bool {
         let binds = matches!(
             effect,

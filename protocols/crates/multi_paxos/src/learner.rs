@@ -40,9 +40,11 @@ impl<M: Machine> MultiPaxos<M> {
         cx.send(learner, Message::Chosen { from, proposals });
     }
 
-    /// Learns fetched proposals. Each comes with a ballot in which it was accepted, and no higher
-    /// ballot has another entry for its slot. So this node may store it as accepted: its promises
-    /// will not mislead a candidate.
+    /// Stores and applies chosen proposals that were fetched from another node.
+    ///
+    /// It is safe to store them as if this node had accepted them. Each comes with a ballot in which it was accepted,
+    /// and no higher ballot has a different entry for its slot, so reporting it in a promise cannot mislead a
+    /// candidate.
     pub(super) fn on_chosen(
         &mut self,
         cx: &mut Context<Self>,
@@ -51,22 +53,22 @@ impl<M: Machine> MultiPaxos<M> {
         proposals: &[Proposal<M::Command>],
     ) {
         let before = self.chosen;
-        for (place, proposal) in proposals.iter().enumerate() {
-            let slot = first.plus(place);
+        for (offset, proposal) in proposals.iter().enumerate() {
+            let slot = first.plus(offset);
             if slot == self.chosen.next() && !matches!(self.role, Role::Leader(_)) {
                 cx.write(Record::Fetched(slot, proposal.clone()));
                 self.put(slot, proposal.clone());
                 self.learn_next(cx);
             }
         }
-        // A full batch: there may be more.
+        // A full batch means that the sender may have more, so fetch the next one.
         if self.chosen > before && proposals.len() == self.config.max_batch.get() {
             cx.send(from, Message::Fetch { from: self.chosen.next() });
         }
     }
 
-    /// Applies the next entry, which is chosen. A leader replies to the client that waits for it; a
-    /// deposed leader does not.
+    /// Applies the next entry, which must be chosen. If this node is still the leader, it also replies to the waiting
+    /// client.
     pub(super) fn learn_next(&mut self, cx: &mut Context<Self>) {
         let answer = self.apply_next();
         cx.write(Record::Chosen(self.chosen));
@@ -103,7 +105,7 @@ mod tests {
         Message::Accept { ballot, from, entries, chosen: Slot(1) }
     }
 
-    /// A node that accepted an entry in the first slot, in round 1.
+    /// Returns a node that accepted an entry in the first slot, in round 1.
     fn with_one(flaw: Option<Flaw>) -> Node {
         let mut node = node(flaw);
         let (ballot, entries) = (ballot(1, 1), [entry(1)].into());

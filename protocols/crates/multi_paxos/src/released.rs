@@ -1,5 +1,14 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of [`LogAgreement`](crate::LogAgreement), kept for backward compatibility.
+pub use crate::LogAgreement as OneLog;
+/// The former name of [`NoPrematureReplies`](crate::NoPrematureReplies), kept for backward compatibility.
+pub use crate::NoPrematureReplies as AcknowledgedIsChosen;
+/// The former name of [`NoStaleBallotReplies`](crate::NoStaleBallotReplies), kept for backward compatibility.
+pub use crate::NoStaleBallotReplies as CountsItsOwnBallot;
+/// The former name of [`PromiseDurability`](crate::PromiseDurability), kept for backward compatibility.
+pub use crate::PromiseDurability as PromisesAreKept;
+
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:
     StartsAfresh, StopsAtGap, GapSkipped, LearnsWhatItAccepted, AcceptanceNotDurable,

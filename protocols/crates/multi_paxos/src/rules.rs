@@ -1,6 +1,7 @@
-//! The rules that the correctness of Multi-Paxos depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
@@ -11,7 +12,7 @@ use super::flaw::Flaw;
 use super::wire::{Entry, Proposal, Slot};
 use super::{MultiPaxos, Role};
 
-/// Elections.
+/// Rules for leader election.
 impl<M: Machine> MultiPaxos<M> {
     /// Returns the quorum size. Any two majorities share a node, through which a new leader learns what its predecessor
     /// may have chosen.
@@ -21,8 +22,8 @@ impl<M: Machine> MultiPaxos<M> {
         if has_half { self.nodes.div_ceil(2) } else { majority }
     }
 
-    /// A candidate that receives no replies retries with the same ballot. No node has rejected it, so a higher ballot
-    /// would gain nothing, and could depose a leader that the candidate cannot hear.
+    /// Returns the ballot to retry if this node is a candidate that timed out. No node has rejected that ballot, so a
+    /// higher one would gain nothing, and could depose a leader whose messages do not reach this node.
     pub(super) fn ballot_to_repeat(&self) -> Option<Ballot> {
         let repeats = matches!(self.role, Role::Candidate(_));
         self.promised.filter(|_| repeats && self.flaw != Some(Flaw::OutbidsItself))
@@ -40,10 +41,10 @@ impl<M: Machine> MultiPaxos<M> {
     /// that later slots can be applied.
     pub(super) fn recovered_entry(
         &self,
-        found: Option<&Proposal<M::Command>>,
+        reported: Option<&Proposal<M::Command>>,
     ) -> Option<Entry<M::Command>> {
-        let entry = found.map_or(Entry::Noop, |found| found.entry.clone());
-        match (self.flaw, found) {
+        let entry = reported.map_or(Entry::Noop, |reported| reported.entry.clone());
+        match (self.flaw, reported) {
             (Some(Flaw::StartsAfresh), Some(_)) | (Some(Flaw::StopsAtGap), None) => None,
             _ => Some(entry),
         }
@@ -51,7 +52,7 @@ impl<M: Machine> MultiPaxos<M> {
 
     /// A leader must step down if it does not hear from a majority. Otherwise, its heartbeats would prevent the other
     /// nodes from electing a reachable leader.
-    pub(super) fn needs_answers(&self) -> bool {
+    pub(super) fn checks_quorum(&self) -> bool {
         self.majority() > 1 && self.flaw != Some(Flaw::DeafLeaderStays)
     }
 }
@@ -59,18 +60,18 @@ impl<M: Machine> MultiPaxos<M> {
 /// Records a proposal that an acceptor reported for `slot`. The highest ballot wins, because its leader adopted any
 /// entry chosen in a lower ballot.
 pub(super) fn keep_highest<C: Clone>(
-    found: &mut BTreeMap<Slot, Proposal<C>>,
+    reported: &mut BTreeMap<Slot, Proposal<C>>,
     slot: Slot,
     accepted: &Proposal<C>,
     flaw: Option<Flaw>,
 ) {
-    let known = found.entry(slot).or_insert_with(|| accepted.clone());
+    let known = reported.entry(slot).or_insert_with(|| accepted.clone());
     if known.ballot < accepted.ballot && flaw != Some(Flaw::FirstAcceptanceWins) {
         *known = accepted.clone();
     }
 }
 
-/// The log.
+/// Rules for log replication.
 impl<M: Machine> MultiPaxos<M> {
     /// Proposes a command. The client gets no reply until the command is chosen, because it could still be lost before
     /// then.
@@ -88,8 +89,8 @@ impl<M: Machine> MultiPaxos<M> {
         self.propose(cx, vec![Entry::Command { id, command }]);
     }
 
-    /// An acceptance counts only for its own ballot, because the slot may have held a different entry in an earlier
-    /// one.
+    /// Returns whether an acceptance is for the leader's current ballot. One for an earlier ballot must not count,
+    /// because the slot may then have held a different entry.
     pub(super) fn is_current(&self, accepted_in: Ballot) -> bool {
         self.promised == Some(accepted_in) || self.flaw == Some(Flaw::CountsOldAcceptances)
     }

@@ -1,4 +1,4 @@
-//! Makes this protocol available to scenarios as `multi_paxos`.
+//! Declares the operations, properties and fault model that `multi_paxos` scenarios can use.
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
@@ -10,11 +10,11 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsChosen, Agreement, Config, MultiPaxos, NoStaleBallotReplies, OneLog,
-    PromisesAreKept,
+    Agreement, Config, LogAgreement, MultiPaxos, NoPrematureReplies, NoStaleBallotReplies,
+    PromiseDurability,
 };
 
-/// A key-value store replicated by Multi-Paxos.
+/// Registers a key-value store replicated by Multi-Paxos with the simulator, as `protocol: multi_paxos`.
 #[derive(Clone, Copy, Debug)]
 pub struct MultiPaxosKv;
 
@@ -32,7 +32,8 @@ impl Subject for MultiPaxosKv {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        // Clients must keep sending requests after the faults end, because the convergence check does not accept logs
+        // that are all empty.
         .without(&[Hazard::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])
         .survives(PermanentFailures::Minority);
@@ -67,14 +68,14 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<MultiPaxosKv>] = &[
     Property::of::<Agreement<kv::Command>>(Check::Invariant(|cluster| {
-        Box::new(Agreement::among(cluster))
+        Box::new(Agreement::new(cluster))
     })),
-    Property::invariant::<OneLog>(),
-    Property::of::<AcknowledgedIsChosen<kv::Command>>(Check::Invariant(|cluster| {
-        Box::new(AcknowledgedIsChosen::among(cluster))
+    Property::invariant::<LogAgreement>(),
+    Property::of::<NoPrematureReplies<kv::Command>>(Check::Invariant(|cluster| {
+        Box::new(NoPrematureReplies::new(cluster))
     })),
     Property::invariant::<NoStaleBallotReplies>(),
-    Property::invariant::<PromisesAreKept>(),
+    Property::invariant::<PromiseDurability>(),
     linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<Option<Ballot>>>(
         "stable_leader",

@@ -14,12 +14,12 @@ pub enum Entry<C> {
     /// A no-op, which fills a gap in the log.
     #[debug("no-op")]
     Noop,
-    /// The command of a client.
+    /// A client's command.
     #[debug("{id} {command:?}")]
     Command {
         /// The ID of the client's request.
         id: RequestId,
-        /// The command.
+        /// The command to apply to the state machine.
         command: C,
     },
 }
@@ -28,9 +28,9 @@ pub enum Entry<C> {
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{entry:?} in ballot {ballot}")]
 pub struct Proposal<C> {
-    /// The ballot.
+    /// The ballot of the leader that proposed the entry.
     pub ballot: Ballot,
-    /// The entry.
+    /// The proposed log entry.
     pub entry: Entry<C>,
 }
 
@@ -59,7 +59,7 @@ pub enum Message<C> {
         ballot: Ballot,
         /// The slot of the first entry. The rest occupy consecutive slots.
         from: Slot,
-        /// The entries.
+        /// The log entries to accept.
         entries: Rc<[Entry<C>]>,
         /// All slots up to this one are chosen.
         chosen: Slot,
@@ -80,7 +80,7 @@ pub enum Message<C> {
     },
     /// A node requests the chosen proposals starting at a slot.
     Fetch {
-        /// The first slot.
+        /// The first slot whose chosen entry the sender is missing.
         from: Slot,
     },
     /// The reply to a fetch: chosen proposals.
@@ -120,7 +120,7 @@ pub enum Timer {
 }
 
 impl Slot {
-    /// The slot after this one.
+    /// Returns the slot after this one.
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)
@@ -143,7 +143,7 @@ impl Slot {
         self.since(Self(1))
     }
 
-    /// The number of slots from an earlier one to this one.
+    /// Returns how many slots this one is after `earlier`, or zero if it is not later.
     #[must_use]
     pub fn since(self, earlier: Self) -> usize {
         usize::try_from(self.0.saturating_sub(earlier.0)).expect("a slot count fits in a usize")
