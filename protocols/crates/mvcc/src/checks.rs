@@ -35,15 +35,15 @@ impl Invariant<Mvcc> for SnapshotReads {
             let Reply::Found { key, at, value } = reply else { continue };
             let versions = self.keys.get(key).map_or(&[][..], Vec::as_slice);
             let upto = versions.partition_point(|(written, _)| written <= at);
-            let right = upto.checked_sub(1).and_then(|last| versions[last].1);
-            if *value != right {
+            let expected = upto.checked_sub(1).and_then(|last| versions[last].1);
+            if *value != expected {
                 let node = step.node;
-                let [value, right] = [*value, right].map(|read| {
+                let [value, expected] = [*value, expected].map(|read| {
                     read.map_or_else(|| "absent".to_owned(), |value| value.to_string())
                 });
                 return Err(format!(
                     "{id} read {key:?} = {value} from snapshot {at:?} on {node}, but \
-                     the correct result was {right}"
+                     the correct result was {expected}"
                 ));
             }
         }
@@ -110,16 +110,17 @@ impl Invariant<Mvcc> for NoFalseConflict {
 
 /// `open_snapshots_are_kept`: no version that an open transaction may read is garbage collected.
 ///
-/// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or `patience` elapses.
+/// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or the transaction
+/// times out (`Config::patience`).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OpenSnapshotsAreKept {
+pub struct OpenSnapshotRetention {
     incarnation: u32,
     horizon: Timestamp,
     /// For each client's open transaction, the request number of its `Begin`, its snapshot, and the time of the reply.
     open: SortedMap<ClientId, (u32, Timestamp, Time)>,
 }
 
-impl Invariant<Mvcc> for OpenSnapshotsAreKept {
+impl Invariant<Mvcc> for OpenSnapshotRetention {
     fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
         let Some(Mvcc::Primary(primary)) = step.state else { return Ok(()) };
         if std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation {
@@ -139,7 +140,7 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
         if std::mem::replace(&mut self.horizon, horizon) == horizon {
             return Ok(());
         }
-        // The primary's clock may run up to 1 % fast.
+        // Allow a margin of 1%, because the primary's clock may run that much too fast.
         let patience = Duration::from_nanos(primary.config.patience.as_nanos() / 100 * 99);
         for (client, (_, start, began)) in &self.open {
             if *start < horizon && step.time.since(*began) < patience {
@@ -185,16 +186,14 @@ impl ReplyOracle for Mvcc {
 ///
 /// From some point on, no node holds unneeded versions or tombstones, or delays a read that it could answer.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct GarbageIsCollected {
+pub struct EventualGarbageCollection {
     waiting: Waiting<()>,
-    /// Each node's incarnation, last commit and horizon. Its versions change only when one of these does.
+    /// Each node's incarnation (restart count), last commit and oldest readable snapshot. A node's versions need to be
+    /// checked again only when one of these changes.
     seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,
 }
 
-/// The former name of [`GarbageIsCollected`], kept for backward compatibility.
-pub use self::GarbageIsCollected as Collected;
-
-impl Goal<Mvcc> for GarbageIsCollected {
+impl Goal<Mvcc> for EventualGarbageCollection {
     fn observe(&mut self, step: &Step<'_, Mvcc>) {
         let Some(versions) = step.state.map(Mvcc::versions) else { return };
         let now = (step.incarnation, versions.latest(), versions.horizon());

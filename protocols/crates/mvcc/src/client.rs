@@ -75,7 +75,7 @@ pub(super) const OPERATIONS: Operations<Operation, Operation, OperationResult> =
 
 /// A client session, with at most one open transaction.
 #[derive(Clone, Hash, Debug)]
-pub struct Session {
+pub struct ClientSession {
     /// The node that serves the next read.
     target: NodeId,
     requests: u32,
@@ -90,6 +90,7 @@ struct OpenTransaction {
     writes: SortedMap<Key, Value>,
 }
 
+/// An operation in progress, and the request that the client is currently sending for it.
 #[derive(Clone, Hash, Debug)]
 struct PendingOperation {
     id: RequestId,
@@ -98,7 +99,7 @@ struct PendingOperation {
     deadline: Time,
 }
 
-impl Client<Mvcc> for Session {
+impl Client<Mvcc> for ClientSession {
     type Task = Operation;
     type Asked = Operation;
     type Told = OperationResult;
@@ -165,7 +166,7 @@ impl Client<Mvcc> for Session {
     }
 }
 
-impl Session {
+impl ClientSession {
     fn next_id(&mut self, cx: &ClientContext<Mvcc, Self>) -> RequestId {
         self.requests += 1;
         RequestId { client: cx.setup().me, number: self.requests }
@@ -251,7 +252,7 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
-/// The results that scripts write as a single word.
+/// The results that scenario files write as a single word.
 const WORDS: &[OperationResult] = &[
     OperationResult::Value(None),
     OperationResult::Done,

@@ -42,6 +42,7 @@ mod config;
 mod early;
 mod flaw;
 mod primary;
+mod released;
 mod replica;
 mod rules;
 mod subject;
@@ -55,20 +56,18 @@ use sim_protocol_parts::prelude::*;
 use self::versions::VersionLookup;
 
 pub use self::checks::{
-    Collected, FirstCommitterWins, GarbageIsCollected, NoFalseConflict, OpenSnapshotsAreKept,
+    EventualGarbageCollection, FirstCommitterWins, NoFalseConflict, OpenSnapshotRetention,
     SnapshotReads,
 };
-pub use self::client::{Operation, OperationResult, Session};
+pub use self::client::{ClientSession, Operation, OperationResult};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::primary::Primary;
+pub use self::released::{Collected, OpenSnapshotsAreKept, Session, Told, Versions};
 pub use self::replica::Replica;
 pub use self::subject::MultiVersionStore;
-pub use self::versions::Versions;
+pub use self::versions::VersionStore;
 pub use self::wire::{Commit, Message, Reply, Request, Timer, Timestamp, Value};
-
-/// The former name of [`OperationResult`], kept for backward compatibility.
-pub use self::OperationResult as Told;
 
 sim_protocol_parts::engine!(MultiVersionStore);
 
@@ -78,16 +77,16 @@ pub const PRIMARY: NodeId = NodeId(0);
 /// A node: the primary or a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Mvcc {
-    /// Orders the commits.
+    /// The primary, which orders commits and detects conflicts.
     Primary(Primary),
-    /// Replicates the versions and serves reads.
+    /// A replica, which copies the primary's commits and serves reads.
     Replica(Replica),
 }
 
 impl Mvcc {
     /// Returns the versions stored on this node.
     #[must_use]
-    pub const fn versions(&self) -> &Versions {
+    pub const fn versions(&self) -> &VersionStore {
         match self {
             Self::Primary(primary) => &primary.versions,
             Self::Replica(replica) => &replica.versions,
@@ -95,8 +94,8 @@ impl Mvcc {
     }
 }
 
-/// Answers a read at a timestamp that the node has reached.
-fn answer(cx: &mut Context<Mvcc>, versions: &Versions, id: RequestId, key: Key, at: Timestamp) {
+/// Answers a read from the snapshot `at`. The node must already have installed every commit up to that timestamp.
+fn answer(cx: &mut Context<Mvcc>, versions: &VersionStore, id: RequestId, key: Key, at: Timestamp) {
     if at < versions.latest() {
         cx.reached("read_the_past");
     }
@@ -159,7 +158,9 @@ impl Protocol for Mvcc {
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
         match (self, timer) {
-            (Self::Primary(primary), Timer::Age(client)) => primary.on_age(cx, client),
+            (Self::Primary(primary), Timer::Age(client)) => {
+                primary.on_transaction_timeout(cx, client)
+            }
             (Self::Replica(replica), Timer::Pull) => replica.pull(cx),
             _ => {}
         }

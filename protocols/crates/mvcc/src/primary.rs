@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::versions::Versions;
+use super::versions::VersionStore;
 use super::wire::{Commit, Message, Reply, Timer, Timestamp, Value};
 use super::{Config, Mvcc};
 
@@ -14,7 +14,7 @@ const BATCH: usize = 64;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Primary {
     pub(super) config: Config,
-    pub(super) versions: Versions,
+    pub(super) versions: VersionStore,
     /// All commits, kept so that replicas can catch up.
     pub(super) log: Vec<Commit>,
     /// The `Begin` request and snapshot of each client's open transaction. Not persisted.
@@ -27,7 +27,7 @@ impl Primary {
     pub(super) fn new(config: Config) -> Self {
         Self {
             config,
-            versions: Versions::default(),
+            versions: VersionStore::default(),
             log: Vec::new(),
             open: SortedMap::new(),
             outcomes: Sessions::default(),
@@ -37,7 +37,7 @@ impl Primary {
     /// Begins a transaction whose snapshot includes all commits so far.
     pub(super) fn on_begin(&mut self, cx: &mut Context<Mvcc>, id: RequestId) {
         // A delayed duplicate must not pin a snapshot for a transaction that has already ended.
-        if self.outcomes.is_past(id) || self.has_later(id) {
+        if self.outcomes.is_past(id) || self.has_later_transaction(id) {
             return;
         }
         let start = match self.open.get(&id.client) {
@@ -70,7 +70,8 @@ impl Primary {
             cx.reached("conflict");
             Reply::Conflict { key: *key, start }
         } else if start < self.versions.horizon() {
-            // A later deletion may have been collected, so a conflict would not be found.
+            // Refuse a transaction whose snapshot has been garbage collected. The tombstone of a conflicting deletion
+            // may be gone, so conflicts can no longer be detected reliably.
             cx.reached("expired");
             Reply::Expired
         } else if writes.is_empty() {
@@ -84,7 +85,7 @@ impl Primary {
         };
         self.outcomes.remember(id, outcome.clone());
         cx.reply(id, outcome);
-        if !self.has_later(id) {
+        if !self.has_later_transaction(id) {
             self.end(cx, id.client);
         }
         if self.versions.latest() > before
@@ -96,7 +97,7 @@ impl Primary {
 
     pub(super) fn on_abort(&mut self, cx: &mut Context<Mvcc>, id: RequestId) {
         cx.reached("aborted");
-        if !self.has_later(id) {
+        if !self.has_later_transaction(id) {
             self.abort(cx, id.client);
         }
         self.outcomes.remember(id, Reply::Aborted);
@@ -105,12 +106,12 @@ impl Primary {
 
     /// Returns whether the client has begun a transaction after request `id`. A delayed duplicate must not end that
     /// transaction.
-    fn has_later(&self, id: RequestId) -> bool {
+    fn has_later_transaction(&self, id: RequestId) -> bool {
         self.open.get(&id.client).is_some_and(|(begin, _)| begin.number > id.number)
     }
 
     /// Releases the snapshot of a transaction that has been open for too long.
-    pub(super) fn on_age(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
+    pub(super) fn on_transaction_timeout(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
         cx.reached("too_old");
         self.end(cx, client);
     }
@@ -130,7 +131,7 @@ impl Primary {
         self.versions.collect(horizon, &self.config);
     }
 
-    /// Builds a message with the next batch of commits after `known`, and the current horizon.
+    /// Builds a message with the next batch of commits after `known`, and the oldest snapshot that is still in use.
     fn after(&self, known: Timestamp) -> Option<Message> {
         let rest = self.log.get(usize::try_from(known.0).ok()?..)?;
         let commits = rest.iter().take(BATCH).cloned().collect();
@@ -143,12 +144,12 @@ impl Primary {
         }
     }
 
-    /// The snapshots of open transactions.
+    /// Returns the snapshots of open transactions.
     pub(super) fn open(&self) -> impl Iterator<Item = (ClientId, Timestamp)> + '_ {
         self.open.iter().map(|(client, (_, start))| (*client, *start))
     }
 
-    /// All commits, in order.
+    /// Returns all commits, in order.
     #[must_use]
     pub fn log(&self) -> &[Commit] {
         &self.log

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::versions::Versions;
+use super::versions::VersionStore;
 use super::wire::{Commit, Message, Timer, Timestamp};
 use super::{Config, Mvcc, PRIMARY};
 
@@ -10,16 +10,22 @@ use super::{Config, Mvcc, PRIMARY};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Replica {
     pub(super) config: Config,
-    pub(super) versions: Versions,
+    pub(super) versions: VersionStore,
     /// Reads that are waiting for the replica to catch up with their snapshot.
     waiting: SortedMap<RequestId, (Key, Timestamp)>,
-    /// Writes whose installation has been deferred. Only a flawed replica has any.
-    pub(super) later: Option<Commit>,
+    /// Writes whose installation has been deferred. This is always `None` unless the `installs_one_by_one` bug is
+    /// enabled.
+    pub(super) deferred: Option<Commit>,
 }
 
 impl Replica {
     pub(super) fn new(config: Config) -> Self {
-        Self { config, versions: Versions::default(), waiting: SortedMap::new(), later: None }
+        Self {
+            config,
+            versions: VersionStore::default(),
+            waiting: SortedMap::new(),
+            deferred: None,
+        }
     }
 
     /// Polls the primary for new commits, since a push may have been lost.
@@ -51,7 +57,7 @@ impl Replica {
         commits: &[Commit],
         horizon: Timestamp,
     ) {
-        self.install_rest();
+        self.install_deferred();
         for commit in commits {
             if commit.at.0 != self.versions.latest().0 + 1 {
                 continue;
@@ -60,7 +66,8 @@ impl Replica {
             cx.write(commit.clone());
             self.install(commit);
         }
-        // The horizon may be ahead of this replica, which must still keep its latest versions.
+        // The primary's garbage collection horizon may be ahead of this replica, so limit it to the last commit
+        // installed here.
         self.versions.collect(horizon.min(self.versions.latest()), &self.config);
         let latest = self.versions.latest();
         let ready = |(id, (key, at)): (&RequestId, &(Key, Timestamp))| {

@@ -1,6 +1,7 @@
-//! The rules that the protocol's correctness depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
@@ -10,7 +11,7 @@ use super::wire::{Commit, Timer, Timestamp, Value};
 use super::{Config, Flaw, Mvcc};
 
 impl Config {
-    fn has(&self, flaw: Flaw) -> bool {
+    fn has_flaw(&self, flaw: Flaw) -> bool {
         self.flaw == Some(flaw)
     }
 }
@@ -24,20 +25,20 @@ impl Primary {
         if is_past {
             cx.reached("committed_before");
         }
-        is_past && !self.config.has(Flaw::ConflictsWithItself)
+        is_past && !self.config.has_flaw(Flaw::ConflictsWithItself)
     }
 
     /// Returns the oldest snapshot that a transaction may still read. Open transactions are ordered by client, not by
     /// age, so all must be considered.
     pub(super) fn oldest_in_use(&self) -> Option<Timestamp> {
         let mut open = self.open().map(|(_, start)| start);
-        if !self.config.has(Flaw::AsksTheFirstReader) { open.min() } else { open.next() }
+        if !self.config.has_flaw(Flaw::AsksTheFirstReader) { open.min() } else { open.next() }
     }
 
     /// Releases an aborted transaction's snapshot, just as a commit does.
     #[track_caller]
     pub(super) fn abort(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
-        if !self.config.has(Flaw::AbortsPinHorizon) {
+        if !self.config.has_flaw(Flaw::AbortsPinHorizon) {
             self.end(cx, client);
         } else {
             cx.cancel_timer(Timer::Age(client));
@@ -48,23 +49,24 @@ impl Primary {
 impl Replica {
     /// Returns whether a read must wait because the replica lacks some of the commits in its snapshot.
     pub(super) fn must_wait(&self, at: Timestamp) -> bool {
-        at > self.versions.latest() && !self.config.has(Flaw::ReadsAhead)
+        at > self.versions.latest() && !self.config.has_flaw(Flaw::ReadsAhead)
     }
 
     /// Installs all writes of a commit atomically, so that no read sees a partial transaction.
     pub(super) fn install(&mut self, commit: &Commit) {
-        self.install_rest();
-        if !self.config.has(Flaw::InstallsOneByOne) {
+        self.install_deferred();
+        if !self.config.has_flaw(Flaw::InstallsOneByOne) {
             return self.versions.install(commit, &self.config);
         }
         let (first, rest) = commit.writes.split_at(commit.writes.len().min(1));
         self.versions.install(&Commit { writes: first.into(), ..commit.clone() }, &self.config);
-        self.later = (!rest.is_empty()).then(|| Commit { writes: rest.into(), ..commit.clone() });
+        self.deferred =
+            (!rest.is_empty()).then(|| Commit { writes: rest.into(), ..commit.clone() });
     }
 
-    /// Installs the writes that a flawed replica has deferred.
-    pub(super) fn install_rest(&mut self) {
-        if let Some(rest) = self.later.take() {
+    /// Installs any writes that were deferred because of the `installs_one_by_one` bug.
+    pub(super) fn install_deferred(&mut self) {
+        if let Some(rest) = self.deferred.take() {
             self.versions.install(&rest, &self.config);
         }
     }
@@ -78,29 +80,29 @@ pub(super) fn add(
     config: &Config,
 ) {
     versions.push((at, value));
-    if value.is_none() && config.has(Flaw::DeletesAtOnce) {
+    if value.is_none() && config.has_flaw(Flaw::DeletesAtOnce) {
         versions.drain(..versions.len() - 1);
     }
 }
 
 /// Drops the versions that no snapshot at or after `horizon` can see. The last version at or before the horizon is
 /// still visible, so it is kept.
-pub(super) fn drop_unseen(
+pub(super) fn drop_invisible(
     versions: &mut Vec<(Timestamp, Value)>,
     horizon: Timestamp,
     config: &Config,
 ) {
     let old = versions.partition_point(|(written, _)| *written <= horizon);
-    let drops_seen = config.has(Flaw::CollectsVisible) && old < versions.len();
+    let drops_seen = config.has_flaw(Flaw::CollectsVisible) && old < versions.len();
     versions.drain(..if !drops_seen { old.saturating_sub(1) } else { old });
 }
 
 /// Returns whether a key is deleted in every snapshot at or after `horizon`, so that its tombstone can be dropped.
-pub(super) fn is_gone(
+pub(super) fn is_tombstone_obsolete(
     versions: &[(Timestamp, Value)],
     horizon: Timestamp,
     config: &Config,
 ) -> bool {
     let is_deleted = matches!(versions, [(written, None)] if *written <= horizon);
-    is_deleted && !config.has(Flaw::KeepsTombstones)
+    is_deleted && !config.has_flaw(Flaw::KeepsTombstones)
 }

@@ -4,21 +4,21 @@ use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyIsConsistent;
 
-use super::client::{OPERATIONS, Session};
+use super::client::{ClientSession, OPERATIONS};
 use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
-    Config, FirstCommitterWins, GarbageIsCollected, Mvcc, NoFalseConflict, OpenSnapshotsAreKept,
-    Request, SnapshotReads,
+    Config, EventualGarbageCollection, FirstCommitterWins, Mvcc, NoFalseConflict,
+    OpenSnapshotRetention, Request, SnapshotReads,
 };
 
-/// A multi-version key-value store with snapshot isolation.
+/// Registers the multi-version store with snapshot isolation with the simulator, as `protocol: mvcc`.
 #[derive(Clone, Copy, Debug)]
 pub struct MultiVersionStore;
 
 impl Subject for MultiVersionStore {
     type Protocol = Mvcc;
-    type Client = Session;
+    type Client = ClientSession;
 
     const NAME: &'static str = "mvcc";
     const PROMISE: &'static str = "snapshot isolation: transactions read from snapshots, and the \
@@ -34,7 +34,7 @@ impl Subject for MultiVersionStore {
         .varies(&[("patience", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    /// The primary alone is enough, since it also serves reads.
+    /// Returns 1, because the primary can serve every request without any replica.
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
@@ -65,12 +65,12 @@ const PROPERTIES: &[Property<MultiVersionStore>] = &[
     Property::invariant::<SnapshotReads>(),
     Property::invariant::<FirstCommitterWins>(),
     Property::invariant::<NoFalseConflict>(),
-    Property::invariant::<OpenSnapshotsAreKept>(),
+    Property::invariant::<OpenSnapshotRetention>(),
     Property::always::<ReplyIsConsistent<Request>>(
         "reply_fits",
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
-    Property::goal::<GarbageIsCollected>(),
+    Property::goal::<EventualGarbageCollection>(),
     Property::invariant::<StateIsDurable<Mvcc>>(),
     Property::invariant::<TimersAreSet<Mvcc>>(),
 ];

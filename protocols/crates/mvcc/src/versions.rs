@@ -5,9 +5,9 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Commit, Timestamp, Value};
 use super::{Config, rules};
 
-/// The committed versions that a node has.
+/// A node's store of the committed versions of every key.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Versions {
+pub struct VersionStore {
     /// The versions of each key, oldest first. A version without a value is a tombstone.
     keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
     /// The keys with more than one version, or with a tombstone.
@@ -21,20 +21,20 @@ pub struct Versions {
 /// The state of a key in a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum VersionLookup {
-    /// The key had this value, or none.
+    /// The key's value in the snapshot, or `None` if it was absent.
     Visible(Value),
     /// The snapshot has been garbage collected.
     Collected,
 }
 
-impl Versions {
+impl VersionStore {
     /// Returns the timestamp of the last installed commit.
     #[must_use]
     pub const fn latest(&self) -> Timestamp {
         self.latest
     }
 
-    /// The oldest snapshot that can be read.
+    /// Returns the oldest snapshot that can be read.
     #[must_use]
     pub const fn horizon(&self) -> Timestamp {
         self.horizon
@@ -86,8 +86,8 @@ impl Versions {
         let Self { keys, garbage, .. } = self;
         garbage.retain(|key| {
             let Some(versions) = keys.get_mut(key) else { return false };
-            rules::drop_unseen(versions, horizon, config);
-            if rules::is_gone(versions, horizon, config) {
+            rules::drop_invisible(versions, horizon, config);
+            if rules::is_tombstone_obsolete(versions, horizon, config) {
                 keys.remove(key);
                 return false;
             }

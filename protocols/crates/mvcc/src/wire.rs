@@ -19,13 +19,13 @@ pub enum Request {
     /// Reads a key from a snapshot.
     #[debug("Read({key:?} {at:?})")]
     Read {
-        /// The key.
+        /// The key to read.
         key: Key,
         /// The snapshot's timestamp.
         at: Timestamp,
     },
     /// Commits a transaction.
-    #[debug("Commit(since {start:?}: {})", listed(writes))]
+    #[debug("Commit(since {start:?}: {})", format_writes(writes))]
     Commit {
         /// The timestamp of the transaction's snapshot.
         start: Timestamp,
@@ -46,11 +46,11 @@ pub enum Reply {
     /// The value of a key in a snapshot.
     #[debug("Found({key:?} {at:?}: {})", value.map_or_else(|| "absent".into(), |value| value.to_string()))]
     Found {
-        /// The key.
+        /// The key that was read.
         key: Key,
         /// The snapshot's timestamp.
         at: Timestamp,
-        /// The value.
+        /// The value in the snapshot, or `None` if the key was absent.
         value: Value,
     },
     /// The transaction committed at this timestamp.
@@ -59,7 +59,7 @@ pub enum Reply {
     /// The commit was refused, because another transaction wrote `key` after `start`.
     #[debug("Conflict({key:?} since {start:?})")]
     Conflict {
-        /// The key.
+        /// The key that both transactions wrote.
         key: Key,
         /// The refused transaction's start timestamp.
         start: Timestamp,
@@ -94,7 +94,7 @@ pub enum Message {
     /// The primary sends commits, in order.
     #[debug("Push({commits:?}, horizon {horizon:?})")]
     Push {
-        /// The commits.
+        /// Consecutive commits, oldest first.
         commits: Rc<[Commit]>,
         /// The oldest snapshot that is still in use.
         horizon: Timestamp,
@@ -104,7 +104,7 @@ pub enum Message {
 /// The timers of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Named)]
 pub enum Timer {
-    /// A replica asks for the next commits.
+    /// Makes a replica poll the primary for new commits.
     Pull,
     /// This client's transaction has been open for too long.
     #[debug("Age({_0})")]
@@ -113,12 +113,12 @@ pub enum Timer {
 
 impl fmt::Debug for Commit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} {}: {}", self.at, self.id, listed(&self.writes))
+        write!(f, "{:?} {}: {}", self.at, self.id, format_writes(&self.writes))
     }
 }
 
 /// Formats writes as `x 7, y deleted`.
-fn listed(writes: &[(Key, Value)]) -> String {
+fn format_writes(writes: &[(Key, Value)]) -> String {
     let mut shown = writes.iter().map(|(key, value)| match value {
         Some(value) => format!("{key:?} {value}"),
         None => format!("{key:?} deleted"),
