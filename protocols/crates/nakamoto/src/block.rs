@@ -2,20 +2,20 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A coin. It can be spent once.
+/// The ID of a coin, which can be spent only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
 #[display("coin {_0}")]
 #[debug("{self}")]
 pub struct Coin(pub u64);
 
-/// A payment of a coin to a node. Two payments of one coin conflict.
+/// A payment of a coin to a node. Two payments conflict if they spend the same coin.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
 #[display("{coin} to {to}")]
 #[debug("{self}")]
 pub struct Payment {
-    /// The coin.
+    /// The coin being spent.
     pub coin: Coin,
-    /// The payee.
+    /// The node that receives the coin.
     pub to: NodeId,
 }
 
@@ -29,17 +29,17 @@ impl BlockId {
     pub const GENESIS: Self = Self(0);
 }
 
-/// A block that a miner found.
+/// A mined block, consisting of a header and a list of payments.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Block {
     id: BlockId,
-    header: Header,
+    header: BlockHeader,
     payments: Vec<Payment>,
 }
 
 /// The fields of a block other than its payments.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Header {
+pub struct BlockHeader {
     /// The block that this block extends.
     pub parent: BlockId,
     /// The distance to the genesis block.
@@ -55,12 +55,12 @@ pub struct Header {
 impl Block {
     /// Creates a block and computes its ID.
     #[must_use]
-    pub fn new(header: Header, payments: Vec<Payment>) -> Self {
+    pub fn new(header: BlockHeader, payments: Vec<Payment>) -> Self {
         let id = BlockId(content(&(header, &payments)));
         Self { id, header, payments }
     }
 
-    /// The id of the block.
+    /// Returns the block's ID, which is the hash of its content.
     #[must_use]
     pub const fn id(&self) -> BlockId {
         self.id
@@ -68,7 +68,7 @@ impl Block {
 
     /// Returns the block's header.
     #[must_use]
-    pub const fn header(&self) -> &Header {
+    pub const fn header(&self) -> &BlockHeader {
         &self.header
     }
 
@@ -79,14 +79,14 @@ impl Block {
     }
 }
 
-/// The ID is already a hash of the whole block.
+/// Hashes only the ID, which is already a hash of the whole block.
 impl Hash for Block {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.id.hash(state);
     }
 }
 
-/// Five hexadecimal digits are enough to tell the blocks of a run apart.
+/// Prints the first five hexadecimal digits, which are enough to tell the blocks of a run apart.
 impl fmt::Display for BlockId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
@@ -98,7 +98,7 @@ impl fmt::Display for BlockId {
 
 impl fmt::Debug for Block {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Header { parent, height, miner, .. } = self.header;
+        let BlockHeader { parent, height, miner, .. } = self.header;
         write!(f, "{} at {height}, by {miner}, on {parent}", self.id)?;
         self.payments.iter().try_for_each(|payment| write!(f, ", {payment}"))
     }

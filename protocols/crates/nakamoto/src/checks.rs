@@ -5,14 +5,14 @@ use sim_protocol_parts::rows::grow_to;
 
 use super::block::{Block, BlockId, Coin, Payment};
 use super::wire::{Record, Timer};
-use super::{Config, Nakamoto, Strategy, Ties};
+use super::{Config, Nakamoto, Strategy, TieBreakRule};
 
-/// The state of a node after a step, if the node is honest.
+/// Returns the state of a node after a step, if the node is honest.
 fn honest<'a>(step: &Step<'a, Nakamoto>) -> Option<&'a Nakamoto> {
     step.state.filter(|state| state.config().strategy == Strategy::Honest)
 }
 
-/// The blocks that a node accepted in a step, parents first.
+/// Returns the blocks that a node accepted in a step, parents first.
 fn blocks<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = &'a Rc<Block>> + use<'a> {
     step.effects.iter().filter_map(|effect| match effect {
         Effect::Write { record: Record::Block(block) } => Some(block),
@@ -27,7 +27,8 @@ fn shipped<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = Payment> + use
     })
 }
 
-/// The last observed incarnation and tip of each node. Most steps change neither, and need no further check.
+/// Each node's incarnation (restart count) and chain tip when it was last observed. Most steps change neither, and need
+/// no further checking.
 #[derive(Clone, Default, Hash, Debug)]
 struct TipTracker(Vec<Option<(u32, BlockId)>>);
 
@@ -69,14 +70,14 @@ impl ChainWork {
 /// `most_work`: of all the chains that a node has received, it mines on the one with the most total
 /// work.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct MostWork {
+pub struct HeaviestChainRule {
     tips: TipTracker,
     work: ChainWork,
-    /// For each node, its incarnation and the highest total work that it has seen.
+    /// For each node, its incarnation (restart count) and the highest total work of any chain that it has received.
     known: SortedMap<NodeId, (u32, u64)>,
 }
 
-impl Invariant<Nakamoto> for MostWork {
+impl Invariant<Nakamoto> for HeaviestChainRule {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let received = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
@@ -85,7 +86,8 @@ impl Invariant<Nakamoto> for MostWork {
         }
         let (incarnation, most) = self.known.entry(step.node).or_default();
         if *incarnation != step.incarnation {
-            // A node may restart with stricter validation rules, and accept fewer blocks than before.
+            // Recompute the maximum after a restart, because stricter validation rules may make the node reject blocks
+            // that it accepted before.
             let known = state.tree().blocks().map(|block| self.work.of(block.id()));
             (*incarnation, *most) = (step.incarnation, known.max().unwrap_or(0));
         }
@@ -106,15 +108,12 @@ impl Invariant<Nakamoto> for MostWork {
 ///
 /// This also holds across restarts. It does not apply to nodes that break ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct FirstSeenChainWins {
+pub struct FirstSeenRule {
     work: ChainWork,
     tips: TipTracker,
 }
 
-/// The former name of [`FirstSeenChainWins`], kept for backward compatibility.
-pub use self::FirstSeenChainWins as FirstSeenKept;
-
-impl Invariant<Nakamoto> for FirstSeenChainWins {
+impl Invariant<Nakamoto> for FirstSeenRule {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let _ = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
@@ -122,7 +121,7 @@ impl Invariant<Nakamoto> for FirstSeenChainWins {
         let Some((before, left)) = self.tips.replace(step, tip) else {
             return Ok(());
         };
-        // A node may restart with different validation rules, and reject its previous tip.
+        // A restarted node must still have its previous tip, unless its new validation rules reject that block.
         if before != incarnation && !state.tree().contains(left) && !state.refused.contains(&left) {
             return Err(format!(
                 "{} was mining on the chain ending in block {left}, but lost that chain \
@@ -130,8 +129,9 @@ impl Invariant<Nakamoto> for FirstSeenChainWins {
                 step.node
             ));
         }
-        let is_choice =
-            left != tip && state.tree().contains(left) && state.config().ties == Ties::FirstSeen;
+        let is_choice = left != tip
+            && state.tree().contains(left)
+            && state.config().ties == TieBreakRule::FirstSeen;
         if is_choice && self.work.of(left) == self.work.of(tip) {
             return Err(format!(
                 "{} switched from the chain ending in block {left} to the chain ending in \
@@ -145,7 +145,7 @@ impl Invariant<Nakamoto> for FirstSeenChainWins {
 
 /// `spent_once`: no coin is spent twice on one chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SpentOnce {
+pub struct NoDoubleSpend {
     /// The tips of chains that are known to contain no double spend.
     clean: BTreeSet<BlockId>,
     /// How often each coin has occurred in the blocks examined so far, on any chain.
@@ -153,7 +153,7 @@ pub struct SpentOnce {
     tips: TipTracker,
 }
 
-impl Invariant<Nakamoto> for SpentOnce {
+impl Invariant<Nakamoto> for NoDoubleSpend {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         let (tree, tip) = (state.tree(), state.tree().tip());
@@ -183,9 +183,9 @@ impl Invariant<Nakamoto> for SpentOnce {
 
 /// `ships_when_confirmed`: nodes ship goods only for payments with enough confirmations.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ShipsWhenConfirmed;
+pub struct NoUnconfirmedShipments;
 
-impl Invariant<Nakamoto> for ShipsWhenConfirmed {
+impl Invariant<Nakamoto> for NoUnconfirmedShipments {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         for payment in shipped(step) {
@@ -207,7 +207,7 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
 /// `ships_once`: a payee ships the goods exactly once, as soon as the payment has enough
 /// confirmations.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct ShipsOnce {
+pub(super) struct ExactlyOnceShipment {
     /// The shipments that payees have recorded, and whether each record is known to be durable.
     shipped: BTreeMap<(NodeId, Coin), bool>,
     tips: TipTracker,
@@ -215,7 +215,7 @@ pub(super) struct ShipsOnce {
     checked: TipTracker,
 }
 
-impl Invariant<Nakamoto> for ShipsOnce {
+impl Invariant<Nakamoto> for ExactlyOnceShipment {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let node = step.node;
         for payment in shipped(step) {
@@ -240,7 +240,7 @@ impl Invariant<Nakamoto> for ShipsOnce {
             Some((incarnation, checked)) if incarnation == step.incarnation => checked,
             _ => BlockId::GENESIS,
         };
-        let new = tree.beyond(confirmed.id(), checked);
+        let new = tree.blocks_not_in(confirmed.id(), checked);
         let mut payments = new.iter().flat_map(|block| block.payments());
         let is_shipped =
             |coin| self.shipped.contains_key(&(node, coin)) && state.has_shipped_for(coin);
@@ -257,13 +257,13 @@ impl Invariant<Nakamoto> for ShipsOnce {
 ///
 /// In other words, the mining timer must have been set for the difficulty that the block will claim.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct WorkIsDone {
+pub(super) struct ValidProofOfWork {
     /// The difficulty for which each miner last set its timer.
     attempted: SortedMap<NodeId, u64>,
     tips: TipTracker,
 }
 
-impl Invariant<Nakamoto> for WorkIsDone {
+impl Invariant<Nakamoto> for ValidProofOfWork {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
         let sets_timer = step
@@ -273,7 +273,7 @@ impl Invariant<Nakamoto> for WorkIsDone {
         if !self.tips.update(step, state.tree().tip()) && !sets_timer {
             return Ok(());
         }
-        let due = state.work_after(state.tree().tip());
+        let due = state.next_difficulty(state.tree().tip());
         if sets_timer {
             self.attempted.insert(node, due);
         }
@@ -288,18 +288,18 @@ impl Invariant<Nakamoto> for WorkIsDone {
 
 /// `shipped_goods_stay_paid`: no payment is reversed after its goods were shipped.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ShippedGoodsStayPaid {
+pub struct PaymentFinality {
     shipped: BTreeSet<(NodeId, Coin)>,
     tips: SortedMap<NodeId, BlockId>,
 }
 
-impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
+impl Invariant<Nakamoto> for PaymentFinality {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
         let tip = state.tree().tip();
         let before = self.tips.insert(node, tip).unwrap_or(BlockId::GENESIS);
         if before != tip && !self.shipped.is_empty() {
-            let new = state.tree().beyond(tip, before);
+            let new = state.tree().blocks_not_in(tip, before);
             let is_lost = |payment: &&Payment| {
                 payment.to != node && self.shipped.contains(&(node, payment.coin))
             };
@@ -319,7 +319,7 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
 /// `fair_share`: over 500 blocks, no miner mines significantly more blocks than its share of the
 /// hash power predicts.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct FairShare {
+pub struct MiningFairness {
     /// The hash power of each node. `all` is their sum.
     powers: Vec<u64>,
     all: u64,
@@ -327,10 +327,11 @@ pub struct FairShare {
     checked: SortedMap<NodeId, u32>,
 }
 
-impl FairShare {
+impl MiningFairness {
     /// The number of blocks that are checked together.
     const BLOCKS: u32 = 500;
-    /// The threshold in standard deviations. A fair miner exceeds it with a probability of about one in three million.
+    /// How many standard deviations a miner's block count may exceed its expected value. A fair miner exceeds this with
+    /// a probability of about one in three million.
     const SIGMAS: u64 = 5;
 
     /// Creates the checker for `cluster`.
@@ -343,7 +344,7 @@ impl FairShare {
     }
 }
 
-impl Invariant<Nakamoto> for FairShare {
+impl Invariant<Nakamoto> for MiningFairness {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         let height = state.tree().height(state.tree().tip());
@@ -356,7 +357,8 @@ impl Invariant<Nakamoto> for FairShare {
         let last = state.tree().chain(state.tree().tip()).take(Self::BLOCKS as usize);
         last.for_each(|block| found[block.header().miner.index()] += 1);
         for ((miner, &found), &power) in (0..).map(NodeId).zip(&found).zip(&self.powers) {
-            // Both sides are multiplied by the total hash power, so that nothing is rounded.
+            // Compare the squared excess with the binomial variance. Both are scaled by the square of the total hash
+            // power, so that the arithmetic is exact.
             let blocks = u64::from(Self::BLOCKS);
             let excess = u128::from((found * self.all).saturating_sub(blocks * power));
             let variance = u128::from(blocks * power) * u128::from(self.all - power);
@@ -373,19 +375,19 @@ impl Invariant<Nakamoto> for FairShare {
 
 /// `one_chain`: at some point, all nodes mine on the same chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneChain {
+pub struct ChainConvergence {
     tips: SortedMap<NodeId, BlockId>,
     since: Option<Time>,
 }
 
-impl OneChain {
+impl ChainConvergence {
     fn update_since(&mut self, time: Time) {
         let is_one = self.tips.values().all_equal_value().is_ok();
         self.since = is_one.then(|| self.since.unwrap_or(time));
     }
 }
 
-impl Goal<Nakamoto> for OneChain {
+impl Goal<Nakamoto> for ChainConvergence {
     fn observe(&mut self, step: &Step<'_, Nakamoto>) {
         let Some(state) = honest(step) else { return };
         let tip = state.tree().tip();
@@ -421,7 +423,7 @@ impl Goal<Nakamoto> for OneChain {
 mod tests {
     use sim_core::chance::Chance;
 
-    use super::super::Header;
+    use super::super::BlockHeader;
     use super::super::flaw::Flaw;
     use super::super::testing::{Node, block, grow, node, pay};
     use super::*;
@@ -441,7 +443,7 @@ mod tests {
     fn a_node_works_on_the_chain_with_the_most_work() {
         let mut node = node(Config::default());
         let first = block(&node, BlockId::GENESIS, 1, vec![]);
-        let mut check = MostWork::default();
+        let mut check = HeaviestChainRule::default();
         let error = check.observe(&step(0, &node, &[writes(&first)]));
         assert_eq!(
             error,
@@ -457,7 +459,7 @@ mod tests {
     fn of_two_equal_chains_the_first_is_kept() {
         for (flaw, holds) in [(Flaw::NeverAsks, true), (Flaw::LeavesFirstSeen, false)] {
             let mut node = flawed(flaw);
-            let mut check = FirstSeenChainWins::default();
+            let mut check = FirstSeenRule::default();
             for secs in [1, 2] {
                 let found = block(&node, BlockId::GENESIS, secs, vec![]);
                 grow(&mut node, BlockId::GENESIS, secs, vec![]);
@@ -471,9 +473,9 @@ mod tests {
     fn a_coin_that_is_spent_twice_is_seen() {
         let mut node = node(Config::default());
         let first = grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
-        let mut check = SpentOnce::default();
+        let mut check = NoDoubleSpend::default();
         assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
-        // No node would accept this block.
+        // Insert the double-spending block directly, because validation would reject it.
         let second = block(&node, first, 2, vec![pay(7, 2)]);
         node.tree.insert(second.clone().into());
         node.tree.switch_to(second.id());
@@ -482,11 +484,11 @@ mod tests {
     }
 
     #[test]
-    fn goods_are_shipped_for_what_is_confirmed_and_stays_so() {
+    fn early_shipments_and_reversed_payments_are_detected() {
         let mut node = node(Config { confirmations: 2, ..Config::default() });
         let ships = [Effect::Write { record: Record::Shipped(pay(7, 0)) }];
         let first = grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
-        let error = ShipsWhenConfirmed.observe(&step(0, &node, &ships));
+        let error = NoUnconfirmedShipments.observe(&step(0, &node, &ships));
         assert_eq!(
             error,
             Err("n0 shipped goods before the payment of coin 7 to n0 had enough confirmations \
@@ -494,8 +496,8 @@ mod tests {
                 .into())
         );
         grow(&mut node, first, 2, vec![]);
-        assert_eq!(ShipsWhenConfirmed.observe(&step(0, &node, &ships)), Ok(()));
-        let mut check = ShippedGoodsStayPaid::default();
+        assert_eq!(NoUnconfirmedShipments.observe(&step(0, &node, &ships)), Ok(()));
+        let mut check = PaymentFinality::default();
         assert_eq!(check.observe(&step(0, &node, &ships)), Ok(()));
         let mut tip = BlockId::GENESIS;
         for (secs, payments) in [(3, vec![pay(7, 2)]), (4, vec![]), (5, vec![])] {
@@ -517,14 +519,18 @@ mod tests {
         let verdict = |of_one: u32| {
             let mut node = node(config.clone());
             let mut last = block(&node, BlockId::GENESIS, 1, vec![]);
-            for height in 1..=FairShare::BLOCKS {
+            for height in 1..=MiningFairness::BLOCKS {
                 let miner = NodeId(if height <= of_one { 1 } else { height % 2 * 2 });
                 let parent = node.tree.tip();
-                last = Block::new(Header { parent, height, miner, ..*last.header() }, vec![]);
+                last = Block::new(BlockHeader { parent, height, miner, ..*last.header() }, vec![]);
                 node.tree.insert(last.clone().into());
                 node.tree.switch_to(last.id());
             }
-            FairShare::new(&Cluster::new(vec![config.clone(); 3])).observe(&step(0, &node, &[]))
+            MiningFairness::new(&Cluster::new(vec![config.clone(); 3])).observe(&step(
+                0,
+                &node,
+                &[],
+            ))
         };
         assert_eq!(verdict(166), Ok(()));
         assert_eq!(verdict(219), Ok(()), "the mean 167 and five standard deviations of 10.5");
@@ -537,7 +543,7 @@ mod tests {
     #[test]
     fn all_nodes_must_work_on_one_chain() {
         let (mut one, other) = (node(Config::default()), node(Config::default()));
-        let mut goal = OneChain::default();
+        let mut goal = ChainConvergence::default();
         goal.observe(&step(0, &other, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
         grow(&mut one, BlockId::GENESIS, 1, vec![]);
@@ -554,13 +560,13 @@ mod tests {
     fn a_payee_ships_once_for_a_confirmed_payment() {
         let mut node = node(Config { confirmations: 1, ..Config::default() });
         grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
-        let error = ShipsOnce::default().observe(&step(0, &node, &[]));
+        let error = ExactlyOnceShipment::default().observe(&step(0, &node, &[]));
         assert_eq!(
             error,
             Err("n0 did not ship goods, although the payment of coin 7 to n0 was confirmed".into())
         );
         let ships = [Effect::Write { record: Record::Shipped(pay(7, 0)) }];
-        let mut check = ShipsOnce::default();
+        let mut check = ExactlyOnceShipment::default();
         assert_eq!(check.observe(&step(0, &node, &ships)), Ok(()));
         let error = check.observe(&step(0, &node, &ships));
         assert_eq!(error, Err("n0 shipped goods twice for the payment of coin 7 to n0".into()));
@@ -570,7 +576,7 @@ mod tests {
     fn a_miner_restarts_when_the_difficulty_changes() {
         let config = Config { retarget: Some(1), ..Config::default() };
         let mines = [Effect::SetTimer { timer: Timer::Found, delay: config.interval.into() }];
-        let (mut check, mut node) = (WorkIsDone::default(), node(config));
+        let (mut check, mut node) = (ValidProofOfWork::default(), node(config));
         assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
         grow(&mut node, BlockId::GENESIS, 300, vec![]);
         let error = check.observe(&step(0, &node, &[]));

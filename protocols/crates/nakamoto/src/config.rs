@@ -19,7 +19,7 @@ pub struct Config {
     /// The maximum number of payments that the node accepts in one block.
     pub most_payments: Option<usize>,
     /// How the node chooses between two chains with the same total work.
-    pub ties: Ties,
+    pub ties: TieBreakRule,
     /// The zero-based indices of the node's peers. The default is all nodes. Two nodes are connected if either lists
     /// the other.
     pub peers: Option<BTreeSet<u32>>,
@@ -27,7 +27,7 @@ pub struct Config {
     pub strategy: Strategy,
     /// An attacker gives up once it is this many blocks behind the public chain.
     pub gives_up: u32,
-    /// How long an attacker gives the payee to ship, before it reverses the payment.
+    /// How long an attacker waits for the payee to ship the goods before it reverses the payment.
     pub withdrawal: Duration,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
@@ -36,14 +36,14 @@ pub struct Config {
 /// How a node chooses between two chains with the same total work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ties {
+pub enum TieBreakRule {
     /// Keep the chain that arrived first (Nakamoto 2008, §5).
     FirstSeen,
     /// Choose at random, as a defence against well-connected selfish miners (Eyal and Sirer 2014, §6).
     Random,
 }
 
-/// The strategy of a node.
+/// How a node mines: honestly, or as one of two kinds of attacker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Strategy {
@@ -63,7 +63,7 @@ impl Default for Config {
             retarget: None,
             confirmations: 6,
             most_payments: None,
-            ties: Ties::FirstSeen,
+            ties: TieBreakRule::FirstSeen,
             peers: None,
             strategy: Strategy::Honest,
             gives_up: 20,

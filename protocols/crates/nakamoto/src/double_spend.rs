@@ -8,13 +8,14 @@ use super::secret::PrivateChain;
 use super::wire::Timer;
 use super::{Nakamoto, Strategy};
 
-/// A payment that the attacker wants to reverse.
+/// A double-spend attack in progress: the payment to reverse, and whether the goods that it bought have arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Attack {
+pub(super) struct DoubleSpendAttack {
     paid: Payment,
     goods: DeliveryState,
 }
 
+/// The progress of the goods that the attacker has paid for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum DeliveryState {
     /// The payment does not have enough confirmations yet.
@@ -33,7 +34,7 @@ impl Nakamoto {
             return;
         }
         cx.reached("attacked");
-        self.attack = Some(Attack { paid, goods: DeliveryState::Unpaid });
+        self.attack = Some(DoubleSpendAttack { paid, goods: DeliveryState::Unpaid });
         self.secret = Some(PrivateChain::on(self.tree.tip()));
         self.advance_attack(cx);
     }
@@ -43,7 +44,7 @@ impl Nakamoto {
         self.attack.map(|attack| Payment { coin: attack.paid.coin, to: self.me })
     }
 
-    pub(super) fn on_goods(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn on_goods_received(&mut self, cx: &mut Context<Self>) {
         if let Some(attack) = &mut self.attack {
             attack.goods = DeliveryState::Received;
         }
@@ -84,7 +85,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::request;
 
-    /// An attacker that has paid node 1.
+    /// Returns an attacker that has paid node 1.
     fn attacker() -> Node {
         let strategy = Strategy::DoubleSpend;
         let mut node =
@@ -97,12 +98,12 @@ mod tests {
     fn an_attacker_publishes_its_chain_when_it_has_the_goods_and_the_most_work() {
         let mut node = attacker();
         for _ in 0..2 {
-            let effects = node.call_handler(|node, cx| node.on_found(cx));
+            let effects = node.call_handler(|node, cx| node.on_block_mined(cx));
             assert!(effects.iter().all(|effect| effect.starts_with("timer")), "{effects:?}");
         }
         grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
         assert!(node.secret.is_some(), "the goods are on their way");
-        let effects = node.call_handler(|node, cx| node.on_goods(cx));
+        let effects = node.call_handler(|node, cx| node.on_goods_received(cx));
         assert_eq!(effects[0], "reached secret_told");
         assert_eq!(effects.iter().filter(|effect| effect.starts_with("-> ")).count(), 2);
         assert_eq!(node.tree.spent(pay(7, 1).coin, node.tree.tip()), Some((pay(7, 0), 2)));
@@ -116,6 +117,6 @@ mod tests {
         assert!(node.secret.is_some());
         let second = grow(&mut node, first, 2, vec![]);
         assert!(node.secret.is_none());
-        assert_eq!(node.mined_on(), second);
+        assert_eq!(node.mining_parent(), second);
     }
 }

@@ -15,7 +15,7 @@ impl Nakamoto {
         if !self.tree.contains(parent) && !self.refused.contains(&parent) {
             cx.reached("orphaned");
             self.orphans.insert(block.id(), block);
-            return self.ask(cx, from, self.missing_below(parent));
+            return self.request_block(cx, from, self.missing_ancestor(parent));
         }
         let tip = self.connect(cx, from, block);
         if tip != self.tree.tip() {
@@ -25,14 +25,14 @@ impl Nakamoto {
         }
     }
 
-    pub(super) fn on_ask(&self, cx: &mut Context<Self>, from: NodeId, id: BlockId) {
+    pub(super) fn on_block_request(&self, cx: &mut Context<Self>, from: NodeId, id: BlockId) {
         if let Some(block) = self.tree.get(id) {
             cx.send(from, Message::Block(block.clone()));
         }
     }
 
     /// Returns an orphan's nearest missing ancestor, given its parent.
-    fn missing_below(&self, parent: BlockId) -> BlockId {
+    fn missing_ancestor(&self, parent: BlockId) -> BlockId {
         let below = |id: &BlockId| self.orphans.get(id).map(|orphan| orphan.header().parent);
         std::iter::successors(Some(parent), below).last().unwrap_or(parent)
     }
@@ -71,7 +71,7 @@ impl Nakamoto {
 
     /// Restores a block from disk. Blocks are read in their order of arrival, so ties still go to the first one seen.
     pub(super) fn restore_block(&mut self, block: Rc<Block>) {
-        // The node may have restarted with different validation rules.
+        // Validate the block again, because the node may have restarted with different validation rules.
         if !self.accepts(&block) {
             self.refused.insert(block.id());
             return;
@@ -101,7 +101,10 @@ mod tests {
             [format!("write {shown}"), "flush".into(), format!("-> {{n2}} {shown}")]
         );
         assert_eq!((effects.len(), node.tree.tip()), (4, found.id()), "and it mines the next one");
-        assert!(node.deliver_message(1, Message::Block(found)).is_empty(), "once");
+        assert!(
+            node.deliver_message(1, Message::Block(found)).is_empty(),
+            "a duplicate is ignored"
+        );
     }
 
     #[test]
@@ -118,7 +121,7 @@ mod tests {
         assert_eq!(node.deliver_message(1, known(chain[2])), asks(chain[1]));
         node.deliver_message(1, known(chain[1]));
         assert_eq!((node.tree.tip(), node.orphans.len()), (chain[3], 0));
-        let answer = node.call_handler(|node, cx| node.on_ask(cx, NodeId(2), chain[1]));
+        let answer = node.call_handler(|node, cx| node.on_block_request(cx, NodeId(2), chain[1]));
         assert!(answer[0].starts_with("-> n2 Block("), "{answer:?}");
     }
 
@@ -128,7 +131,7 @@ mod tests {
         let large = block(&node, BlockId::GENESIS, 1, vec![pay(1, 1), pay(2, 1)]);
         let (id, header) = (large.id(), *large.header());
         assert_eq!(node.deliver_message(1, Message::Block(large.into())), ["reached refused"]);
-        let next = super::super::Header { parent: id, height: 2, ..header };
+        let next = super::super::BlockHeader { parent: id, height: 2, ..header };
         let next = Block::new(next, vec![]);
         assert_eq!(node.deliver_message(1, Message::Block(next.into())), ["reached refused"]);
         assert_eq!(node.tree.tip(), BlockId::GENESIS);

@@ -1,16 +1,16 @@
-//! Published results on proof of work: how often a payment is reversed, what selfish mining yields,
-//! and how much work is lost to slow messages.
+//! Published formulas for proof of work: how often a payment is reversed, how much selfish mining earns, and how much
+//! work is lost to propagation delays.
 //!
 //! Hash power shares, probabilities and revenues are fractions between 0 and 1. If a scenario meets the assumptions of
 //! a formula, `sim run` compares the measured value with the prediction.
 
-#![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
+#![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
 use sim_core::world::{Endpoint, World};
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, ProofOfWork, Strategy, Ties};
+use super::{Config, ProofOfWork, Strategy, TieBreakRule};
 
 /// The conditions under which an attacker wins or abandons its race against the honest miners.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -22,8 +22,8 @@ pub struct Race {
 }
 
 impl Race {
-    /// The model of the original analyses: the attacker never gives up, and only needs to draw level (or has mined one
-    /// block before paying).
+    /// The model of Nakamoto (2008) and Rosenfeld (2012): the attacker never gives up, and only needs to catch up with
+    /// the public chain. Equivalently, it mined one block before paying.
     pub const CLASSIC: Self = Self { lead: 0, gives_up: None };
 }
 
@@ -109,11 +109,11 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
         source: "Rosenfeld 2012",
         says: |world, cluster| {
             let (attacker, _) = dishonest(world, cluster, Strategy::DoubleSpend)?;
-            let is_law =
+            let formula_applies =
                 attacker.withdrawal.is_zero() && attacker.gives_up > attacker.confirmations;
             let alike = |node: &Config| node.confirmations == attacker.confirmations;
             let race = Race { lead: 1, gives_up: Some(attacker.gives_up) };
-            (is_law && nodes(cluster).all(alike))
+            (formula_applies && nodes(cluster).all(alike))
                 .then(|| double_spend(share(attacker), attacker.confirmations, race))
         },
     },
@@ -134,8 +134,9 @@ pub(super) const LAWS: &[Law<ProofOfWork>] = &[
             let honest = nodes(cluster).all(|node| node.strategy == Strategy::Honest);
             let latency = world.network.link.latency;
             let is_fixed = latency.shortest() == latency.longest();
-            let is_law = alike && honest && is_fixed && is_plain(world, cluster);
-            is_law.then(|| stale_of_two(seconds(latency.longest()) / seconds(one.interval)))
+            let formula_applies = alike && honest && is_fixed && matches_model(world, cluster);
+            formula_applies
+                .then(|| stale_of_two(seconds(latency.longest()) / seconds(one.interval)))
         },
     },
 ];
@@ -150,11 +151,13 @@ fn share(node: &Config) -> f64 {
 
 /// Returns whether the run matches the basic model: the hash power adds up to 100%, all nodes are connected, and there
 /// are no faults.
-fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
+fn matches_model(world: &World, cluster: &Cluster<Config>) -> bool {
     let all: u32 = nodes(cluster).map(|node| node.hash_power.ppm()).sum();
     let usual = |node: &Config| {
         let plain = node.flaw.is_none() && node.retarget.is_none() && node.peers.is_none();
-        plain && node.ties == Ties::FirstSeen && node.interval == cluster.config(NodeId(0)).interval
+        plain
+            && node.ties == TieBreakRule::FirstSeen
+            && node.interval == cluster.config(NodeId(0)).interval
     };
     all == Chance::ALWAYS.ppm()
         && nodes(cluster).all(usual)
@@ -175,7 +178,7 @@ fn dishonest<'a>(
     let (place, dishonest) = all_dishonest.next().filter(|(_, node)| node.strategy == how)?;
     let latency = seconds(world.network.link.latency.longest());
     let at_once = latency * 1_000.0 <= seconds(dishonest.interval);
-    (all_dishonest.next().is_none() && at_once && is_plain(world, cluster))
+    (all_dishonest.next().is_none() && at_once && matches_model(world, cluster))
         .then_some((dishonest, NodeId(place)))
 }
 
@@ -195,7 +198,7 @@ fn tie_share(world: &World, cluster: &Cluster<Config>, selfish: NodeId) -> Optio
         if finder == other || direct.longest() < asks.shortest() + answers.shortest() {
             continue;
         }
-        // If either block may arrive first, no published result applies.
+        // Return `None` if either block may arrive first, because the formula does not cover that case.
         (asks.longest() + answers.longest() < direct.shortest()).then_some(())?;
         tie_share += power(finder) * power(other);
     }
@@ -212,7 +215,7 @@ mod tests {
 
     #[test]
     fn double_spending_is_as_likely_as_published() {
-        // Rosenfeld 2012, table 1.
+        // The expected values are from Rosenfeld (2012), table 1.
         for (q, z, percent) in [
             (0.1, 1, 20.0),
             (0.1, 2, 5.6),
@@ -223,7 +226,7 @@ mod tests {
         ] {
             assert_close(double_spend(q, z, Race::CLASSIC) * 100.0, percent, 0.001);
         }
-        // Nakamoto 2008, §11.
+        // The expected values are from Nakamoto (2008), §11.
         for (q, z, chance) in
             [(0.1, 1, 0.2045873), (0.1, 10, 0.0000012), (0.3, 5, 0.1773523), (0.3, 50, 0.0000006)]
         {

@@ -9,8 +9,8 @@ impl Nakamoto {
     /// Switches to the chain that ends with this block.
     pub(super) fn switch(&mut self, cx: &mut Context<Self>, tip: BlockId) {
         let before = self.tree.tip();
-        let abandoned = self.tree.beyond(before, tip);
-        let adopted = self.tree.beyond(tip, before);
+        let abandoned = self.tree.blocks_not_in(before, tip);
+        let adopted = self.tree.blocks_not_in(tip, before);
         self.tree.switch_to(tip);
         if !abandoned.is_empty() {
             cx.reached("reorganised");
@@ -27,7 +27,7 @@ impl Nakamoto {
             }
         }
         for payment in payments(&abandoned) {
-            if self.returns(payment, tip) {
+            if self.returns_to_mempool(payment, tip) {
                 cx.reached("payment_undone");
                 self.mempool.insert(payment.coin, payment);
             }

@@ -67,32 +67,35 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 
-use self::double_spend::Attack;
+use self::double_spend::DoubleSpendAttack;
 use self::secret::PrivateChain;
 use self::wallet::Wallet;
 
-pub use self::block::{Block, BlockId, Coin, Header, Payment};
+pub use self::block::{Block, BlockHeader, BlockId, Coin, Payment};
 pub use self::checks::{
-    FairShare, FirstSeenChainWins, FirstSeenKept, MostWork, OneChain, ShippedGoodsStayPaid,
-    ShipsWhenConfirmed, SpentOnce,
+    ChainConvergence, FirstSeenRule, HeaviestChainRule, MiningFairness, NoDoubleSpend,
+    NoUnconfirmedShipments, PaymentFinality,
 };
-pub use self::config::{Config, Strategy, Ties};
-pub use self::released::Flaw;
+pub use self::config::{Config, Strategy, TieBreakRule};
+pub use self::released::{
+    FairShare, FirstSeenKept, Flaw, Header, MostWork, OneChain, ShippedGoodsStayPaid,
+    ShipsWhenConfirmed, SpentOnce, Ties, Tree,
+};
 pub use self::subject::ProofOfWork;
-pub use self::tree::Tree;
+pub use self::tree::BlockTree;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
 
 sim_protocol_parts::engine!(ProofOfWork);
 
-/// A node of the network.
+/// A node of a proof-of-work blockchain, which validates, relays and optionally mines blocks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Nakamoto {
     me: NodeId,
     config: Config,
-    /// The flaw that is enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
     peers: NodeSet,
-    tree: Tree,
+    tree: BlockTree,
     /// Blocks whose parent is unknown.
     orphans: BTreeMap<BlockId, Rc<Block>>,
     /// The blocks that this node has rejected.
@@ -101,7 +104,7 @@ pub struct Nakamoto {
     mempool: BTreeMap<Coin, Payment>,
     wallet: Wallet,
     secret: Option<PrivateChain>,
-    attack: Option<Attack>,
+    attack: Option<DoubleSpendAttack>,
 }
 
 impl Protocol for Nakamoto {
@@ -124,7 +127,7 @@ impl Protocol for Nakamoto {
             flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             config,
             peers: cluster.peers(me).into_iter().filter(is_peer).collect(),
-            tree: Tree::new(),
+            tree: BlockTree::new(),
             orphans: BTreeMap::new(),
             refused: BTreeSet::new(),
             mempool: BTreeMap::new(),
@@ -157,14 +160,14 @@ impl Protocol for Nakamoto {
         match message {
             Message::Payment(payment) => self.on_payment(cx, from, payment),
             Message::Block(block) => self.on_block(cx, from, block),
-            Message::Ask(block) => self.on_ask(cx, from, block),
+            Message::Ask(block) => self.on_block_request(cx, from, block),
         }
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
         match timer {
-            Timer::Found => self.on_found(cx),
-            Timer::Goods => self.on_goods(cx),
+            Timer::Found => self.on_block_mined(cx),
+            Timer::Goods => self.on_goods_received(cx),
         }
     }
 
@@ -196,7 +199,7 @@ impl Nakamoto {
 
     /// Returns the tree of accepted blocks.
     #[must_use]
-    pub const fn tree(&self) -> &Tree {
+    pub const fn tree(&self) -> &BlockTree {
         &self.tree
     }
 }

@@ -1,10 +1,10 @@
-//! Mining: the work that makes a block hard to find, and a chain of blocks hard to replace.
+//! Simulated mining: a random timer stands in for the proof-of-work search, and creates a block when it fires.
 
 use sim_protocol_parts::prelude::*;
 
-use super::block::{Block, BlockId, Header, Payment};
+use super::block::{Block, BlockHeader, BlockId, Payment};
 use super::secret::PrivateChain;
-use super::validation::FIRST_WORK;
+use super::validation::INITIAL_DIFFICULTY;
 use super::wire::{Message, Record, Timer};
 use super::{Nakamoto, Strategy};
 
@@ -17,19 +17,20 @@ impl Nakamoto {
         }
         let alone = u128::from(self.config.interval.as_nanos()) * u128::from(Chance::CERTAIN_PPM)
             / u128::from(self.config.hash_power.ppm());
-        let mean = alone * u128::from(self.work_after(self.mined_on())) / u128::from(FIRST_WORK);
+        let mean = alone * u128::from(self.next_difficulty(self.mining_parent()))
+            / u128::from(INITIAL_DIFFICULTY);
         let mean = Duration::from_nanos(u64::try_from(mean).unwrap_or(u64::MAX));
         cx.set_timer(Timer::Found, Delay::exponential(mean));
     }
 
-    pub(super) fn on_found(&mut self, cx: &mut Context<Self>) {
-        let parent = self.mined_on();
-        let header = Header {
+    pub(super) fn on_block_mined(&mut self, cx: &mut Context<Self>) {
+        let parent = self.mining_parent();
+        let header = BlockHeader {
             parent,
             height: self.tree.height(parent) + 1,
             miner: self.me,
             time: cx.wall().max(self.time_of(parent)),
-            work: self.work_after(parent),
+            work: self.next_difficulty(parent),
         };
         let block = Rc::new(Block::new(header, self.chosen_payments(parent)));
         self.tree.insert(block.clone());
@@ -44,7 +45,7 @@ impl Nakamoto {
     }
 
     /// Returns the parent of the block being mined.
-    pub(super) fn mined_on(&self) -> BlockId {
+    pub(super) fn mining_parent(&self) -> BlockId {
         self.secret.as_ref().map_or_else(|| self.tree.tip(), PrivateChain::tip)
     }
 
@@ -54,7 +55,8 @@ impl Nakamoto {
         if self.config.strategy == Strategy::Honest {
             return self.mempool.values().take(most).copied().collect();
         }
-        // The mempool reflects the public chain, but a secret chain may have spent different coins.
+        // Filter out coins that are already spent on this branch. The mempool reflects the public chain, but an
+        // attacker's private chain may have spent different coins.
         let back = self.conflicting_payment();
         let others = self.mempool.values().copied().filter(|_| back.is_none());
         let is_unspent = |payment: &Payment| self.tree.spent(payment.coin, parent).is_none();

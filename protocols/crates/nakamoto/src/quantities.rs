@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Block, Nakamoto, ProofOfWork, Strategy, Tree};
+use super::{Block, BlockTree, Nakamoto, ProofOfWork, Strategy};
 
 pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
     Quantity {
@@ -24,7 +24,7 @@ pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
 
 type Run = RunOf<ProofOfWork>;
 
-fn best(run: &Run) -> Option<&Tree> {
+fn best(run: &Run) -> Option<&BlockTree> {
     run.processes().map(Nakamoto::tree).max_by_key(|tree| tree.work(tree.tip()))
 }
 

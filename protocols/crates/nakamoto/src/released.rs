@@ -1,5 +1,26 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of [`BlockHeader`](crate::BlockHeader), kept for backward compatibility.
+pub use crate::BlockHeader as Header;
+/// The former name of [`BlockTree`](crate::BlockTree), kept for backward compatibility.
+pub use crate::BlockTree as Tree;
+/// The former name of [`ChainConvergence`](crate::ChainConvergence), kept for backward compatibility.
+pub use crate::ChainConvergence as OneChain;
+/// The former name of [`FirstSeenRule`](crate::FirstSeenRule), kept for backward compatibility.
+pub use crate::FirstSeenRule as FirstSeenKept;
+/// The former name of [`HeaviestChainRule`](crate::HeaviestChainRule), kept for backward compatibility.
+pub use crate::HeaviestChainRule as MostWork;
+/// The former name of [`MiningFairness`](crate::MiningFairness), kept for backward compatibility.
+pub use crate::MiningFairness as FairShare;
+/// The former name of [`NoDoubleSpend`](crate::NoDoubleSpend), kept for backward compatibility.
+pub use crate::NoDoubleSpend as SpentOnce;
+/// The former name of [`NoUnconfirmedShipments`](crate::NoUnconfirmedShipments), kept for backward compatibility.
+pub use crate::NoUnconfirmedShipments as ShipsWhenConfirmed;
+/// The former name of [`PaymentFinality`](crate::PaymentFinality), kept for backward compatibility.
+pub use crate::PaymentFinality as ShippedGoodsStayPaid;
+/// The former name of [`TieBreakRule`](crate::TieBreakRule), kept for backward compatibility.
+pub use crate::TieBreakRule as Ties;
+
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:
     CountsBlocks, LeavesFirstSeen, CountsOnAnyChain, ReturnsUnchecked, NeverAsks,

@@ -1,13 +1,14 @@
-//! The rules that the correctness of proof of work depends on.
+//! The decisions on which the protocol's correctness depends.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
+//! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 
 use super::block::{BlockId, Payment};
 use super::flaw::Flaw;
 use super::wire::Message;
-use super::{Nakamoto, Ties};
+use super::{Nakamoto, TieBreakRule};
 
 impl Nakamoto {
     /// Returns whether the chain ending in `new` should replace the one ending in `old`. Total work decides, not
@@ -26,28 +27,29 @@ impl Nakamoto {
         }
     }
 
-    /// In a tie, a node keeps the chain that it received first, so that the miners do not split again with every block.
-    /// It can also be configured to choose at random.
+    /// Returns whether a new chain replaces the current one when both have the same total work. By default a node keeps
+    /// the chain that it received first, so that competing blocks do not keep splitting the miners. It can also be
+    /// configured to choose at random.
     #[track_caller]
     fn wins_tie(&self, cx: &mut Context<Self>) -> bool {
         cx.reached("tied");
         if self.flaw != Some(Flaw::LeavesFirstSeen) {
-            self.config.ties == Ties::Random && cx.choose(2) == 1
+            self.config.ties == TieBreakRule::Random && cx.choose(2) == 1
         } else {
             true
         }
     }
 
-    /// Asks for the missing parent of an orphan: without it, the node could not follow this chain.
+    /// Requests an orphan block's missing ancestor, without which the node could never switch to that chain.
     #[track_caller]
-    pub(super) fn ask(&self, cx: &mut Context<Self>, from: NodeId, missing: BlockId) {
+    pub(super) fn request_block(&self, cx: &mut Context<Self>, from: NodeId, missing: BlockId) {
         if self.flaw != Some(Flaw::NeverAsks) {
             cx.send(from, Message::Ask(missing));
         }
     }
 
     /// A payment in an abandoned block returns to the mempool, unless the new chain has spent its coin.
-    pub(super) fn returns(&self, payment: Payment, tip: BlockId) -> bool {
+    pub(super) fn returns_to_mempool(&self, payment: Payment, tip: BlockId) -> bool {
         let is_undone = self.tree.spent(payment.coin, tip).is_none();
         is_undone || self.flaw == Some(Flaw::ReturnsUnchecked)
     }

@@ -1,4 +1,4 @@
-//! Secret chains: blocks that their miner withholds for a while.
+//! Private chains, which consist of blocks that an attacker has mined but not yet published.
 
 use sim_protocol_parts::prelude::*;
 
@@ -6,7 +6,7 @@ use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
 use super::{Nakamoto, Strategy};
 
-/// A chain whose last blocks are withheld.
+/// An attacker's chain, whose newest blocks have not been published.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct PrivateChain {
     tip: BlockId,
@@ -24,7 +24,7 @@ impl PrivateChain {
         self.tip
     }
 
-    /// The number of withheld blocks.
+    /// Returns the number of withheld blocks.
     #[cfg(test)]
     pub(super) fn len(&self) -> usize {
         self.blocks.len()

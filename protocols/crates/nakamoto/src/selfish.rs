@@ -1,5 +1,5 @@
-//! Selfish mining (Eyal and Sirer 2014, Algorithm 1): the other miners waste more of their work
-//! than the selfish one.
+//! Selfish mining (Eyal and Sirer 2014, Algorithm 1), in which a miner withholds its blocks so that honest miners waste
+//! work on branches that will be abandoned.
 
 use sim_protocol_parts::prelude::*;
 
@@ -15,9 +15,10 @@ impl Nakamoto {
         match own.checked_sub(public) {
             // The public chain is ahead, so start again from its tip.
             None => self.secret = Some(PrivateChain::on(self.tree.tip())),
-            // With a lead of only one block, publish everything before the public chain draws level.
+            // The lead has shrunk to one block, so publish everything before the public chain catches up.
             Some(1) => self.publish(cx, own),
-            // Match the public chain. Miners that receive this block first will build on it.
+            // Publish just enough blocks to tie with the public chain. Miners that receive them first will build on
+            // them.
             Some(_) => self.publish(cx, public),
         }
     }
@@ -40,7 +41,7 @@ mod tests {
 
     /// Makes the node mine a block, and returns the number of blocks that it publishes.
     fn finds(node: &mut Node) -> usize {
-        let effects = node.call_handler(|node, cx| node.on_found(cx));
+        let effects = node.call_handler(|node, cx| node.on_block_mined(cx));
         effects.iter().filter(|effect| effect.starts_with("-> ")).count()
     }
 
@@ -51,22 +52,22 @@ mod tests {
     }
 
     #[test]
-    fn it_publishes_no_more_than_it_must() {
-        // One ahead: both blocks are public now, and the next one decides.
+    fn a_selfish_miner_publishes_as_few_blocks_as_possible() {
+        // With a lead of one block, the miner publishes it to create a tie, which the next block decides.
         let mut node = selfish(1);
         assert_eq!(left(&mut node, BlockId::GENESIS), 0);
-        assert_ne!(node.mined_on(), node.tree.tip());
+        assert_ne!(node.mining_parent(), node.tree.tip());
         assert_eq!(finds(&mut node), 1, "it won");
-        assert_eq!(node.mined_on(), node.tree.tip());
-        // Two ahead: the miner publishes both blocks and wins.
+        assert_eq!(node.mining_parent(), node.tree.tip());
+        // With a lead of two blocks, the miner publishes both and wins.
         let mut node = selfish(2);
         assert_eq!(left(&mut node, BlockId::GENESIS), 0);
-        assert_eq!(node.mined_on(), node.tree.tip());
-        // Further ahead: the miner publishes one block for each public block.
+        assert_eq!(node.mining_parent(), node.tree.tip());
+        // With a larger lead, the miner publishes one block for each public block.
         assert_eq!(left(&mut selfish(4), BlockId::GENESIS), 3);
-        // Nothing withheld: the miner adopts the public chain.
+        // With no lead, the miner adopts the public chain.
         let mut node = selfish(0);
         left(&mut node, BlockId::GENESIS);
-        assert_eq!(node.mined_on(), node.tree.tip());
+        assert_eq!(node.mining_parent(), node.tree.tip());
     }
 }

@@ -1,21 +1,21 @@
-//! Makes this protocol available to scenarios as `nakamoto`.
+//! Declares the operations, properties and fault model that `nakamoto` scenarios can use.
 
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
-use super::checks::{ShipsOnce, WorkIsDone};
+use super::checks::{ExactlyOnceShipment, ValidProofOfWork};
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
-    Coin, Config, FairShare, FirstSeenChainWins, MostWork, Nakamoto, OneChain, Payment,
-    ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce,
+    ChainConvergence, Coin, Config, FirstSeenRule, HeaviestChainRule, MiningFairness, Nakamoto,
+    NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality,
 };
 
-/// A proof-of-work ledger.
+/// Registers the proof-of-work ledger with the simulator, as `protocol: nakamoto`.
 #[derive(Clone, Copy, Debug)]
 pub struct ProofOfWork;
 
@@ -70,7 +70,7 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
     ..Operations::NONE
 };
 
-/// The operations whose replies no property checks, each with the reason.
+/// The operations whose replies are not checked by any property, each with an explanation.
 const UNJUDGED: &[Point] = &[point(
     "pay with coin",
     "a node replies based on its own chain, which others may have abandoned; the chains \
@@ -101,15 +101,17 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ProofOfWork>] = &[
-    Property::invariant::<MostWork>(),
-    Property::invariant::<FirstSeenChainWins>(),
-    Property::invariant::<SpentOnce>(),
-    Property::invariant::<ShipsWhenConfirmed>(),
-    Property::invariant::<ShipsOnce>(),
-    Property::invariant::<WorkIsDone>(),
-    Property::invariant::<ShippedGoodsStayPaid>(),
-    Property::of::<FairShare>(Check::Invariant(|cluster| Box::new(FairShare::new(cluster)))),
-    Property::goal::<OneChain>(),
+    Property::invariant::<HeaviestChainRule>(),
+    Property::invariant::<FirstSeenRule>(),
+    Property::invariant::<NoDoubleSpend>(),
+    Property::invariant::<NoUnconfirmedShipments>(),
+    Property::invariant::<ExactlyOnceShipment>(),
+    Property::invariant::<ValidProofOfWork>(),
+    Property::invariant::<PaymentFinality>(),
+    Property::of::<MiningFairness>(Check::Invariant(|cluster| {
+        Box::new(MiningFairness::new(cluster))
+    })),
+    Property::goal::<ChainConvergence>(),
 ];
 
 #[cfg(test)]
@@ -117,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_payment_is_written_as_in_a_script() {
+    fn payments_are_parsed_from_scenario_syntax() {
         let node = |name: &str| (name == "B").then_some(NodeId(1));
         let parsed = |text| (OPERATIONS.parse)(text, &node).map(|task| format!("{task:?}"));
         assert_eq!(parsed("pay B with coin 7"), Ok("pay n1 with coin 7".into()));

@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
-use super::{Block, BlockId, Coin, Config, Header, Message, Nakamoto, Payment};
+use super::{Block, BlockHeader, BlockId, Coin, Config, Message, Nakamoto, Payment};
 
 pub(super) type Node = TestNode<Nakamoto>;
 
@@ -18,12 +18,12 @@ pub(super) const fn pay(coin: u64, to: u32) -> Payment {
 
 /// Returns a child of `parent` that node 1 mined `secs` seconds into the run.
 pub(super) fn block(node: &Nakamoto, parent: BlockId, secs: u64, payments: Vec<Payment>) -> Block {
-    let header = Header {
+    let header = BlockHeader {
         parent,
         height: node.tree.height(parent) + 1,
         miner: NodeId(1),
         time: Time::ZERO + Duration::from_secs(secs),
-        work: node.work_after(parent),
+        work: node.next_difficulty(parent),
     };
     Block::new(header, payments)
 }

@@ -6,9 +6,9 @@ use super::block::{Block, BlockId, Coin, Payment};
 
 /// The blocks that a node accepted.
 #[derive(Clone)]
-pub struct Tree {
+pub struct BlockTree {
     /// The blocks in order of arrival, so a parent always has a lower index than its children.
-    entries: Vec<Entry>,
+    entries: Vec<BlockEntry>,
     /// The index of each block in `entries`.
     indices: BTreeMap<BlockId, usize>,
     /// The blocks that spend each coin, on any branch.
@@ -18,16 +18,18 @@ pub struct Tree {
     tip: BlockId,
 }
 
-#[derive(Clone)]
-struct Entry {
+/// A block and its position in the tree.
+#[derive(Clone, CustomDebug)]
+struct BlockEntry {
     block: Rc<Block>,
     /// The work in the block and all its ancestors.
     total: u64,
     /// The index of the parent, or `None` if that is the genesis block.
+    #[debug(skip)]
     parent: Option<usize>,
 }
 
-impl Tree {
+impl BlockTree {
     pub(super) const fn new() -> Self {
         Self {
             entries: Vec::new(),
@@ -64,12 +66,12 @@ impl Tree {
         id == BlockId::GENESIS || self.index(id).is_some()
     }
 
-    /// The distance from a block to the genesis block.
+    /// Returns the distance from a block to the genesis block.
     pub(super) fn height(&self, id: BlockId) -> u32 {
         self.get(id).map_or(0, |block| block.header().height)
     }
 
-    /// The work in a block and all its ancestors.
+    /// Returns the work in a block and all its ancestors.
     pub(super) fn work(&self, id: BlockId) -> u64 {
         self.index(id).map_or(0, |index| self.entries[index].total)
     }
@@ -78,7 +80,8 @@ impl Tree {
     pub(super) fn spent(&self, coin: Coin, tip: BlockId) -> Option<(Payment, u32)> {
         let spenders = self.spends.get(&coin)?;
         let is_spender = |index: usize| spenders.contains(&self.entries[index].block.id());
-        // Only a side branch has to be walked. On the current chain, the spenders can be tested directly.
+        // Walk back from `tip` only until the branch joins the current chain. Below that point, it is faster to test
+        // each block that spends the coin.
         let mut found =
             self.ancestry(tip).find(|&index| self.is_current(index) || is_spender(index))?;
         if !is_spender(found) {
@@ -93,7 +96,7 @@ impl Tree {
 
     /// Returns the blocks of `chain` that are not in `other`, newest first. The result is empty if the tip of `chain`
     /// is unknown.
-    pub(super) fn beyond(&self, chain: BlockId, other: BlockId) -> Vec<Rc<Block>> {
+    pub(super) fn blocks_not_in(&self, chain: BlockId, other: BlockId) -> Vec<Rc<Block>> {
         let mut others = self.ancestry(other).peekable();
         let branch = self.ancestry(chain).take_while(|&index| {
             while others.next_if(|&other| other > index).is_some() {}
@@ -110,7 +113,7 @@ impl Tree {
         }
         let parent = self.index(block.header().parent);
         self.indices.entry(block.id()).or_insert_with(|| {
-            self.entries.push(Entry { block, total, parent });
+            self.entries.push(BlockEntry { block, total, parent });
             self.entries.len() - 1
         });
     }
@@ -128,7 +131,7 @@ impl Tree {
     }
 
     fn index(&self, id: BlockId) -> Option<usize> {
-        // Most queries are about the newest blocks.
+        // Try the last three blocks before searching the map, because most queries are about the newest blocks.
         let mut newest = (0..self.entries.len()).rev().take(3);
         newest
             .find(|&index| self.entries[index].block.id() == id)
@@ -145,38 +148,31 @@ impl Tree {
     }
 }
 
-/// The indices depend on the order of arrival, so they are not compared, hashed or printed.
-impl PartialEq for Tree {
+/// Ignores the blocks' indices, which depend on their order of arrival. `Hash` and `Debug` do the same.
+impl PartialEq for BlockTree {
     fn eq(&self, other: &Self) -> bool {
         self.tip == other.tip && self.spends == other.spends && self.blocks().eq(other.blocks())
     }
 }
 
-impl Eq for Tree {}
+impl Eq for BlockTree {}
 
-impl Hash for Tree {
+impl Hash for BlockTree {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.tip, &self.spends, self.entries.len()).hash(state);
         self.blocks().for_each(|block| block.hash(state));
     }
 }
 
-impl fmt::Debug for Tree {
+impl fmt::Debug for BlockTree {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let blocks: BTreeMap<_, _> =
             self.entries.iter().map(|entry| (entry.block.id(), entry)).collect();
-        f.debug_struct("Tree")
+        f.debug_struct("BlockTree")
             .field("blocks", &blocks)
             .field("spends", &self.spends)
             .field("tip", &self.tip)
             .finish()
-    }
-}
-
-/// Keeps the name that appears in the traces of earlier releases.
-impl fmt::Debug for Entry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Known").field("block", &self.block).field("total", &self.total).finish()
     }
 }
 
@@ -208,7 +204,7 @@ mod tests {
             }
             let branch =
                 tree.chain(tip).filter(|block| tree.chain(current).all(|other| other != *block));
-            assert!(branch.eq(&tree.beyond(tip, current)));
+            assert!(branch.eq(&tree.blocks_not_in(tip, current)));
         }
     }
 }

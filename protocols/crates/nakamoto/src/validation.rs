@@ -6,7 +6,7 @@ use super::Nakamoto;
 use super::block::{Block, BlockId, Coin};
 
 /// The initial difficulty: the work that 100% of the hash power does in one [`interval`](super::Config::interval).
-pub(super) const FIRST_WORK: u64 = 1_000;
+pub(super) const INITIAL_DIFFICULTY: u64 = 1_000;
 
 /// The maximum factor by which one adjustment changes the difficulty.
 const MAX_ADJUSTMENT: u128 = 4;
@@ -22,15 +22,15 @@ impl Nakamoto {
         self.tree.contains(header.parent)
             && header.height == self.tree.height(header.parent) + 1
             && header.time >= self.time_of(header.parent)
-            && header.work == self.work_after(header.parent)
+            && header.work == self.next_difficulty(header.parent)
             && self.config.most_payments.is_none_or(|most| coins.len() <= most)
             && coins.iter().enumerate().all(is_new)
     }
 
     /// Returns the difficulty of a child of `parent`. It equals the parent's difficulty unless an adjustment is due, in
     /// which case it depends on the time since the last adjustment.
-    pub(super) fn work_after(&self, parent: BlockId) -> u64 {
-        let Some(last) = self.tree.get(parent) else { return FIRST_WORK };
+    pub(super) fn next_difficulty(&self, parent: BlockId) -> u64 {
+        let Some(last) = self.tree.get(parent) else { return INITIAL_DIFFICULTY };
         let header = last.header();
         let is_due = |period: &u32| header.height.checked_rem(*period) == Some(0);
         let Some(period) = self.config.retarget.filter(is_due) else {
@@ -45,7 +45,7 @@ impl Nakamoto {
         u64::try_from(work).unwrap_or(u64::MAX).max(1)
     }
 
-    /// When a block was found, by its miner's clock. Zero for the genesis block.
+    /// Returns when a block was mined, according to its miner's clock, or zero for the genesis block.
     pub(super) fn time_of(&self, id: BlockId) -> Time {
         self.tree.get(id).map_or(Time::ZERO, |block| block.header().time)
     }
@@ -79,12 +79,12 @@ mod tests {
             let mut node = node(config);
             let mut tip = BlockId::GENESIS;
             for height in 1..=2 {
-                assert_eq!(node.work_after(tip), FIRST_WORK);
+                assert_eq!(node.next_difficulty(tip), INITIAL_DIFFICULTY);
                 let found = block(&node, tip, height * minutes * 60, vec![]);
                 tip = found.id();
                 node.tree.insert(found.into());
             }
-            assert_eq!(node.work_after(tip), work, "{minutes} minutes each");
+            assert_eq!(node.next_difficulty(tip), work, "{minutes} minutes each");
         }
     }
 
@@ -94,6 +94,6 @@ mod tests {
         let found = block(&node, BlockId::GENESIS, 60, vec![]);
         let tip = found.id();
         node.tree.insert(found.into());
-        assert_eq!(node.work_after(tip), FIRST_WORK);
+        assert_eq!(node.next_difficulty(tip), INITIAL_DIFFICULTY);
     }
 }

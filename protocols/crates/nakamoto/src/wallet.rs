@@ -6,7 +6,7 @@ use super::block::{Coin, Payment};
 use super::wire::{Message, Record, Reply};
 use super::{Nakamoto, Strategy};
 
-/// The payments that a node waits for, and those for which it shipped goods.
+/// The payments that a node is waiting to see confirmed, and those for which it has shipped goods as the payee.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Wallet {
     /// Client requests whose payments are not confirmed yet.
@@ -56,8 +56,8 @@ impl Nakamoto {
         known.is_none()
     }
 
-    /// Starts tracking a payment to this node, unless the goods have already been shipped. Dishonest nodes sell
-    /// nothing, because they make payments to themselves.
+    /// Starts tracking a payment to this node, unless the goods have already been shipped. Attackers never ship goods,
+    /// because their double-spends are payments to themselves.
     pub(super) fn expect_payment(&mut self, payment: Payment) {
         let sells = payment.to == self.me && self.config.strategy == Strategy::Honest;
         if sells && !self.wallet.shipped.contains(&payment.coin) {
