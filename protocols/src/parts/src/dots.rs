@@ -18,7 +18,8 @@ pub struct Dot {
 pub struct Dots {
     /// A version vector: the set contains each node's dots up to this number.
     up_to: SortedMap<NodeId, u32>,
-    /// The dots that follow a gap. A replica has none, while a delta may consist only of these.
+    /// The dots that the version vector cannot represent, because an earlier dot from the same node is missing. A full
+    /// replica state has no such dots, but a delta may consist entirely of them.
     after_gap: SortedSet<Dot>,
 }
 
@@ -30,7 +31,7 @@ impl Dots {
         self.up_to.get(&node).copied().unwrap_or(0)
     }
 
-    /// Whether a dot is in the set.
+    /// Returns whether the set contains `dot`.
     #[must_use]
     #[inline]
     pub fn contains(&self, dot: Dot) -> bool {
@@ -80,7 +81,7 @@ impl Dots {
         }
     }
 
-    /// Whether all dots of another set are in this one.
+    /// Returns whether this set contains every dot in `other`.
     #[must_use]
     pub fn covers(&self, other: &Self) -> bool {
         other.missing_in(self).next().is_none()

@@ -1,8 +1,8 @@
-//! Early warnings: invariants that fire at the first wrong step of a protocol.
+//! Generic invariants ("early warnings") that detect a bug in the step where it occurs, before it causes visible harm.
 //!
-//! A vote that is not written to disk breaks a guarantee only if its node crashes at the right moment, and a second
-//! candidate asks soon afterwards. These invariants report the missing write itself, so the bug shows in one of the first
-//! runs, and the trace ends at the step that has it.
+//! For example, failing to persist a vote only breaks a guarantee if the node crashes at the right moment and a second
+//! candidate requests its vote soon afterwards. These invariants report the missing write itself, so the bug is found
+//! within a few runs, and the trace ends at the faulty step.
 //!
 //! | invariant | the protocol implements | it finds |
 //! |---|---|---|
@@ -10,8 +10,9 @@
 //! | [`RepliesAreFresh`] | [`Quorums`] | a reply that is counted for a later request |
 //! | [`TimersAreSet`] | [`Timers`] | a wait that no timer will end |
 //!
-//! List them in the subject's properties, as in `Property::invariant::<StateIsDurable<MyNode>>()`. They are checked by
-//! `swarm: all` and by scenarios that name them, but are not part of `always: all`.
+//! To use one, add it to the protocol's `Subject::PROPERTIES`, as in `Property::invariant::<StateIsDurable<MyNode>>()`.
+//! These invariants run in scenarios that list them by name or set `swarm: all`. They are not included in
+//! `always: all`.
 
 mod durability;
 mod quorums;

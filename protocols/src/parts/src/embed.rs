@@ -1,13 +1,13 @@
 //! Running one protocol inside another.
 //!
 //! The outer protocol is the *host*, and each instance of the inner one is a *guest*. A host implements [`Host`], calls
-//! the handlers of a guest through [`run`], and passes [`records_of`] to its `restore`. The guest keeps what a scenario
-//! can name:
+//! a guest's handlers through [`run`], and restores a guest from the records that [`records_of`] returns. Scenarios can
+//! still refer to the following parts of a guest by name:
 //!
 //! * its invariants, through [`GuestInvariant`];
 //! * its messages, through [`Protocol::EMBEDDED_MESSAGES`] and [`kind`];
-//! * its coverage points, if the host's subject lists them;
-//! * its flaws, if the host's subject lists them in [`Subject::MUTANTS`], and the guest is created with [`cluster`].
+//! * its coverage points, if the host lists them in [`Subject::POINTS`];
+//! * its flaws, if the host lists them in [`Subject::MUTANTS`] and creates the guest with [`cluster`].
 
 use std::marker::PhantomData;
 
@@ -18,7 +18,8 @@ use sim_core::protocol::{RecoveredEntry, Tag};
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that runs instances of the protocol `G`. They are numbered from zero.
+/// A protocol that embeds instances of another protocol, `G`. These instances are called guests, and are numbered from
+/// zero.
 pub trait Host<G: Protocol>: Protocol {
     /// Iterates over this process's guests in numerical order.
     fn guests(&self) -> impl Iterator<Item = &G>;
@@ -35,10 +36,11 @@ pub trait Host<G: Protocol>: Protocol {
     /// Wraps a guest's disk record.
     fn wrap_record(guest: usize, record: G::Record) -> Self::Record;
 
-    /// The effect that atomically replaces all records of a guest.
+    /// Returns an effect that atomically replaces all of a guest's disk records with `records`.
     ///
-    /// If the guest has the disk to itself, that is [`whole_disk`]. Otherwise it is the write of a single record that
-    /// holds all of these, and that [`unwrap_record`](Self::unwrap_record) returns as [`GuestRecords::Checkpoint`].
+    /// If the guest is the only user of the disk, return [`whole_disk`]. Otherwise, write a single host record that
+    /// contains all of `records`, and make [`unwrap_record`](Self::unwrap_record) return it as
+    /// [`GuestRecords::Checkpoint`].
     fn wrap_checkpoint(guest: usize, records: Vec<G::Record>) -> Effect<Self>;
 
     /// Returns the guest number and the inner records, or `None` for the host's own records.
@@ -69,6 +71,7 @@ pub fn run<H: Host<G>, G: Protocol, T>(
     cx.within(&mut GuestAdapter(guest, PhantomData), handlers)
 }
 
+/// Converts the effects of the embedded protocol instance with this index into effects of the host `H`.
 struct GuestAdapter<H>(usize, PhantomData<H>);
 
 impl<H: Host<G>, G: Protocol> Lift<G> for GuestAdapter<H> {

@@ -11,11 +11,13 @@ pub fn count_silent(counted: &mut NodeSet, all: impl IntoIterator<Item = NodeId>
     }
 }
 
-/// Declares the `Flaw` enum used by a released `Config`: `released_flaws! { crate::flaw::Flaw: WaitsForAll, … }`.
-/// Downstream code matches this enum exhaustively, so it cannot gain variants.
+/// Declares the `Flaw` enum of a protocol's public `Config`, as in
+/// `released_flaws! { crate::flaw::Flaw: WaitsForAll, … }`. That enum was published in an earlier release and users may
+/// match it exhaustively, so it cannot gain variants.
 ///
-/// The path names the enum of all flaws, in which the released ones must come first. Newer flaws (`MUTANTS`) reach a
-/// node through its `Cluster` instead of its `Config`, and `flaw_of` checks both.
+/// The path refers to the protocol's complete enum of flaws, which must start with the listed variants. Flaws that were
+/// added later are listed in the generated `MUTANTS`, and are enabled through the `Cluster` instead of the `Config`.
+/// The generated `flaw_of` looks in both places.
 #[macro_export]
 macro_rules! released_flaws {
     ($all:path: $($(#[$attribute:meta])* $flaw:ident),+ $(,)?) => {

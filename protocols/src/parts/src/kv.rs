@@ -24,7 +24,7 @@ pub enum Command {
     /// Stores a value.
     #[debug("put {key:?} {value}")]
     Put {
-        /// The key.
+        /// The key to write.
         key: Key,
         /// The new value.
         value: u64,
@@ -32,19 +32,19 @@ pub enum Command {
     /// Reads a value.
     #[debug("get {key:?}")]
     Get {
-        /// The key.
+        /// The key to read.
         key: Key,
     },
     /// Deletes a value, if there is one.
     #[debug("delete {key:?}")]
     Delete {
-        /// The key.
+        /// The key to delete.
         key: Key,
     },
     /// Stores a value if the key currently has the expected value.
     #[debug("cas {key:?} {expected} {value}")]
     CompareAndSet {
-        /// The key.
+        /// The key to update.
         key: Key,
         /// The value that the key must have.
         expected: u64,
@@ -211,8 +211,8 @@ pub fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> C
         "put" => Command::Put { key, value: value_of(id) },
         "get" => Command::Get { key },
         "delete" => Command::Delete { key },
-        // Expect the value of the client's previous request. This succeeds if that request wrote the same key and has
-        // not been overwritten.
+        // For a compare-and-set, expect the value of the client's previous request. The operation then succeeds if that
+        // request wrote the same key and its value has not been overwritten.
         _ => {
             let last = RequestId { number: id.number.saturating_sub(1), ..id };
             Command::CompareAndSet { key, expected: value_of(last), value: value_of(id) }

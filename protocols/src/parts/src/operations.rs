@@ -4,7 +4,7 @@ use sim_core::subject::NodeByName;
 
 use crate::prelude::*;
 
-/// A random number below a bound; 0 if the bound is 0.
+/// Returns a random number in `0..bound`, or 0 if `bound` is 0.
 pub fn below(bound: u32, draw: &mut Draw) -> u32 {
     u32::try_from(draw.below(bound.max(1).into())).expect("the value is less than a u32 bound")
 }

@@ -15,7 +15,7 @@ impl<K, W> Default for InOrder<K, W> {
 }
 
 impl<K: Copy + Ord, W: Copy + Ord> InOrder<K, W> {
-    /// The waiting requests.
+    /// Iterates over the waiting requests and their keys, in order of arrival.
     pub fn iter(&self) -> impl Iterator<Item = (K, W)> + '_ {
         self.waiting.iter().copied()
     }

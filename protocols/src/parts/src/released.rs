@@ -1,12 +1,9 @@
 //! Items kept for compatibility with earlier releases.
 
-use std::fmt;
-
 use sim_core::check::Judge;
 use sim_core::check::isolation::{Isolation, Level};
 use sim_core::{Context, Protocol};
 
-use crate::replica::{LastSeen, LogSummary};
 use crate::testing::TestNode;
 use crate::transactions::{OPERATIONS, ReadResults, Transaction};
 
@@ -16,25 +13,7 @@ pub fn isolated(level: Level) -> Box<dyn Judge<Transaction, ReadResults>> {
     Box::new(Isolation::new(level, OPERATIONS.reading))
 }
 
-/// Prints the type's released name.
-impl fmt::Debug for LogSummary {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Held")
-            .field("digest", &self.digest)
-            .field("committed", &self.committed)
-            .field("last", &self.last)
-            .finish()
-    }
-}
-
-/// Prints the type's released name.
-impl<T: fmt::Debug> fmt::Debug for LastSeen<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Seen").field(&self.0).finish()
-    }
-}
-
-/// The released names of the test helpers.
+/// The former names of the test helpers, kept for backward compatibility.
 #[doc(hidden)]
 impl<P: Protocol> TestNode<P> {
     pub fn does(&mut self, run: impl FnOnce(&mut P, &mut Context<P>)) -> Vec<String> {

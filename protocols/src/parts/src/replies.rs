@@ -24,7 +24,7 @@ pub trait ReplyOracle: Protocol {
 #[derive(Clone, Hash, Debug)]
 pub struct ReplyIsConsistent<R> {
     /// The number and contents of each client's latest request.
-    asked: SortedMap<ClientId, (u32, R)>,
+    latest_requests: SortedMap<ClientId, (u32, R)>,
 }
 
 /// The former name of [`ReplyIsConsistent`], kept for backward compatibility.
@@ -32,13 +32,13 @@ pub use self::ReplyIsConsistent as ReplyFits;
 
 impl<R> Default for ReplyIsConsistent<R> {
     fn default() -> Self {
-        Self { asked: SortedMap::new() }
+        Self { latest_requests: SortedMap::new() }
     }
 }
 
 impl<P: ReplyOracle> Invariant<P> for ReplyIsConsistent<P::Request> {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &P::Request) {
-        let latest = self.asked.entry(id.client).and_modify(|latest| {
+        let latest = self.latest_requests.entry(id.client).and_modify(|latest| {
             // Ignore delayed duplicates of older requests.
             if id.number >= latest.0 {
                 *latest = (id.number, request.clone());
@@ -58,8 +58,9 @@ impl<R: fmt::Debug> ReplyIsConsistent<R> {
         let Some(state) = step.state else { return Ok(()) };
         let earlier = if P::SERVES_SEVERAL { step.replies().count().saturating_sub(1) } else { 0 };
         for (id, reply) in step.replies().skip(earlier) {
-            let asked = self.asked.get(&id.client).filter(|(number, _)| *number == id.number);
-            let Some((_, request)) = asked else { continue };
+            let latest_requests =
+                self.latest_requests.get(&id.client).filter(|(number, _)| *number == id.number);
+            let Some((_, request)) = latest_requests else { continue };
             state.account(id, request, reply).map_err(|state| {
                 let (node, reply) = (step.node, format!("{reply:?}"));
                 let reply = if reply.is_empty() {
@@ -97,13 +98,17 @@ mod tests {
     fn a_reply_is_compared_with_the_latest_request_of_its_client() {
         let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::ZERO; 3]));
         let mut check = ReplyIsConsistent::default();
-        let tells = |number| [Effect::Reply { request: request(number), reply: 7 }];
-        assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "an unknown request");
+        let reply_to = |number| [Effect::Reply { request: request(number), reply: 7 }];
+        assert_eq!(check.observe(&step(0, &node, &reply_to(1))), Ok(()), "an unknown request");
         for number in [2, 1] {
             Invariant::<Highest>::requested(&mut check, Time::ZERO, NodeId(0), request(number), &7);
         }
         let wrong = "n0 replied `7` to request c1#2 (`7`), but it has seen 0";
-        assert_eq!(check.observe(&step(0, &node, &tells(2))), Err(wrong.into()));
-        assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "the request is superseded");
+        assert_eq!(check.observe(&step(0, &node, &reply_to(2))), Err(wrong.into()));
+        assert_eq!(
+            check.observe(&step(0, &node, &reply_to(1))),
+            Ok(()),
+            "the request is superseded"
+        );
     }
 }

@@ -39,7 +39,7 @@ pub enum AdminCommand {
     Transfer(NodeId),
 }
 
-/// A reply.
+/// The cluster's reply to a [`Request`].
 #[derive(Clone, CustomDebug)]
 pub enum Reply<O> {
     /// The output of a command that was applied at its position in the log.
@@ -69,7 +69,7 @@ impl<O: Hash> Hash for Reply<O> {
 }
 
 impl<O> Reply<O> {
-    /// The output of the state machine.
+    /// Returns the state machine's output, or `None` if this is the reply to an administrative command.
     pub const fn output(&self) -> Option<&O> {
         match self {
             Self::Applied(output) | Self::Read(output) => Some(output),

@@ -6,10 +6,10 @@ use crate::prelude::*;
 /// The positions of nodes on a hash ring. Each node has several (*virtual nodes*), so that its keys are spread over
 /// many others when it leaves.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
-#[debug("{} places", self.places.len())]
+#[debug("{} places", self.positions.len())]
 pub struct HashRing {
     /// Sorted by position. If two nodes collide, both entries are kept and the lower node ID comes first.
-    places: Vec<(u64, NodeId)>,
+    positions: Vec<(u64, NodeId)>,
 }
 
 /// Hashes a key or a virtual node to its position on the ring.
@@ -18,22 +18,22 @@ pub fn place<T: Hash>(what: &T) -> u64 {
 }
 
 impl FromIterator<(u64, NodeId)> for HashRing {
-    fn from_iter<I: IntoIterator<Item = (u64, NodeId)>>(places: I) -> Self {
-        let mut places: Vec<_> = places.into_iter().collect();
-        places.sort_unstable();
-        Self { places }
+    fn from_iter<I: IntoIterator<Item = (u64, NodeId)>>(positions: I) -> Self {
+        let mut positions: Vec<_> = positions.into_iter().collect();
+        positions.sort_unstable();
+        Self { positions }
     }
 }
 
 impl HashRing {
     /// Iterates over all positions and their nodes, in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = (u64, NodeId)> + '_ {
-        self.places.iter().copied()
+        self.positions.iter().copied()
     }
 
     /// Walks once around the ring, clockwise from position `from`. A node appears once for each of its virtual nodes.
     pub fn clockwise(&self, from: u64) -> impl Iterator<Item = NodeId> + '_ {
-        let (before, after) = self.places.split_at(self.next(from));
+        let (before, after) = self.positions.split_at(self.next(from));
         after.iter().chain(before).map(|(_, node)| *node)
     }
 
@@ -43,10 +43,11 @@ impl HashRing {
         self.clockwise(place).next()
     }
 
-    /// Like [`owner`](Self::owner), but does not wrap around. This is a common bug, provided for flaws.
+    /// Like [`owner`](Self::owner), but does not wrap around at the end of the ring. Protocols use this to simulate
+    /// that common bug.
     #[must_use]
     pub fn owner_before_the_end(&self, place: u64) -> Option<NodeId> {
-        self.places.get(self.next(place)).map(|(_, node)| *node)
+        self.positions.get(self.next(place)).map(|(_, node)| *node)
     }
 
     /// Returns the first `count` distinct nodes at or after a position. Dynamo calls this the *preference list*.
@@ -68,10 +69,10 @@ impl HashRing {
     #[must_use]
     pub fn owned(&self) -> BTreeMap<NodeId, u64> {
         let mut owned = BTreeMap::new();
-        let last = self.places.last().map_or(0, |(place, _)| *place);
+        let last = self.positions.last().map_or(0, |(place, _)| *place);
         let before = std::iter::once(last).chain(self.iter().map(|(place, _)| place));
         for ((place, node), before) in self.iter().zip(before) {
-            let whole_turn = self.places.len() == 1;
+            let whole_turn = self.positions.len() == 1;
             let length = if whole_turn { u64::MAX } else { place.wrapping_sub(before) };
             let arcs = owned.entry(node).or_insert(0_u64);
             *arcs = arcs.saturating_add(length);
@@ -80,7 +81,7 @@ impl HashRing {
     }
 
     fn next(&self, from: u64) -> usize {
-        self.places.partition_point(|(place, _)| *place < from)
+        self.positions.partition_point(|(place, _)| *place < from)
     }
 }
 
@@ -93,8 +94,9 @@ mod tests {
 
     const KEYS: u32 = 2_000;
 
-    fn ring(salt: u32, nodes: impl IntoIterator<Item = u32>, places: u32) -> HashRing {
-        let of = |node| (0..places).map(move |number| (place(&(salt, node, number)), NodeId(node)));
+    fn ring(salt: u32, nodes: impl IntoIterator<Item = u32>, positions: u32) -> HashRing {
+        let of =
+            |node| (0..positions).map(move |number| (place(&(salt, node, number)), NodeId(node)));
         nodes.into_iter().flat_map(of).collect()
     }
 

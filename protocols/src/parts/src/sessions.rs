@@ -12,6 +12,7 @@ pub struct Sessions<O> {
     clients: Vec<Option<Session<O>>>,
 }
 
+/// The number and output of a client's latest applied request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Session<O> {
     number: u32,

@@ -45,13 +45,13 @@ impl<M: Machine> State<M> {
         self.digest
     }
 
-    /// The state machine.
+    /// Returns the state machine that the operations were applied to.
     #[must_use]
     pub const fn machine(&self) -> &M {
         &self.machine
     }
 
-    /// The client sessions.
+    /// Returns the client sessions, which hold each client's latest request and its output.
     #[must_use]
     pub const fn sessions(&self) -> &Sessions<M::Output> {
         &self.sessions

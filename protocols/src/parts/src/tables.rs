@@ -2,13 +2,14 @@
 
 use sim_core::subject::Point;
 
-/// Declares a coverage point or `buggify` site with a one-line description.
+/// Declares a coverage point or a fault-injection site (see `Context::buggify`), with a one-line description.
 pub const fn point(name: &'static str, about: &'static str) -> Point {
     Point { name, about }
 }
 
-/// Defines `engine()` for a subject. The generic engine is instantiated in the calling crate, so protocol crates
-/// compile in parallel. Unit test builds skip it.
+/// Defines an `engine()` function that returns the simulation engine for the given `Subject` type. Instantiating the
+/// generic engine in each protocol's own crate lets those crates compile in parallel. The function is omitted from unit
+/// test builds.
 #[macro_export]
 macro_rules! engine {
     ($subject:ty) => {

@@ -47,11 +47,14 @@ pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operat
     ..Operations::NONE
 };
 
-/// Creates a checker for an isolation level. `keeps` selects the ordering that must also be respected, such as real
+/// Creates a checker for an isolation level. `required_order` selects the ordering that must also be respected, such as real
 /// time.
 #[must_use]
-pub fn consistent(level: Level, keeps: RequiredOrder) -> Box<dyn Judge<Transaction, ReadResults>> {
-    Box::new(ListAppend::new(level, keeps, OPERATIONS.reading))
+pub fn consistent(
+    level: Level,
+    required_order: RequiredOrder,
+) -> Box<dyn Judge<Transaction, ReadResults>> {
+    Box::new(ListAppend::new(level, required_order, OPERATIONS.reading))
 }
 
 impl Transaction {
@@ -105,7 +108,7 @@ fn parse(text: &str) -> Result<Transaction, String> {
     Ok(Transaction { appends, reads, locks })
 }
 
-/// Parses the lists that a script expects.
+/// Parses the expected result of a scripted transaction, such as `x [c1#1 c2#1], y []`.
 fn parse_told(text: &str) -> Result<ReadResults, String> {
     const HELP: &str = "write the appends to each key, such as `x [c1#1 c2#1], y []`";
     let id = |text: &str| {

@@ -2,7 +2,7 @@
 
 use crate::prelude::*;
 
-/// Tracks which nodes are waiting and for what, or else how long no node has been waiting.
+/// Tracks which nodes are blocked and what each is waiting for. If none is blocked, it records since when.
 #[derive(Clone, Hash, Debug)]
 pub struct Waiting<W> {
     nodes: SortedMap<NodeId, W>,

@@ -8,13 +8,13 @@ use sim_core::trace::Cause;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that names the state that must survive a restart.
+/// A protocol that declares which parts of its state must survive a restart, so that [`StateIsDurable`] can check them.
 ///
 /// To avoid rereading the whole disk, the check calls [`Protocol::restore`] repeatedly on the same process, each time
 /// with the records written since the last call. These calls must not panic. If their result differs from that of a
 /// single call, the check is slower but still correct.
 pub trait Durable: Protocol {
-    /// Names the parts of the state that a restart must restore, in the same order each time. For a long log, its length
+    /// Adds every value that a restart must restore to `state`, always in the same order. For a long log, its length
     /// and a digest are enough.
     fn must_survive(&self, state: &mut DurableState);
 
@@ -47,7 +47,7 @@ pub struct DurableState {
 }
 
 impl DurableState {
-    /// Names one part of the state.
+    /// Adds a value that must survive a restart. `name` identifies it in error messages.
     #[inline]
     pub fn part<T: Hash + fmt::Debug + ?Sized>(&mut self, name: &'static str, value: &T) {
         match &mut self.parts {
@@ -67,18 +67,19 @@ impl DurableState {
 
     /// Returns the hash of the durable state and the number of values hashed.
     fn hash(process: &impl Durable) -> (u64, u64) {
-        let mut survey = Self::default();
-        process.must_survive(&mut survey);
-        (survey.hasher.finish(), survey.hasher.values)
+        let mut state = Self::default();
+        process.must_survive(&mut state);
+        (state.hasher.finish(), state.hasher.values)
     }
 
     fn parts(process: &impl Durable) -> Vec<(&'static str, u64, String)> {
-        let mut survey = Self { parts: Some(Vec::new()), ..Self::default() };
-        process.must_survive(&mut survey);
-        survey.parts.unwrap_or_default()
+        let mut state = Self { parts: Some(Vec::new()), ..Self::default() };
+        process.must_survive(&mut state);
+        state.parts.unwrap_or_default()
     }
 }
 
+/// A hasher that also counts the values it is given, as a measure of the cost of hashing.
 #[derive(Default, Debug)]
 struct CountingHasher {
     hash: Fingerprint,
@@ -120,8 +121,8 @@ impl Hasher for CountingHasher {
     }
 }
 
-/// The number of values that the check may hash for each step that sends something. A larger state is compared less
-/// often, so that the time of a run stays linear in its length.
+/// The checker's hashing budget: the average number of values hashed per step that sends a message or reply. Larger
+/// states are compared less often, so that the cost of checking stays linear in the length of the run.
 const VALUES_PER_STEP: u64 = 32;
 
 /// `state_is_durable`: whenever a node sends a message or a reply, a restart would restore the state that must survive.
@@ -149,11 +150,13 @@ struct DiskModel<P: Protocol> {
     /// Whether a sync has failed since the last checkpoint.
     is_unknown: bool,
     shadow: Option<ShadowProcess<P>>,
-    /// The hashing cost of the last comparison that later steps have yet to pay off; see `VALUES_PER_STEP`.
+    /// The number of values hashed by the last comparison, minus `VALUES_PER_STEP` for each sending step since.
+    /// Comparisons are skipped until this reaches zero.
     debt: u64,
 }
 
-/// A process that is restored from the first `records` records on disk, but never started.
+/// A second instance of a process, which shows the state that it would have after a restart. The instance is restored
+/// from the first `records` records on disk, but never started.
 struct ShadowProcess<P> {
     process: P,
     records: usize,
@@ -246,7 +249,7 @@ impl<P: Durable> DiskModel<P> {
         let shadow = self.shadow.get_or_insert_with(new);
         if is_new || shadow.records < self.records.len() {
             shadow.process.restore(Recovered::new(self.records[shadow.records..].to_vec()));
-            // A torn record is about to be overwritten.
+            // Do not count a torn final record as restored, because the next write will replace it.
             let is_torn = matches!(self.records.last(), Some(RecoveredEntry::Torn));
             shadow.records = self.records.len() - usize::from(is_torn);
             shadow.hash = DurableState::hash(&shadow.process).0;
@@ -274,7 +277,7 @@ impl<P: Durable> DiskModel<P> {
     }
 }
 
-/// Describes the first difference between a running process and its shadow.
+/// Describes the first difference between a process's current state and the state that it would have after a restart.
 fn difference(node: NodeId, now: &[(&str, u64, String)], then: &[(&str, u64, String)]) -> String {
     match now.iter().zip(then).find(|(now, then)| (now.0, now.1) != (then.0, then.1)) {
         Some(((name, _, now), (other, _, then))) if name == other => {

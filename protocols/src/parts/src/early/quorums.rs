@@ -1,4 +1,4 @@
-//! Stale replies: a reply never counts towards the quorum of a later request.
+//! Checks that a stale reply never counts towards the quorum of a later request.
 
 use sim_core::check::UpcomingStep;
 use sim_core::trace::Cause;
@@ -30,7 +30,7 @@ pub enum Exchange<R> {
     Reply,
 }
 
-/// The replies that a process has counted.
+/// The number of replies that a process has counted in its current round.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Tally<R> {
     round: R,
@@ -53,10 +53,11 @@ pub struct RepliesAreFresh<P: Quorums> {
     /// Maps each reply (sender, receiver, hash) to the round of its request, if known. Identical replies cannot be told
     /// apart, so the latest of their rounds is used.
     answered: BTreeMap<(NodeId, NodeId, u64), Option<P::Round>>,
-    /// The request or stale reply that each process is currently handling, indexed by seat.
+    /// The request or stale reply that each process is currently handling, indexed by process.
     inputs: Vec<Option<PendingInput<P::Message, P::Round>>>,
 }
 
+/// A message that a process has started to handle, in a step that the checker has not observed yet.
 #[derive(Clone, Hash, Debug)]
 enum PendingInput<M, R> {
     Request { from: NodeId, round: R },
@@ -104,7 +105,8 @@ impl<P: Quorums> RepliesAreFresh<P> {
     ) -> Option<PendingInput<P::Message, P::Round>> {
         let before = step.state.tally(from, reply)?;
         let answered = (*self.answered.get(&(from, step.node, content(reply)))?)?;
-        // A step that waits for its disk has not been observed yet, but may already have sent an equal reply.
+        // The sender may be blocked on its disk while handling a newer request. That step has not been observed yet,
+        // but it may already have sent an identical reply, so this one cannot be assumed to be stale.
         let is_being_answered = matches!(
             self.inputs.get(from.index()),
             Some(Some(PendingInput::Request { from: asker, .. })) if *asker == step.node

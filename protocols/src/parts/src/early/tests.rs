@@ -1,4 +1,4 @@
-//! Each early warning fires at its bug in a run without faults, and is silent otherwise.
+//! Tests that each generic invariant detects its bug without any injected faults, and accepts a correct protocol.
 
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::NoClient;

@@ -1,4 +1,4 @@
-//! Timers: a process that waits for something has a timer that ends the wait.
+//! Checks that a waiting process has set a timer, so that it cannot wait forever.
 
 use sim_core::check::UpcomingStep;
 use sim_core::trace::Cause;
@@ -6,7 +6,7 @@ use sim_core::trace::Cause;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that names the timers on which its progress depends.
+/// A protocol that declares which timers it needs in order to make progress, so that [`TimersAreSet`] can check them.
 pub trait Timers: Protocol {
     /// Calls `needs` with each timer that must be set while the process is in this state, such as the election timer of
     /// a follower, or the timer of each lease that it has granted.
@@ -18,7 +18,7 @@ pub trait Timers: Protocol {
 /// Without this check, a missing timer goes unnoticed whenever a later message happens to set it.
 #[derive(CustomDebug, Described)]
 pub struct TimersAreSet<P: Timers> {
-    /// The pending timers of each process, indexed by seat.
+    /// The pending timers of each process.
     set: Vec<SortedSet<P::Timer>>,
 }
 

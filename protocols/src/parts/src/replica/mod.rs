@@ -2,13 +2,13 @@
 //! properties.
 
 mod awaited;
-mod goals;
+mod liveness;
 
 use crate::prelude::*;
 use crate::rows::grow_to;
 
 pub use self::awaited::{Awaited, AwaitedRequests};
-pub use self::goals::{SameLog, StableLeader};
+pub use self::liveness::{SameLog, StableLeader};
 
 /// A log replica's state, as needed by the shared liveness checks.
 pub trait Replica: Protocol {
@@ -36,7 +36,7 @@ pub trait Replica: Protocol {
 }
 
 /// A summary of a log.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct LogSummary {
     /// A hash of all entries.
     pub digest: u64,
@@ -50,7 +50,7 @@ pub struct LogSummary {
 ///
 /// Checkers run after every step, but most steps change nothing relevant to them. They can use
 /// [`is_last`](Self::is_last) as a fast path, and keep the full check in a separate function.
-#[derive(Clone, Hash)]
+#[derive(Clone, Hash, Debug)]
 pub struct LastSeen<T>(pub Vec<T>);
 
 impl<T> Default for LastSeen<T> {

@@ -329,7 +329,7 @@ impl<K, V> DoubleEndedIterator for IterMut<'_, K, V> {
     }
 }
 
-/// The place of one key in a [`SortedMap`].
+/// A view into a single entry of a [`SortedMap`], which is either vacant or occupied.
 pub enum Entry<'a, K, V> {
     /// The key is not in the map.
     Vacant(VacantEntry<'a, K, V>),

@@ -4,7 +4,7 @@ use std::ops::Bound::{Excluded, Included, Unbounded};
 
 use crate::prelude::*;
 
-/// Asserts that `$operation` has the same result on both halves of `$pair`.
+/// Asserts that `$operation` gives the same result on the sorted vectors (`$pair.0`) and on the B-trees (`$pair.1`).
 macro_rules! assert_same {
     ($pair:ident, |$name:pat_param| $operation:expr) => {{
         let $name = &mut $pair.0;
@@ -14,7 +14,7 @@ macro_rules! assert_same {
     }};
 }
 
-/// Three reproducible numbers below 16 for each step.
+/// Generates three deterministic pseudo-random numbers in `0..16` for each test step: an operation and two arguments.
 fn steps() -> impl Iterator<Item = [u8; 3]> {
     (0..2000_u32).map(|step| [0, 1, 2_u8].map(|draw| (content(&(step, draw)) % 16) as u8))
 }

@@ -125,7 +125,8 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
 
     fn met_since(&self) -> Option<Time> {
         let mut up = self.membership.of(&self.nodes).map(|(_, held)| held);
-        // Empty logs are equal too, but show no progress.
+        // Require at least one committed entry. Otherwise, a cluster that never made progress would pass with identical
+        // empty logs.
         let first = up.next().filter(|first| first.committed > 0)?;
         up.all(|other| other == first).then_some(self.changed)
     }
@@ -180,7 +181,7 @@ impl<R: Copy + Ord> Membership<R> {
 }
 
 impl<R> Membership<R> {
-    /// Iterates over the observations of running members.
+    /// Iterates over the members that are running, each with its last observed value in `nodes`.
     fn of<'a, T>(&self, nodes: &'a LastSeen<Option<T>>) -> impl Iterator<Item = (NodeId, &'a T)> {
         let rows = nodes.0.iter().zip((0..).map(NodeId));
         rows.filter_map(|(row, node)| Some((node, row.as_ref()?)))
