@@ -7,7 +7,7 @@ use sim_core::check::{Goal, Step};
 use sim_core::subject::{Property, Subject};
 use sim_core::{NodeId, Protocol, RequestId, Time};
 
-/// A node that holds a copy of the replicated value. The guarantee `converges` needs this trait.
+/// A node that holds a copy of the replicated value. Implement this trait to use the `converges` property.
 pub trait Replica: Protocol {
     /// The replicated value: `u64` for a counter, `BTreeSet<u64>` for a set, and any type for the
     /// other workloads.
@@ -22,11 +22,11 @@ pub(crate) trait AcknowledgedUpdates<P: Replica>: Default {
     /// Records a reply. A request may be answered more than once.
     fn note(&mut self, id: RequestId, reply: &P::Reply);
 
-    /// Describes an acknowledged update that a value lacks.
+    /// Describes an acknowledged update that is missing from `value`, or returns `None` if all are included.
     fn missing_from(&self, value: &P::Value) -> Option<String>;
 }
 
-/// For workloads in which a later update may overwrite an earlier one.
+/// Tracks nothing. This suits workloads in which a later update may legitimately overwrite an acknowledged one.
 impl<P: Replica> AcknowledgedUpdates<P> for () {
     fn note(&mut self, _: RequestId, _: &P::Reply) {}
 
@@ -42,7 +42,8 @@ pub const fn converges<S: Subject<Protocol: Replica>>() -> Property<S> {
     Property::eventually::<Convergence<S::Protocol, ()>>("converges", about)
 }
 
-/// Met while all running nodes have the same value, and that value includes the updates in `A`.
+/// A liveness check that holds while all running nodes have the same value, and that value includes every acknowledged
+/// update tracked by `A`.
 pub(crate) struct Convergence<P: Replica, A> {
     values: BTreeMap<NodeId, P::Value>,
     acknowledged: A,
@@ -63,7 +64,8 @@ impl<P: Replica, A: AcknowledgedUpdates<P>> Convergence<P, A> {
     }
 
     fn update(&mut self, time: Time) {
-        let is_met = self.common().is_some_and(|it| self.acknowledged.missing_from(it).is_none());
+        let is_met =
+            self.common().is_some_and(|value| self.acknowledged.missing_from(value).is_none());
         self.since = is_met.then(|| self.since.unwrap_or(time));
     }
 }

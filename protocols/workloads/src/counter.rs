@@ -11,9 +11,9 @@ use sim_core::subject::{Operations, Property, Subject};
 use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::MayBeRead;
 
-use crate::Uses;
+use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
-use crate::history::{ReadFreshness, ReplyMatcher, answered_at, named};
+use crate::history::{ReadFreshness, ReplyMatcher, answered_at, describe_operation};
 
 /// A request to the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -56,17 +56,17 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
     ..Operations::NONE
 };
 
-/// `fresh_reads`: a read counts every addition that was acknowledged before it began, and no more
-/// than had been requested when it ended. This is Jepsen's `counter` checker.
+/// `fresh_reads`: a read includes every addition that was acknowledged before the read began, and does not exceed the
+/// sum of the additions requested before it ended. This is Jepsen's `counter` checker.
 #[must_use]
-pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn fresh_reads<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "a read counts every acknowledged addition, and no more than were requested";
     Property::of_the_history("fresh_reads", about, || checker(ReadFreshness::Fresh))
 }
 
-/// `valid_reads`: a read may be stale, but counts no more than had been requested when it ended.
+/// `valid_reads`: a read may be stale, but never exceeds the sum of the additions requested before the read ended.
 #[must_use]
-pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn valid_reads<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "a read counts no more than was requested";
     Property::of_the_history("valid_reads", about, || checker(ReadFreshness::MayBeStale))
 }
@@ -76,10 +76,10 @@ pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
 #[must_use]
 pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>>() -> Property<S> {
     let about = "all running nodes end up with the same sum, and no acknowledged addition is lost";
-    Property::eventually::<Convergence<S::Protocol, Additions>>("converges", about)
+    Property::eventually::<Convergence<S::Protocol, AcknowledgedAdditions>>("converges", about)
 }
 
-/// A counter on one machine.
+/// A sequential implementation of the counter, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 pub struct State(u64);
 
@@ -104,6 +104,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
     Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
 }
 
+/// Checks that each read includes only requested additions and, if reads must be fresh, all acknowledged ones.
 struct BoundsChecker(ReadFreshness);
 
 impl Judge<Request, Reply> for BoundsChecker {
@@ -126,19 +127,21 @@ impl Judge<Request, Reply> for BoundsChecker {
             checked.push(operation);
         }
         counter.within_bounds().violations.first().map_or(Judgement::Holds, |finding| {
-            let operation = |place: u32| named(checked[place as usize]);
+            let operation = |place: u32| describe_operation(checked[place as usize]);
             Judgement::Violated(finding.words(&|value| value.to_string(), &operation))
         })
     }
 }
 
 #[derive(Default)]
-struct Additions {
+struct AcknowledgedAdditions {
     requests: BTreeSet<RequestId>,
     sum: u64,
 }
 
-impl<P: Replica<Value = u64> + Protocol<Reply = Reply>> AcknowledgedUpdates<P> for Additions {
+impl<P: Replica<Value = u64> + Protocol<Reply = Reply>> AcknowledgedUpdates<P>
+    for AcknowledgedAdditions
+{
     fn note(&mut self, id: RequestId, reply: &Reply) {
         if let Reply::Added(amount) = reply
             && self.requests.insert(id)
@@ -181,9 +184,9 @@ impl fmt::Debug for Reply {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Node, assert_sound, assert_verdicts, unmet};
+    use crate::testing::{StubReplica, assert_sound, assert_verdicts, unmet};
 
-    type TestNode = Node<Request, Reply, u64>;
+    type TestNode = StubReplica<Request, Reply, u64>;
 
     #[test]
     fn the_sequential_counter_has_fresh_reads() {

@@ -17,7 +17,7 @@ impl<O: Debug, R: Debug> Judge<O, R> for ReplyMatcher<O, R> {
             if let Outcome::Ok(reply) = &operation.outcome
                 && !(self.answers)(&operation.asked, reply)
             {
-                let operation = named(operation);
+                let operation = describe_operation(operation);
                 return Judgement::Violated(format!(
                     "{operation} returned `{reply:?}`, which is not an answer to that request"
                 ));
@@ -35,7 +35,7 @@ pub(crate) enum ReadFreshness {
 }
 
 /// Formats an operation for error messages, as in ``c1#2 `add 7` ``.
-pub(crate) fn named<O: Debug, R>(operation: &Operation<O, R>) -> String {
+pub(crate) fn describe_operation<O: Debug, R>(operation: &Operation<O, R>) -> String {
     format!("{} `{:?}`", operation.id, operation.asked)
 }
 

@@ -9,17 +9,17 @@ pub use sim_protocol_parts::kv::{Command as Request, Key, OPERATIONS, Output as 
 use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::machine::Machine as _;
 
-use crate::Uses;
+use crate::WorkloadSubject;
 pub use crate::convergence::converges;
 
 /// `linearizable`: every operation appears to take effect at one instant between its request and
 /// its reply.
 #[must_use]
-pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     linearizability(Kv::linearizable)
 }
 
-/// A key-value store on one machine.
+/// A sequential implementation of the key-value store, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct State(Kv);
 
@@ -33,9 +33,9 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Node, assert_sound, assert_verdicts};
+    use crate::testing::{StubReplica, assert_sound, assert_verdicts};
 
-    type TestNode = Node<Request, Reply>;
+    type TestNode = StubReplica<Request, Reply>;
 
     #[test]
     fn the_sequential_store_is_linearizable() {

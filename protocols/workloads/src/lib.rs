@@ -62,21 +62,27 @@ use sim_core::subject::Subject;
 ///
 /// The default client retries at the next node, which would execute the write a second time. Select
 /// this one with `client = StickyClient<Request>`. It works with every workload but [`transactions`].
-pub use sim_protocol_parts::client::StaysWithIt as StickyClient;
+pub use sim_protocol_parts::client::StickyClient;
 
 pub use self::convergence::Replica;
 
-/// A subject whose clients send requests of type `Q` and get replies of type `R`. It is implemented
-/// automatically.
+/// A protocol under test whose clients send requests of type `Q` and receive replies of type `R`. This trait is
+/// implemented automatically.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` does not use the requests and replies of this workload",
     note = "in its `impl Protocol`, set `type Request = {Q}` and `type Reply = {R}`"
 )]
-pub trait Uses<Q, R>: Subject<Client: Client<Self::Protocol, Asked = Q, Told = R>> {}
+pub trait WorkloadSubject<Q, R>:
+    Subject<Client: Client<Self::Protocol, Asked = Q, Told = R>>
+{
+}
 
-impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> Uses<Q, R> for S {}
+impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> WorkloadSubject<Q, R>
+    for S
+{
+}
 
-/// The names that most protocols use.
+/// Re-exports the types and traits that most protocols need.
 pub mod prelude {
     pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -1,4 +1,4 @@
-//! An append-only log of numbers that starts empty. It also fits total-order broadcast.
+//! An append-only log of numbers that starts empty. This workload can also test total-order broadcast.
 //!
 //! The checkers infer the order of appends from the reads, so no entry may be appended twice.
 
@@ -12,7 +12,7 @@ use sim_core::subject::{Operations, Property};
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{linearizability, parse_value, value_of};
 
-use crate::Uses;
+use crate::WorkloadSubject;
 pub use crate::convergence::converges;
 use crate::history::ReplyMatcher;
 use crate::numbers;
@@ -56,18 +56,18 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
 /// `linearizable`: every operation appears to take effect at one instant between its request and
 /// its reply.
 #[must_use]
-pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     linearizability(|| checker(RequiredOrder::Time))
 }
 
 /// `consistent_prefix`: a read may be stale, but every read returns a prefix of the same log.
 #[must_use]
-pub const fn consistent_prefix<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn consistent_prefix<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "every read returns a prefix of the same log";
     Property::of_the_history("consistent_prefix", about, || checker(RequiredOrder::Nothing))
 }
 
-/// A log on one machine.
+/// A sequential implementation of the log, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct State(Vec<u64>);
 
@@ -84,11 +84,11 @@ impl State {
     }
 }
 
-/// Each operation is a transaction with one access. For those, strict serializability is
-/// linearizability (Herlihy & Wing, TOPLAS 1990).
-fn checker(keeps: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
+/// Creates a checker that treats each operation as a transaction with a single access. For such transactions, strict
+/// serializability is equivalent to linearizability (Herlihy & Wing, TOPLAS 1990).
+fn checker(required_order: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
-    let check = Box::new(ListAppend::new(Level::Serializable, keeps, OPERATIONS.reading));
+    let check = Box::new(ListAppend::new(Level::Serializable, required_order, OPERATIONS.reading));
     Box::new(ReplyMatcher { answers, check })
 }
 
@@ -141,9 +141,9 @@ impl fmt::Debug for Reply {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Node, assert_sound, assert_verdicts};
+    use crate::testing::{StubReplica, assert_sound, assert_verdicts};
 
-    type TestNode = Node<Request, Reply>;
+    type TestNode = StubReplica<Request, Reply>;
 
     #[test]
     fn the_sequential_log_is_linearizable() {

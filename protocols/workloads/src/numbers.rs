@@ -1,4 +1,4 @@
-//! Lists of numbers in scripts: `[3 7]`.
+//! Parses and prints lists of numbers in the syntax of scenario scripts, such as `[3 7]`.
 
 use std::fmt;
 

@@ -9,7 +9,7 @@ use sim_core::subject::{Operations, Property};
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{self, Command, Key, Output, linearizability, parse_value, value_of};
 
-use crate::Uses;
+use crate::WorkloadSubject;
 pub use crate::convergence::converges;
 
 /// A request to the register.
@@ -52,11 +52,11 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
 /// `linearizable`: every operation appears to take effect at one instant between its request and
 /// its reply.
 #[must_use]
-pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     linearizability(judge::<State>)
 }
 
-/// A register on one machine.
+/// A sequential implementation of the register, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 pub struct State(Option<u64>);
 
@@ -146,9 +146,9 @@ impl fmt::Debug for Reply {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Node, assert_sound, assert_verdicts};
+    use crate::testing::{StubReplica, assert_sound, assert_verdicts};
 
-    type TestNode = Node<Request, Reply>;
+    type TestNode = StubReplica<Request, Reply>;
 
     #[test]
     fn the_sequential_register_is_linearizable() {

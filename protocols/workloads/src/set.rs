@@ -1,4 +1,4 @@
-//! A set of numbers that starts empty and only grows. It also fits a broadcast protocol.
+//! A set of numbers that starts empty and only grows. This workload can also test a broadcast protocol.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -10,9 +10,9 @@ use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::kv::{parse_value, value_of};
 
-use crate::Uses;
+use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
-use crate::history::{ReadFreshness, ReplyMatcher, answered_at, named};
+use crate::history::{ReadFreshness, ReplyMatcher, answered_at, describe_operation};
 use crate::numbers;
 
 /// A request to the set.
@@ -50,18 +50,17 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
     ..Operations::NONE
 };
 
-/// `fresh_reads`: a read returns every element that was acknowledged before it began, and only
-/// elements that had been requested when it ended.
+/// `fresh_reads`: a read returns every element whose addition was acknowledged before the read began, and only elements
+/// whose addition was requested before it ended.
 #[must_use]
-pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn fresh_reads<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "a read returns every acknowledged element, and only elements that were added";
     Property::of_the_history("fresh_reads", about, || checker(ReadFreshness::Fresh))
 }
 
-/// `valid_reads`: a read may be stale, but returns only elements that had been requested when it
-/// ended.
+/// `valid_reads`: a read may be stale, but returns only elements whose addition was requested before the read ended.
 #[must_use]
-pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn valid_reads<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "a read returns only elements that were added";
     Property::of_the_history("valid_reads", about, || checker(ReadFreshness::MayBeStale))
 }
@@ -74,10 +73,10 @@ where
     S: Subject<Protocol: Replica<Value = BTreeSet<u64>, Reply = Reply>>,
 {
     let about = "all running nodes end up with the same set, and no acknowledged element is lost";
-    Property::eventually::<Convergence<S::Protocol, Additions>>("converges", about)
+    Property::eventually::<Convergence<S::Protocol, AcknowledgedAdditions>>("converges", about)
 }
 
-/// A set on one machine.
+/// A sequential implementation of the set, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct State(BTreeSet<u64>);
 
@@ -102,14 +101,15 @@ fn checker(reads: ReadFreshness) -> Box<dyn Judge<Request, Reply>> {
     Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
 }
 
+/// Checks that each read includes only requested additions and, if reads must be fresh, all acknowledged ones.
 struct BoundsChecker(ReadFreshness);
 
 impl Judge<Request, Reply> for BoundsChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
-        // When each element was first requested, and the additions in the order of their replies.
+        // Find when each element was first submitted, and sort the additions by when they were acknowledged.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
         let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();
-        for add in history.operations().iter().filter(|it| it.outcome != Outcome::Refused) {
+        for add in history.operations().iter().filter(|item| item.outcome != Outcome::Refused) {
             if let Request::Add(element) = add.asked {
                 requested.entry(element).or_insert(add.invoked.order);
                 acknowledged.extend((self.0 == ReadFreshness::Fresh).then_some((element, add)));
@@ -118,17 +118,17 @@ impl Judge<Request, Reply> for BoundsChecker {
         acknowledged.sort_by_key(|(_, add)| answered_at(add));
         let violation = history.operations().iter().find_map(|read| {
             let Outcome::Ok(Reply::Elements(found)) = &read.outcome else { return None };
-            let is_new = |it: &&u64| requested.get(it).is_none_or(|at| *at > answered_at(read));
+            let is_new = |item: &&u64| requested.get(item).is_none_or(|at| *at > answered_at(read));
             if let Some(element) = found.iter().find(is_new) {
                 return Some(format!(
                     "{} returned {element}, which had not been added",
-                    named(read)
+                    describe_operation(read)
                 ));
             }
             let mut earlier =
                 acknowledged.iter().take_while(|(_, add)| answered_at(add) < read.invoked.order);
             let (element, add) = earlier.find(|(element, _)| !found.contains(element))?;
-            let (read, add) = (named(read), named(add));
+            let (read, add) = (describe_operation(read), describe_operation(add));
             Some(format!("{read} did not return {element}, although {add} had been acknowledged"))
         });
         violation.map_or(Judgement::Holds, Judgement::Violated)
@@ -136,10 +136,10 @@ impl Judge<Request, Reply> for BoundsChecker {
 }
 
 #[derive(Default)]
-struct Additions(BTreeSet<u64>);
+struct AcknowledgedAdditions(BTreeSet<u64>);
 
 impl<P: Replica<Value = BTreeSet<u64>> + Protocol<Reply = Reply>> AcknowledgedUpdates<P>
-    for Additions
+    for AcknowledgedAdditions
 {
     fn note(&mut self, _: RequestId, reply: &Reply) {
         if let Reply::Added(element) = reply {
@@ -180,9 +180,9 @@ impl fmt::Debug for Reply {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Node, assert_sound, assert_verdicts, unmet};
+    use crate::testing::{StubReplica, assert_sound, assert_verdicts, unmet};
 
-    type TestNode = Node<Request, Reply, BTreeSet<u64>>;
+    type TestNode = StubReplica<Request, Reply, BTreeSet<u64>>;
 
     #[test]
     fn the_sequential_set_has_fresh_reads() {

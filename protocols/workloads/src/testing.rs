@@ -14,16 +14,16 @@ use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
 
-/// The bounds on a [`Node`]'s type parameters.
-pub(crate) trait Data: Clone + PartialEq + Hash + Debug + 'static {}
+/// The bounds on a [`StubReplica`]'s type parameters.
+pub(crate) trait TestValue: Clone + PartialEq + Hash + Debug + 'static {}
 
-impl<T: Clone + PartialEq + Hash + Debug + 'static> Data for T {}
+impl<T: Clone + PartialEq + Hash + Debug + 'static> TestValue for T {}
 
 /// A replica with requests `Q`, replies `R` and a value `V`.
 #[derive(Debug)]
-pub(crate) struct Node<Q, R, V = ()>(V, PhantomData<(Q, R)>);
+pub(crate) struct StubReplica<Q, R, V = ()>(V, PhantomData<(Q, R)>);
 
-impl<Q: Data, R: Data, V: Data + Default> Protocol for Node<Q, R, V> {
+impl<Q: TestValue, R: TestValue, V: TestValue + Default> Protocol for StubReplica<Q, R, V> {
     type Config = ();
     type Message = Never;
     type Timer = Never;
@@ -38,7 +38,7 @@ impl<Q: Data, R: Data, V: Data + Default> Protocol for Node<Q, R, V> {
     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Never) {}
 }
 
-impl<Q: Data, R: Data, V: Data + Default> Replica for Node<Q, R, V> {
+impl<Q: TestValue, R: TestValue, V: TestValue + Default> Replica for StubReplica<Q, R, V> {
     type Value = V;
 
     fn value(&self) -> V {
@@ -46,7 +46,7 @@ impl<Q: Data, R: Data, V: Data + Default> Replica for Node<Q, R, V> {
     }
 }
 
-impl<Q: Data, R: Data, V: Data + Default> Subject for Node<Q, R, V> {
+impl<Q: TestValue, R: TestValue, V: TestValue + Default> Subject for StubReplica<Q, R, V> {
     type Protocol = Self;
     type Client = OneReply<Self>;
 
@@ -119,8 +119,8 @@ pub(crate) fn assert_verdicts<S: Subject>(
 
 /// Simulates two nodes with the given values replying to the same request. Returns why the liveness property is not
 /// met, or `None` if it is.
-pub(crate) fn unmet<Q: Data, R: Data, V: Data + Default>(
-    property: &Property<Node<Q, R, V>>,
+pub(crate) fn unmet<Q: TestValue, R: TestValue, V: TestValue + Default>(
+    property: &Property<StubReplica<Q, R, V>>,
     reply: R,
     values: [V; 2],
 ) -> Option<String> {
@@ -128,7 +128,7 @@ pub(crate) fn unmet<Q: Data, R: Data, V: Data + Default>(
     let mut goal = goal(&Cluster::new(vec![(); 2]));
     let effects = [Effect::Reply { request: request(1), reply }];
     for (node, value) in (0..).zip(values) {
-        goal.observe(&step(node, &Node(value, PhantomData), &effects));
+        goal.observe(&step(node, &StubReplica(value, PhantomData), &effects));
     }
     goal.met_since().is_none().then(|| goal.waiting_for())
 }

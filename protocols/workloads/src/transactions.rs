@@ -5,7 +5,8 @@
 //! the transactions. To abort a transaction, call `cx.redirect(id, None)`. The client then tries
 //! again with the same id.
 //!
-//! Scripts write `read x,y`, `append x,y` or `append x reading y`, and expect `x [c1#1 c2#1], y []`.
+//! In a scenario's script, a transaction is written as `read x,y`, `append x,y` or `append x reading y`, and its
+//! expected result as `x [c1#1 c2#1], y []`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,13 +20,13 @@ pub use sim_protocol_parts::transactions::{
     List, OPERATIONS, ReadResults as Reply, Transaction as Request,
 };
 
-use crate::Uses;
+use crate::WorkloadSubject;
 use crate::history::ReplyMatcher;
 
 /// `strict_serializable`: the transactions appear to run one at a time, in an order that agrees
 /// with real time.
 #[must_use]
-pub const fn strict_serializable<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn strict_serializable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "transactions appear to run one at a time, in an order that agrees with real time";
     let check = || checker(Level::Serializable, RequiredOrder::Time);
     Property::of_the_history("strict_serializable", about, check)
@@ -33,7 +34,7 @@ pub const fn strict_serializable<S: Uses<Request, Reply>>() -> Property<S> {
 
 /// `serializable`: the transactions appear to run one at a time, in any order.
 #[must_use]
-pub const fn serializable<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn serializable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "transactions appear to run one at a time";
     Property::of_the_history("serializable", about, || {
         checker(Level::Serializable, RequiredOrder::Nothing)
@@ -43,7 +44,7 @@ pub const fn serializable<S: Uses<Request, Reply>>() -> Property<S> {
 /// `snapshot_isolation`: each transaction reads a snapshot, and concurrent transactions do not
 /// write the same key.
 #[must_use]
-pub const fn snapshot_isolation<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn snapshot_isolation<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "each transaction reads a snapshot, and concurrent ones do not write the same key";
     Property::of_the_history("snapshot_isolation", about, || {
         checker(Level::Snapshot, RequiredOrder::Nothing)
@@ -52,14 +53,14 @@ pub const fn snapshot_isolation<S: Uses<Request, Reply>>() -> Property<S> {
 
 /// `read_committed`: transactions only read what has been committed.
 #[must_use]
-pub const fn read_committed<S: Uses<Request, Reply>>() -> Property<S> {
+pub const fn read_committed<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     let about = "transactions only read what has been committed";
     Property::of_the_history("read_committed", about, || {
         checker(Level::ReadCommitted, RequiredOrder::Nothing)
     })
 }
 
-/// A database on one machine.
+/// A sequential implementation of the database, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct State(BTreeMap<Key, List>);
 
@@ -76,20 +77,20 @@ impl State {
     }
 }
 
-fn checker(level: Level, keeps: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
+fn checker(level: Level, required_order: RequiredOrder) -> Box<dyn Judge<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| {
         let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
         keys.len() == reply.0.len() && keys == request.read().collect()
     };
-    Box::new(ReplyMatcher { answers, check: consistent(level, keeps) })
+    Box::new(ReplyMatcher { answers, check: consistent(level, required_order) })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Node, assert_sound, assert_verdicts};
+    use crate::testing::{StubReplica, assert_sound, assert_verdicts};
 
-    type TestNode = Node<Request, Reply>;
+    type TestNode = StubReplica<Request, Reply>;
 
     fn strongest_first() -> [Property<TestNode>; 4] {
         [strict_serializable(), serializable(), snapshot_isolation(), read_committed()]
@@ -109,7 +110,8 @@ mod tests {
         let missing_key = "read x,y => x []";
         let anomalies = [stale_read, write_skew, fractured_read, aborted_read, missing_key];
         for (level, property) in strongest_first().iter().enumerate() {
-            let cases: Vec<_> = (0..).zip(anomalies).map(|(at, it)| (it, at < level)).collect();
+            let cases: Vec<_> =
+                (0..).zip(anomalies).map(|(at, anomaly)| (anomaly, at < level)).collect();
             assert_verdicts(&OPERATIONS, property, &cases);
         }
     }
