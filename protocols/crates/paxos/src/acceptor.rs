@@ -35,16 +35,16 @@ impl Paxos {
             Ordering::Equal => {}
             Ordering::Less => cx.reached("accepted_unpromised"),
         }
-        if let Some(promised) = self.forbids(proposal.ballot) {
+        if let Some(promised) = self.conflicting_promise(proposal.ballot) {
             return self.send(cx, from, Message::Refused { promised });
         }
         if !self.accept(proposal) {
             return;
         }
         self.persist(cx, Record::Accepted(proposal));
-        let mut concerned = self.roles.learners.clone();
-        concerned.insert(from);
-        self.multicast(cx, concerned, Message::Accepted { proposal });
+        let mut recipients = self.roles.learners.clone();
+        recipients.insert(from);
+        self.multicast(cx, recipients, Message::Accepted { proposal });
     }
 }
 

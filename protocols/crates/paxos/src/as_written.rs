@@ -14,8 +14,8 @@ use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::learner::Tally;
-use super::proposer::Attempt;
+use super::learner::AcceptanceTally;
+use super::proposer::BallotAttempt;
 use super::{Ballot, Message, Paxos, Proposal, Value};
 
 impl Paxos {
@@ -23,7 +23,7 @@ impl Paxos {
         matches!(self.flaw, Some(Flaw::ExerciseAsWritten | Flaw::LectureAsWritten))
     }
 
-    /// The first half of `propose(value)`: sends the prepare requests.
+    /// The first part of the texts' `propose(value)` function, which sends the prepare requests.
     pub(super) fn propose_as_written(
         &mut self,
         cx: &mut Context<Self>,
@@ -31,12 +31,12 @@ impl Paxos {
         value: Value,
     ) {
         let first = u32::from(self.flaw == Some(Flaw::ExerciseAsWritten));
-        let round = first + self.tried;
-        self.tried += 1;
+        let round = first + self.last_round_used;
+        self.last_round_used += 1;
         let ballot = Ballot { round, proposer: NodeId(0) };
         self.waiting = vec![(id, value)];
         self.tally = None;
-        self.attempt = Some(Attempt { ballot, promises: NodeSet::new(), highest: None });
+        self.attempt = Some(BallotAttempt { ballot, promises: NodeSet::new(), highest: None });
         self.multicast(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
 
@@ -47,13 +47,13 @@ impl Paxos {
         message: &Message,
     ) {
         match *message {
-            // `handle_prepare`
+            // Corresponds to `handle_prepare` in the teaching text.
             Message::Prepare { ballot } if Some(ballot) > self.promised => {
                 self.promised = Some(ballot);
                 let accepted = self.accepted;
                 self.send(cx, from, Message::Promise { ballot, accepted });
             }
-            // `handle_accept`
+            // Corresponds to `handle_accept` in the teaching text.
             Message::Accept { proposal } if Some(proposal.ballot) >= self.promised => {
                 self.promised = Some(proposal.ballot);
                 self.accepted = Some(proposal);
@@ -61,7 +61,7 @@ impl Paxos {
             }
             Message::Promise { accepted, .. } => self.on_promise_as_written(cx, accepted),
             Message::Accepted { .. } => self.on_accepted_as_written(cx),
-            // Refusals are not counted, and there are no learners.
+            // The teaching texts ignore refusals and have no learners, so all other messages are dropped.
             Message::Prepare { .. }
             | Message::Accept { .. }
             | Message::Refused { .. }
@@ -70,7 +70,7 @@ impl Paxos {
         }
     }
 
-    /// The middle of `propose(value)`: collects promises, and sends the accept requests.
+    /// The second part of the texts' `propose(value)` function, which collects promises and sends the accept requests.
     fn on_promise_as_written(&mut self, cx: &mut Context<Self>, accepted: Option<Proposal>) {
         let majority = self.majority();
         let counts = |accepted: &Proposal| {
@@ -89,11 +89,11 @@ impl Paxos {
         let Some(&(_, own)) = self.waiting.first() else { return };
         let value = attempt.highest.map_or(own, |highest| highest.value);
         let proposal = Proposal { ballot: attempt.ballot, value };
-        self.tally = Some(Tally { latest: proposal, by: NodeSet::new() });
+        self.tally = Some(AcceptanceTally { latest: proposal, by: NodeSet::new() });
         self.multicast(cx, self.roles.acceptors.clone(), Message::Accept { proposal });
     }
 
-    /// The end of `propose(value)`: collects acceptances, and returns.
+    /// The last part of the texts' `propose(value)` function, which collects acceptances and replies to the client.
     fn on_accepted_as_written(&mut self, cx: &mut Context<Self>) {
         let majority = self.majority();
         let Some(tally) = &mut self.tally else { return };

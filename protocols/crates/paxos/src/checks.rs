@@ -7,15 +7,15 @@ use sim_core::hash::Unordered;
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
-use super::{Ballot, Config, Message, Paxos, Proposal, Request, Roles, Value};
+use super::{Ballot, Config, Message, NodesByRole, Paxos, Proposal, Request, Value};
 
-/// Returns the proposal that the node has accepted. If the node crashed during the step, only its outgoing messages
-/// reveal this (rule 13 of the engine's contract).
+/// Returns the proposal that the node has accepted. If the node crashed during the step, its state is unavailable, so
+/// the proposal is taken from the messages that it sent.
 fn accepted(step: &Step<'_, Paxos>) -> Option<Proposal> {
     step.state.map_or_else(|| announced(step).next(), |state| state.accepted)
 }
 
-/// The acceptances that the node announces in this step.
+/// Returns the proposals in the `Accepted` messages that were sent in `step`.
 fn announced(step: &Step<'_, Paxos>) -> impl Iterator<Item = Proposal> {
     step.messages().filter_map(|message| match message {
         Message::Accepted { proposal } => Some(*proposal),
@@ -23,17 +23,18 @@ fn announced(step: &Step<'_, Paxos>) -> impl Iterator<Item = Proposal> {
     })
 }
 
-/// All acceptances of the run, including those that their acceptors have forgotten.
+/// A record of which acceptors have accepted each proposal during the run, even if they have since overwritten or lost
+/// it.
 #[derive(Clone, Hash, Debug)]
-struct Acceptances {
+struct AcceptanceTracker {
     majority: usize,
     last: Unordered<BTreeMap<NodeId, Proposal>>,
     by: BTreeMap<Proposal, NodeSet>,
 }
 
-impl Acceptances {
-    fn among(cluster: &Cluster<Config>) -> Self {
-        let majority = Roles::of(cluster).acceptors.len() / 2 + 1;
+impl AcceptanceTracker {
+    fn for_cluster(cluster: &Cluster<Config>) -> Self {
+        let majority = NodesByRole::of(cluster).acceptors.len() / 2 + 1;
         Self { majority, last: Unordered::default(), by: BTreeMap::new() }
     }
 
@@ -51,13 +52,13 @@ impl Acceptances {
 /// `agreement`: at most one value is ever chosen (accepted by a majority in a single ballot).
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Agreement {
-    acceptances: Acceptances,
+    acceptances: AcceptanceTracker,
     chosen: Option<Proposal>,
 }
 
 impl Agreement {
-    pub(super) fn among(cluster: &Cluster<Config>) -> Self {
-        Self { acceptances: Acceptances::among(cluster), chosen: None }
+    pub(super) fn for_cluster(cluster: &Cluster<Config>) -> Self {
+        Self { acceptances: AcceptanceTracker::for_cluster(cluster), chosen: None }
     }
 }
 
@@ -101,7 +102,7 @@ impl Invariant<Paxos> for OneValuePerBallot {
 ///
 /// See Paxos Made Simple, P1a. Accepting a proposal also counts as promising its ballot.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PromisesKept {
+pub struct NoBrokenPromises {
     nodes: Unordered<BTreeMap<NodeId, AcceptorState>>,
 }
 
@@ -112,7 +113,7 @@ struct AcceptorState {
     accepted: Option<Proposal>,
 }
 
-impl Invariant<Paxos> for PromisesKept {
+impl Invariant<Paxos> for NoBrokenPromises {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let acceptor = self.nodes.entry(step.node).or_default();
         let before = acceptor.promised;
@@ -146,24 +147,21 @@ impl Invariant<Paxos> for PromisesKept {
 /// See Paxos Made Simple, P2b. A proposer that breaks this is wrong even if no majority accepts its
 /// proposal.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct ChosenValueIsStable {
-    acceptances: Acceptances,
+pub struct ChosenValueStability {
+    acceptances: AcceptanceTracker,
     proposed: BTreeMap<Ballot, Value>,
     /// The chosen proposal, in the lowest ballot in which its value was chosen.
     chosen: Option<Proposal>,
 }
 
-/// The former name of [`ChosenValueIsStable`], kept for backward compatibility.
-pub use self::ChosenValueIsStable as ChosenStays;
-
-impl ChosenValueIsStable {
-    pub(super) fn among(cluster: &Cluster<Config>) -> Self {
-        let (acceptances, proposed) = (Acceptances::among(cluster), BTreeMap::new());
+impl ChosenValueStability {
+    pub(super) fn for_cluster(cluster: &Cluster<Config>) -> Self {
+        let (acceptances, proposed) = (AcceptanceTracker::for_cluster(cluster), BTreeMap::new());
         Self { acceptances, proposed, chosen: None }
     }
 }
 
-impl Invariant<Paxos> for ChosenValueIsStable {
+impl Invariant<Paxos> for ChosenValueStability {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let mut changed = false;
         for message in step.messages() {
@@ -190,21 +188,18 @@ impl Invariant<Paxos> for ChosenValueIsStable {
 
 /// `answered_is_chosen`: every value returned to a client has been chosen.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct ReturnedValueIsChosen {
-    acceptances: Acceptances,
+pub struct ReplyValidity {
+    acceptances: AcceptanceTracker,
     chosen: BTreeSet<Value>,
 }
 
-/// The former name of [`ReturnedValueIsChosen`], kept for backward compatibility.
-pub use self::ReturnedValueIsChosen as AnsweredIsChosen;
-
-impl ReturnedValueIsChosen {
-    pub(super) fn among(cluster: &Cluster<Config>) -> Self {
-        Self { acceptances: Acceptances::among(cluster), chosen: BTreeSet::new() }
+impl ReplyValidity {
+    pub(super) fn for_cluster(cluster: &Cluster<Config>) -> Self {
+        Self { acceptances: AcceptanceTracker::for_cluster(cluster), chosen: BTreeSet::new() }
     }
 }
 
-impl Invariant<Paxos> for ReturnedValueIsChosen {
+impl Invariant<Paxos> for ReplyValidity {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let new = self.acceptances.newly_chosen(step);
         self.chosen.extend(new.map(|proposal| proposal.value));
@@ -246,7 +241,7 @@ impl Judge<Request, Value> for Validity {
 
 /// `learned`: every running learner has learned the chosen value.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct ValueIsLearned {
+pub struct LearnerTermination {
     learners: NodeSet,
     /// For each running learner, whether it knows the chosen value.
     up: BTreeMap<NodeId, bool>,
@@ -254,13 +249,10 @@ pub struct ValueIsLearned {
     has_proposal: bool,
 }
 
-/// The former name of [`ValueIsLearned`], kept for backward compatibility.
-pub use self::ValueIsLearned as Learned;
-
-impl ValueIsLearned {
-    pub(super) fn among(cluster: &Cluster<Config>) -> Self {
+impl LearnerTermination {
+    pub(super) fn for_cluster(cluster: &Cluster<Config>) -> Self {
         Self {
-            learners: Roles::of(cluster).learners,
+            learners: NodesByRole::of(cluster).learners,
             up: BTreeMap::new(),
             since: None,
             has_proposal: false,
@@ -273,7 +265,7 @@ impl ValueIsLearned {
     }
 }
 
-impl Goal<Paxos> for ValueIsLearned {
+impl Goal<Paxos> for LearnerTermination {
     fn observe(&mut self, step: &Step<'_, Paxos>) {
         self.has_proposal |=
             step.state.is_some_and(|state| !state.waiting.is_empty() || state.accepted.is_some());
@@ -302,8 +294,8 @@ impl Goal<Paxos> for ValueIsLearned {
     }
 
     fn waiting_for(&self) -> String {
-        let ignorant = self.up.iter().find(|(_, knows)| !**knows);
-        match (ignorant, self.since) {
+        let uninformed = self.up.iter().find(|(_, knows)| !**knows);
+        match (uninformed, self.since) {
             (Some((node, _)), _) => format!("{node} has not learned the chosen value"),
             (None, Some(since)) => {
                 format!("all learners have known the chosen value only since {since}")
@@ -324,7 +316,7 @@ mod tests {
     use sim_protocol_parts::testing::{request, step};
 
     /// Runs `check` on a step with the given effects, taken by a node that has accepted `accepted`.
-    fn see<I: Invariant<Paxos>>(
+    fn observe_step<I: Invariant<Paxos>>(
         check: &mut I,
         node: u32,
         accepted: Option<Proposal>,
@@ -342,11 +334,15 @@ mod tests {
 
     #[test]
     fn two_values_accepted_by_majorities_are_a_violation() {
-        let mut check = Agreement::among(&cluster(3));
-        assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
-        assert_eq!(see(&mut check, 2, Some(proposal(2, 1, 8)), &[]), Ok(()), "nothing is chosen");
-        assert_eq!(see(&mut check, 1, Some(proposal(1, 0, 7)), &[]), Ok(()));
-        let error = see(&mut check, 0, Some(proposal(2, 1, 8)), &[]).expect_err("8 too");
+        let mut check = Agreement::for_cluster(&cluster(3));
+        assert_eq!(observe_step(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
+        assert_eq!(
+            observe_step(&mut check, 2, Some(proposal(2, 1, 8)), &[]),
+            Ok(()),
+            "nothing is chosen"
+        );
+        assert_eq!(observe_step(&mut check, 1, Some(proposal(1, 0, 7)), &[]), Ok(()));
+        let error = observe_step(&mut check, 0, Some(proposal(2, 1, 8)), &[]).expect_err("8 too");
         assert_eq!(
             error,
             "value 7 was chosen in ballot 1/n0, but value 8 was chosen in ballot 2/n1"
@@ -356,7 +352,7 @@ mod tests {
     #[test]
     fn the_messages_of_an_interrupted_step_count() {
         let (mut check, node) = (OneValuePerBallot::default(), node(None));
-        assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
+        assert_eq!(observe_step(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
         let cut = [sends(Message::Accepted { proposal: proposal(1, 0, 8) })];
         let cut = Step { state: None, ..step(1, &*node, &cut) };
         let error = check.observe(&cut).expect_err("another value");
@@ -368,28 +364,33 @@ mod tests {
 
     #[test]
     fn a_promise_binds_an_acceptor_after_a_restart() {
-        let mut check = PromisesKept::default();
+        let mut check = NoBrokenPromises::default();
         let promise = |round| sends(Message::Promise { ballot: ballot(round, 0), accepted: None });
-        assert_eq!(see(&mut check, 0, None, &[promise(2)]), Ok(()));
-        assert_eq!(see(&mut check, 1, None, &[promise(1)]), Ok(()), "another node");
-        assert_eq!(see(&mut check, 0, Some(proposal(2, 0, 7)), &[]), Ok(()), "as it promised");
-        let error = see(&mut check, 0, Some(proposal(1, 1, 8)), &[]).expect_err("lower");
+        assert_eq!(observe_step(&mut check, 0, None, &[promise(2)]), Ok(()));
+        assert_eq!(observe_step(&mut check, 1, None, &[promise(1)]), Ok(()), "another node");
+        assert_eq!(
+            observe_step(&mut check, 0, Some(proposal(2, 0, 7)), &[]),
+            Ok(()),
+            "as it promised"
+        );
+        let error = observe_step(&mut check, 0, Some(proposal(1, 1, 8)), &[]).expect_err("lower");
         assert_eq!(
             error,
             "n0 accepted a value in ballot 1/n1 after it had promised the higher ballot 2/n0"
         );
-        assert_eq!(see(&mut check, 1, None, &[promise(3)]), Ok(()));
-        let error = see(&mut check, 1, None, &[promise(2)]).expect_err("lower");
+        assert_eq!(observe_step(&mut check, 1, None, &[promise(3)]), Ok(()));
+        let error = observe_step(&mut check, 1, None, &[promise(2)]).expect_err("lower");
         assert_eq!(error, "n1 promised ballot 2/n0 after it had promised the higher ballot 3/n0");
     }
 
     #[test]
     fn a_proposal_above_a_chosen_value_has_that_value() {
-        let mut check = ChosenValueIsStable::among(&cluster(3));
+        let mut check = ChosenValueStability::for_cluster(&cluster(3));
         let accept = |proposal| [sends(Message::Accept { proposal })];
-        assert_eq!(see(&mut check, 0, None, &accept(proposal(3, 0, 8))), Ok(()));
-        assert_eq!(see(&mut check, 0, Some(proposal(2, 1, 7)), &[]), Ok(()));
-        let error = see(&mut check, 1, Some(proposal(2, 1, 7)), &[]).expect_err("chosen below it");
+        assert_eq!(observe_step(&mut check, 0, None, &accept(proposal(3, 0, 8))), Ok(()));
+        assert_eq!(observe_step(&mut check, 0, Some(proposal(2, 1, 7)), &[]), Ok(()));
+        let error =
+            observe_step(&mut check, 1, Some(proposal(2, 1, 7)), &[]).expect_err("chosen below it");
         assert_eq!(
             error,
             "value 7 was chosen in ballot 2/n1, but value 8 was proposed in the higher ballot 3/n0"
@@ -398,14 +399,14 @@ mod tests {
 
     #[test]
     fn a_reply_contains_the_chosen_value() {
-        let mut check = ReturnedValueIsChosen::among(&cluster(3));
+        let mut check = ReplyValidity::for_cluster(&cluster(3));
         let request = request(1);
         let reply = [Effect::Reply { request, reply: Value(7) }];
-        assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
-        let error = see(&mut check, 2, None, &reply).expect_err("one acceptor");
+        assert_eq!(observe_step(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
+        let error = observe_step(&mut check, 2, None, &reply).expect_err("one acceptor");
         assert_eq!(error, "n2 returned value 7 for c1#1, although that value had not been chosen");
         assert_eq!(
-            see(&mut check, 1, Some(proposal(1, 0, 7)), &reply),
+            observe_step(&mut check, 1, Some(proposal(1, 0, 7)), &reply),
             Ok(()),
             "in that very step"
         );
@@ -428,13 +429,13 @@ mod tests {
 
     #[test]
     fn a_goal_is_met_when_all_learners_that_are_up_know() {
-        let mut goal = ValueIsLearned::among(&cluster(3));
+        let mut goal = LearnerTermination::for_cluster(&cluster(3));
         let mut knows = Paxos::new(NodeId(0), &cluster(3));
-        let ignorant = knows.clone();
+        let uninformed = knows.clone();
         knows.chosen = Some(Value(7));
         goal.observe(&step(0, &knows, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
-        goal.observe(&Step { time: Time::from_nanos(2), ..step(1, &ignorant, &[]) });
+        goal.observe(&Step { time: Time::from_nanos(2), ..step(1, &uninformed, &[]) });
         assert_eq!(goal.waiting_for(), "n1 has not learned the chosen value");
         goal.crashed(Time::from_nanos(3), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));

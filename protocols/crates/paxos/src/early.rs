@@ -1,4 +1,5 @@
-//! Describes this protocol to the [generic checkers](sim_protocol_parts::early).
+//! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart,
+//! how replies count towards a quorum, and which timers must be running.
 
 use sim_protocol_parts::early::{Durable, DurableState, Exchange, Quorums, Tally, Timers};
 use sim_protocol_parts::prelude::*;
@@ -9,7 +10,7 @@ impl Durable for Paxos {
     fn must_survive(&self, state: &mut DurableState) {
         state.part("promise", &self.promised);
         state.part("accepted proposal", &self.accepted);
-        state.part("last round", &self.tried);
+        state.part("last round", &self.last_round_used);
     }
 }
 

@@ -8,19 +8,19 @@ use super::{Message, Paxos, Proposal, Timer, Value};
 /// The latest proposal known to be accepted, and its acceptors. Dropping earlier ones is safe: if
 /// an earlier one was chosen, every later proposal has the same value.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Tally {
+pub(super) struct AcceptanceTally {
     pub(super) latest: Proposal,
     pub(super) by: NodeSet,
 }
 
 impl Paxos {
-    /// Counts an acceptance.
+    /// Records that `from` has accepted `proposal`, and learns the value once a majority has done so.
     pub(super) fn on_accepted(&mut self, cx: &mut Context<Self>, from: NodeId, proposal: Proposal) {
         let majority = self.majority();
         if self.chosen.is_some() {
             return;
         }
-        let new = || Tally { latest: proposal, by: NodeSet::new() };
+        let new = || AcceptanceTally { latest: proposal, by: NodeSet::new() };
         let tally = self.tally.get_or_insert_with(new);
         if tally.latest < proposal {
             *tally = new();
@@ -96,14 +96,14 @@ mod tests {
 
     #[test]
     fn every_client_receives_the_chosen_value() {
-        let tells = |flaw| {
+        let reply_with = |flaw| {
             let mut node = node(flaw);
             node.deliver_request(1, Request(Value(7)));
             let effects = node.deliver_message(1, Message::Chosen { value: Value(8) });
             effects.last().cloned()
         };
-        assert_eq!(tells(None).as_deref(), Some("=> c1#1 8"));
-        assert_eq!(tells(Some(Flaw::AnswersAsAsked)).as_deref(), Some("=> c1#1 7"));
+        assert_eq!(reply_with(None).as_deref(), Some("=> c1#1 8"));
+        assert_eq!(reply_with(Some(Flaw::AnswersAsAsked)).as_deref(), Some("=> c1#1 7"));
     }
 
     #[test]

@@ -56,27 +56,29 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    Agreement, AnsweredIsChosen, ChosenStays, ChosenValueIsStable, Learned, OneValuePerBallot,
-    PromisesKept, ReturnedValueIsChosen, ValueIsLearned,
+    Agreement, ChosenValueStability, LearnerTermination, NoBrokenPromises, OneValuePerBallot,
+    ReplyValidity,
 };
 pub use self::config::{Config, Role};
-pub use self::released::Flaw;
-pub use self::subject::SingleDecree;
+pub use self::released::{
+    AnsweredIsChosen, ChosenStays, Flaw, Learned, PromisesKept, SingleDecree,
+};
+pub use self::subject::PaxosSubject;
 pub use self::wire::{Ballot, Message, Proposal, Record, Request, Timer, Value};
 
-sim_protocol_parts::engine!(SingleDecree);
+sim_protocol_parts::engine!(PaxosSubject);
 
-use self::learner::Tally;
-use self::proposer::Attempt;
+use self::learner::AcceptanceTally;
+use self::proposer::BallotAttempt;
 
 /// A Paxos node, which can act as proposer, acceptor and learner.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Paxos {
     me: NodeId,
     config: Config,
-    /// The flaw that is enabled on this node, if any.
+    /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    roles: Rc<Roles>,
+    roles: Rc<NodesByRole>,
 
     /// The highest ballot that the acceptor has promised. It is persisted before the promise is sent.
     promised: Option<Ballot>,
@@ -84,16 +86,16 @@ pub struct Paxos {
     accepted: Option<Proposal>,
 
     /// The last round that the proposer used. It is persisted before the ballot is sent.
-    tried: u32,
+    last_round_used: u32,
     /// The highest ballot reported in a refusal.
-    outbid: Option<Ballot>,
+    preempted_by: Option<Ballot>,
     /// The proposer's current ballot.
-    attempt: Option<Attempt>,
+    attempt: Option<BallotAttempt>,
     /// The pending client requests and their proposed values, in order of arrival.
     waiting: Vec<(RequestId, Value)>,
 
     /// The learner's count of acceptances for the latest proposal.
-    tally: Option<Tally>,
+    tally: Option<AcceptanceTally>,
     /// The chosen value, once known. It is not persisted, because it can be recovered from other nodes or with a new
     /// ballot.
     chosen: Option<Value>,
@@ -101,13 +103,13 @@ pub struct Paxos {
 
 /// The set of nodes in each role.
 #[derive(PartialEq, Eq, Hash, Debug)]
-struct Roles {
+struct NodesByRole {
     proposers: NodeSet,
     acceptors: NodeSet,
     learners: NodeSet,
 }
 
-impl Roles {
+impl NodesByRole {
     fn of(cluster: &Cluster<Config>) -> Self {
         let with = |role| {
             let nodes = (0..cluster.size()).map(NodeId);
@@ -133,11 +135,11 @@ impl Protocol for Paxos {
             me,
             flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             config,
-            roles: Rc::new(Roles::of(cluster)),
+            roles: Rc::new(NodesByRole::of(cluster)),
             promised: None,
             accepted: None,
-            tried: 0,
-            outbid: None,
+            last_round_used: 0,
+            preempted_by: None,
             attempt: None,
             waiting: Vec::new(),
             tally: None,
@@ -148,7 +150,7 @@ impl Protocol for Paxos {
     fn restore(&mut self, found: Recovered<Record>) {
         for record in found.records() {
             match record {
-                Record::Tried(round) => self.tried = round,
+                Record::Tried(round) => self.last_round_used = round,
                 Record::Promised(ballot) => self.promised = Some(ballot),
                 Record::Accepted(proposal) => {
                     self.promised = Some(proposal.ballot);
@@ -159,7 +161,7 @@ impl Protocol for Paxos {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        if self.tried > 0 {
+        if self.last_round_used > 0 {
             cx.reached("restarted_with_ballot");
         }
         if self.promised.is_some() {

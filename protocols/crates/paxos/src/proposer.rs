@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::rules::{count, is_for, may_be_chosen};
+use super::rules::{count, matches_ballot, may_be_chosen};
 use super::{Ballot, Message, Paxos, Proposal, Record, Timer, Value};
 
 /// A ballot that a proposer has begun.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct Attempt {
+pub(super) struct BallotAttempt {
     pub(super) ballot: Ballot,
     /// The acceptors that have promised. Promises after a majority are ignored.
     pub(super) promises: NodeSet,
@@ -31,15 +31,15 @@ impl Paxos {
 
     /// Starts a ballot that is higher than any this node has seen.
     pub(super) fn begin(&mut self, cx: &mut Context<Self>) {
-        let known = self.outbid.max(self.promised).map_or(0, |ballot| ballot.round);
-        let round = self.tried.max(known) + 1;
+        let known = self.preempted_by.max(self.promised).map_or(0, |ballot| ballot.round);
+        let round = self.last_round_used.max(known) + 1;
         if self.config.last_round.is_some_and(|last| round > last) {
             return;
         }
-        self.tried = round;
+        self.last_round_used = round;
         self.persist(cx, Record::Tried(round));
         let ballot = self.ballot(round);
-        self.attempt = Some(Attempt { ballot, promises: NodeSet::new(), highest: None });
+        self.attempt = Some(BallotAttempt { ballot, promises: NodeSet::new(), highest: None });
         cx.set_timer(Timer::Retry, self.config.patience);
         self.multicast(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
@@ -61,7 +61,7 @@ impl Paxos {
         if ballot != attempt.ballot {
             cx.reached("stale_promise");
         }
-        if !is_for(attempt.ballot, ballot, self.flaw) {
+        if !matches_ballot(attempt.ballot, ballot, self.flaw) {
             return;
         }
         if !count(&mut attempt.promises, from, &self.roles.acceptors, self.flaw) {
@@ -84,7 +84,7 @@ impl Paxos {
 
     /// Phase 2a: proposes the only value that may already be chosen, or its own if there is none.
     fn propose(&mut self, cx: &mut Context<Self>) {
-        let Some(&Attempt { ballot, highest, .. }) = self.attempt.as_ref() else { return };
+        let Some(&BallotAttempt { ballot, highest, .. }) = self.attempt.as_ref() else { return };
         let own = self.waiting.first().map(|&(_, value)| value);
         if let Some(highest) = highest
             && Some(highest.value) != own
@@ -105,11 +105,11 @@ impl Paxos {
     /// Backs off, because an acceptor has promised a higher ballot and the current one may fail.
     pub(super) fn on_refused(&mut self, cx: &mut Context<Self>, promised: Ballot) {
         if self.attempt.as_ref().is_none_or(|attempt| promised <= attempt.ballot)
-            || self.outbid >= Some(promised)
+            || self.preempted_by >= Some(promised)
         {
             return;
         }
-        self.outbid = Some(promised);
+        self.preempted_by = Some(promised);
         cx.reached("outbid");
         self.back_off(cx);
     }

@@ -1,6 +1,7 @@
 //! The rules that the correctness of Paxos depends on.
 //!
-//! Each rule gives its reason and the correct behaviour first, followed by the flaws that break it.
+//! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
+//! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
@@ -16,9 +17,9 @@ impl Paxos {
         let acceptors = self.roles.acceptors.len();
         let majority = acceptors / 2 + 1;
         match self.flaw {
-            // Two halves have no acceptor in common.
+            // Bug: with an even number of acceptors, two quorums of this size may not overlap.
             Some(Flaw::HalfQuorumOfEven) => acceptors.div_ceil(2),
-            // A single crashed acceptor blocks all progress.
+            // Bug: requiring every acceptor means that a single crash blocks all progress.
             Some(Flaw::WaitsForAll) => acceptors,
             _ => majority,
         }
@@ -42,7 +43,7 @@ const fn flaw_that_skips(record: &Record) -> Flaw {
     }
 }
 
-/// The proposer.
+/// Rules for proposers.
 impl Paxos {
     /// Returns this proposer's ballot for `round`. The node ID makes the ballot unique, so that only one value is
     /// proposed in it.
@@ -51,8 +52,8 @@ impl Paxos {
         Ballot { round, proposer }
     }
 
-    /// The value that an earlier ballot may have chosen, or the proposer's own if there is none. A proposer without a
-    /// value proposes nothing.
+    /// Selects the value to propose. A previously `accepted` value takes precedence over the proposer's `own`, because
+    /// it may already have been chosen. Returns `None` if there is neither.
     pub(super) fn value(&self, accepted: Option<Value>, own: Option<Value>) -> Option<Value> {
         let value = accepted.or(own);
         match self.flaw {
@@ -73,8 +74,9 @@ impl Paxos {
     }
 }
 
-/// A promise counts only for its own ballot, because the acceptor may have accepted another value since.
-pub(super) fn is_for(ballot: Ballot, promised: Ballot, flaw: Option<Flaw>) -> bool {
+/// Returns whether a promise for the ballot `promised` counts towards `ballot`. Promises for earlier ballots must not
+/// count, because the acceptor may have accepted another value in the meantime.
+pub(super) fn matches_ballot(ballot: Ballot, promised: Ballot, flaw: Option<Flaw>) -> bool {
     promised == ballot || flaw == Some(Flaw::StalePromisesCounted)
 }
 
@@ -98,15 +100,16 @@ pub(super) fn may_be_chosen(one: Proposal, other: Proposal, flaw: Option<Flaw>) 
     if flaw != Some(Flaw::AdoptsLowest) { one.max(other) } else { one.min(other) }
 }
 
-/// The acceptor.
+/// Rules for acceptors.
 impl Paxos {
-    /// Each ballot has a single proposer, so a second `Prepare` for the same ballot is a duplicate.
+    /// Returns whether `ballot` has already been promised. Each ballot has a single proposer, so a second `Prepare` for
+    /// it must be a duplicate.
     pub(super) fn is_promised(&self, ballot: Ballot) -> bool {
         self.promised == Some(ballot) && self.flaw != Some(Flaw::BallotsShared)
     }
 
     /// Returns the higher promise that forbids accepting `ballot`, if any. Another proposer relies on that promise.
-    pub(super) fn forbids(&self, ballot: Ballot) -> Option<Ballot> {
+    pub(super) fn conflicting_promise(&self, ballot: Ballot) -> Option<Ballot> {
         let higher = self.promised.filter(|promised| *promised > ballot);
         higher.filter(|_| self.flaw != Some(Flaw::AcceptsAgainstPromise))
     }
@@ -117,7 +120,7 @@ impl Paxos {
         let promised = self.promised.replace(proposal.ballot);
         match self.flaw {
             Some(Flaw::AcceptanceIsNoPromise) => self.promised = promised,
-            // No proposer can then succeed in the ballot for which it collected promises.
+            // Bug: the acceptor rejects the very ballot that it promised, so no proposer can succeed.
             Some(Flaw::AcceptsOnlyAbovePromise) if promised == self.promised => return false,
             _ => {}
         }
@@ -126,7 +129,7 @@ impl Paxos {
     }
 }
 
-/// The learner.
+/// Rules for learners.
 impl Paxos {
     /// Replies with the chosen value, which may have been proposed by a different client.
     #[track_caller]

@@ -8,15 +8,15 @@ use super::flaw::Flaw;
 use super::released::{MUTANTS, flaw_of};
 use super::wire::{Message, Timer};
 use super::{
-    Agreement, ChosenValueIsStable, Config, OneValuePerBallot, Paxos, PromisesKept, Request,
-    ReturnedValueIsChosen, Role, Roles, Value, ValueIsLearned,
+    Agreement, ChosenValueStability, Config, LearnerTermination, NoBrokenPromises, NodesByRole,
+    OneValuePerBallot, Paxos, ReplyValidity, Request, Role, Value,
 };
 
 /// Lamport's single-decree Paxos.
 #[derive(Clone, Copy, Debug)]
-pub struct SingleDecree;
+pub struct PaxosSubject;
 
-impl Subject for SingleDecree {
+impl Subject for PaxosSubject {
     type Protocol = Paxos;
     type Client = OneReply<Paxos>;
 
@@ -29,7 +29,7 @@ impl Subject for SingleDecree {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // No value is chosen unless a client proposes one.
+        // Clients must stay active, because no value can be chosen unless one of them proposes it.
         .without(&[Hazard::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])
         .survives(PermanentFailures::Minority)
@@ -40,7 +40,7 @@ impl Subject for SingleDecree {
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
-        Roles::of(cluster).acceptors.len() / 2 + 1
+        NodesByRole::of(cluster).acceptors.len() / 2 + 1
     }
 
     /// Acceptors that do not propose are interchangeable. Proposers are not, because their IDs break ties between
@@ -61,7 +61,7 @@ fn value_of(text: &str) -> Result<Value, String> {
     text.trim().parse().map(Value).map_err(|_| "a value is a whole number, such as `7`".into())
 }
 
-const OPERATIONS: OperationsOf<SingleDecree> = Operations {
+const OPERATIONS: OperationsOf<PaxosSubject> = Operations {
     names: &["propose"],
     // The value encodes the client and the request number, so that proposals are distinct.
     draw: |_, _, id, _| Request(Value((id.client.0 + 1) * 1_000 + id.number)),
@@ -104,22 +104,26 @@ const POINTS: &[Point] = &[
     point("restarted_with_acceptance", "an acceptor restarted after accepting a value"),
 ];
 
-const PROPERTIES: &[Property<SingleDecree>] = &[
-    Property::of::<Agreement>(Check::Invariant(|cluster| Box::new(Agreement::among(cluster)))),
-    Property::invariant::<OneValuePerBallot>(),
-    Property::invariant::<PromisesKept>(),
-    Property::of::<ChosenValueIsStable>(Check::Invariant(|cluster| {
-        Box::new(ChosenValueIsStable::among(cluster))
+const PROPERTIES: &[Property<PaxosSubject>] = &[
+    Property::of::<Agreement>(Check::Invariant(|cluster| {
+        Box::new(Agreement::for_cluster(cluster))
     })),
-    Property::of::<ReturnedValueIsChosen>(Check::Invariant(|cluster| {
-        Box::new(ReturnedValueIsChosen::among(cluster))
+    Property::invariant::<OneValuePerBallot>(),
+    Property::invariant::<NoBrokenPromises>(),
+    Property::of::<ChosenValueStability>(Check::Invariant(|cluster| {
+        Box::new(ChosenValueStability::for_cluster(cluster))
+    })),
+    Property::of::<ReplyValidity>(Check::Invariant(|cluster| {
+        Box::new(ReplyValidity::for_cluster(cluster))
     })),
     Property::of_the_history(
         "validity",
         "every value returned to a client was proposed by some client",
         || Box::new(Validity),
     ),
-    Property::of::<ValueIsLearned>(Check::Goal(|cluster| Box::new(ValueIsLearned::among(cluster)))),
+    Property::of::<LearnerTermination>(Check::Goal(|cluster| {
+        Box::new(LearnerTermination::for_cluster(cluster))
+    })),
     Property::invariant::<StateIsDurable<Paxos>>(),
     Property::invariant::<RepliesAreFresh<Paxos>>(),
     Property::invariant::<TimersAreSet<Paxos>>(),

@@ -23,9 +23,9 @@ pub struct Value(pub u32);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("ballot {ballot}: {value}")]
 pub struct Proposal {
-    /// The ballot.
+    /// The ballot in which the value is proposed.
     pub ballot: Ballot,
-    /// The value.
+    /// The proposed value.
     pub value: Value,
 }
 
@@ -51,12 +51,12 @@ pub enum Message {
     },
     /// A proposer asks acceptors to accept a proposal (phase 2a).
     Accept {
-        /// The proposal.
+        /// The proposal to accept.
         proposal: Proposal,
     },
     /// An acceptor accepted a proposal (phase 2b).
     Accepted {
-        /// The proposal.
+        /// The proposal that was accepted.
         proposal: Proposal,
     },
     /// An acceptor rejects a request because it has promised a higher ballot.
@@ -66,7 +66,7 @@ pub enum Message {
     },
     /// A learner asks for the chosen value.
     Ask,
-    /// The reply to a learner.
+    /// A proposer sends the chosen value to a learner that asked for it.
     Chosen {
         /// The chosen value.
         value: Value,
